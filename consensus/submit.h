@@ -118,6 +118,7 @@ struct gate_view {
     uint64_t clock_ms;          /* ledger time of the last entry applied on this node */
     unsigned feature_level;     /* applied on this node; the cluster may be ahead */
     uint64_t behind_at_ms;      /* on the gate's clock, for gate_is_behind; 0: never */
+    uint64_t catch_up_until_ms; /* likewise: until then, that call waits */
     bool ready;                 /* knows a leader, and is neither stalled nor stopping */
     bool stalled;               /* has trailed the commit index for 2 s without progress */
     bool voter;
@@ -127,7 +128,7 @@ void gate_view(const struct gate *g, struct gate_view *view);
 
 /* True when this node's state, and so its keys, may be several seconds old: it is stalled, cut off
  * or catching up, or its loop hangs. An ordinary election is too short for that. A node that has
- * just started is behind until it has caught up, so in its first seconds the call waits for that,
+ * just started, or just found a leader again, is about to catch up: then the call waits for that,
  * at most timeout_ms. Any thread. */
 bool gate_is_behind(const struct gate *g, unsigned timeout_ms);
 

@@ -33,7 +33,8 @@ struct gate {
     /* What gate_publish said last. Every request asks, so it costs no lock: each value by itself is
      * one that was published. */
     struct {
-        atomic_uint_fast64_t leader_id, applied_seq, directory_version, clock_ms, behind_at_ms;
+        atomic_uint_fast64_t leader_id, applied_seq, directory_version, clock_ms;
+        atomic_uint_fast64_t behind_at_ms, catch_up_until_ms;
         atomic_uint feature_level;
         atomic_bool ready, stalled, voter, stopping;
     } view;
@@ -392,6 +393,7 @@ void gate_publish(struct gate *g, const struct gate_view *view)
     atomic_store(&g->view.clock_ms, view->clock_ms);
     atomic_store(&g->view.feature_level, view->feature_level);
     atomic_store(&g->view.applied_seq, view->applied_seq); /* never ahead of those above */
+    atomic_store(&g->view.catch_up_until_ms, view->catch_up_until_ms);
     atomic_store(&g->view.behind_at_ms, view->behind_at_ms);
     atomic_store(&g->view.ready, view->ready);
     atomic_store(&g->view.stalled, view->stalled);
@@ -408,6 +410,7 @@ void gate_view(const struct gate *g, struct gate_view *view)
     view->clock_ms = atomic_load(&g->view.clock_ms);
     view->feature_level = atomic_load(&g->view.feature_level);
     view->behind_at_ms = atomic_load(&g->view.behind_at_ms);
+    view->catch_up_until_ms = atomic_load(&g->view.catch_up_until_ms);
     view->ready = atomic_load(&g->view.ready);
     view->stalled = atomic_load(&g->view.stalled);
     view->voter = atomic_load(&g->view.voter);
@@ -416,10 +419,21 @@ void gate_view(const struct gate *g, struct gate_view *view)
 
 bool gate_is_behind(const struct gate *g, unsigned timeout_ms)
 {
-    uint64_t at_ms = atomic_load(&g->view.behind_at_ms);
+    enum { LOOK_EVERY_MS = 5 };
 
-    (void)timeout_ms;
-    return at_ms != 0 && g->options.now_ms(g->options.context) >= at_ms;
+    for (unsigned waited_ms = 0;; waited_ms += LOOK_EVERY_MS) {
+        uint64_t at_ms = atomic_load(&g->view.behind_at_ms);
+        uint64_t now_ms = g->options.now_ms(g->options.context);
+
+        if (at_ms == 0 || now_ms < at_ms) {
+            return false;
+        }
+        if (waited_ms >= timeout_ms || now_ms >= atomic_load(&g->view.catch_up_until_ms) ||
+            atomic_load(&g->view.stopping)) {
+            return true;
+        }
+        nanosleep(&(struct timespec){.tv_nsec = LOOK_EVERY_MS * 1000000L}, NULL);
+    }
 }
 
 void gate_close(struct gate *g)

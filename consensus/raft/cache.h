@@ -25,6 +25,7 @@ struct cache_entry {
     enum log_entry_type type;
     uint64_t write; /* number of the storage write that holds it */
     struct blob *blob;
+    uint64_t appended_ms; /* on the driver's clock */
 };
 
 /* Empty; the next index to append is `next`. */

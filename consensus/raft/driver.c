@@ -4,6 +4,7 @@
 #include "consensus/raft/driver_private.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "consensus/raft/message.h"
 
@@ -69,7 +70,8 @@ static int take_entries(struct driver *d, struct raft_update *update, struct fau
     for (i = 0; i < n; i++) {
         const struct raft_entry *e = &update->entries.batch[i];
         struct blob *blob = blob_new(e->buf.base, e->buf.len);
-        struct cache_entry ce = {e->term, (enum log_entry_type)e->type, d->submitted + 1, blob};
+        struct cache_entry ce = {e->term, (enum log_entry_type)e->type, d->submitted + 1, blob,
+                                 d->now_ms};
         cache_append(d->cache, &ce);
         pending->blobs[i] = blob_keep(blob);
         w->entries[i] = (struct log_entry){index + i, e->term, ce.type, blob->data, blob->len};
@@ -178,6 +180,7 @@ static int process(struct driver *d, struct raft_update *update, struct fault *f
     }
     if (commit > d->commit || MUTANT(&d->options, MUTANT_COMMIT_BACKWARDS)) {
         d->commit = commit;
+        driver_note_commit(d);
     }
     note_leader(d);
     driver_sync_members(d);
@@ -309,6 +312,9 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
     d->now_ms = now_ms;
     forget_silent_leader(d);
     roster_tick(&d->roster, now_ms, driver_leader(d) != 0);
+    if (driver_judge_own_disk(d, fault) != 0) {
+        return -1;
+    }
     if (now_ms < raft_timeout(&d->raft)) {
         return 0;
     }
@@ -323,6 +329,19 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
         backdate_election_timer(d, timer_start_ms);
     }
     return 0;
+}
+
+static void note_append(struct driver *d, const struct raft_append_entries *m)
+{
+    if (m->term != driver_term(d)) {
+        return; /* a late message from the same leader's earlier term */
+    }
+    if (m->term != d->leader_heard_term) {
+        d->leader_heard_term = m->term;
+        d->leader_log_end = m->prev_log_index + m->n_entries;
+    }
+    d->leader_heard_ms = d->now_ms;
+    d->leader_commit = m->leader_commit;
 }
 
 int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slice frame,
@@ -358,8 +377,7 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     event.receive.message = &message;
     rv = driver_step(d, &event, fault);
     if (message.type == RAFT_APPEND_ENTRIES && peer == driver_leader(d)) {
-        d->leader_heard_ms = now_ms;
-        d->leader_commit = message.append_entries.leader_commit;
+        note_append(d, &message.append_entries);
     }
     if (message.type == RAFT_APPEND_ENTRIES) {
         raft_free(message.append_entries.entries); /* the batch is the core's or gone */
@@ -460,30 +478,6 @@ int driver_propose(struct driver *d, uint64_t now_ms, enum log_entry_type type, 
     return driver_step(d, &event, fault);
 }
 
-int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *accepted,
-                    struct fault *fault)
-{
-    struct raft_event event = {.type = RAFT_TRANSFER};
-    unsigned i;
-
-    d->now_ms = now_ms;
-    *accepted = false;
-    if (!driver_is_leader(d) || driver_transferring(d)) {
-        return 0;
-    }
-    for (i = 0; i < d->raft.configuration.n; i++) {
-        const struct raft_server *s = &d->raft.configuration.servers[i];
-        if (s->id != d->options.id && s->role == RAFT_VOTER && (target == 0 || s->id == target)) {
-            *accepted = true;
-        }
-    }
-    if (!*accepted) {
-        return 0;
-    }
-    event.transfer.server_id = target;
-    return driver_step(d, &event, fault);
-}
-
 uint64_t driver_deadline_ms(const struct driver *d)
 {
     return raft_timeout(&d->raft);
@@ -529,6 +523,27 @@ uint64_t driver_leader_commit(const struct driver *d)
         return d->commit;
     }
     return driver_leader(d) != 0 && d->install == INSTALL_NONE ? d->leader_commit : 0;
+}
+
+bool driver_commit_news(const struct driver *d, struct commit_news *news)
+{
+    if (driver_is_leader(d)) {
+        *news = (struct commit_news){driver_term(d), d->now_ms, d->commit,
+                                     MAX(d->commit, d->led_from - 1),
+                                     driver_only_voter(d, &d->raft.configuration)};
+        return true;
+    }
+    if (driver_leader(d) == 0 || d->leader_heard_term != driver_term(d)) {
+        return false;
+    }
+    *news = (struct commit_news){driver_term(d), d->leader_heard_ms, d->leader_commit,
+                                 MAX(d->leader_commit, d->leader_log_end), false};
+    return true;
+}
+
+bool driver_is_voter(const struct driver *d)
+{
+    return driver_votes(&d->raft.configuration, d->options.id);
 }
 
 uint64_t driver_last_index(const struct driver *d)

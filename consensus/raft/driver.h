@@ -59,7 +59,8 @@ int driver_open(struct driver **driver, const struct driver_options *options, st
                 uint64_t now_ms, struct fault *fault);
 void driver_close(struct driver *d);
 
-/* Events. now_ms never goes back. */
+/* Events. now_ms never goes back. In driver_tick, a leader whose disk trails the followers' disks
+ * starts a transfer (driver_lead.c). */
 int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault);
 int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slice frame,
                    struct fault *fault);
@@ -140,6 +141,20 @@ uint64_t driver_applicable(const struct driver *d);
 
 /* The leader's commit index as this node last heard it. 0 without a leader or during an install. */
 uint64_t driver_leader_commit(const struct driver *d);
+
+/* What this node last learned of the cluster's commit index. */
+struct commit_news {
+    uint64_t term;
+    uint64_t as_of_ms; /* when it learned this */
+    uint64_t commit;
+    /* No higher entry was committed then. It exceeds `commit` while a new leader does not know yet
+     * how much of its log is committed. */
+    uint64_t bound;
+    bool sole_voter; /* this node leads, and no other votes */
+};
+/* False, with *news unchanged, until the leader of the current term has been heard. */
+bool driver_commit_news(const struct driver *d, struct commit_news *news);
+bool driver_is_voter(const struct driver *d);
 
 /* The entry at an index up to applicable; borrows until the next call of a driver function. */
 int driver_entry(struct driver *d, uint64_t index, struct log_entry *entry, struct fault *fault);

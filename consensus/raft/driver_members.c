@@ -83,6 +83,32 @@ int driver_settle_change(struct driver *d, const struct raft_append_entries *m, 
     return previous.term == m->prev_log_term ? driver_commit_change(d, fault) : 0;
 }
 
+bool driver_votes(const struct raft_configuration *c, uint64_t id)
+{
+    unsigned i;
+
+    for (i = 0; i < c->n; i++) {
+        if (c->servers[i].id == id) {
+            return c->servers[i].role == RAFT_VOTER;
+        }
+    }
+    return false;
+}
+
+bool driver_only_voter(const struct driver *d, const struct raft_configuration *c)
+{
+    bool self = false;
+    unsigned i;
+
+    for (i = 0; i < c->n; i++) {
+        if (c->servers[i].role == RAFT_VOTER && c->servers[i].id != d->options.id) {
+            return false;
+        }
+        self = self || c->servers[i].role == RAFT_VOTER;
+    }
+    return self;
+}
+
 bool driver_may_change(const struct driver *d)
 {
     bool own_term = d->commit >= d->led_from || MUTANT(&d->options, MUTANT_CHANGE_EARLY);
@@ -171,6 +197,7 @@ void driver_status(const struct driver *d, struct cluster_status *status)
     status->commit_index = d->commit;
     status->leader_changes = d->leader_changes;
     status->elections_won = d->elections_won;
+    status->slow_handovers = d->own_disk.handovers;
     for (i = 0; i < c->n && i < STATUS_MEMBERS_MAX; i++) {
         raft_index match = 0;
         status->members[i].id = c->servers[i].id;

@@ -1,6 +1,7 @@
 /* The driver's inside, shared by driver.c (events and updates), driver_start.c (the first event),
  * driver_guard.c (what may come in), driver_send.c (what goes out), driver_members.c (changes of
- * members), driver_snapshot.c (manifests and installs) and driver_hold.c (what is not cut). */
+ * members), driver_snapshot.c (manifests and installs), driver_lead.c (transfers) and driver_hold.c
+ * (what is not cut). */
 #ifndef FLORIN_DRIVER_PRIVATE_H
 #define FLORIN_DRIVER_PRIVATE_H
 
@@ -43,6 +44,15 @@ struct forgetful {
     uint64_t since_ms, last_ms;
 };
 
+/* How this node's log keeps up with the followers' logs while it leads. */
+struct own_disk {
+    uint64_t commit_took_ms; /* from append to commit, of the newest committed entry */
+    uint64_t debt_ms; /* the time in which its writes were late, less the time they were not */
+    uint64_t judged_ms;
+    uint64_t handovers;
+    uint64_t handover_term, handover_ms; /* of the last one */
+};
+
 struct driver {
     struct driver_options options;
     char address[LOG_ADDRESS_MAX];
@@ -61,6 +71,7 @@ struct driver {
     const struct raft_request_vote *asked; /* ... is this; else NULL */
 
     struct outgoing *out_first, **out_last;
+    unsigned n_out;
     struct bytes scratch; /* an entry read back */
 
     struct log_snapshot snapshot; /* the last durable manifest */
@@ -75,11 +86,14 @@ struct driver {
     bool short_of_room; /* no holds then */
 
     struct forgetful forgetful;
+    struct own_disk own_disk;
     struct roster roster;
     uint64_t members_committed, members_uncommitted; /* what the roster knows of the core's */
     uint64_t led_from; /* as leader: the first index that its own term may have */
     uint64_t leader_seen;
     uint64_t leader_heard_ms; /* when it last sent entries or a heartbeat */
+    uint64_t leader_heard_term;
+    uint64_t leader_log_end; /* by its first message in that term */
     uint64_t leader_changes, elections_won;
     uint64_t refused; /* messages that a guard dropped */
     uint64_t refused_said_ms;
@@ -97,6 +111,10 @@ void driver_take_vote(struct driver *d); /* the core's term and vote are to be d
 /* driver_start.c */
 int driver_start(struct driver *d, struct log *log, struct fault *fault);
 
+/* driver_lead.c */
+void driver_note_commit(struct driver *d); /* the commit index has moved */
+int driver_judge_own_disk(struct driver *d, struct fault *fault);
+
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);
 /* What the core must not say either, or should. */
@@ -110,6 +128,8 @@ void driver_drop_outgoing(struct driver *d);
 
 /* driver_members.c */
 void driver_sync_members(struct driver *d);
+bool driver_votes(const struct raft_configuration *c, uint64_t id);
+bool driver_only_voter(const struct driver *d, const struct raft_configuration *c);
 /* The ids of a configuration that is committed. -1: it can't be read. */
 int driver_configuration_used(struct driver *d, const void *data, size_t len, struct fault *fault);
 /* Tells the core that the configuration it holds as uncommitted is committed. */

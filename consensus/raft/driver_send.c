@@ -8,6 +8,8 @@
 
 /* An append entries frame is cut here; one entry always fits (LOG_ENTRY_MAX). */
 enum { APPEND_BYTES = 2 << 20 };
+/* Messages that wait for a vote, whose write may hang. Raft repeats what is dropped. */
+enum { WAITING_MAX = 1024 };
 
 static void post(struct driver *d, uint64_t peer, const struct bytes *frame)
 {
@@ -18,6 +20,10 @@ static void post(struct driver *d, uint64_t peer, const struct bytes *frame)
                                   (struct slice){(const char *)frame->base, frame->len});
         return;
     }
+    if (d->n_out == WAITING_MAX) {
+        return;
+    }
+    d->n_out++;
     o = calloc(1, sizeof *o);
     if (o == NULL) {
         abort();
@@ -34,6 +40,7 @@ void driver_flush(struct driver *d)
     while (d->out_first != NULL && d->out_first->need <= d->durable) {
         struct outgoing *o = d->out_first;
         d->out_first = o->next;
+        d->n_out--;
         if (d->out_first == NULL) {
             d->out_last = &d->out_first;
         }
@@ -53,18 +60,7 @@ void driver_drop_outgoing(struct driver *d)
         free(o);
     }
     d->out_last = &d->out_first;
-}
-
-static bool votes(const struct raft_configuration *c, uint64_t id)
-{
-    unsigned i;
-
-    for (i = 0; i < c->n; i++) {
-        if (c->servers[i].id == id) {
-            return c->servers[i].role == RAFT_VOTER;
-        }
-    }
-    return false;
+    d->n_out = 0;
 }
 
 /* The first entry that is not for this peer yet: one that takes its vote away and is not committed.
@@ -74,8 +70,8 @@ static uint64_t withheld(const struct driver *d, uint64_t peer)
 {
     uint64_t change = d->raft.configuration_uncommitted_index;
 
-    return change != 0 && votes(&d->raft.configuration_committed, peer) &&
-                   !votes(&d->raft.configuration, peer)
+    return change != 0 && driver_votes(&d->raft.configuration_committed, peer) &&
+                   !driver_votes(&d->raft.configuration, peer)
                ? change
                : UINT64_MAX;
 }

@@ -86,20 +86,6 @@ static int note_changes(struct driver *d, const struct start_entries *s, struct 
     return 0;
 }
 
-static bool only_voter(const struct driver *d, const struct raft_configuration *c)
-{
-    bool self = false;
-    unsigned i;
-
-    for (i = 0; i < c->n; i++) {
-        if (c->servers[i].role == RAFT_VOTER && c->servers[i].id != d->options.id) {
-            return false;
-        }
-        self = self || c->servers[i].role == RAFT_VOTER;
-    }
-    return self;
-}
-
 /* The only voter leads at once, and the core has it lead the term of its last life again. In that
  * it may have sent a stand-by an entry that is not on its own disk, and will now make another one
  * for the same index and term. So it begins with a new term, and its own vote in it. */
@@ -123,7 +109,7 @@ static int new_term_for_only_voter(struct driver *d, const struct start_entries 
     if (driver_decode_configuration(from, &c, fault) != 0) {
         return -1;
     }
-    only = only_voter(d, &c);
+    only = driver_only_voter(d, &c);
     raft_configuration_close(&c);
     if (only) {
         w = driver_new_write(STORAGE_VOTE);

@@ -80,6 +80,7 @@ int replica_open(struct replica **replica, const struct replica_options *options
         driver.installer = (struct installer){r, start_install};
     }
     replica_clock_init(r);
+    replica_standing_init(r);
     driver.transport = replica_level_transport(r);
     if (driver_open(&r->driver, &driver, log, replica_now_ms(r), fault) != 0) {
         goto err;
@@ -302,10 +303,12 @@ void replica_publish(struct replica *r)
         .directory_version = r->options.fsm.directory_version(r->options.fsm.impl),
         .clock_ms = r->options.fsm.clock_ms(r->options.fsm.impl),
         .feature_level = replica_level(r),
+        .voter = driver_is_voter(r->driver),
         .stopping = r->stopping,
     };
 
-    view.ready = view.leader_id != 0 && !r->stopping;
+    replica_standing_view(r, &view);
+    view.ready = view.leader_id != 0 && !view.stalled && !r->stopping;
     gate_publish(r->options.gate, &view);
 }
 
@@ -342,6 +345,7 @@ int replica_pump(struct replica *r, bool *again, struct fault *fault)
     if (replica_apply(r, again, fault) != 0) {
         return -1;
     }
+    replica_judge_standing(r);
     replica_watch_clock(r);
     if (r->term_led != 0) {
         if (replica_lead(r, fault) != 0) {
@@ -439,6 +443,8 @@ void replica_status(struct replica *r, struct cluster_status *status)
     replica_level_status(r, status);
     replica_health_status(r, status);
     status->applied_index = r->applied;
+    status->stalled = r->standing.stalled;
+    status->behind = gate_is_behind(r->options.gate, 0);
     status->short_of_room = r->short_of_room;
     status->no_room = r->no_room;
     status->applied_seq = fsm->sequence(fsm->impl);

@@ -1,8 +1,8 @@
 /* The replica's inside, shared by replica.c (events, tickets, pump), replica_work.c (what is under
  * way), replica_lead.c (the leader's groups and barriers), replica_member.c (changes of members),
  * replica_follow.c (forwarding), replica_apply.c (entries and reads), replica_room.c (nearly full
- * disks), replica_clock.c (the time that entries are stamped with) and replica_gather.c (what waits
- * for company). */
+ * disks), replica_clock.c (the time that entries are stamped with), replica_standing.c (whether
+ * this node keeps up) and replica_gather.c (what waits for company). */
 #ifndef FLORIN_REPLICA_PRIVATE_H
 #define FLORIN_REPLICA_PRIVATE_H
 
@@ -71,6 +71,24 @@ struct peer_results {
     struct bytes frame;
 };
 
+enum { STANDING_MARKS = 16 };
+
+/* Times are on the replica's monotonic clock. */
+struct standing {
+    uint64_t heard_ms;          /* when a leader was last heard, or the start */
+    uint64_t current_until_ms;  /* the state counts as current until then; 0: it never has */
+    uint64_t catch_up_until_ms; /* as in gate_view */
+    uint64_t term;              /* of the marks */
+    /* Once `index` is applied, the state has all that was committed at as_of_ms. Oldest first. */
+    struct commit_mark {
+        uint64_t index, as_of_ms;
+    } marks[STANDING_MARKS];
+    unsigned n_marks;
+    uint64_t applied,
+        progress_ms; /* at the last look; when it last advanced or had nothing to do */
+    bool trails, stalled, sole_voter, behind_logged;
+};
+
 struct replica {
     struct replica_options options;
     struct driver *driver;
@@ -129,6 +147,7 @@ struct replica {
     uint64_t bundle_us;       /* and when */
     uint64_t gather_until_us; /* new work waits, with the gate or on its list; 0: it does not */
 
+    struct standing standing;
     struct cluster_status counters; /* only the counters are used */
 };
 
@@ -150,7 +169,10 @@ void work_finish_forwarded(struct replica *r, struct work *w, enum forward_statu
 /* Marks it as possibly in a log; false: its worker gave up, and the work is gone. */
 bool work_enter(struct replica *r, struct work *w);
 struct work *work_new(struct replica *r, enum ticket_kind kind);
-/* Ends work whose time is up: its worker has its answer already, a peer has given up. */
+/* Ends work of which nothing is proposed here or with the leader. */
+void work_drop(struct replica *r, struct work *w);
+/* Ends work whose time is up: its worker has its answer already, a peer has given up. On a node
+ * that has long lacked a leader, it also ends all work that no log can hold. */
 void work_sweep(struct replica *r);
 
 /* replica_lead.c */
@@ -241,6 +263,13 @@ void replica_watch_clock(struct replica *r); /* once per pump */
 /* An operator states the time. Returns the entry's stamp, or 0 if this node's clock disagrees. */
 uint64_t replica_confirm_clock(struct replica *r, uint64_t stated_ms);
 void replica_clock_status(const struct replica *r, struct cluster_status *s);
+
+/* replica_standing.c */
+void replica_standing_init(struct replica *r);
+void replica_judge_standing(struct replica *r); /* once per pump, after applying */
+void replica_standing_view(const struct replica *r, struct gate_view *view);
+/* True when there has been no leader for longer than an election takes. */
+bool replica_lacks_leader(const struct replica *r);
 
 /* replica_health.c */
 struct peer_health replica_health(const struct replica *r);

@@ -154,6 +154,13 @@ bool work_enter(struct replica *r, struct work *w)
     return false;
 }
 
+void work_drop(struct replica *r, struct work *w)
+{
+    bool unknown = w->maybe_logged && !MUTANT(&r->options.driver, MUTANT_CERTAIN_ANSWER);
+
+    work_finish(r, w, unknown ? RESULT_UNKNOWN : RESULT_UNAVAILABLE);
+}
+
 void work_sweep(struct replica *r)
 {
     uint64_t now = replica_now_ms(r);
@@ -164,11 +171,12 @@ void work_sweep(struct replica *r)
         return;
     }
     r->sweep_at_ms = now + SWEEP_EVERY_MS;
+    bool hopeless = replica_lacks_leader(r);
+
     for (w = r->places[WORK_WAITING].first; w != NULL; w = next) {
         next = w->next;
-        if (w->deadline_ms <= now && w->proposed == 0) {
-            bool unknown = w->maybe_logged && !MUTANT(&r->options.driver, MUTANT_CERTAIN_ANSWER);
-            work_finish(r, w, unknown ? RESULT_UNKNOWN : RESULT_UNAVAILABLE);
+        if (w->proposed == 0 && (w->deadline_ms <= now || (hopeless && !w->maybe_logged))) {
+            work_drop(r, w);
         }
     }
     for (w = r->places[WORK_SENT].first; w != NULL; w = next) {

@@ -29,6 +29,7 @@ enum mutant {
     MUTANT_FIRST_AGAIN,       /* take entries from the first one on into a log that was cut */
     MUTANT_CERTAIN_ANSWER,    /* say "certainly not applied" of what may be in a log */
     MUTANT_CLOCK_BACK,        /* stamp entries with the leader's own clock, whatever was before */
+    MUTANT_KEEP_LEADING,      /* go on leading with a disk that trails the followers' */
     MUTANT_IGNORE_SYNC,       /* go on after a sync of the log that failed */
     MUTANT_SKIP_DEDUPE,       /* decide an id that is known as if it were new */
     MUTANT_FORGET_FROZEN,     /* forget ids while a checkpoint with them is being written */

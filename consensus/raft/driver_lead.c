@@ -1,0 +1,129 @@
+/* Who leads next: transfers of leadership, and the leader that starts one because its disk is slow.
+ *
+ * The followers can commit an entry without the leader's disk, but the leader answers only what it
+ * has stored too. Its heartbeats go on meanwhile, so no follower would replace it. A transfer
+ * writes nothing on the leader, so it works while that disk hangs. */
+#include "consensus/raft/driver_private.h"
+
+#include <sys/param.h>
+
+enum {
+    /* The leader's write is late once it has taken this many times as long as the followers'.
+     * Equal disks stay below that: a write may wait for the previous one, which doubles its time.
+     */
+    LATE_FACTOR = 4,
+    LATE_MIN_MS = 100,
+    PAUSE_ELECTION_TIMEOUTS = 10, /* between two handovers by this node */
+};
+
+/* The other voter that is connected and has stored the most; 0 if there is no other voter. */
+static uint64_t best_successor(const struct driver *d)
+{
+    const struct transport *t = &d->options.transport;
+    uint64_t best = 0, best_rank = 0;
+
+    for (unsigned i = 0; i < d->raft.configuration.n; i++) {
+        const struct raft_server *s = &d->raft.configuration.servers[i];
+        raft_index match = 0;
+
+        if (s->id == d->options.id || s->role != RAFT_VOTER) {
+            continue;
+        }
+        raft_match_index(&d->raft, s->id, &match);
+        uint64_t rank = t->connected(t->impl, s->id) ? match + 2 : 1;
+
+        if (rank > best_rank) {
+            best = s->id;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *accepted,
+                    struct fault *fault)
+{
+    struct raft_event event = {.type = RAFT_TRANSFER};
+
+    d->now_ms = now_ms;
+    *accepted = false;
+    if (!driver_is_leader(d) || driver_transferring(d)) {
+        return 0;
+    }
+    target = target != 0 ? target : best_successor(d);
+    if (target == d->options.id || !driver_votes(&d->raft.configuration, target)) {
+        return 0;
+    }
+    *accepted = true;
+    event.transfer.server_id = target;
+    return driver_step(d, &event, fault);
+}
+
+void driver_note_commit(struct driver *d)
+{
+    const struct cache_entry *e = cache_get(d->cache, d->commit);
+
+    if (e != NULL) {
+        d->own_disk.commit_took_ms = d->now_ms - e->appended_ms;
+    }
+}
+
+/* For how long the oldest entry that only the followers have stored has been late; 0: it is not. */
+static uint64_t late_ms(const struct driver *d)
+{
+    const struct cache_entry *oldest = cache_get(d->cache, d->raft.last_stored + 1);
+
+    if (oldest == NULL || d->commit <= d->raft.last_stored) {
+        return 0;
+    }
+    uint64_t due_ms =
+        oldest->appended_ms + MAX(LATE_MIN_MS, LATE_FACTOR * d->own_disk.commit_took_ms);
+
+    return d->now_ms > due_ms ? d->now_ms - due_ms : 0;
+}
+
+/* A transfer that came to nothing is repeated within the term, without the pause. */
+static bool pauses(const struct driver *d)
+{
+    const struct own_disk *disk = &d->own_disk;
+
+    return disk->handovers > 0 && disk->handover_term != driver_term(d) &&
+           d->now_ms - disk->handover_ms <
+               (uint64_t)PAUSE_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
+}
+
+int driver_judge_own_disk(struct driver *d, struct fault *fault)
+{
+    struct own_disk *disk = &d->own_disk;
+    uint64_t passed_ms = d->now_ms - disk->judged_ms;
+    bool accepted;
+
+    disk->judged_ms = d->now_ms;
+    if (!driver_is_leader(d) || MUTANT(&d->options, MUTANT_KEEP_LEADING)) {
+        disk->debt_ms = 0;
+        return 0;
+    }
+    uint64_t late = MIN(late_ms(d), passed_ms);
+
+    disk->debt_ms += late;
+    disk->debt_ms -= MIN(disk->debt_ms, passed_ms - late);
+    disk->debt_ms = MIN(disk->debt_ms, d->options.election_timeout_ms);
+    if (disk->debt_ms < d->options.election_timeout_ms || driver_transferring(d) || pauses(d)) {
+        return 0;
+    }
+    if (driver_transfer(d, d->now_ms, 0, &accepted, fault) != 0) {
+        return -1;
+    }
+    disk->debt_ms = 0;
+    if (accepted) {
+        disk->handovers++;
+        disk->handover_term = driver_term(d);
+        disk->handover_ms = d->now_ms;
+        report(d->options.reporter, LEVEL_WARN, "consensus",
+               "this node's disk is much slower than its followers' disks: transferring leadership",
+               "node=%llu to=%llu followers_ms=%llu remedy=\"check this node's disk\"",
+               (unsigned long long)d->options.id, (unsigned long long)raft_transferee(&d->raft),
+               (unsigned long long)disk->commit_took_ms);
+    }
+    return 0;
+}

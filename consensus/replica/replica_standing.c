@@ -1,0 +1,131 @@
+/* Whether this node keeps up with its cluster.
+ *
+ * It is stalled when it has known of committed entries for STALL_MS and applied none. It is behind
+ * when it is stalled, or when it may lack something that was committed more than its patience ago.
+ * The second is published as the time at which it will become true, so that it also holds for a
+ * loop that hangs and publishes nothing more. */
+#include "consensus/replica/replica_private.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+enum {
+    STALL_MS = 2000,
+    PATIENCE_ELECTION_TIMEOUTS = 3, /* an election ends within two */
+    MARK_EVERY_MS = 250,
+    CATCH_UP_MS = 1000, /* how long writes wait for a node that has found a leader again */
+};
+
+static uint64_t patience_ms(const struct replica *r)
+{
+    return MAX(STALL_MS,
+               (uint64_t)PATIENCE_ELECTION_TIMEOUTS * r->options.driver.election_timeout_ms);
+}
+
+void replica_standing_init(struct replica *r)
+{
+    uint64_t now = replica_now_ms(r);
+
+    r->standing = (struct standing){.heard_ms = now, .catch_up_until_ms = now + patience_ms(r)};
+}
+
+bool replica_lacks_leader(const struct replica *r)
+{
+    return driver_leader(r->driver) == 0 &&
+           replica_now_ms(r) >= r->standing.heard_ms + patience_ms(r);
+}
+
+static void add_mark(struct standing *s, const struct commit_news *news)
+{
+    /* An entry that an earlier leader had in its log may never be committed. */
+    if (news->term != s->term) {
+        s->term = news->term;
+        s->n_marks = 0;
+    }
+    if (s->n_marks == 0 || (s->n_marks < STANDING_MARKS &&
+                            news->as_of_ms >= s->marks[s->n_marks - 1].as_of_ms + MARK_EVERY_MS)) {
+        s->marks[s->n_marks++] = (struct commit_mark){news->bound, news->as_of_ms};
+    }
+}
+
+static void pass_marks(struct replica *r)
+{
+    struct standing *s = &r->standing;
+
+    while (s->n_marks > 0 && s->marks[0].index <= r->applied) {
+        s->current_until_ms = s->marks[0].as_of_ms + patience_ms(r);
+        memmove(s->marks, s->marks + 1, --s->n_marks * sizeof *s->marks);
+    }
+}
+
+static void judge_stall(struct replica *r, uint64_t commit)
+{
+    struct standing *s = &r->standing;
+    uint64_t now = replica_now_ms(r);
+    bool trails = commit > r->applied;
+
+    if (!trails || !s->trails || s->applied != r->applied) {
+        s->progress_ms = now;
+    }
+    s->trails = trails;
+    s->applied = r->applied;
+    s->stalled = now - s->progress_ms >= STALL_MS;
+}
+
+static void log_change(struct replica *r, uint64_t commit)
+{
+    struct standing *s = &r->standing;
+    uint64_t now = replica_now_ms(r);
+    bool behind = s->stalled || (now >= s->current_until_ms && now >= s->catch_up_until_ms);
+
+    if (behind && !s->behind_logged) {
+        report(r->options.driver.reporter, LEVEL_WARN, "consensus",
+               s->stalled ? "this node is stalled: it is unready, and refuses writes"
+                          : "this node is far behind the leader: it is unready, and refuses writes",
+               "node=%llu applied_index=%llu commit_index=%llu remedy=\"none while it catches up "
+               "or copies the store; otherwise check this node's disk\"",
+               (unsigned long long)r->options.driver.id, (unsigned long long)r->applied,
+               (unsigned long long)commit);
+    } else if (!behind && s->behind_logged) {
+        report(r->options.driver.reporter, LEVEL_INFO, "consensus", "this node has caught up",
+               "node=%llu applied_index=%llu", (unsigned long long)r->options.driver.id,
+               (unsigned long long)r->applied);
+    }
+    s->behind_logged = behind;
+}
+
+void replica_judge_standing(struct replica *r)
+{
+    struct standing *s = &r->standing;
+    struct commit_news news = {0};
+    bool has_leader = driver_commit_news(r->driver, &news);
+
+    if (has_leader) {
+        if (news.as_of_ms >= s->heard_ms + patience_ms(r)) {
+            s->catch_up_until_ms = news.as_of_ms + CATCH_UP_MS;
+        }
+        s->heard_ms = news.as_of_ms;
+        add_mark(s, &news);
+    }
+    s->sole_voter = news.sole_voter;
+    pass_marks(r);
+    judge_stall(r, news.commit);
+    if (has_leader) {
+        log_change(r, news.commit);
+    }
+}
+
+void replica_standing_view(const struct replica *r, struct gate_view *view)
+{
+    const struct standing *s = &r->standing;
+    enum { LONG_AGO_MS = 1 };
+
+    view->stalled = s->stalled;
+    view->catch_up_until_ms = s->stalled ? 0 : s->catch_up_until_ms;
+    if (s->stalled || s->current_until_ms == 0) {
+        view->behind_at_ms = LONG_AGO_MS;
+    } else {
+        /* Nothing is committed without a sole voter, however long its loop is away. */
+        view->behind_at_ms = s->sole_voter ? 0 : s->current_until_ms;
+    }
+}
