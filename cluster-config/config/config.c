@@ -70,6 +70,7 @@ static const struct config_key keys[] = {
     {"cache_bytes", KIND_SIZE, AT(cache_bytes), MIB, 1024 * GIB, "256MiB"},
     {"reports", KIND_FLAG, AT(reports), 0, 0, "yes"},
     {"disk_reserve", KIND_SIZE, AT(disk_reserve_bytes), MIB, 1024 * GIB, "256MiB"},
+    {"disk_stall_timeout", KIND_DURATION, AT(disk_stall_timeout_ms), 0, 86400000, "60s"},
     {"log_level", KIND_LEVEL, AT(log_level), 0, 0, "info"},
 };
 enum { KEYS = sizeof keys / sizeof keys[0] };

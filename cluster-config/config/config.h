@@ -93,12 +93,13 @@ struct florin_config {
     uint64_t checkpoint_bytes_hard;
     uint32_t checkpoint_interval_ms;
     uint32_t scrub_interval_ms;
-    uint64_t copy_rate;          /* bytes a second of a state on its way to another node */
-    uint64_t store_map_bytes;    /* 0: auto */
-    uint64_t players_bytes;      /* of players and balances in memory */
-    uint64_t cache_bytes;        /* of log entries */
-    bool reports;                /* maintain the read model and serve /v1/reports */
-    uint64_t disk_reserve_bytes; /* of free space, under which writes are refused */
+    uint32_t disk_stall_timeout_ms; /* 0: never */
+    uint64_t copy_rate;             /* bytes a second of a state on its way to another node */
+    uint64_t store_map_bytes;       /* 0: auto */
+    uint64_t players_bytes;         /* of players and balances in memory */
+    uint64_t cache_bytes;           /* of log entries */
+    bool reports;                   /* maintain the read model and serve /v1/reports */
+    uint64_t disk_reserve_bytes;    /* of free space, under which writes are refused */
 
     enum level log_level;
 };

@@ -56,7 +56,9 @@ int value_duration(struct slice text, uint64_t *out_ms)
 {
     uint64_t v;
 
-    if (value_with_unit(text, duration_units, &v) != 0) {
+    if (slice_is(text, "0")) {
+        v = 0;
+    } else if (value_with_unit(text, duration_units, &v) != 0) {
         return -1;
     }
     *out_ms = v;

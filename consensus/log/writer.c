@@ -5,6 +5,7 @@
 
 #include <assert.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,6 +28,8 @@ struct writer {
     pthread_t thread;
 
     struct storage_write *own; /* the loop's, which waits for writer_perform_own; or NULL */
+
+    atomic_uint_fast64_t began_us; /* of the write under way; 0: there is none */
 
     pthread_mutex_t lock; /* guards all below */
     pthread_cond_t changed;
@@ -100,6 +103,7 @@ static int writer_perform(struct writer *w, const struct storage_write *first,
     uint64_t start = monotonic_us(), took_us;
     const struct storage_write *at = first;
 
+    atomic_store(&w->began_us, start);
     for (;;) {
         if (storage_perform(w->options.log, at, fault) != 0) {
             return -1;
@@ -109,11 +113,12 @@ static int writer_perform(struct writer *w, const struct storage_write *first,
         }
         at = at->next;
     }
+    if (first->kind == STORAGE_ENTRIES && log_sync(w->options.log, fault) != 0) {
+        return -1;
+    }
+    atomic_store(&w->began_us, 0);
     if (first->kind != STORAGE_ENTRIES) {
         return 0;
-    }
-    if (log_sync(w->options.log, fault) != 0) {
-        return -1;
     }
     took_us = monotonic_us() - start;
     pressure_note(w->options.pressure, took_us, start + took_us);
@@ -269,8 +274,16 @@ struct storage_write *writer_drain_done(struct writer *w)
     return done;
 }
 
+uint64_t writer_sync_age_us(const struct writer *w)
+{
+    uint64_t began_us = atomic_load(&w->began_us);
+
+    return began_us == 0 ? 0 : monotonic_us() - began_us;
+}
+
 void writer_status(struct writer *w, struct cluster_status *status)
 {
+    status->sync_age_us = writer_sync_age_us(w);
     status->log_bytes_written = log_bytes_written(w->options.log);
     pthread_mutex_lock(&w->lock);
     status->log_syncs = w->syncs;
@@ -304,10 +317,9 @@ int writer_open(struct writer **writer, const struct writer_options *options, st
     return 0;
 }
 
-void writer_close(struct writer *w, struct storage_write **left)
+void writer_finish(struct writer *w)
 {
-    *left = NULL;
-    if (w == NULL) {
+    if (w->stopping) { /* only this thread sets it */
         return;
     }
     writer_give_own(w);
@@ -316,6 +328,15 @@ void writer_close(struct writer *w, struct storage_write **left)
     pthread_cond_signal(&w->changed);
     pthread_mutex_unlock(&w->lock);
     pthread_join(w->thread, NULL);
+}
+
+void writer_close(struct writer *w, struct storage_write **left)
+{
+    *left = NULL;
+    if (w == NULL) {
+        return;
+    }
+    writer_finish(w);
     *w->done.tail = w->queued.head; /* empty, but after a failure */
     *left = w->done.head;
     pthread_cond_destroy(&w->changed);

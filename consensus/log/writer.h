@@ -50,11 +50,17 @@ void writer_give_own(struct writer *w);
  * again. One thread at a time, normally the loop's. */
 struct storage_write *writer_drain_done(struct writer *w);
 
-/* Fills log_bytes_written, log_syncs and sync_latency (one write and sync of entries). Any thread.
- */
+/* How long the write under way has taken so far; 0: there is none. Any thread. */
+uint64_t writer_sync_age_us(const struct writer *w);
+
+/* Fills log_bytes_written, log_syncs, sync_age_us and sync_latency (one write and sync of entries).
+ * Any thread. */
 void writer_status(struct writer *w, struct cluster_status *status);
 
-/* Finishes what is queued (unless the log broke), stops the thread, frees the writer. *left gets
+/* Finishes what is queued (unless the log broke), and stops the thread. Loop thread. */
+void writer_finish(struct writer *w);
+
+/* Does writer_finish unless that was done, and frees the writer. *left gets
  * every write not drained: those done first, then, after a failure, those not done; the caller
  * owns them. NULL is fine for w. */
 void writer_close(struct writer *w, struct storage_write **left);

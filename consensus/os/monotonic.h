@@ -14,4 +14,13 @@ static inline uint64_t monotonic_us(void)
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
+/* The end of a timed wait on CLOCK_MONOTONIC. */
+static inline struct timespec monotonic_in_ms(uint64_t ms)
+{
+    uint64_t us = monotonic_us() + ms * 1000;
+
+    return (struct timespec){.tv_sec = (time_t)(us / 1000000),
+                             .tv_nsec = (long)(us % 1000000) * 1000};
+}
+
 #endif

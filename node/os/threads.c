@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 enum {
-    /* The log writer, the checkpointer, the cache loader and libuv's four. */
-    EARLY_THREADS = 7,
+    /* The log writer, its watch, the checkpointer, the cache loader and libuv's four. */
+    EARLY_THREADS = 8,
     /* Eight start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot,
      * the scrub and the cache loader up to eight together. */
     LATE_THREADS = 24,

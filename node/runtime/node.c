@@ -97,7 +97,13 @@ static int open_log(struct node *n, struct fault *fault)
         .hold_bytes = n->config.archive_hold_bytes,
         .drill = n->keeper.restoration.drill,
     });
-    return writer_open(&n->writer, &writer, fault);
+    if (writer_open(&n->writer, &writer, fault) != 0) {
+        return -1;
+    }
+    const struct disk_watch_options watch = {n->writer, n->reporter, n->config.node_id,
+                                             n->config.disk_stall_timeout_ms};
+
+    return disk_watch_start(&n->disk_watch, &watch, fault);
 }
 
 static int open_machine(struct node *n, struct fault *fault)
@@ -461,8 +467,10 @@ void node_close(struct node *n)
     read_model_connect(n->reports, NULL);
     api_server_stop(n->api);
     read_model_free(n->reports);
-    vault_close(n->vault);       /* ... and has left */
-    writer_close(n->writer, &w); /* what was queued is durable now */
+    vault_close(n->vault);    /* ... and has left */
+    writer_finish(n->writer); /* what was queued is durable now */
+    disk_watch_stop(&n->disk_watch);
+    writer_close(n->writer, &w);
     while (w != NULL) {
         struct storage_write *next = w->next;
         driver_release_write(w);

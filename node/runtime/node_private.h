@@ -13,6 +13,7 @@
 #include "node/datadir/lineage.h"
 #include "node/tasks/bonus_timer.h"
 #include "node/tasks/checkpointer.h"
+#include "node/tasks/disk_watch.h"
 #include "node/tasks/genesis.h"
 #include "node/tasks/initial_level.h"
 #include "node/tasks/inquiries.h"
@@ -62,6 +63,7 @@ struct node {
     struct disk disk;
     struct log *log;
     struct writer *writer;
+    struct disk_watch disk_watch;
     struct machine *machine;
     struct prefetch *prefetch; /* what its commands will need */
     struct binding binding;

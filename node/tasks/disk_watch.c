@@ -1,0 +1,70 @@
+/* pthread_setname_np, sem_clockwait */
+#define _GNU_SOURCE
+
+#include "node/tasks/disk_watch.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "consensus/os/monotonic.h"
+#include "node/os/fatal.h"
+
+enum { LOOK_EVERY_MS = 250, LOG_AFTER_MS = 2000, LOG_EVERY_MS = 10000 };
+
+static bool stops_within_a_look(struct disk_watch *watch)
+{
+    struct timespec until = monotonic_in_ms(LOOK_EVERY_MS);
+
+    return sem_clockwait(&watch->stop, CLOCK_MONOTONIC, &until) == 0;
+}
+
+static void *run(void *context)
+{
+    struct disk_watch *watch = context;
+    const struct disk_watch_options *o = &watch->options;
+    uint64_t quiet_until_us = 0, seen_ms = 0;
+
+    pthread_setname_np(pthread_self(), "disk-watch");
+    while (!stops_within_a_look(watch)) {
+        uint64_t age_ms = writer_sync_age_us(o->writer) / 1000;
+
+        /* A process that was frozen in the middle of a write has seen no hung disk. */
+        seen_ms = age_ms < seen_ms + LOOK_EVERY_MS ? age_ms : seen_ms + LOOK_EVERY_MS;
+        if (o->timeout_ms != 0 && seen_ms >= o->timeout_ms) {
+            report(o->reporter, LEVEL_ERROR, "node",
+                   "the disk has not finished a sync within disk_stall_timeout: the node exits",
+                   "node=%" PRIu64 " waited_ms=%" PRIu64
+                   " remedy=\"repair this node's disk, then start the node again\"",
+                   o->node_id, age_ms);
+            _exit(EXIT_DISK_STALL); /* an orderly stop would wait for that disk */
+        }
+        if (age_ms >= LOG_AFTER_MS && monotonic_us() >= quiet_until_us) {
+            quiet_until_us = monotonic_us() + LOG_EVERY_MS * UINT64_C(1000);
+            report(o->reporter, LEVEL_WARN, "node", "the disk has not finished a sync of the log",
+                   "node=%" PRIu64 " waited_ms=%" PRIu64 " remedy=\"check this node's disk\"",
+                   o->node_id, age_ms);
+        }
+    }
+    return NULL;
+}
+
+int disk_watch_start(struct disk_watch *watch, const struct disk_watch_options *options,
+                     struct fault *fault)
+{
+    watch->options = *options;
+    sem_init(&watch->stop, 0, 0);
+    int error = pthread_create(&watch->thread, NULL, run, watch);
+
+    return error == 0
+               ? 0
+               : fault_set(fault, "can't start the disk-watch thread: %s; raise the task limit",
+                           strerror(error));
+}
+
+void disk_watch_stop(struct disk_watch *watch)
+{
+    sem_post(&watch->stop);
+    pthread_join(watch->thread, NULL);
+    sem_destroy(&watch->stop);
+}
