@@ -105,9 +105,10 @@ enum ticket_result gate_submit(struct gate *g, struct ticket *t, unsigned timeou
  * refusal, and nothing is kept. Any thread. */
 enum ticket_result gate_hand_in(struct gate *g, struct ticket *t, unsigned timeout_ms);
 
-/* True when a ticket with commands or a question would be refused now, as RESULT_OVERLOADED: asked
- * before work is put into one. Counts it as refused. Any thread, no waiting. */
-bool gate_refuses(struct gate *g);
+/* True when this principal's ticket with commands or a question would be refused now, as
+ * RESULT_OVERLOADED: asked before work is put into one. Counts it as refused. Any thread, no
+ * waiting. */
+bool gate_refuses(struct gate *g, uint32_t principal);
 
 /* What every answer's headers need; any thread, no waiting. */
 struct gate_view {

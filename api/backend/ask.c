@@ -146,6 +146,7 @@ struct ticket *ask_question(enum ticket_kind kind, const struct query *q, const 
     query_encode(q, &t->in);
     ticket_name(t, asker->name);
     t->exempt = asker->exempt;
+    t->principal = asker->principal;
     return t;
 }
 

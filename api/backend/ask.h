@@ -23,7 +23,8 @@ int commands_append(const struct command *c, struct bytes *frames, struct proble
 struct asker {
     const char *name; /* the request's, for the nodes' logs; may be empty */
     unsigned timeout_ms;
-    bool exempt; /* as of a ticket */
+    bool exempt; /* these two as in a ticket */
+    uint32_t principal;
 };
 
 /* A ticket that asks the question, and, once it is done, its answer, which borrows from it: 0, or

@@ -11,6 +11,7 @@
 #include "api/codec/time.h"
 #include "api/request/route.h"
 #include "api/shard/shards.h"
+#include "statemachine/base/crc32c.h"
 
 enum { LARGE_BODY = 32 * 1024, NS_PER_MS = 1000000 };
 
@@ -194,6 +195,11 @@ static int wrong_role(struct exchange *x, unsigned roles)
     return problem_set(&x->problem, PROBLEM_FORBIDDEN,
                        "This call needs the role %s. This key's role is %s.", names,
                        role_name(x->who.role));
+}
+
+uint32_t exchange_principal(const struct exchange *x)
+{
+    return crc32c(0, x->who.name, strlen(x->who.name));
 }
 
 int exchange_authorize(struct exchange *x, unsigned roles)

@@ -196,6 +196,9 @@ bool exchange_client_left(const struct exchange *x);
 /* Finds out who asks, by the request's headers: 0 and x->who, or -1 and the problem. */
 int exchange_authenticate(struct exchange *x);
 
+/* The caller as a ticket's `principal`: the same number on every node and shard. */
+uint32_t exchange_principal(const struct exchange *x);
+
 /* 0 if the caller's role is among `roles` (bits 1 << enum role) and its scopes cover the route, or
  * -1 with 403. */
 int exchange_authorize(struct exchange *x, unsigned roles);

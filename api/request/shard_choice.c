@@ -11,9 +11,10 @@
 
 struct shard_call routing_call(struct exchange *x)
 {
-    return (struct shard_call){x->api->shards, x->topology, x->request_id,
-                               time_steady_us() + UINT64_C(1000) * x->timeout_ms,
-                               .problem = &x->problem};
+    return (struct shard_call){
+        x->api->shards,         x->topology,
+        x->request_id,          time_steady_us() + UINT64_C(1000) * x->timeout_ms,
+        .problem = &x->problem, .principal = exchange_principal(x)};
 }
 
 /* Keeps what a preparatory call has learned, and deducts its time from the request's. */
@@ -207,6 +208,7 @@ int routing_command(struct exchange *x, struct command *c)
 int routing_submit(struct exchange *x, struct ticket *t)
 {
     if (x->topology == NULL) {
+        t->principal = exchange_principal(x);
         return ask_submit(x->api->gate, t, x->timeout_ms, &x->problem);
     }
     struct shard_call call = routing_call(x);
@@ -231,7 +233,7 @@ int routing_submit_many(struct exchange *x, struct ticket *t, bool creates)
 int routing_query(struct exchange *x, enum ticket_kind kind, const struct query *q, bool exempt,
                   struct ticket **held, struct answer *a)
 {
-    const struct asker asker = {x->request_id, x->timeout_ms, exempt};
+    const struct asker asker = {x->request_id, x->timeout_ms, exempt, exchange_principal(x)};
 
     if (x->topology == NULL) {
         return ask_query(x->api->gate, kind, q, &asker, held, a, &x->problem);

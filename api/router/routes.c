@@ -142,13 +142,13 @@ static bool is_get(const struct route *r)
     return strcmp(r->method, "GET") == 0;
 }
 
-/* Before anything is worked out: a refusal has to be cheap. Questions, and what operators do, come
+/* As soon as the caller is known: a refusal has to be cheap. Questions, and what operators do, come
  * as far as the gate: questions of this node's own state need no room there, and operators mend. */
 static int check_room(struct exchange *x, const struct route *r)
 {
     /* With shards, the request may never reach this node's queue. */
     if (x->topology != NULL || is_get(r) || (r->roles & (1U << ROLE_OPERATOR)) != 0 ||
-        !gate_refuses(x->api->gate)) {
+        !gate_refuses(x->api->gate, exchange_principal(x))) {
         return 0;
     }
     return problem_set(&x->problem, PROBLEM_OVERLOADED, "%s", "");
@@ -210,7 +210,7 @@ static int read_body(struct exchange *x, const struct route *r)
 /* All that comes before the handler, in this order. */
 static int admit(struct exchange *x, const struct route *r)
 {
-    return read_timeout(x) == 0 && check_room(x, r) == 0 && check_credentials(x, r) == 0 &&
+    return read_timeout(x) == 0 && check_credentials(x, r) == 0 && check_room(x, r) == 0 &&
                    check_query(x, r) == 0 && read_body(x, r) == 0
                ? 0
                : -1;

@@ -190,11 +190,13 @@ static const char *check_ticket(struct rpc *r, const struct shard_call *call,
 static void serve_ticket(struct rpc *r, const struct shard_call *call)
 {
     struct ticket *t = ticket_new(r->header.kind);
+    const char *turn = exchange_header(r->x, RPC_PRINCIPAL_HEADER);
 
     bytes_append(&t->in, r->body.base, r->body.len);
     t->n_commands = r->header.n_commands;
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
+    t->principal = turn == NULL ? 0 : (uint32_t)strtoul(turn, NULL, 16);
     ticket_name(t, call->request_id);
     const char *reason = check_ticket(r, call, t);
 

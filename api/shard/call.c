@@ -144,6 +144,7 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     bool local = shard == SHARD_LOCAL || call->topology == NULL ||
                  (shard == call->topology->self && call->probed.len == 0);
 
+    t->principal = call->principal;
     if (local && fence_prepare(call, t) != 0) {
         return -1;
     }
@@ -161,6 +162,7 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
         .header = {RPC_TICKET, (t->urgent ? RPC_URGENT : 0U) | (t->exempt ? RPC_EXEMPT : 0U),
                    .kind = t->kind, .n_commands = t->n_commands},
         .body = slice_of_bytes(&t->in),
+        .principal = t->principal,
         .receive = receive_result,
         .context = t,
     };

@@ -211,7 +211,6 @@ static struct connection *connection_new(const struct rpc_client *client, unsign
     curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, 0L);
     curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
-    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, client->headers);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
     curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, on_send);
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
@@ -254,7 +253,11 @@ static CURLcode transfer(struct attempt *a, CURL *curl, long left_ms)
     struct rpc_call *call = a->call;
     struct bytes header = {0}, request = {0};
     char url[SHARD_URL_MAX + sizeof RPC_PATH];
+    char turn[sizeof RPC_PRINCIPAL_HEADER ": ffffffff"];
+    struct curl_slist headers = {turn, a->client->headers};
 
+    snprintf(turn, sizeof turn, RPC_PRINCIPAL_HEADER ": %x", call->principal);
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, &headers);
     call->header.sent_at_ms = time_now_ms();
     call->header.timeout_ms = (uint32_t)(left_ms - at_most(left_ms / 8, RESPONSE_MARGIN_MS));
     rpc_header_encode(&call->header, &header);

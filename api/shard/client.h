@@ -32,6 +32,7 @@ struct rpc_call {
     struct slice endpoints;
     struct rpc_header header; /* the client fills in the times */
     struct slice body;
+    uint32_t principal;   /* as in a ticket */
     uint64_t deadline_us; /* time_steady_us */
     bool long_running;    /* once the node has accepted it, it may outlast the deadline */
     /* Receives each data frame; false aborts. A call that has delivered data is not retried. */

@@ -10,6 +10,9 @@
 #include "statemachine/types/shard/shard.h"
 
 #define RPC_PATH "/shard/v1"
+/* An HTTP header with a ticket's `principal`, in hexadecimal. It is outside the encrypted header,
+ * because earlier releases reject a longer one. It decides only whose turn the ticket takes. */
+#define RPC_PRINCIPAL_HEADER "Florin-Turn"
 
 /* Reasons for RPC_DECLINED. The caller tells them apart by their text, so it must not change. */
 #define RPC_CLOCK_TEXT       "its clock differs from this node's by more than a minute"

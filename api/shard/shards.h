@@ -64,6 +64,7 @@ struct shard_call {
     struct slice probed;   /* if given, the only endpoint to try, once and on a new connection */
     enum rpc_cause *cause; /* if given, receives why a call to another shard failed */
     struct rpc_cancel cancel;
+    uint32_t principal; /* for its tickets */
 };
 
 /* This node's own shard, even in an unsharded cluster. */

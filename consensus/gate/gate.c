@@ -13,7 +13,9 @@
 #include <time.h>
 
 #include "consensus/gate/admission.h"
+#include "consensus/gate/shares.h"
 #include "consensus/gate/ticket.h"
+#include "consensus/os/monotonic.h"
 
 struct gate {
     struct gate_options options;
@@ -30,6 +32,7 @@ struct gate {
     atomic_uint_fast64_t bytes;
     atomic_uint_fast64_t refused;
     struct admission admission;
+    struct shares shares; /* of the tickets that are not exempt */
     /* What gate_publish said last. Every request asks, so it costs no lock: each value by itself is
      * one that was published. */
     struct {
@@ -135,19 +138,24 @@ static uint64_t under_way(const struct gate *g)
     return tickets > exempt ? tickets - exempt : 0;
 }
 
+static bool admits(const struct gate *g, uint32_t principal)
+{
+    return admission_admits(&g->admission, under_way(g)) ||
+           shares_admit(&g->shares, principal, atomic_load(&g->admission.limit));
+}
+
 static bool has_room(const struct gate *g, const struct ticket *t)
 {
     uint64_t tickets = atomic_load(&g->tickets);
 
     return tickets < g->options.max_tickets &&
            atomic_load(&g->bytes) + t->in.len <= g->options.max_bytes &&
-           (is_exempt(t) || admission_admits(&g->admission, under_way(g)));
+           (is_exempt(t) || admits(g, t->principal));
 }
 
-bool gate_refuses(struct gate *g)
+bool gate_refuses(struct gate *g, uint32_t principal)
 {
-    if (atomic_load(&g->tickets) < g->options.max_tickets &&
-        admission_admits(&g->admission, under_way(g))) {
+    if (atomic_load(&g->tickets) < g->options.max_tickets && admits(g, principal)) {
         return false;
     }
     atomic_fetch_add(&g->refused, 1);
@@ -161,6 +169,8 @@ static enum ticket_result put(struct gate *g, struct ticket *t, unsigned timeout
 
     t->p->handed_in_ms = g->options.now_ms(g->options.context);
     t->p->deadline_ms = t->p->handed_in_ms + timeout_ms;
+    t->p->principal = t->principal;
+    t->p->commands = t->n_commands > 0 ? t->n_commands : 1;
     t->next = NULL;
 
     pthread_mutex_lock(&g->lock);
@@ -181,6 +191,7 @@ static enum ticket_result put(struct gate *g, struct ticket *t, unsigned timeout
             atomic_fetch_add(&g->exempt, 1);
         } else {
             admission_note(&g->admission, under_way(g));
+            shares_add(&g->shares, t->p->principal, t->p->commands);
         }
         atomic_fetch_add(&g->bytes, t->in.len);
     }
@@ -257,18 +268,11 @@ enum ticket_result gate_submit(struct gate *g, struct ticket *t, unsigned timeou
 {
     struct ticket_private *p = t->p;
     enum ticket_result result = gate_hand_in(g, t, timeout_ms);
-    struct timespec until;
 
     if (result != RESULT_OK) {
         return result;
     }
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += (time_t)(timeout_ms / 1000);
-    until.tv_nsec += (long)(timeout_ms % 1000) * 1000000L;
-    if (until.tv_nsec >= 1000000000L) {
-        until.tv_sec++;
-        until.tv_nsec -= 1000000000L;
-    }
+    struct timespec until = monotonic_in_ms(timeout_ms);
 
     while (sem_clockwait(&p->done, CLOCK_MONOTONIC, &until) != 0 && errno == EINTR) {
     }
@@ -282,6 +286,8 @@ static void leave_gate(struct ticket *t)
 
     if (is_exempt(t)) {
         atomic_fetch_sub(&g->exempt, 1);
+    } else {
+        shares_remove(&g->shares, t->p->principal, t->p->commands);
     }
     atomic_fetch_sub(&g->tickets, 1);
     atomic_fetch_sub(&g->bytes, t->in.len);

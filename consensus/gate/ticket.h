@@ -17,7 +17,8 @@ struct ticket_private {
     bool entered; /* when abandoned: had it entered? */
     atomic_int references;
     uint64_t handed_in_ms, deadline_ms;
-    struct gate *gate; /* to give its place back; NULL before it was handed in */
+    uint32_t principal, commands; /* as counted in the shares */
+    struct gate *gate;            /* to give its place back; NULL before it was handed in */
 };
 
 #endif

@@ -18,12 +18,17 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->health.lags[i].id);
         bytes_append_u64(out, a->health.lags[i].entries);
     }
-    if (a->api_url.len > 0 || a->health.archived_ms != 0) {
+    if (a->api_url.len > 0 || a->health.archived_ms != 0 || a->probe.sent_us != 0) {
         bytes_append_u8(out, (uint8_t)a->api_url.len);
         bytes_append(out, a->api_url.base, a->api_url.len);
     }
-    if (a->health.archived_ms != 0) {
+    if (a->health.archived_ms != 0 || a->probe.sent_us != 0) {
         bytes_append_u64(out, a->health.archived_ms);
+    }
+    if (a->probe.sent_us != 0) {
+        bytes_append_u64(out, a->probe.sent_us);
+        bytes_append_u64(out, a->probe.echo_us);
+        bytes_append_u64(out, a->probe.held_us);
     }
 }
 
@@ -53,6 +58,15 @@ static struct slice decode_url(struct cursor *in)
     return valid ? url : slice_of("");
 }
 
+static struct link_probe decode_probe(struct cursor *in)
+{
+    struct link_probe probe = {.sent_us = cursor_u64(in)};
+
+    probe.echo_us = cursor_u64(in);
+    probe.held_us = cursor_u64(in);
+    return in->failed ? (struct link_probe){0} : probe;
+}
+
 bool advertisement_decode(struct slice frame, struct advertisement *a)
 {
     struct cursor in = cursor_of(frame.base, frame.len);
@@ -65,8 +79,10 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
 
     a->health = decode_health(&optional);
     a->api_url = a->health.known ? decode_url(&optional) : slice_of("");
+    a->probe = (struct link_probe){0};
     if (a->health.known && !optional.failed) {
         a->health.archived_ms = cursor_u64(&optional);
+        a->probe = decode_probe(&optional);
     }
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);

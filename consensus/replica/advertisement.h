@@ -1,7 +1,7 @@
 /* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
  * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
- * come u8 length and its API's URL, and then u64 `archived_ms`. Later releases may append fields.
- * Pure; any thread. */
+ * come u8 length and its API's URL, then u64 `archived_ms`, and then the three u64 of a probe.
+ * Later releases may append fields. Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
@@ -18,11 +18,19 @@ struct peer_health {
     } lags[STATUS_MEMBERS_MAX];
 };
 
+/* Measures a round trip. Each time is on the monotonic clock of the node that took it. */
+struct link_probe {
+    uint64_t sent_us; /* 0: there is no probe */
+    uint64_t echo_us; /* the sent_us of the addressee's last probe; 0: none has come */
+    uint64_t held_us; /* how long ago that probe came */
+};
+
 struct advertisement {
     uint8_t max_level;
     struct slice version; /* a valid id, shorter than STATUS_VERSION_MAX */
     struct peer_health health;
     struct slice api_url; /* printable ASCII, shorter than STATUS_URL_MAX; or empty */
+    struct link_probe probe;
 };
 
 void advertisement_encode(const struct advertisement *a, struct bytes *out);

@@ -112,6 +112,15 @@ void forward_names(struct cursor *items, uint32_t count, struct cursor *names)
     }
 }
 
+struct cursor forward_principals(struct cursor names, uint32_t count)
+{
+    while (count-- > 0 && !names.failed) {
+        cursor_u8(&names);
+        cursor_take(&names, cursor_u8(&names));
+    }
+    return names;
+}
+
 static int take_name(struct cursor *names, struct forward *f)
 {
     uint8_t bits, len;

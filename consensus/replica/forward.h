@@ -3,9 +3,9 @@
  *
  * Version 1, little-endian. Forward: u8 version, u32 count, then each u64 request, u8 kind, u32
  * timeout_ms, u32 commands, u32 length, bytes; behind them all, for each again, in the same order:
- * u8 bits (1: urgent), u8 length, name. Nodes of before the names do not look behind the last
- * request, and send nothing there. Result: u8 version, u32 count, then each u64
- * request, u8 status, u32 length, bytes. */
+ * u8 bits (1: urgent), u8 length, name. Behind those, for each again: u32 principal. Older nodes
+ * neither send nor read the principals, and the oldest not even the names. Result: u8 version, u32
+ * count, then each u64 request, u8 status, u32 length, bytes. */
 #ifndef FLORIN_FORWARD_H
 #define FLORIN_FORWARD_H
 
@@ -53,6 +53,8 @@ void forward_result_append(struct bytes *frame, const struct forward_result *r);
 int forward_begin(struct slice frame, struct cursor *c, uint32_t *count, struct fault *fault);
 void forward_names(struct cursor *items, uint32_t count, struct cursor *names);
 int forward_next(struct cursor *c, struct cursor *names, struct forward *f, struct fault *fault);
+/* The principals behind `count` names. If the sender sent none, cursor_u32 returns zeros. */
+struct cursor forward_principals(struct cursor names, uint32_t count);
 int forward_result_next(struct cursor *c, struct forward_result *r, struct fault *fault);
 
 #endif

@@ -12,6 +12,11 @@ uint64_t replica_now_ms(const struct replica *r)
     return r->options.clock.now_ms(r->options.clock.impl);
 }
 
+uint64_t replica_now_us(const struct replica *r)
+{
+    return r->options.clock.now_us(r->options.clock.impl);
+}
+
 /* ---- open, close ---- */
 
 /* A leader may still answer what the life before this one forwarded, over the new connection: were
@@ -124,6 +129,7 @@ void replica_close(struct replica *r)
     bytes_release(&r->entry);
     bytes_release(&r->scratch);
     bytes_release(&r->names);
+    bytes_release(&r->principals);
     free(r);
 }
 
@@ -233,7 +239,7 @@ static bool commands_whole(const struct ticket *t)
     return !c.failed && n > 0 && n == t->n_commands && n <= ENTRY_COMMANDS_MAX;
 }
 
-static int take_ticket(struct replica *r, struct ticket *t, struct fault *fault)
+static void take_ticket(struct replica *r, struct ticket *t)
 {
     struct work *w = work_new(r, t->kind);
     struct member_change change;
@@ -243,6 +249,7 @@ static int take_ticket(struct replica *r, struct ticket *t, struct fault *fault)
     w->deadline_ms = ticket_deadline_ms(t);
     w->n_commands = t->n_commands;
     w->urgent = t->urgent;
+    w->principal = t->principal;
     work_inspect(r, w);
     if (w->kind == TICKET_STALE_QUERY && work_above_level(r, w)) {
         w->kind = TICKET_QUERY; /* this node may lag behind the activation */
@@ -253,43 +260,40 @@ static int take_ticket(struct replica *r, struct ticket *t, struct fault *fault)
         replica_status(r, (struct cluster_status *)t->out.base);
         t->out.len = sizeof(struct cluster_status);
         work_finish(r, w, RESULT_OK);
-        return 0;
+        return;
     case TICKET_STALE_QUERY:
-        return replica_answer_query(r, w, fault);
+        work_move(r, w, WORK_DUE);
+        return;
     case TICKET_TRANSFER:
         bytes_append_u64(&w->in, t->target);
         break;
     case TICKET_COMMANDS:
         if (!commands_whole(t)) {
             work_finish(r, w, RESULT_MALFORMED);
-            return 0;
+            return;
         }
         break;
     case TICKET_MEMBER:
         if (member_change_decode(work_in(w), &change, &why) != 0) {
             work_finish(r, w, RESULT_MALFORMED);
-            return 0;
+            return;
         }
         break;
     case TICKET_QUERY:
         break;
     }
     w->rest = cursor_of(work_in(w).base, work_in(w).len);
-    return 0;
 }
 
-static int take_tickets(struct replica *r, struct fault *fault)
+static void take_tickets(struct replica *r)
 {
     struct ticket *t = gate_drain(r->options.gate);
 
     while (t != NULL) {
         struct ticket *next = t->next;
-        if (take_ticket(r, t, fault) != 0) {
-            return -1;
-        }
+        take_ticket(r, t);
         t = next;
     }
-    return 0;
 }
 
 /* ---- the pump ---- */
@@ -336,9 +340,11 @@ int replica_pump(struct replica *r, bool *again, struct fault *fault)
         }
     }
     replica_gather(r);
-    if (driver_tick(r->driver, replica_now_ms(r), fault) != 0 ||
-        (!replica_gathers(r) && take_tickets(r, fault) != 0)) {
+    if (driver_tick(r->driver, replica_now_ms(r), fault) != 0) {
         return -1;
+    }
+    if (!replica_gathers(r)) {
+        take_tickets(r);
     }
     track_leadership(r);
     work_sweep(r);

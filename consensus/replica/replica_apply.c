@@ -8,6 +8,8 @@
 
 /* Entries, or commands, in one go; then the loop looks after its peers before the next ones. */
 enum { APPLY_BUDGET = 32, APPLY_BUDGET_COMMANDS = 2048 };
+/* After so long, a turn of the loop starts no further entry; and likewise no further query. */
+enum { SLICE_US = 4000 };
 
 /* Runs one command; the outcome lands in the waiting work's `out` as a frame, without a copy. */
 static int apply_command(struct replica *r, uint64_t index, uint64_t time_ms, struct slice command,
@@ -31,7 +33,6 @@ static int apply_command(struct replica *r, uint64_t index, uint64_t time_ms, st
         for (i = 0; i < 4; i++) {
             out->base[at + i] = (uint8_t)(len >> (8 * i));
         }
-        w->answered++;
     }
     r->counters.commands_applied++;
     return 0;
@@ -94,13 +95,15 @@ static int apply_commands(struct replica *r, const struct log_entry *e, struct g
 
 static void answer_group(struct replica *r, struct group *g)
 {
-    uint64_t took_us = r->options.clock.now_us(r->options.clock.impl) - g->proposed_us;
+    uint64_t took_us = replica_now_us(r) - g->proposed_us;
     size_t i;
 
     status_histogram_add(&r->counters.commit_latency, took_us);
     pressure_note(r->options.pressure, took_us, g->proposed_us + took_us);
     for (i = 0; i < g->n_parts; i++) {
         struct work *w = g->parts[i].work;
+
+        w->answered += g->parts[i].n;
         if (w->answered == w->n_commands) {
             work_finish(r, w, RESULT_OK);
         }
@@ -140,6 +143,7 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault)
     struct log_entry e;
     int budget = APPLY_BUDGET;
     uint64_t commands_before = r->counters.commands_applied;
+    uint64_t until_us = replica_now_us(r) + SLICE_US;
 
     if (MUTANT(&r->options.driver, MUTANT_APPLY_BY_COMMIT) && limit < r->applied) {
         r->applied = limit;
@@ -148,7 +152,7 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault)
         if (!fsm->ready(fsm->impl)) {
             return 0; /* the end of the checkpoint pumps again */
         }
-        if (budget-- == 0 ||
+        if (budget-- == 0 || (budget < APPLY_BUDGET - 1 && replica_now_us(r) >= until_us) ||
             r->counters.commands_applied - commands_before >= APPLY_BUDGET_COMMANDS) {
             *again = true;
             return 0;
@@ -195,7 +199,7 @@ void replica_announce(struct replica *r)
     }
 }
 
-int replica_answer_query(struct replica *r, struct work *w, struct fault *fault)
+static int answer_query(struct replica *r, struct work *w, struct fault *fault)
 {
     const struct fsm *fsm = &r->options.fsm;
     struct fault why;
@@ -215,6 +219,23 @@ int replica_answer_query(struct replica *r, struct work *w, struct fault *fault)
     return 0;
 }
 
+static int answer_due(struct replica *r, bool *again, struct fault *fault)
+{
+    const struct work_list *due = &r->places[WORK_DUE];
+    uint64_t until_us = due->n > 1 ? replica_now_us(r) + SLICE_US : 0;
+
+    while (due->first != NULL) {
+        if (answer_query(r, due->first, fault) != 0) { /* and it is gone */
+            return -1;
+        }
+        if (due->first != NULL && replica_now_us(r) >= until_us) {
+            *again = true;
+            break;
+        }
+    }
+    return 0;
+}
+
 int replica_answer_reads(struct replica *r, bool *again, struct fault *fault)
 {
     struct work *w = r->places[WORK_READING].first;
@@ -228,14 +249,12 @@ int replica_answer_reads(struct replica *r, bool *again, struct fault *fault)
                 work_restart(r, w);
                 *again = true;
             } else if (w->kind == TICKET_QUERY) {
-                if (replica_answer_query(r, w, fault) != 0) { /* and it is gone */
-                    return -1;
-                }
+                work_move(r, w, WORK_DUE);
             } else if (w->kind == TICKET_MEMBER && w->wait_index <= r->applied) {
                 replica_finish_change(r, w);
             }
         }
         w = next;
     }
-    return 0;
+    return answer_due(r, again, fault);
 }

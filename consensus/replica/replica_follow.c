@@ -31,6 +31,13 @@ void replica_recall(struct replica *r)
     }
 }
 
+static void begin_frame(struct replica *r)
+{
+    bytes_clear(&r->scratch);
+    bytes_clear(&r->names);
+    bytes_clear(&r->principals);
+}
+
 static void send_frame(struct replica *r, uint64_t leader, uint64_t first_request)
 {
     struct transport *t = &r->options.driver.transport;
@@ -41,6 +48,7 @@ static void send_frame(struct replica *r, uint64_t leader, uint64_t first_reques
         return;
     }
     bytes_append(&r->scratch, r->names.base, r->names.len);
+    bytes_append(&r->scratch, r->principals.base, r->principals.len);
     frame = (struct slice){(const char *)r->scratch.base, r->scratch.len};
     if (t->send(t->impl, leader, FRAME_FORWARD, frame)) {
         return;
@@ -75,8 +83,7 @@ void replica_follow(struct replica *r)
         return;
     }
     r->sent_to = leader; /* before the first frame: a later one may fail, its answers still come */
-    bytes_clear(&r->scratch);
-    bytes_clear(&r->names);
+    begin_frame(r);
     for (w = r->places[WORK_WAITING].first; w != NULL; w = next) {
         struct forward f = {
             .request = r->next_request,
@@ -99,6 +106,7 @@ void replica_follow(struct replica *r)
             f.timeout_ms = FORWARD_TIMEOUT_MAX_MS;
         }
         forward_append(&r->scratch, &r->names, &f);
+        bytes_append_u32(&r->principals, w->principal);
         w->sent_request = r->next_request++;
         w->sent_to = leader;
         n_commands += w->kind == TICKET_COMMANDS ? 1 : 0;
@@ -109,8 +117,7 @@ void replica_follow(struct replica *r)
             if (r->retry_at_ms != 0) {
                 break;
             }
-            bytes_clear(&r->scratch);
-            bytes_clear(&r->names);
+            begin_frame(r);
             first_request = r->next_request;
         }
     }
@@ -372,14 +379,16 @@ int replica_take_forward(struct replica *r, uint64_t peer, struct slice frame)
 {
     struct forward f;
     struct fault fault;
-    struct cursor c, names;
+    struct cursor c, names, principals;
     uint32_t count;
 
     if (forward_begin(frame, &c, &count, &fault) != 0) {
         return -1;
     }
     forward_names(&c, count, &names);
+    principals = forward_principals(names, count);
     while (count-- > 0) {
+        uint32_t principal = cursor_u32(&principals);
         struct work *w;
         enum forward_status status;
         if (forward_next(&c, &names, &f, &fault) != 1) {
@@ -397,6 +406,7 @@ int replica_take_forward(struct replica *r, uint64_t peer, struct slice frame)
         w->deadline_ms = w->taken_ms + f.timeout_ms;
         memcpy(w->name, f.name.base, f.name.len);
         w->urgent = f.urgent;
+        w->principal = principal;
         w->n_commands = f.n_commands;
         bytes_append(&w->in, f.bytes.base, f.bytes.len);
         w->rest = cursor_of(w->in.base, w->in.len);

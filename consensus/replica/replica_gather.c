@@ -11,14 +11,9 @@
  * takes all. */
 #include "consensus/replica/replica_private.h"
 
-static uint64_t now_us(const struct replica *r)
-{
-    return r->options.clock.now_us(r->options.clock.impl);
-}
-
 void replica_gather(struct replica *r)
 {
-    uint64_t now = now_us(r);
+    uint64_t now = replica_now_us(r);
 
     if (r->gather_until_us != 0) {
         r->gather_until_us = now < r->gather_until_us && !r->stopping ? r->gather_until_us : 0;
@@ -37,7 +32,7 @@ void replica_note_bundle(struct replica *r, uint64_t n)
 {
     if (n > 0) {
         r->bundle = n;
-        r->bundle_us = now_us(r);
+        r->bundle_us = replica_now_us(r);
     }
 }
 

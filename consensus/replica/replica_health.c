@@ -1,5 +1,5 @@
-/* Lets any node report every member's free disk space and replication lag, and the archive's
- * progress. The figures are for display only: no decision depends on them. They travel in
+/* Lets any node report every member's free disk space, replication lag and round trip, and the
+ * archive's progress. The figures are for display only: no decision depends on them. They travel in
  * advertisements (advertisement.h). */
 #include "consensus/replica/replica_private.h"
 
@@ -40,6 +40,26 @@ struct peer_health replica_health(const struct replica *r)
     return own_health(r, &s);
 }
 
+struct link_probe replica_probe(const struct replica *r, const struct peer_word *word)
+{
+    uint64_t now_us = replica_now_us(r);
+
+    return word == NULL
+               ? (struct link_probe){.sent_us = now_us}
+               : (struct link_probe){now_us, word->probe_sent_us, now_us - word->probe_came_us};
+}
+
+void replica_take_probe(const struct replica *r, struct peer_word *word, struct link_probe probe)
+{
+    uint64_t now_us = replica_now_us(r);
+
+    word->probe_sent_us = probe.sent_us;
+    word->probe_came_us = now_us;
+    if (probe.echo_us != 0 && probe.echo_us < now_us && probe.held_us < now_us - probe.echo_us) {
+        word->round_trip_us = now_us - probe.echo_us - probe.held_us;
+    }
+}
+
 static struct peer_health health_of(const struct replica *r, const struct cluster_status *s,
                                     uint64_t id)
 {
@@ -58,7 +78,10 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
     s->archived_ms = r->archived_ms;
     for (uint32_t i = 0; i < s->n_members; i++) {
         struct peer_health health = health_of(r, s, s->members[i].id);
+        const struct peer_word *word = replica_word(r, s->members[i].id);
 
+        s->members[i].round_trip_us =
+            word != NULL && s->members[i].connected ? word->round_trip_us : 0;
         s->archived_ms = health.archived_ms > s->archived_ms ? health.archived_ms : s->archived_ms;
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "consensus/gate/shares.h"
 #include "consensus/replica/entry.h"
 
 void group_free(struct group *g)
@@ -71,33 +72,66 @@ static struct work *first_commands(const struct replica *r, struct work *from)
     return from;
 }
 
-/* Moves frames of waiting work into r->entry until it is full; returns how many. */
+/* False: the work may not begin now, and may be gone. */
+static bool begin(struct replica *r, struct work *w, uint64_t now_ms)
+{
+    if (w->deadline_ms <= now_ms) {
+        work_drop(r, w);
+        return false;
+    }
+    return work_may_propose(r, w) && work_enter(r, w);
+}
+
+/* Moves the work's next command into r->entry; false: the entry is full. */
+static bool add_command(struct replica *r, struct group *g, struct work *w, uint32_t count)
+{
+    struct cursor ahead = w->rest;
+    struct slice frame;
+
+    frame_next(&ahead, &frame);
+    if (count > 0 &&
+        (r->entry.len + 4 + frame.len > r->options.group_bytes || count == ENTRY_COMMANDS_MAX)) {
+        return false;
+    }
+    frame_append(&r->entry, frame.base, frame.len);
+    group_add(g, w);
+    w->rest = ahead;
+    if (++w->proposed == w->n_commands) {
+        work_move(r, w, WORK_IN_LOG);
+    }
+    return true;
+}
+
+/* Moves waiting commands into r->entry until it is full; returns how many.
+ *
+ * Principals take turns: each pass over the waiting work fills every principal up to a quota, which
+ * then doubles. The commands of one principal keep their order. */
 static uint32_t fill(struct replica *r, struct group *g)
 {
-    struct work *w = first_commands(r, r->places[WORK_WAITING].first);
-    struct slice frame;
+    uint32_t taken[SHARE_SLOTS] = {0};
+    uint64_t now_ms = replica_now_ms(r);
     uint32_t count = 0;
+    bool more = true;
 
-    while (w != NULL) {
-        struct work *next = first_commands(r, w->next);
-        struct cursor ahead = w->rest;
-        if (w->proposed == 0 && (!work_may_propose(r, w) || !work_enter(r, w))) {
-            w = next;
-            continue;
-        }
-        while (frame_next(&ahead, &frame)) {
-            if (count > 0 && (r->entry.len + 4 + frame.len > r->options.group_bytes ||
-                              count == ENTRY_COMMANDS_MAX)) {
-                return count;
+    for (uint32_t quota = 1; more; quota *= 2) {
+        struct work *next;
+
+        more = false;
+        for (struct work *w = first_commands(r, r->places[WORK_WAITING].first); w != NULL;
+             w = next) {
+            uint32_t *own = &taken[w->principal % SHARE_SLOTS];
+
+            next = first_commands(r, w->next);
+            if (*own < quota && w->proposed == 0 && !begin(r, w, now_ms)) {
+                continue;
             }
-            frame_append(&r->entry, frame.base, frame.len);
-            group_add(g, w);
-            w->proposed++;
-            w->rest = ahead;
-            count++;
+            for (; w->place == WORK_WAITING && *own < quota; ++*own, count++) {
+                if (!add_command(r, g, w, count)) {
+                    return count;
+                }
+            }
+            more = more || w->place == WORK_WAITING;
         }
-        work_move(r, w, WORK_IN_LOG);
-        w = next;
     }
     return count;
 }
@@ -125,7 +159,7 @@ static int propose_group(struct replica *r, uint64_t *index, uint64_t *sent, str
     entry_set_time(&r->entry, stamp(r, g));
     entry_finish(&r->entry, count);
     g->term = r->term_led;
-    g->proposed_us = r->options.clock.now_us(r->options.clock.impl);
+    g->proposed_us = replica_now_us(r);
     if (driver_propose(r->driver, replica_now_ms(r), LOG_COMMAND,
                        (struct slice){(const char *)r->entry.base, r->entry.len}, &g->index,
                        fault) != 0) {

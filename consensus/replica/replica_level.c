@@ -62,7 +62,8 @@ bool replica_advertise(struct replica *r, uint64_t peer, bool new_link)
     }
     bytes_init(&frame);
     advertisement_encode(&(struct advertisement){FEATURE_LEVEL_MAX, slice_of(FLORIN_RELEASE),
-                                                 replica_health(r), slice_of(r->options.api_url)},
+                                                 replica_health(r), slice_of(r->options.api_url),
+                                                 replica_probe(r, word)},
                          &frame);
     sent = t->send(t->impl, peer, FRAME_ROOM, (struct slice){(const char *)frame.base, frame.len});
     bytes_release(&frame);
@@ -82,6 +83,7 @@ void replica_take_level(struct replica *r, uint64_t peer, struct slice frame)
     if (word != NULL) {
         word->max_level = a.max_level;
         word->health = a.health;
+        replica_take_probe(r, word, a.probe);
         snprintf(word->version, sizeof word->version, "%.*s", (int)a.version.len, a.version.base);
         snprintf(word->api_url, sizeof word->api_url, "%.*s", (int)a.api_url.len, a.api_url.base);
     }

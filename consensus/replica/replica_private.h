@@ -18,6 +18,7 @@ enum work_place {
     WORK_IN_LOG,  /* all of it proposed here, not all applied */
     WORK_READING, /* a read that waits for wait_index */
     WORK_SENT,    /* with the leader */
+    WORK_DUE,     /* a query that may be answered from the state as it is */
     WORK_PLACES,
 };
 
@@ -34,6 +35,7 @@ struct work {
     uint64_t taken_ms;      /* a forwarded one: when */
     char name[TICKET_NAME_MAX + 1];
     bool urgent;
+    uint32_t principal;
     struct request_needs needs;
 
     uint32_t n_commands;
@@ -113,8 +115,8 @@ struct replica {
     size_t forwarded_bytes;
     struct peer_results results[STATUS_MEMBERS_MAX];
     struct result_parts large_results;
-    struct bytes scratch, names; /* of the frame that is being made */
-    uint64_t said_second;        /* lines about forwarded work, in this second: */
+    struct bytes scratch, names, principals; /* of the frame that is being made */
+    uint64_t said_second;                    /* lines about forwarded work, in this second: */
     unsigned said;
     bool install_held; /* the state here is durable and holds what Raft wants installed */
 
@@ -132,6 +134,8 @@ struct replica {
         uint64_t advertise_at_ms; /* when to repeat our level to a level 1 peer */
         bool too_old_logged;
         struct peer_health health;
+        uint64_t probe_sent_us, probe_came_us; /* its last probe, by its clock and by ours */
+        uint64_t round_trip_us;
     } words[STATUS_MEMBERS_MAX]; /* as each peer said last */
 
     bool clock_bounded;     /* another voter's clock is known: no entry is stamped with more than */
@@ -153,6 +157,7 @@ struct replica {
 
 /* replica.c */
 uint64_t replica_now_ms(const struct replica *r);
+uint64_t replica_now_us(const struct replica *r);
 /* Tells the gate how far this node is: before whoever hears an answer can look. */
 void replica_publish(struct replica *r);
 
@@ -211,7 +216,6 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault);
 /* Tells the state machine what has come into the log. */
 void replica_announce(struct replica *r);
 int replica_answer_reads(struct replica *r, bool *again, struct fault *fault);
-int replica_answer_query(struct replica *r, struct work *w, struct fault *fault);
 
 /* replica_gather.c */
 void replica_gather(struct replica *r); /* decides it for this turn */
@@ -273,6 +277,8 @@ bool replica_lacks_leader(const struct replica *r);
 
 /* replica_health.c */
 struct peer_health replica_health(const struct replica *r);
+struct link_probe replica_probe(const struct replica *r, const struct peer_word *word);
+void replica_take_probe(const struct replica *r, struct peer_word *word, struct link_probe probe);
 void replica_health_status(const struct replica *r, struct cluster_status *s);
 
 #endif

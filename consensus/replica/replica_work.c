@@ -179,6 +179,9 @@ void work_sweep(struct replica *r)
             work_drop(r, w);
         }
     }
+    while ((w = r->places[WORK_DUE].first) != NULL && w->deadline_ms <= now) {
+        work_drop(r, w);
+    }
     for (w = r->places[WORK_SENT].first; w != NULL; w = next) {
         next = w->next;
         if (w->deadline_ms <= now) {

@@ -9,6 +9,7 @@
 
 #include "consensus/gate/admission.h"
 #include "consensus/gate/gate.h"
+#include "consensus/gate/shares.h"
 
 struct loop {
     struct gate *gate;
@@ -142,6 +143,28 @@ static void test_bounds_hold_until_the_answer(void **state)
     ticket_release(b);
 }
 
+/* Principal 0 has filled the gate up to its limit. */
+static void another_principal_gets_its_share(struct gate *g, unsigned limit)
+{
+    struct ticket *batch = ticket_new(TICKET_COMMANDS), *single = ticket_new(TICKET_COMMANDS);
+    unsigned share = limit / 2 > SHARE_MIN_COMMANDS ? limit / 2 : SHARE_MIN_COMMANDS;
+
+    batch->principal = single->principal = 7;
+    batch->n_commands = share - 1;
+    single->n_commands = 1;
+    assert_int_equal(gate_hand_in(g, batch, 5000), RESULT_OK);
+    assert_false(gate_refuses(g, 7));
+    assert_int_equal(gate_hand_in(g, single, 5000), RESULT_OK);
+    assert_true(gate_refuses(g, 7)); /* two requests, but a whole share of commands */
+    assert_false(gate_refuses(g, 8));
+    gate_drain(g);
+    ticket_done(batch, RESULT_UNAVAILABLE);
+    assert_false(gate_refuses(g, 7));
+    ticket_done(single, RESULT_UNAVAILABLE);
+    ticket_release(batch);
+    ticket_release(single);
+}
+
 /* Windows of tickets that took twice the target: half of them are let in from then on, but what
  * an overload is mended with always is. */
 static void test_slow_answers_lower_the_limit(void **state)
@@ -171,22 +194,23 @@ static void test_slow_answers_lower_the_limit(void **state)
     }
     gate_load(l.gate, &load);
     assert_int_equal(load.limit, N / 2);
-    assert_false(gate_refuses(l.gate));
+    assert_false(gate_refuses(l.gate, 0));
     exempt->exempt = true;
     assert_int_equal(gate_hand_in(l.gate, exempt, 5000), RESULT_OK); /* in nobody's place */
     for (i = 0; i < N / 2; i++) {
         waiting[i] = ticket_new(TICKET_COMMANDS);
         assert_int_equal(gate_hand_in(l.gate, waiting[i], 5000), RESULT_OK);
     }
-    assert_true(gate_refuses(l.gate));
+    assert_true(gate_refuses(l.gate, 0));
+    another_principal_gets_its_share(l.gate, N / 2);
     refused = ticket_new(TICKET_QUERY);
     assert_int_equal(gate_hand_in(l.gate, refused, 5000), RESULT_OVERLOADED);
     assert_int_equal(gate_hand_in(l.gate, status, 5000), RESULT_OK);
     gate_load(l.gate, &load);
-    assert_int_equal(load.refused, 2);
+    assert_int_equal(load.refused, 3);
     gate_drain(l.gate);
     ticket_done(exempt, RESULT_OK);
-    assert_true(gate_refuses(l.gate)); /* ... and so it leaves no place */
+    assert_true(gate_refuses(l.gate, 0)); /* ... and so it leaves no place */
     ticket_release(exempt);
     for (i = 0; i < N / 2; i++) {
         ticket_done(waiting[i], RESULT_OK);

@@ -136,7 +136,11 @@ static void test_malformed_advertisements_are_dropped(void **state)
 
 static void test_the_url_is_optional_and_printable(void **state)
 {
-    struct advertisement sent = {3, slice_of("v"), {.known = true}, slice_of("https://a:1")}, got;
+    struct advertisement sent = {3,
+                                 slice_of("v"),
+                                 {.known = true},
+                                 .api_url = slice_of("https://a:1")},
+                         got;
     struct bytes frame = {0};
 
     (void)state;
@@ -157,7 +161,10 @@ static void test_the_url_is_optional_and_printable(void **state)
 /* Node 2 is no member here, as the leader is none to a joiner. */
 static void test_the_archive_time_follows_even_an_empty_url(void **state)
 {
-    struct advertisement sent = {4, slice_of("v"), {.known = true, .archived_ms = 7}, slice_of("")},
+    struct advertisement sent = {4,
+                                 slice_of("v"),
+                                 {.known = true, .archived_ms = 7},
+                                 .api_url = slice_of("")},
                          got;
     struct bytes frame = {0};
 

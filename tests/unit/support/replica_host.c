@@ -164,12 +164,15 @@ static bool ready(void *impl)
 static int query(void *impl, uint64_t time_ms, struct slice q, struct bytes *answer, bool *broken,
                  struct fault *fault)
 {
-    ((struct host *)impl)->asked_of_ms = time_ms;
+    struct host *h = impl;
+
+    h->asked_of_ms = time_ms;
+    h->us += h->query_us;
     *broken = false;
     if (!slice_is(q, "count")) {
         return fault_set(fault, "no such question");
     }
-    bytes_append_u64(answer, ((struct host *)impl)->count);
+    bytes_append_u64(answer, h->count);
     return 0;
 }
 

@@ -36,7 +36,8 @@ struct host {
     unsigned takes;    /* when not zero: so many sends more, then it refuses */
     bool disconnected; /* no link is up */
     uint64_t now_ms, wall_ms;
-    unsigned us; /* and so many microseconds, by the finer clock */
+    unsigned us;       /* and so many microseconds, by the finer clock */
+    unsigned query_us; /* how long each query takes */
     uint64_t applied, count;
     uint64_t clock_ms;    /* ledger time */
     unsigned level;       /* 0 at host_start: a state machine without feature levels */
