@@ -1,0 +1,61 @@
+// The shipped HAProxy configuration in front of three nodes, with one proxy for each.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { Agent } from 'node:https';
+import { join } from 'node:path';
+
+import { ROOT } from '../../e2e/support/cluster.js';
+import { run, waitFor } from '../../e2e/support/util.js';
+import { call } from './client.js';
+
+/** Clients have several loopback addresses, because the proxy limits each address. */
+const CLIENT_ADDRESSES = Array.from({ length: 7 }, (_, i) => `127.0.0.${i + 2}`);
+const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
+
+/** Only addresses, paths, the user and logging differ from the sample. @param {object} node */
+function configOf({ cluster, id, port }) {
+  return readFileSync(join(ROOT, 'cluster-config/deploy/haproxy.cfg'), 'utf8')
+    .replace(/^ *(user|group|log) .*\n/gm, '')
+    .replaceAll('/etc/haproxy/florin', cluster.path('pki'))
+    .replaceAll('/node-1.pem', `/node-${id}.pem`)
+    .replaceAll('bind 10.0.0.1:', `bind 10.0.0.${id}:`)
+    .replace(/10\.0\.0\.(\d):8443/g, (_, n) => `127.0.0.1:${cluster.basePort + 20 + Number(n)}`)
+    .replace(/10\.0\.0\.(\d):8444/g, (_, n) => `127.0.0.1:${cluster.basePort + 23 + Number(n)}`)
+    .replaceAll('127.0.0.1:8081', `127.0.0.1:${port}`);
+}
+
+/**
+ * Starts the home shard and its proxies. `targets` reach the first proxy's port for clients.
+ * @param {import('./trial.js').Trial} trial
+ */
+export async function startBehindProxies(trial) {
+  assert.equal((await run('haproxy', ['-v'], { env })).code, 0, 'haproxy is not installed: run `make haproxy-test` as root');
+  const cluster = await trial.start({
+    prepare: ({ nodes }) => nodes.forEach((node) => (node.config.http_trusted_proxies = '127.0.0.1')),
+  });
+  const read = (name) => readFileSync(cluster.path(`pki/${name}`));
+  await cluster.ctlOk('pki', 'init', 'pki', 'stress');
+  for (const name of ['api', 1, 2, 3]) {
+    await cluster.ctlOk('pki', 'issue', 'pki', name, '127.0.0.1');
+    const file = name === 'api' ? name : `node-${name}`;
+    cluster.write(`pki/${file}.pem`, Buffer.concat([read(`${file}.key`), read(`${file}.crt`)]));
+  }
+  const ca = read('ca.crt');
+  // The first proxy starts last, so that its first checks find the others up.
+  for (const node of cluster.nodes.toReversed()) {
+    const config = cluster.write(`haproxy${node.id}.cfg`, configOf(node));
+    const proxy = spawn('setpriv', ['--pdeathsig', 'KILL', 'haproxy', '-db', '-f', config], { env, stdio: ['ignore', 'ignore', 'pipe'] });
+    trial.defer(() => proxy.kill('SIGKILL'));
+    let output = '';
+    proxy.stderr.on('data', (text) => (output = (output + text).slice(-2000)));
+    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, ca, agent: false };
+    await waitFor(`proxy ${node.id}`, async () => proxy.exitCode !== null || (await call(own, '/readyz')) === 200, 20_000);
+    assert.equal(proxy.exitCode, null, output);
+  }
+  const agent = new Agent({ keepAlive: true });
+  trial.defer(() => agent.destroy());
+  const port = cluster.basePort + 21;
+  const targets = CLIENT_ADDRESSES.map((localAddress) => ({ url: `https://127.0.0.1:${port}`, ca, agent, localAddress }));
+  return { cluster, port, ca, targets };
+}

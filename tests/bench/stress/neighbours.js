@@ -1,0 +1,134 @@
+// Cases in which another client is heavy.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { Agent } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { run } from '../../e2e/support/util.js';
+import { call, inMs, inSeconds } from './client.js';
+import { startBehindProxies } from './haproxy.js';
+import { asBeforeMs, PLAYERS } from './trial.js';
+
+/** @typedef {import('./trial.js').Trial} Trial */
+
+/** @type {(counts: Record<string, number>) => string} */
+export const listed = (counts) => Object.entries(counts).map(([what, count]) => `${what}: ${count}`).join(', ') || 'nothing ended';
+
+/** Adds the provider noisy, and returns what neighbour.js needs to bet as it. @param {object} cluster */
+export async function addNoisyProvider(cluster) {
+  await cluster.ctlOk('provider', 'add', 'noisy');
+  const key = await cluster.addKey('noisy', 'provider');
+  return { key, ports: cluster.nodes.map(({ port }) => port), players: PLAYERS.length };
+}
+
+/** @param {Trial} trial @param {{ kind: string, syncMs?: number, connections: number, size?: number }} neighbour */
+async function besideProvider(trial, { kind, syncMs = 0, ...options }) {
+  const cluster = await trial.start();
+  const noisy = await addNoisyProvider(cluster);
+  for (const node of cluster.nodes) trial.disks.slow(node, syncMs);
+  const load = trial.load(cluster.nodes, 50);
+  await trial.runHealthy(load);
+  const stop = await trial.neighbour(kind, { ...noisy, ...options });
+  await trial.runSick(load);
+  trial.note(`the other provider's requests: ${listed(await stop())}`);
+  await trial.checkLeaderChanges(0);
+  trial.noteLog(/\bnoisy\b/);
+}
+
+/** @param {Trial} trial */
+async function retries(trial) {
+  await besideProvider(trial, { kind: 'singles', syncMs: 50, connections: 500 });
+  trial.checkAllServed();
+}
+
+/** @param {Trial} trial */
+async function batches(trial) {
+  await besideProvider(trial, { kind: 'batches', connections: 32, size: 8000 });
+  trial.checkP99(300);
+}
+
+/** Books 1,000 bets of the player regular, far enough apart that each needs its own read. @param {object} cluster */
+async function bookHistory(cluster) {
+  await cluster.addPlayer('regular', '1000');
+  for (let batch = 0; batch < 10; batch++) {
+    const transactions = Array.from({ length: 4000 }, (_, i) => {
+      const player = i % 40 === 0 ? 'regular' : PLAYERS[i % PLAYERS.length];
+      return { type: 'bet', id: `old-${batch}-${i}`, player, currency: 'EUR', amount: '1' };
+    });
+    await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
+  }
+  // A clean stop moves the memtable into the store.
+  await Promise.all(cluster.nodes.map((node) => node.stop()));
+  await Promise.all(cluster.nodes.map((node) => node.start().ready()));
+}
+
+/** @param {Trial} trial */
+async function history(trial) {
+  const path = '/v1/players/regular/transactions?limit=1000';
+  const cluster = await trial.start();
+  await bookHistory(cluster);
+  assert.equal((await cluster.ok('platform', 'GET', path)).transactions.length, 1000);
+  const leader = await cluster.leader();
+  const load = { ...trial.load(cluster.nodes, 50), players: PLAYERS.slice(0, 20) };
+  for (const node of cluster.nodes) trial.disks.slowReads(node, 1);
+  await trial.runHealthy(load);
+  const running = trial.runSick(load);
+  const statuses = {};
+  let longestMs = 0;
+  for (const until = performance.now() + 1000 * trial.seconds; performance.now() < until; await sleep(500)) {
+    const began = performance.now();
+    const status = await call({ url: leader.url }, path, { key: cluster.keys.platform, deadlineMs: 30_000 });
+    statuses[status] = (statuses[status] ?? 0) + 1;
+    longestMs = Math.max(longestMs, performance.now() - began);
+  }
+  await running;
+  trial.checkP99(asBeforeMs(trial.healthy));
+  trial.check(Object.keys(statuses).join() === '200', `lists: ${listed(statuses)}; the longest took ${inSeconds(longestMs)}`, 'all 200');
+  await trial.checkLeaderChanges(0);
+}
+
+/** @param {Trial} trial */
+async function handshakes(trial) {
+  const OPEN_CONNECTIONS = 32;
+  const selfSigned = 'req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=stress -addext subjectAltName=IP:127.0.0.1';
+  const cluster = await trial.start({
+    async prepare({ nodes, dir, basePort }) {
+      assert.equal((await run('openssl', selfSigned.split(' '), { cwd: dir })).code, 0);
+      const files = { https_certificate_file: 'tls.crt', https_key_file: 'tls.key' };
+      Object.assign(nodes[0].config, { https_listen: `127.0.0.1:${basePort + 20}`, ...files });
+    },
+  });
+  const port = cluster.basePort + 20;
+  const ca = readFileSync(cluster.path('tls.crt'), 'utf8');
+  const agent = new Agent({ ca, keepAlive: true, maxSockets: OPEN_CONNECTIONS, scheduling: 'fifo' });
+  trial.defer(() => agent.destroy());
+  const target = { url: `https://127.0.0.1:${port}`, agent };
+  await Promise.all(Array.from({ length: OPEN_CONNECTIONS }, () => call(target, '/readyz')));
+  const load = { ...trial.load([], 50), targets: [target] };
+  await trial.runHealthy(load);
+  const stop = await trial.neighbour('handshakes', { port, ca, connections: 1500 });
+  const { slowestMs } = await trial.runSick(load);
+  trial.check(slowestMs < 200, `the slowest bet: ${inMs(slowestMs)}`, 'under 200 ms');
+  trial.note(`the newcomers: ${listed(await stop())}`);
+}
+
+/** @param {Trial} trial */
+async function idleConnections(trial) {
+  const { port, ca, targets } = await startBehindProxies(trial);
+  const agent = new Agent({ keepAlive: false });
+  const load = { ...trial.load([], 50), targets: targets.map((target) => ({ ...target, agent })) };
+  await trial.runHealthy(load);
+  const stop = await trial.neighbour('idle', { port, ca: ca.toString(), connections: 3000 });
+  await trial.runSick(load);
+  trial.checkAllServed();
+  trial.note(`the idle connections at the end: ${listed(await stop())}`);
+}
+
+/** @type {import('./trial.js').Case[]} */
+export const NEIGHBOUR_CASES = [
+  { name: 'retries', title: 'syncs take 50 ms, and another provider retries on 500 connections', run: retries },
+  { name: 'batches', title: 'another provider sends 32 parallel batches of 8,000', run: batches },
+  { name: 'history', title: 'store reads take 1 ms, and staff list 1,000 old transactions', run: history },
+  { name: 'handshakes', title: '1,500 TLS handshakes arrive together', run: handshakes },
+  { name: 'idle', title: 'HAProxy has 3,000 idle connections, and each bet opens a new one', seconds: 6, run: idleConnections },
+];
