@@ -6,7 +6,7 @@ import https from 'node:https';
 
 export const DEADLINE_MS = 2000;
 
-/** @typedef {{ url: string, agent?: http.Agent | false, ca?: Buffer, localAddress?: string }} Target */
+/** @typedef {{ url: string, agent?: http.Agent, localAddress?: string }} Target */
 /** @typedef {{ dueMs: number, tookMs: number, status: number | string }} Sample */
 /** @typedef {{ targets: Target[], key: string, players: string[], rate: number }} Load */
 
@@ -18,12 +18,12 @@ export const DEADLINE_MS = 2000;
  * @param {{ key?: string, body?: string, deadlineMs?: number }} [options]
  * @returns {Promise<number | string>}
  */
-export function call({ url, agent, ca, localAddress }, path, { key, body, deadlineMs = DEADLINE_MS } = {}) {
+export function call({ url, agent, localAddress }, path, { key, body, deadlineMs = DEADLINE_MS } = {}) {
   const headers = {
     ...(key && { authorization: `Bearer ${key}` }),
     ...(body && { 'content-type': 'application/json' }),
   };
-  const options = { method: body ? 'POST' : 'GET', headers, agent, ca, localAddress };
+  const options = { method: body ? 'POST' : 'GET', headers, agent, localAddress };
   return new Promise((resolve) => {
     const request = (url.startsWith('https:') ? https : http).request(url + path, options);
     const timer = setTimeout(() => {

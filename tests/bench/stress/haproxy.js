@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
 
 import { ROOT } from '../../e2e/support/cluster.js';
 import { run, waitFor } from '../../e2e/support/util.js';
@@ -41,7 +42,9 @@ export async function startBehindProxies(trial) {
     const file = name === 'api' ? name : `node-${name}`;
     cluster.write(`pki/${file}.pem`, Buffer.concat([read(`${file}.key`), read(`${file}.crt`)]));
   }
-  const ca = read('ca.crt');
+  const ca = read('ca.crt').toString();
+  const agent = new Agent({ keepAlive: true, secureContext: createSecureContext({ ca }) });
+  trial.defer(() => agent.destroy());
   // The first proxy starts last, so that its first checks find the others up.
   for (const node of cluster.nodes.toReversed()) {
     const config = cluster.write(`haproxy${node.id}.cfg`, configOf(node));
@@ -49,13 +52,11 @@ export async function startBehindProxies(trial) {
     trial.defer(() => proxy.kill('SIGKILL'));
     let output = '';
     proxy.stderr.on('data', (text) => (output = (output + text).slice(-2000)));
-    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, ca, agent: false };
+    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, agent };
     await waitFor(`proxy ${node.id}`, async () => proxy.exitCode !== null || (await call(own, '/readyz')) === 200, 20_000);
     assert.equal(proxy.exitCode, null, output);
   }
-  const agent = new Agent({ keepAlive: true });
-  trial.defer(() => agent.destroy());
   const port = cluster.basePort + 21;
-  const targets = CLIENT_ADDRESSES.map((localAddress) => ({ url: `https://127.0.0.1:${port}`, ca, agent, localAddress }));
+  const targets = CLIENT_ADDRESSES.map((localAddress) => ({ url: `https://127.0.0.1:${port}`, agent, localAddress }));
   return { cluster, port, ca, targets };
 }

@@ -14,37 +14,44 @@ import { asBeforeMs, PLAYERS } from './trial.js';
 /** @type {(counts: Record<string, number>) => string} */
 export const listed = (counts) => Object.entries(counts).map(([what, count]) => `${what}: ${count}`).join(', ') || 'nothing ended';
 
-/** Adds the provider noisy, and returns what neighbour.js needs to bet as it. @param {object} cluster */
-export async function addNoisyProvider(cluster) {
+/** Adds the provider noisy, and returns what neighbour.js needs to bet as it. @param {object[]} nodes */
+export async function addNoisyProvider(nodes) {
+  const [{ cluster }] = nodes;
   await cluster.ctlOk('provider', 'add', 'noisy');
   const key = await cluster.addKey('noisy', 'provider');
-  return { key, ports: cluster.nodes.map(({ port }) => port), players: PLAYERS.length };
+  return { key, ports: nodes.map(({ port }) => port), players: PLAYERS.length };
 }
 
-/** @param {Trial} trial @param {{ kind: string, syncMs?: number, connections: number, size?: number }} neighbour */
-async function besideProvider(trial, { kind, syncMs = 0, ...options }) {
-  const cluster = await trial.start();
-  const noisy = await addNoisyProvider(cluster);
-  for (const node of cluster.nodes) trial.disks.slow(node, syncMs);
-  const load = trial.load(cluster.nodes, 50);
+/**
+ * Both providers use the same nodes.
+ * @param {Trial} trial
+ * @param {object[]} nodes
+ * @param {{ kind: string, syncMs?: number, connections: number, size?: number }} neighbour
+ * @param {() => void} judge
+ */
+async function besideProvider(trial, nodes, { kind, syncMs = 0, ...options }, judge) {
+  const noisy = await addNoisyProvider(nodes);
+  const load = trial.load(nodes, 50);
   await trial.runHealthy(load);
+  for (const node of trial.site.nodes) trial.disks.slow(node, syncMs);
   const stop = await trial.neighbour(kind, { ...noisy, ...options });
   await trial.runSick(load);
+  judge();
   trial.note(`the other provider's requests: ${listed(await stop())}`);
   await trial.checkLeaderChanges(0);
   trial.noteLog(/\bnoisy\b/);
 }
 
-/** @param {Trial} trial */
+/** Each node admits requests by itself, so all connections go to one. @param {Trial} trial */
 async function retries(trial) {
-  await besideProvider(trial, { kind: 'singles', syncMs: 50, connections: 500 });
-  trial.checkAllServed();
+  const leader = await (await trial.start()).leader();
+  await besideProvider(trial, [leader], { kind: 'singles', syncMs: 50, connections: 500 }, () => trial.checkAllServed());
 }
 
 /** @param {Trial} trial */
 async function batches(trial) {
-  await besideProvider(trial, { kind: 'batches', connections: 32, size: 8000 });
-  trial.checkP99(300);
+  const { nodes } = await trial.start();
+  await besideProvider(trial, nodes, { kind: 'batches', connections: 32, size: 8000 }, () => trial.checkP99(300));
 }
 
 /** Books 1,000 bets of the player regular, far enough apart that each needs its own read. @param {object} cluster */
@@ -115,10 +122,12 @@ async function handshakes(trial) {
 /** @param {Trial} trial */
 async function idleConnections(trial) {
   const { port, ca, targets } = await startBehindProxies(trial);
-  const agent = new Agent({ keepAlive: false });
-  const load = { ...trial.load([], 50), targets: targets.map((target) => ({ ...target, agent })) };
+  const [{ agent }] = targets;
+  agent.maxSockets = 2; // for each address: a pool, so that one pause causes no storm of handshakes
+  const load = { ...trial.load([], 50), targets };
   await trial.runHealthy(load);
-  const stop = await trial.neighbour('idle', { port, ca: ca.toString(), connections: 3000 });
+  agent.destroy(); // the measured client returns as a newcomer
+  const stop = await trial.neighbour('idle', { port, ca, connections: 3000 });
   await trial.runSick(load);
   trial.checkAllServed();
   trial.note(`the idle connections at the end: ${listed(await stop())}`);
@@ -130,5 +139,5 @@ export const NEIGHBOUR_CASES = [
   { name: 'batches', title: 'another provider sends 32 parallel batches of 8,000', run: batches },
   { name: 'history', title: 'store reads take 1 ms, and staff list 1,000 old transactions', run: history },
   { name: 'handshakes', title: '1,500 TLS handshakes arrive together', run: handshakes },
-  { name: 'idle', title: 'HAProxy has 3,000 idle connections, and each bet opens a new one', seconds: 6, run: idleConnections },
+  { name: 'idle', title: 'HAProxy has 3,000 idle connections, and a new client arrives', seconds: 6, run: idleConnections },
 ];

@@ -44,7 +44,7 @@ async function backUp(trial, leader) {
 /** @param {Trial} trial */
 async function saturate(trial) {
   const cluster = await trial.start();
-  const noisy = await addNoisyProvider(cluster);
+  const noisy = await addNoisyProvider(cluster.nodes);
   const load = trial.load(cluster.nodes, 50);
   await trial.runHealthy(load);
   const leader = await cluster.leader();
