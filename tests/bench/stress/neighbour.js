@@ -98,21 +98,24 @@ function handshakes({ port, ca, connections }, count) {
 }
 
 /**
- * Connections that make one request and then stay idle, from 20 loopback addresses.
+ * Connections to HAProxy that make one request and then stay idle, from 20 loopback addresses.
+ * To be cheap, they resume a TLS 1.2 session and ask for a path that the proxy answers itself.
  * @param {{ port: number, ca: string, connections: number }} options
  * @param {Count} count
  */
 async function idle({ port, ca, connections }, count) {
   const ADDRESSES = 20;
-  const secureContext = tls.createSecureContext({ ca });
-  const until = performance.now() + 60_000;
+  const secureContext = tls.createSecureContext({ ca, maxVersion: 'TLSv1.2' });
+  const until = performance.now() + 30_000;
   const openFrom = async (localAddress) => {
+    let session;
     for (let i = 0; i < connections / ADDRESSES && performance.now() < until; i++) {
-      const socket = await handshake({ port, secureContext, localAddress }, count);
+      const socket = await handshake({ port, secureContext, localAddress, session }, count);
       if (socket.destroyed) return;
+      session = socket.getSession();
       count('open');
       socket.on('close', () => count('open', -1)).resume();
-      socket.write('GET /healthz HTTP/1.1\r\nHost: florin\r\n\r\n');
+      socket.write('GET /metrics HTTP/1.1\r\nHost: florin\r\n\r\n');
     }
   };
   await Promise.all(Array.from({ length: ADDRESSES }, (_, i) => openFrom(`127.0.1.${i + 1}`)));

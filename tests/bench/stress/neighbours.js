@@ -130,7 +130,8 @@ async function idleConnections(trial) {
   const stop = await trial.neighbour('idle', { port, ca, connections: 3000 });
   await trial.runSick(load);
   trial.checkAllServed();
-  trial.note(`the idle connections at the end: ${listed(await stop())}`);
+  const counts = await stop();
+  trial.check(counts.handshakes === 3000, `the idle connections at the end: ${listed(counts)}`, '3,000 handshakes');
 }
 
 /** @type {import('./trial.js').Case[]} */
