@@ -1,0 +1,52 @@
+// Disks that hang under real nodes.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createCluster } from './support/cluster.js';
+import { fakeDisks } from './support/disk.js';
+import { waitFor } from './support/util.js';
+
+async function started(t, options) {
+  const cluster = await createCluster(options);
+  t.after(() => cluster.stop());
+  const disks = fakeDisks(cluster);
+  await cluster.start();
+  await cluster.seed();
+  await cluster.addPlayer('alice', '100');
+  return { cluster, disks };
+}
+
+const bet = (id) => ({ id, player: 'alice', currency: 'EUR', amount: '1' });
+
+test('a leader whose disk hangs hands over, and books its waiting bet once', async (t) => {
+  const { cluster, disks } = await started(t, { config: { request_timeout: '30s' } });
+  const old = await cluster.leader();
+  // After a slow sync, the main loop leaves the next ones to the log's thread.
+  disks.slow(old, 1000);
+  await cluster.ok('provider', 'POST', '/v1/bets', bet('slow'));
+  disks.hang(old);
+  const booked = await cluster.ok('provider', 'POST', '/v1/bets', bet('hung'));
+  assert.equal(booked.balance, '98.00000');
+  await waitFor('the cause in the log', () => /disk has not finished a sync/.test(old.log()));
+  assert.notEqual(await cluster.leader(), old);
+  disks.recover(old);
+  await old.ready();
+  await cluster.ctlOk('verify', '--replicas');
+});
+
+test('a node exits with code 1 when a sync outlasts disk_stall_timeout', async (t) => {
+  const { cluster, disks } = await started(t, { nodes: 1 });
+  const [node] = cluster.nodes;
+  await node.stop();
+  node.config.disk_stall_timeout = '3s';
+  await node.start().ready();
+  disks.hang(node);
+  const lost = assert.rejects(node.request('provider', 'POST', '/v1/bets', bet('b1'), { 'Florin-Timeout-Ms': '30000' }));
+  assert.equal(await node.exited, 1);
+  await lost;
+  assert.match(node.log(), /level=error .*disk_stall_timeout.*node=1 /);
+  disks.recover(node);
+  node.config.disk_stall_timeout = '0';
+  await node.start().ready();
+  assert.equal((await cluster.ok('provider', 'POST', '/v1/bets', bet('b1'))).balance, '99.00000');
+});
