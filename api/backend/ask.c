@@ -112,6 +112,14 @@ static bool store_is_full(struct gate *gate, unsigned timeout_ms)
     return status.store_full;
 }
 
+static bool has_leader(const struct gate *gate)
+{
+    struct gate_view view;
+
+    gate_view(gate, &view);
+    return view.leader_id != 0 && !view.stopping;
+}
+
 int ask_submit(struct gate *gate, struct ticket *t, unsigned timeout_ms, struct problem *problem)
 {
     enum ticket_result result = gate_submit(gate, t, timeout_ms);
@@ -120,6 +128,12 @@ int ask_submit(struct gate *gate, struct ticket *t, unsigned timeout_ms, struct 
         return problem_set(problem, PROBLEM_NO_ROOM,
                            "The store has reached store_map_bytes. Raise that setting and restart "
                            "the nodes one at a time. Reads still work.");
+    }
+    if (result == RESULT_UNAVAILABLE && has_leader(gate)) {
+        return problem_set(problem, PROBLEM_UNAVAILABLE,
+                           "The cluster was too slow for this request, which was not applied. An "
+                           "earlier one that got 504 may still be. Retry with the same id, and "
+                           "check the nodes' disks.");
     }
     return ask_result(t, result, problem);
 }
