@@ -68,6 +68,7 @@ static void usage(void)
           "\n"
           "exit codes:\n"
           "  0  Clean shutdown.\n"
+          "  1  A sync of the Raft log took longer than disk_stall_timeout.\n"
           "  2  Invalid command line or configuration.\n"
           "  3  The node was removed, replaced by a restore, or lost its data. Do not restart it.\n"
           "  70  Fatal error. The last log line gives the cause and the remedy.\n",
