@@ -46,6 +46,13 @@ bool csv_is_currency_code(struct slice text)
     return strcasestr(codes, word) != NULL;
 }
 
+/* Some programs write every whole number as 2.0. */
+static struct slice without_point_zero(struct slice text)
+{
+    text.len -= text.len > 2 && strcmp(text.base + text.len - 2, ".0") == 0 ? 2 : 0;
+    return text;
+}
+
 /* The decimal places that 2, 100, 0.01 or "cents" imply; or NO_UNIT. 1 is a factor. */
 static int implied_places(struct slice text)
 {
@@ -58,6 +65,7 @@ static int implied_places(struct slice text)
     if (text.len > 3 && text.len <= PLACES_MAX + 2 && s[0] == '0' && (s[1] == '.' || s[1] == ',')) {
         return strcmp(s + 2 + strspn(s + 2, "0"), "1") == 0 ? (int)text.len - 2 : NO_UNIT;
     }
+    text = without_point_zero(text);
     if (slice_number(text, &n) != 0 || text.len > PLACES_MAX + 1) {
         return NO_UNIT;
     }
@@ -97,7 +105,7 @@ static bool is_id(struct slice text)
     bool has_digit = strpbrk(text.base, "0123456789") != NULL;
     struct csv_date date;
 
-    if (strspn(text.base, "0123456789") == text.len) {
+    if (strspn(text.base, "0123456789") == without_point_zero(text).len) {
         return true;
     }
     return strpbrk(text.base, " @+,/") == NULL && strspn(text.base, "0123456789.-") < text.len &&
@@ -227,11 +235,19 @@ static bool could_have_role(const struct suspect *s)
            (s->role != CSV_PLAYER || s->n_keys * repeats_max >= s->n_fitting);
 }
 
-static bool has_fraction(const struct csv_table *t, int column)
+/* 35.50, but not 3550.0. Three digits may be a group of thousands, unless the unit has three. */
+static bool has_fraction(const struct csv_table *t, int column, struct slice unit)
 {
-    const char *text = csv_text(t, column).base, *comma = strrchr(text, ',');
+    struct slice text = csv_text(t, column);
+    const char *mark = strpbrk(text.base, ".,");
 
-    return strchr(text, '.') != NULL || (comma != NULL && strspn(comma + 1, "0123456789") != 3);
+    for (; mark != NULL && without_point_zero(text).len == text.len;
+         mark = strpbrk(mark + 1, ".,")) {
+        if (strspn(mark + 1, "0123456789") != 3 || implied_places(unit) == 3) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void examine(const struct csv_table *t, const struct csv_assumptions *a, struct suspect *s)
@@ -253,7 +269,8 @@ static void examine(const struct csv_table *t, const struct csv_assumptions *a, 
         s->cleared |= ++s->n_values == SAMPLE_MAX && !could_have_role(s);
     }
     s->cleared |= s->role == CSV_UNIT && !a->of_rates &&
-                  (has_fraction(t, a->amount_columns[0]) || has_fraction(t, a->amount_columns[1]));
+                  (has_fraction(t, a->amount_columns[0], value) ||
+                   has_fraction(t, a->amount_columns[1], value));
 }
 
 static int refuse(const struct csv_table *t, const struct csv_assumptions *a,

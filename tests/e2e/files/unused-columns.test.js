@@ -27,7 +27,7 @@ async function refused(lines, place, field, ...flags) {
 }
 
 test('beside id, a column that could be the player is refused', async () => {
-  for (const [column, value] of [['holder_id', 501], ['Inhaber', 501], ['owner', 'alice'], ['user', 'Alice'], ['ref', 'U-77'],
+  for (const [column, value] of [['holder_id', 501], ['Inhaber', 501], ['holder', '501.0'], ['owner', 'alice'], ['user', 'Alice'], ['ref', 'U-77'],
     ['guid', '0b8e7c1a-55f1-4c1e-9a55-3e1f0c2d4b6a']]) {
     await refused([`id,${column},currency,balance`, `1,${value},USD,50`], `line 2, column ${column}`, 'player');
   }
@@ -71,6 +71,7 @@ test('beside whole balances, a column that could be the unit is refused', async 
     assert.deepEqual(await totals(lines, '--map', `unit=${column}`, ...usd), ['35.50']);
     assert.deepEqual(await totals(lines, '--ignore', column, ...usd), ['3550.00']);
   }
+  for (const cells of ['3550.0,2.0', '3.550,2', '"3,550",2']) await refused(['player,balance,exp', `a,${cells}`], 'line 2', 'unit', ...usd);
   const mixed = ['player,currency,balance,scale', 'a,JPY,500,0', 'a,USD,3550,2', 'Total,USD,3550,'];
   await refused(mixed, 'line 3', 'unit');
   assert.deepEqual(await totals(mixed, '--map', 'unit=scale'), ['500', '35.50']);
