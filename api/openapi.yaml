@@ -482,7 +482,8 @@ paths:
         `frozen` stops bets, deposits and withdrawals whatever the status. `closed` needs zero
         balances and no debt (409 `balance_not_zero`), and erases the password, the metadata and the texts of notes.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
-        The scope `compliance` alone changes only `withdrawals_locked`.
+        The scope `compliance` alone changes only `withdrawals_locked`. Under compliance's lock, a person's
+        key needs that scope to close the account; others get 403 `compliance_lock`.
       x-florin-roles: [platform]
       x-florin-scopes: [players, compliance]
       requestBody:
@@ -1367,7 +1368,8 @@ paths:
       summary: Add or correct exchange rates
       description: |
         Only reports use rates. Each new or changed one is in an audit event, and repeating a request
-        is safe. If one rate is invalid, none is stored. Needs feature level 5.
+        is safe. If one rate is invalid, none is stored. Needs feature level 5. From level 6 on, a rate
+        replaces that day's rate for the same pair in either direction.
       x-florin-roles: [platform, operator]
       x-florin-scopes: [corrections]
       requestBody:
@@ -5377,6 +5379,7 @@ components:
         kind: {type: string, enum: [note, check]}
         text: {type: string, description: "Absent once it is erased."}
         author: {$ref: "#/components/schemas/Id"}
+        by_compliance: {type: boolean, description: "The author's key had the scope `compliance`. The text stays when staff without that scope close the account. Shown only if true. Feature level 6."}
         at: {$ref: "#/components/schemas/Time"}
         erased_at: {$ref: "#/components/schemas/Time"}
         replayed: {type: boolean, description: "Only in the response to an addition."}
@@ -6062,6 +6065,7 @@ components:
         added: {type: integer, format: int64}
         changed: {type: integer, format: int64}
         unchanged: {type: integer, format: int64}
+        warnings: {type: array, items: {type: string}, description: "Names each stored rate that is over twice or under half the previous one. Absent if there is no warning."}
     RateList:
       type: object
       required: [rates, next]

@@ -93,6 +93,8 @@ rule_fn rules_principal_update;
 /* The command's rights, with each allowance at its currency's scale, or a rejection. */
 void rules_read_rights(struct state *s, const struct command *c, struct rights *r,
                        enum verdict *verdict);
+/* The rights of the key that sends the command. The ledger's own commands have all. */
+struct rights rules_sender_rights(const struct state *s, const struct command *c);
 rule_fn rules_key_create;
 rule_fn rules_key_update;
 rule_fn rules_session_open;

@@ -142,6 +142,13 @@ void rules_read_rights(struct state *s, const struct command *c, struct rights *
     }
 }
 
+struct rights rules_sender_rights(const struct state *s, const struct command *c)
+{
+    struct key key;
+
+    return c->n_by > 0 && TRY(state_key, s, c->by[0].key, &key) ? key.rights : (struct rights){0};
+}
+
 void rules_key_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct key k;

@@ -122,7 +122,8 @@ static const struct verdict_entry verdicts[] = {
      "refusal, cancel with not_paid and a reason."},
     {VERDICT_COMPLIANCE_LOCK, 403, "compliance_lock",
      "Compliance has locked the player's withdrawals.",
-     "Only a key with the scope compliance, or one without scopes, lifts this lock."},
+     "Only a key with the scope compliance, or one without scopes, lifts this lock. Staff need "
+     "the same to close the account."},
     {VERDICT_BONUS_ACTIVE, 409, "bonus_active", "The player already has an active bonus.",
      "A player has one active bonus in each currency, even at zero funds. Forfeit it or wait for "
      "its end, then retry."},

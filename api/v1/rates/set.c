@@ -11,12 +11,18 @@
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
+enum { LOOK_BACK_DAYS = 366 }; /* for the previous rate */
+
 struct rates_request {
     struct slice base;
     const struct value *list;
     struct rate rates[RATES_PER_REQUEST];
     size_t n;
+    struct rate_list stored; /* those of the base, from LOOK_BACK_DAYS before the first day */
+    bool replaces_inverse;   /* the ledger does so from level 6 on */
+    struct rate news[RATES_PER_REQUEST]; /* the added and the changed ones */
     uint64_t n_added, n_changed;
+    bool has_warned; /* the response's list of warnings is open */
 };
 
 static int read_day(struct slice text, uint32_t *day, struct problem *problem)
@@ -122,43 +128,111 @@ static int read_request(struct exchange *x, struct rates_request *r)
                                      : 0;
 }
 
-static const struct rate *find_stored(const struct rate_list *stored, const struct rate *rate)
-{
-    for (size_t i = 0; i < stored->n && stored->rates[i].day <= rate->day; i++) {
-        const struct rate *other = &stored->rates[i];
-
-        if (other->day == rate->day && slice_equal(other->base, rate->base) &&
-            slice_equal(other->currency, rate->currency)) {
-            return other;
-        }
-    }
-    return NULL;
-}
-
-/* Leaves the new and the changed rates in the request, and counts them. */
-static int drop_unchanged(struct exchange *x, struct rates_request *r)
+static int read_stored(struct exchange *x, struct rates_request *r)
 {
     struct rate_selection selection = {TICKET_QUERY, INT64_MAX, 0, .currency = r->base};
-    struct rate_list stored = {0};
-    size_t kept = 0;
+    struct gate_view view;
 
     for (size_t i = 0; i < r->n; i++) {
-        selection.from_day = MIN(selection.from_day, r->rates[i].day);
+        selection.from_day = MIN(selection.from_day, (int64_t)r->rates[i].day - LOOK_BACK_DAYS);
         selection.to_day = MAX(selection.to_day, r->rates[i].day);
     }
-    int rc = rate_list_read(x, &selection, &stored);
+    int rc = rate_list_read(x, &selection, &r->stored);
 
-    for (size_t i = 0; rc == 0 && i < r->n; i++) {
-        const struct rate *former = find_stored(&stored, &r->rates[i]);
+    gate_view(x->api->gate, &view);
+    r->replaces_inverse = view.feature_level >= FEATURE_LEVEL_6;
+    return rc;
+}
 
-        if (former == NULL || !rate_values_equal(former->value, r->rates[i].value)) {
-            r->n_added += former == NULL;
-            r->n_changed += former != NULL;
-            r->rates[kept++] = r->rates[i];
+/* The other rates of one rate's pair. Each may be NULL. */
+struct neighbours {
+    const struct rate *same, *inverse; /* stored for the same day */
+    const struct rate *earlier;        /* the latest, stored or in the request */
+};
+
+/* Every rate in `list` has the request's base as one of its currencies. */
+static void add_neighbours(struct neighbours *found, const struct rate *rate,
+                           const struct rate *list, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        const struct rate *other = &list[i];
+        bool is_inverse = slice_equal(other->base, rate->currency);
+
+        if (other == rate || (!is_inverse && !slice_equal(other->currency, rate->currency))) {
+            continue;
+        }
+        if (other->day == rate->day) {
+            *(is_inverse ? &found->inverse : &found->same) = other;
+        } else if (other->day < rate->day && rate->day - other->day <= LOOK_BACK_DAYS &&
+                   (found->earlier == NULL || other->day >= found->earlier->day)) {
+            found->earlier = other;
         }
     }
-    rate_list_release(&stored);
-    return rc;
+}
+
+/* 1 if the rate is over twice the previous one, -1 if it is under half, else 0. */
+static int jump_from(const struct rate *previous, const struct rate *rate)
+{
+    const wide_sum one = decimal_at_largest_scale((struct decimal){1, 0});
+    const wide_sum value = decimal_at_largest_scale(rate->value);
+    const wide_sum former = decimal_at_largest_scale(previous->value);
+    const bool is_inverse = !slice_equal(previous->base, rate->base);
+    const wide_sum now = is_inverse ? value * former : value;
+    const wide_sum before = is_inverse ? one * one : former;
+
+    return (now > 2 * before) - (2 * now < before);
+}
+
+static void warn(struct writer *w, struct rates_request *r, const struct rate *rate,
+                 const char *relation, const struct rate *other, const char *advice)
+{
+    char date[RATE_DATE_LEN + 1], other_date[RATE_DATE_LEN + 1], text[384];
+    char value[AMOUNT_TEXT_MAX], other_value[AMOUNT_TEXT_MAX];
+
+    money_format(rate->value.digits, rate->value.after_point, value);
+    money_format(other->value.digits, other->value.after_point, other_value);
+    snprintf(text, sizeof text, "1 %.*s = %s %.*s on %s %s 1 %.*s = %s %.*s on %s. %s",
+             (int)rate->base.len, rate->base.base, value, (int)rate->currency.len,
+             rate->currency.base, rate_date(rate->day, date).base, relation, (int)other->base.len,
+             other->base.base, other_value, (int)other->currency.len, other->currency.base,
+             rate_date(other->day, other_date).base, advice);
+    if (!r->has_warned) {
+        writer_key(w, "warnings");
+        writer_open_list(w);
+        r->has_warned = true;
+    }
+    writer_text(w, slice_of(text));
+}
+
+/* Adds the rate to r->news unless it changes nothing, and writes its warnings.
+ * A correction is compared with an earlier day if there is one, and not with the wrong rate. */
+static void review(struct writer *w, struct rates_request *r, const struct rate *rate)
+{
+    struct neighbours found = {0};
+
+    add_neighbours(&found, rate, r->stored.rates, r->stored.n);
+    add_neighbours(&found, rate, r->rates, r->n);
+    if (found.inverse != NULL && !r->replaces_inverse) {
+        warn(w, r, rate, "does not replace", found.inverse, "That needs feature level 6.");
+        found.inverse = NULL;
+    }
+    const struct rate *replaced = found.inverse != NULL ? found.inverse : found.same;
+
+    if (found.inverse == NULL && replaced != NULL &&
+        rate_values_equal(replaced->value, rate->value)) {
+        return;
+    }
+    const struct rate *previous = found.earlier != NULL ? found.earlier : replaced;
+    const int jump = previous != NULL ? jump_from(previous, rate) : 0;
+
+    if (jump != 0) {
+        warn(w, r, rate,
+             jump > 0 ? "is over twice the previous rate," : "is under half the previous rate,",
+             previous, "If it is wrong, send the right rate.");
+    }
+    r->news[r->n_added + r->n_changed] = *rate;
+    r->n_added += replaced == NULL;
+    r->n_changed += replaced != NULL;
 }
 
 static int store(struct exchange *x, const struct rate *rates, size_t n)
@@ -183,17 +257,23 @@ static int store(struct exchange *x, const struct rate *rates, size_t n)
 
 static int set_rates(struct exchange *x, struct rates_request *r)
 {
-    if (read_request(x, r) != 0 || drop_unchanged(x, r) != 0) {
+    if (read_request(x, r) != 0 || read_stored(x, r) != 0) {
         return -1;
+    }
+    writer_open_map(&x->w);
+    for (size_t i = 0; i < r->n; i++) {
+        review(&x->w, r, &r->rates[i]);
+    }
+    if (r->has_warned) {
+        writer_close_list(&x->w);
     }
     size_t n_kept = r->n_added + r->n_changed;
 
     for (size_t i = 0; i < n_kept; i += RATES_PER_COMMAND) {
-        if (store(x, &r->rates[i], MIN(n_kept - i, RATES_PER_COMMAND)) != 0) {
+        if (store(x, &r->news[i], MIN(n_kept - i, RATES_PER_COMMAND)) != 0) {
             return -1;
         }
     }
-    writer_open_map(&x->w);
     writer_put_u64(&x->w, "added", r->n_added);
     writer_put_u64(&x->w, "changed", r->n_changed);
     writer_put_u64(&x->w, "unchanged", r->n - n_kept);
@@ -210,6 +290,7 @@ int handle_rates_set(struct exchange *x)
     }
     int rc = set_rates(x, r);
 
+    rate_list_release(&r->stored);
     free(r);
     return rc;
 }

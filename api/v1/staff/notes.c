@@ -16,6 +16,9 @@ static void put_note(struct writer *w, const struct note *note)
     writer_put_string(w, "kind", note_kind_name(note->kind));
     writer_put_given(w, "text", note->text);
     writer_put_text(w, "author", note->author);
+    if (note->by_compliance) {
+        writer_put_bool(w, "by_compliance", true);
+    }
     render_put_time(w, "at", note->at_ms);
     if (note->erased_at_ms != 0) {
         render_put_time(w, "erased_at", note->erased_at_ms);

@@ -73,7 +73,7 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
     return rc;
 }
 
-/* Adds the responses' counts to `result`. */
+/* Adds the responses' counts to `result`, and shows their warnings. */
 static int send_rates(struct ctl *ctl, const char *base, const json_t *rates, json_t *result)
 {
     int rc = CTL_OK;
@@ -91,6 +91,11 @@ static int send_rates(struct ctl *ctl, const char *base, const json_t *rates, js
 
             json_integer_set(total, json_integer_value(total) +
                                         json_integer_value(json_object_get(reply.body, counts[c])));
+        }
+        const json_t *warnings = json_object_get(reply.body, "warnings");
+
+        for (size_t w = 0; w < json_array_size(warnings); w++) {
+            ctl_fail(CTL_OK, "warning: %s", json_string_value(json_array_get(warnings, w)));
         }
         ctl_reply_release(&reply);
     }

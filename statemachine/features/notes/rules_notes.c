@@ -38,6 +38,8 @@ void rules_note_add(struct state *s, const struct command *c, struct decision *d
     }
     note.number = ++book.n_notes;
     note.at_ms = s->clock_ms;
+    note.by_compliance = !is_legacy(s, LEGACY_ANYONE_CLOSES) &&
+                         (rules_sender_rights(s, c).scopes & SCOPE_COMPLIANCE) != 0;
     if (note.kind == NOTE_CHECK) {
         book.checked_at_ms = s->clock_ms;
         book.checked_seq = s->seq;
@@ -70,7 +72,7 @@ void rules_note_erase(struct state *s, const struct command *c, struct decision 
     erase(s, c->player, note);
 }
 
-void notes_erase_all(struct state *s, struct slice player)
+void notes_erase_all(struct state *s, struct slice player, bool keeps_compliance)
 {
     struct notebook book;
     struct note note;
@@ -78,6 +80,8 @@ void notes_erase_all(struct state *s, struct slice player)
     TRY(state_notebook, s, player, &book);
     for (uint32_t number = 1; number <= book.n_notes; number++) {
         TRY(state_note_at, s, player, number, &note);
-        erase(s, player, note);
+        if (!keeps_compliance || !note.by_compliance) {
+            erase(s, player, note);
+        }
     }
 }

@@ -129,12 +129,15 @@ static enum verdict check_closable(const struct state *s, const struct command *
     return VERDICT_APPLIED;
 }
 
-/* Those of the key that sends the command. The ledger's own commands have all. */
-static struct rights rights_of_sender(const struct state *s, const struct command *c)
+/* Whether the sender is a person who must leave compliance's lock and notes alone when closing. */
+static bool defers_to_compliance(const struct state *s, const struct command *c)
 {
-    struct key key;
+    if (is_legacy(s, LEGACY_ANYONE_CLOSES)) {
+        return false;
+    }
+    const struct rights rights = rules_sender_rights(s, c);
 
-    return c->n_by > 0 && TRY(state_key, s, c->by[0].key, &key) ? key.rights : (struct rights){0};
+    return rights_are_staff(&rights) && !rights_grant(&rights, SCOPE_COMPLIANCE);
 }
 
 static bool may_change_lock(const struct state *s, const struct command *c, const struct player *p)
@@ -142,7 +145,7 @@ static bool may_change_lock(const struct state *s, const struct command *c, cons
     if (!p->locked_by_compliance || c->withdrawals_locked) {
         return true;
     }
-    const struct rights rights = rights_of_sender(s, c);
+    const struct rights rights = rules_sender_rights(s, c);
 
     return rights_grant(&rights, SCOPE_COMPLIANCE);
 }
@@ -154,7 +157,7 @@ static void change_lock(const struct state *s, const struct command *c, struct p
     p->withdrawals_locked = c->withdrawals_locked;
     p->locked_by_compliance =
         c->withdrawals_locked &&
-        (p->locked_by_compliance || (rights_of_sender(s, c).scopes & SCOPE_COMPLIANCE) != 0);
+        (p->locked_by_compliance || (rules_sender_rights(s, c).scopes & SCOPE_COMPLIANCE) != 0);
 }
 
 static enum verdict check_update(const struct state *s, const struct command *c,
@@ -166,6 +169,9 @@ static enum verdict check_update(const struct state *s, const struct command *c,
         return VERDICT_FORBIDDEN_CHANGE;
     }
     if ((c->sets & SET_WITHDRAWALS_LOCKED) && !may_change_lock(s, c, p)) {
+        return VERDICT_COMPLIANCE_LOCK;
+    }
+    if (closes && p->locked_by_compliance && defers_to_compliance(s, c)) {
         return VERDICT_COMPLIANCE_LOCK;
     }
     if (!is_legacy(s, LEGACY_PAST_EXCLUSIONS) && sets_status(c, PLAYER_SELF_EXCLUDED) &&
@@ -187,7 +193,7 @@ static void change_status(struct state *s, const struct command *c, struct playe
             state_put_password(s, c->player, slice_of(""));
         }
         state_put_player_metadata(s, c->player, slice_of(NULL));
-        notes_erase_all(s, c->player);
+        notes_erase_all(s, c->player, defers_to_compliance(s, c));
         p->has_password = false;
         p->closed = true;
     } else {

@@ -12,8 +12,8 @@ static int state_rate(const struct state *s, struct slice key, struct decimal *v
     struct slice row;
     int rc = layers_get(&s->layers, TABLE_RATE, key, &row, fault);
 
-    if (rc != 1) {
-        return rc;
+    if (rc != 1 || row.len == 0) {
+        return rc < 0 ? -1 : 0;
     }
     struct cursor in = cursor_over(row);
 
@@ -42,8 +42,8 @@ static void append_value(struct bytes *out, const char *before, struct decimal v
     bytes_append(out, text, (size_t)len);
 }
 
-/* 2026-03-31/GBP=0.86,was:0.85 */
-static void describe(struct bytes *out, const struct rate *rate, const struct decimal *former)
+/* 2026-03-31/GBP=0.86 */
+static void describe(struct bytes *out, const struct rate *rate)
 {
     char date[RATE_DATE_LEN + 1];
 
@@ -52,9 +52,21 @@ static void describe(struct bytes *out, const struct rate *rate, const struct de
     bytes_append_u8(out, '/');
     bytes_append(out, rate->currency.base, rate->currency.len);
     append_value(out, "=", rate->value);
-    if (former != NULL) {
-        append_value(out, ",was:", *former);
+}
+
+/* Removes the same day's rate in the other direction. Returns whether there was one. */
+static bool remove_inverse(struct state *s, const struct rate *rate, struct decimal *value)
+{
+    char buffer[RATE_KEY_BYTES];
+    const struct slice key =
+        rate_key(&(struct rate){rate->day, .base = rate->currency, .currency = rate->base}, buffer);
+
+    if (is_legacy(s, LEGACY_TWO_WAY_RATES) || !TRY(state_rate, s, key, value)) {
+        return false;
     }
+    bytes_clear(&s->value);
+    state_put(s, TABLE_RATE, key);
+    return true;
 }
 
 void rules_rates_set(struct state *s, const struct command *c, struct decision *d)
@@ -70,13 +82,20 @@ void rules_rates_set(struct state *s, const struct command *c, struct decision *
         char buffer[RATE_KEY_BYTES];
         const struct rate rate = rate_take(&in);
         const struct slice key = rate_key(&rate, buffer);
-        struct decimal former = {0};
+        struct decimal former = {0}, inverse = {0};
         const bool existed = TRY(state_rate, s, key, &former);
+        const bool had_inverse = remove_inverse(s, &rate, &inverse);
+        const bool is_same = existed && rate_values_equal(former, rate.value);
 
-        if (existed && rate_values_equal(former, rate.value)) {
+        if (is_same && !had_inverse) {
             continue;
         }
-        describe(detail, &rate, existed ? &former : NULL);
+        describe(detail, &rate);
+        if (existed && !is_same) {
+            append_value(detail, ",was:", former);
+        } else if (had_inverse) {
+            append_value(detail, ",was:1/", inverse);
+        }
         bytes_clear(&s->value);
         rate_append(&s->value, &rate);
         state_put(s, TABLE_RATE, key);
@@ -85,23 +104,43 @@ void rules_rates_set(struct state *s, const struct command *c, struct decision *
     d->detail = slice_of_bytes(detail);
 }
 
-int query_rates(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                struct fault *fault)
+/* Reads up to *room rows behind the key in `after`, which it advances. Removed rates take no room.
+ * Returns 1 if more rows may follow, 0 or -1. */
+static int read_rows(const struct state *s, struct slice last_date, struct bytes *after,
+                     uint32_t *room, struct bytes *out, struct fault *fault)
 {
     struct slice key, row;
     struct scan scan;
-    int rc = 0;
+    int rc = 1;
 
-    bytes_clear(out);
-    scan_open_part(&scan, &s->layers, TABLE_RATE, slice_of(""), q->id, q->limit);
-    for (uint32_t n = 0; n < q->limit && (rc = scan_next(&scan, &key, &row, fault)) == 1; n++) {
-        if (q->name.len == RATE_DATE_LEN && key.len > RATE_DATE_LEN &&
-            memcmp(key.base, q->name.base, RATE_DATE_LEN) > 0) {
+    scan_open_part(&scan, &s->layers, TABLE_RATE, slice_of(""), slice_of_bytes(after), *room);
+    for (uint32_t n = *room; n > 0 && (rc = scan_next(&scan, &key, &row, fault)) == 1; n--) {
+        if (last_date.len == RATE_DATE_LEN && key.len > RATE_DATE_LEN &&
+            memcmp(key.base, last_date.base, RATE_DATE_LEN) > 0) {
+            rc = 0;
             break;
         }
         bytes_append(out, row.base, row.len);
+        *room -= row.len > 0;
+        bytes_clear(after);
+        bytes_append(after, key.base, key.len);
     }
     scan_close(&scan);
+    return rc;
+}
+
+int query_rates(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                struct fault *fault)
+{
+    struct bytes after = {0};
+    int rc = 1;
+
+    bytes_clear(out);
+    bytes_append(&after, q->id.base, q->id.len);
+    for (uint32_t room = q->limit; room > 0 && rc == 1;) {
+        rc = read_rows(s, q->name, &after, &room, out, fault);
+    }
+    bytes_release(&after);
     a->payload = slice_of_bytes(out);
     return rc < 0 ? -1 : 0;
 }

@@ -1,4 +1,5 @@
 /* Stores and reads exchange rates (types/rate.h). TABLE_RATE has each one under its rate_key.
+ * The row is empty once a rate in the other direction has replaced it.
  * Loop thread. */
 #ifndef FLORIN_FEATURES_RATES_H
 #define FLORIN_FEATURES_RATES_H

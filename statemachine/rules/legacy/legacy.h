@@ -56,6 +56,9 @@ enum legacy {
     LEGACY_SETTLES_IN_CASH = FEATURE_LEVEL_5,  /* neither a bet nor its settle has `spins` */
     LEGACY_FORGETS_REFUSALS = FEATURE_LEVEL_5, /* a refused confirmation bars no cancellation */
     LEGACY_STALE_BY_PLAY = FEATURE_LEVEL_5,    /* any play can make an approval stale */
+
+    LEGACY_ANYONE_CLOSES = FEATURE_LEVEL_6, /* despite compliance's lock, and erasing its notes */
+    LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6, /* a rate leaves that of the other direction */
 };
 
 /* Whether the command that is being decided has the difference. */

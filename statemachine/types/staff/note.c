@@ -4,6 +4,8 @@
 #include "statemachine/types/staff/reconciliation.h"
 #include "statemachine/types/texts.h"
 
+enum { BY_COMPLIANCE = 0x80 }; /* in the byte of the kind */
+
 const char *note_kind_name(enum note_kind kind)
 {
     return kind == NOTE_CHECK ? "check" : "note";
@@ -46,7 +48,7 @@ bool note_command_valid(const struct command *c)
 void note_append(struct bytes *out, const struct note *note)
 {
     bytes_append_u32(out, note->number);
-    bytes_append_u8(out, (uint8_t)note->kind);
+    bytes_append_u8(out, (uint8_t)(note->kind | (note->by_compliance ? BY_COMPLIANCE : 0)));
     bytes_append_u64(out, note->at_ms);
     bytes_append_u64(out, note->erased_at_ms);
     text_append(out, note->id);
@@ -59,7 +61,10 @@ struct note note_take(struct cursor *in)
     struct note note;
 
     note.number = cursor_u32(in);
-    note.kind = cursor_u8(in);
+    const unsigned kind = cursor_u8(in);
+
+    note.kind = kind & ~(unsigned)BY_COMPLIANCE;
+    note.by_compliance = (kind & BY_COMPLIANCE) != 0;
     note.at_ms = cursor_u64(in);
     note.erased_at_ms = cursor_u64(in);
     note.id = text_take_id(in);

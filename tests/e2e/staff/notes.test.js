@@ -88,6 +88,37 @@ test('an erasure and a closing remove the text, which no chain or event has', as
   assert.ok(lines.includes('note_add eve id=first kind=check sam') && lines.includes('note_erase eve id=second cleo'), `${lines}`);
 });
 
+test('support neither closes under compliance’s lock nor erases compliance’s notes', async () => {
+  const chief = await addStaff(home, 'chief', { scopes: ['players', 'compliance'] });
+  const backEnd = await addStaff(home, 'back-end', { scopes: ['players'], service: true });
+  const patch = (who, player, body) => result(home.request(who, 'PATCH', `/v1/players/${player}`, body));
+  const texts = async (player) => (await list(player)).map((note) => note.text);
+  async function suspect(player, shard) {
+    await site.addPlayer(player, shard);
+    assert.equal((await add(officer, player, { id: 'n1', text: 'suspicion' })).body.by_compliance, true);
+    await add(support, player, { id: 'n2', text: 'call' });
+    await patch(officer, player, { withdrawals_locked: true, reason: 'Source of funds' });
+  }
+  for (const shard of ['home', 's2']) {
+    const player = `suspect-${shard}`;
+    await suspect(player, shard);
+    assert.equal(await patch(support, player, { status: 'closed' }), '403 compliance_lock');
+    assert.deepEqual(await texts(player), ['call', 'suspicion']);
+    await patch(officer, player, { withdrawals_locked: false });
+    await patch(support, player, { withdrawals_locked: true, reason: 'Identity check' });
+    for (const status of ['closed', 'active', 'closed']) assert.equal(await patch(support, player, { status }), '200');
+    assert.deepEqual(await texts(player), [undefined, 'suspicion']);
+    await home.ok(officer, 'DELETE', `${path(player)}/n1`);
+    assert.deepEqual(await texts(player), [undefined, undefined]);
+
+    for (const [name, who] of Object.entries({ chief, backEnd, unscoped: 'platform' })) {
+      await suspect(`${name}-${shard}`, shard);
+      assert.equal(await patch(who, `${name}-${shard}`, { status: 'closed' }), '200', name);
+      assert.deepEqual(await texts(`${name}-${shard}`), [undefined, undefined], name);
+    }
+  }
+});
+
 test('a check counts for the hits before it, and for no later one', async () => {
   let serial = 0;
   const deposit = (player, amount) => home.ok('platform', 'POST', '/v1/deposits', { id: `d${++serial}`, player, currency: 'EUR', amount, gateway: 'bank' });

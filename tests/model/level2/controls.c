@@ -75,6 +75,11 @@ enum verdict model_check_controls(struct model *m, const struct command *c)
         model_player(m, c->player)->locked_by_compliance && model_lacks_compliance(m, c)) {
         return VERDICT_COMPLIANCE_LOCK;
     }
+    if (m->level >= FEATURE_LEVEL_6 && c->status == PLAYER_CLOSED &&
+        model_player(m, c->player)->locked_by_compliance && model_lacks_compliance(m, c) &&
+        !model_is_service(m, c)) {
+        return VERDICT_COMPLIANCE_LOCK;
+    }
     if (m->level_2 && c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
         c->until_ms <= m->clock_ms) {
         return VERDICT_UNTIL_IN_PAST;

@@ -189,6 +189,12 @@ void generator_lock(struct generator *g, struct command *c)
         c->by[c->n_by++] = (struct actor){who, who, who, who, .role = ROLE_PLATFORM};
     }
     c->player = generator_player(g);
+    if (g->model.level >= FEATURE_LEVEL_6 && c->n_by > 0 &&
+        model_player(&g->model, c->player)->locked_by_compliance && generator_percent(g, 30)) {
+        c->sets = SET_STATUS;
+        c->status = PLAYER_CLOSED;
+        return;
+    }
     c->sets = SET_WITHDRAWALS_LOCKED;
     c->withdrawals_locked = generator_percent(g, 30);
     c->reason = slice_of("review");

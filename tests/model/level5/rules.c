@@ -71,3 +71,8 @@ bool model_lacks_compliance(struct model *m, const struct command *c)
 {
     return rights_of(m, c).scoped && !model_has_compliance(m, c);
 }
+
+bool model_is_service(struct model *m, const struct command *c)
+{
+    return rights_of(m, c).service;
+}

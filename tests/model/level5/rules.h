@@ -16,5 +16,7 @@ struct slice model_after_final(struct model *m, const struct deed *win,
 /* Whether the sender's key has the scope compliance, and whether it lacks it among its scopes. */
 bool model_has_compliance(struct model *m, const struct command *c);
 bool model_lacks_compliance(struct model *m, const struct command *c);
+/* Whether the sender's key is a back end's. */
+bool model_is_service(struct model *m, const struct command *c);
 
 #endif

@@ -1,0 +1,63 @@
+// Wrong and missing rates, and misspelled segments, on two shards that begin at feature level 5.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { Deployment } from '../support/shards.js';
+import { allRows } from './support.js';
+
+const options = { nodes: 1, config: { initial_feature_level: 5 } };
+const home = await startCluster(options);
+const site = new Deployment(home, options);
+after(() => site.stop());
+for (const code of ['GBP', 'SEK', 'BGN']) await home.ctlOk('currency', 'add', code, 2);
+const s2 = await site.addShard('s2');
+
+const day = (ago) => new Date(Date.now() - ago * 86_400_000).toISOString().slice(0, 10);
+const DAY = day(1);
+const set = (base, rate, currency, date = DAY) => s2.ok('operator', 'POST', '/v1/rates', { base, rates: [{ date, currency, rate }] });
+const listed = async (query) => (await site.list(`/v1/rates?${query}`, 'rates')).map(({ base, rate, currency }) => `${base} ${rate} ${currency}`);
+async function depositor(player, shard, amount, currency, segment) {
+  await home.ok('platform', 'POST', '/v1/players', { id: player, shard, segment });
+  await home.ok('platform', 'POST', '/v1/deposits', { id: `d-${player}`, player, currency, amount, gateway: 'bank' });
+}
+const THRESHOLD = { measure: 'deposits', amount: 2000, in: 'EUR' };
+const sums = async () => (await allRows(home.nodes[0], 'thresholds', THRESHOLD)).map((row) => `${row.player} ${+row.sum}`);
+
+test('a rate replaces the other direction from level 6 on, and says so before', async () => {
+  await depositor('gail', 'home', '2000', 'GBP');
+  await depositor('greg', 's2', '2000', 'GBP');
+  await set('EUR', '1.25', 'GBP');
+  assert.match((await set('GBP', '1.25', 'EUR')).warnings[0], /does not replace 1 EUR = 1\.25 GBP.*level 6/);
+  assert.deepEqual(await sums(), []);
+
+  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
+  assert.deepEqual(await set('GBP', '1.25', 'EUR'), { added: 0, changed: 1, unchanged: 0 });
+  assert.deepEqual(await sums(), ['gail 2500', 'greg 2500']);
+  assert.equal((await set('GBP', '1.25', 'EUR')).unchanged, 1);
+  assert.equal((await set('EUR', '0.5', 'GBP')).changed, 1);
+  assert.deepEqual([await listed('limit=1'), await sums()], [['EUR 0.5 GBP'], ['gail 4000', 'greg 4000']]);
+  const { actions } = await home.ok('auditor', 'GET', '/v1/audit?shard=home&call=rates_set');
+  assert.ok(actions.some(({ detail }) => detail === `${DAY}/GBP=0.5,was:1/1.25`), JSON.stringify(actions));
+});
+
+test('a list of many pages passes over replaced rates', async () => {
+  const rates = (currency, rate) => Array.from({ length: 1000 }, (_, i) => ({ date: day(500 + i), currency, rate }));
+  await home.ok('operator', 'POST', '/v1/rates', { base: 'EUR', rates: rates('GBP', '0.8') });
+  assert.equal((await home.ok('operator', 'POST', '/v1/rates', { base: 'GBP', rates: rates('EUR', '1.2') })).changed, 1000);
+  assert.deepEqual(await listed('limit=600'), [...Array(1000).fill('GBP 1.2 EUR'), 'EUR 0.5 GBP']);
+});
+
+test('a rate that is over twice or under half the previous one gets a warning', async () => {
+  const warning = async (...rate) => (await set(...rate)).warnings?.join().match(/over twice|under half/)[0];
+  assert.equal(await warning('EUR', '10', 'SEK', day(40)), undefined);
+  assert.equal(await warning('EUR', '100', 'SEK', day(40)), 'over twice');
+  assert.equal(await warning('EUR', '10', 'SEK', day(40)), 'under half');
+  for (const [base, rate, expected] of [['EUR', '20'], ['EUR', '20.01', 'over twice'], ['EUR', '5'], ['EUR', '4.99', 'under half'],
+    ['SEK', '0.2'], ['SEK', '10', 'over twice'], ['SEK', '0.05'], ['SEK', '0.049', 'under half']]) {
+    assert.equal(await warning(base, rate, base === 'EUR' ? 'SEK' : 'EUR', day(30)), expected, `${base} ${rate}`);
+  }
+  const file = home.write('rates.csv', `Date,SEK\n${day(2)},112\n${day(3)},11.2\n`);
+  const { stderr } = await home.ctl('rates', 'import', file);
+  assert.match(stderr, new RegExp(`^.*warning: 1 EUR = 112 SEK on ${day(2)} is over twice the previous rate, 1 EUR = 11.2 SEK on ${day(3)}.*\n$`));
+});
