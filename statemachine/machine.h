@@ -82,6 +82,12 @@ int machine_query(struct machine *m, const void *query, size_t len, struct bytes
 int machine_query_at(struct machine *m, uint64_t time_ms, const void *query, size_t len,
                      struct bytes *answer, bool *broken, struct fault *fault);
 
+/* The same in slices, for the loop. 1: the meter has ended this slice, and nothing was appended.
+ * Call again, after any other work: the query then gets further (store/slow_reads.h). */
+int machine_query_slice(struct machine *m, uint64_t time_ms, struct slice query,
+                        const struct read_meter *meter, struct bytes *out, bool *broken,
+                        struct fault *fault);
+
 /* The chain head as (seq, hash) in MACHINE_CHECK_BYTES opaque bytes, for the log; and the other
  * side: -1 when this replica's own record at that seq has another hash. */
 enum { MACHINE_CHECK_BYTES = 40 };

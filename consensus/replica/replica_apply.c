@@ -206,7 +206,22 @@ static int answer_query(struct replica *r, struct work *w, struct fault *fault)
     bool broken = false;
 
     bytes_clear(work_out(w));
-    if (fsm->query(fsm->impl, replica_time_ms(r), work_in(w), work_out(w), &broken, &why) == 0) {
+    int rc = fsm->query(fsm->impl, replica_time_ms(r), work_in(w), work_out(w), &broken, &why);
+
+    if (rc > 0 && w->deadline_ms <= replica_now_ms(r)) {
+        work_finish(r, w, RESULT_UNKNOWN);
+        return 0;
+    }
+    if (rc > 0) {
+        /* Those that have not run in this turn go first in the next. A stale query waits among the
+         * reads whose barrier is applied. */
+        if (rc == FSM_QUERY_PAUSED || w->place != WORK_READING) {
+            w->kind = TICKET_QUERY;
+            work_move(r, w, WORK_READING);
+        }
+        return 0;
+    }
+    if (rc == 0) {
         r->counters.reads++;
         work_finish(r, w, RESULT_OK);
         return 0;

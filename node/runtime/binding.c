@@ -1,6 +1,7 @@
 #include "node/runtime/binding.h"
 
 #include "consensus/os/monotonic.h"
+#include "node/tasks/query_slice.h"
 #include "statemachine/types/level.h"
 
 _Static_assert((int)FSM_CHECK_BYTES == (int)MACHINE_CHECK_BYTES, "the check travels whole");
@@ -85,8 +86,18 @@ static bool bound_ready(void *impl)
 static int bound_query(void *impl, uint64_t time_ms, struct slice query, struct bytes *answer,
                        bool *broken, struct fault *fault)
 {
-    return machine_query_at(machine_of(impl), time_ms, query.base, query.len, answer, broken,
-                            fault);
+    struct binding *b = impl;
+    struct query_slice slice;
+
+    if (b->query_paused) {
+        return FSM_QUERY_DEFERRED;
+    }
+    const struct read_meter meter = query_slice_begin(&slice, monotonic_us);
+    int rc = machine_query_slice(*b->machine, time_ms, query, &meter, answer, broken, fault);
+
+    b->query_paused = rc == 1;
+    b->query_pauses += b->query_paused;
+    return b->query_paused ? FSM_QUERY_PAUSED : rc;
 }
 
 static void bound_head(void *impl, uint8_t check[FSM_CHECK_BYTES])

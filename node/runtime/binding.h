@@ -14,7 +14,9 @@ struct binding {
     struct throttle throttle;
     struct crash_watch crash;
     uint64_t entry_began_us;
-    bool throttled; /* an entry waits for throttle.resume_us; the loop clears it in each turn */
+    uint64_t query_pauses;
+    bool throttled;    /* an entry waits for throttle.resume_us; the loop clears it in each turn */
+    bool query_paused; /* in this turn, so another must follow; the loop clears it likewise */
 };
 
 void binding_init(struct fsm *fsm, struct binding *binding); /* borrowed */

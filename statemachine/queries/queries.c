@@ -1,6 +1,9 @@
 /* Answers to questions, from the state as it is. Nothing here changes anything.
  *
- * Every answer is bounded: in records by QUERY_RECORDS_MAX, in steps by HISTORY_STEPS_MAX. */
+ * Every answer is bounded: in records by QUERY_RECORDS_MAX, in steps by HISTORY_STEPS_MAX.
+ *
+ * A failed store read may only be the end of a slice (store/slow_reads.h), after which the query
+ * runs again. A query that fails must therefore release what it holds, and leave caches valid. */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/queries_dialect.h"
 #include "statemachine/features/approval/approval.h"
@@ -412,9 +415,14 @@ static int answer(struct machine *m, const void *query, size_t len, struct bytes
     }
     bytes_clear(&m->records);
     layers_release(&m->state.layers);
-    if (ask(m, &q, &a, &r, fault) != 0 ||
-        (a.verdict != VERDICT_APPLIED &&
-         rules_check_placement(&m->state, q.player, &a.verdict, fault) != 0)) {
+    bool failed = ask(m, &q, &a, &r, fault) != 0 ||
+                  (a.verdict != VERDICT_APPLIED &&
+                   rules_check_placement(&m->state, q.player, &a.verdict, fault) != 0);
+
+    if (layers_is_paused(&m->state.layers)) {
+        return 1;
+    }
+    if (failed) {
         m->broken = true;
         *broken = true;
         return -1;
@@ -432,6 +440,17 @@ int machine_query_at(struct machine *m, uint64_t time_ms, const void *query, siz
     int rc = answer(m, query, len, out, broken, fault);
 
     m->state.clock_ms = m->ledger_ms; /* the ledger's time comes with entries only */
+    return rc;
+}
+
+int machine_query_slice(struct machine *m, uint64_t time_ms, struct slice query,
+                        const struct read_meter *meter, struct bytes *out, bool *broken,
+                        struct fault *fault)
+{
+    layers_begin_slice(&m->state.layers, meter);
+    int rc = machine_query_at(m, time_ms, query.base, query.len, out, broken, fault);
+
+    layers_end_slice(&m->state.layers);
     return rc;
 }
 

@@ -85,15 +85,21 @@ static int continue_pass(struct expiries *e, const struct state *s, struct fault
 
     scan_open_part(&scan, &s->layers, TABLE_INDEX, (struct slice){start.bytes, INDEX_NAMES_BYTES},
                    (struct slice){start.bytes, INDEX_KEY_BYTES}, STEP_ROWS);
-    for (unsigned rows = 0; rc >= 0 && rows < STEP_ROWS; rows++) {
+    for (unsigned rows = 0; rows < STEP_ROWS; rows++) {
         rc = scan_next(&scan, &key, &value, fault);
-        if (rc < 1 || index_position(key) <= e->covered_seq) {
+        if (rc < 0) {
+            break;
+        }
+        if (rc == 0 || index_position(key) <= e->covered_seq) {
             e->covered_seq = e->top_seq;
             e->continues_seq = 0;
             break;
         }
+        rc = read_expiry(s, index_position(key), &found[n], fault);
+        if (rc < 0) {
+            break;
+        }
         e->continues_seq = index_position(key);
-        rc = read_expiry(s, e->continues_seq, &found[n], fault);
         n += rc == 1 && expiries_cover(e, found[n]);
     }
     scan_close(&scan);
@@ -155,10 +161,12 @@ int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_m
         return 1;
     }
     if (e->top_seq == 0 && e->after.at_ms > LONGEST_HOLD_MS) {
-        e->covered_seq = s->seq;
-        if (state_seq_at(s, e->after.at_ms - LONGEST_HOLD_MS, &e->covered_seq, fault) != 0) {
+        uint64_t too_old_seq = s->seq;
+
+        if (state_seq_at(s, e->after.at_ms - LONGEST_HOLD_MS, &too_old_seq, fault) != 0) {
             return -1;
         }
+        e->covered_seq = too_old_seq;
     }
     if (e->continues_seq == 0) {
         e->top_seq = s->seq;
@@ -199,7 +207,10 @@ int expiries_stands(struct expiries *e, const struct state *s, size_t index, str
     }
     int rc = read_expiry(s, known->seq, &now, fault);
 
+    if (rc < 0) {
+        return -1;
+    }
     known->ended = rc == 0 || now.at_ms != known->at_ms;
     e->n_ended += known->ended;
-    return rc < 0 ? -1 : !known->ended;
+    return !known->ended;
 }

@@ -3,7 +3,7 @@
  * No table has that order, so a node derives it in memory from the index of withdrawals, when it is
  * first asked. It keeps two windows of bounded size: one for the readers near the present, and
  * one for all others. To fill one, it reads the withdrawals from a year before its start. Functions
- * that return int return -1 if the replica is broken. Loop thread. */
+ * that return int return -1 if a read fails, and may then be called again. Loop thread. */
 #ifndef FLORIN_EXPIRIES_H
 #define FLORIN_EXPIRIES_H
 

@@ -19,7 +19,8 @@ int layers_open(struct layers *l, struct store store,
     }
     l->memos = calloc((size_t)2 * TABLE_COUNT, sizeof *l->memos);
     l->copies = calloc(1, sizeof *l->copies);
-    if (l->memos == NULL || l->copies == NULL) {
+    l->slow = calloc(1, sizeof *l->slow);
+    if (l->memos == NULL || l->copies == NULL || l->slow == NULL) {
         abort(); /* as everywhere: no state can be vouched for without memory */
     }
     seen_init(&l->seen, &store, filter_bytes);
@@ -43,6 +44,8 @@ void layers_close(struct layers *l)
     free(l->memos);
     layers_release(l);
     free(l->copies);
+    slow_reads_forget(l->slow);
+    free(l->slow);
     seen_release(&l->seen);
     seen_list_close(&l->seen_list);
     resident_free(l->resident);
@@ -98,10 +101,56 @@ static const struct change *drafted(const struct layers *l, enum store_table tab
     return c;
 }
 
+void layers_begin_slice(struct layers *l, const struct read_meter *meter)
+{
+    assert(l->slow->meter == NULL && !l->drafting);
+    if (slow_reads_is_full(l->slow)) {
+        slow_reads_forget(l->slow);
+    }
+    l->slow->meter = meter;
+}
+
+void layers_end_slice(struct layers *l)
+{
+    l->slow->meter = NULL;
+    l->slow->paused = false;
+}
+
+int layers_seek_stored(const struct layers *l, enum store_table table, struct slice key,
+                       struct slice *found, struct slice *value, struct fault *fault)
+{
+    if (l->slow->meter == NULL) {
+        return l->store.seek(l->store.impl, table, key, found, value, fault);
+    }
+    struct store_read read = {.table = table, .is_seek = true, .key = key};
+    int rc = slow_reads_read(l->slow, &l->store, l->hash_key, &read, fault);
+
+    if (rc == 1) {
+        *found = read.found;
+        *value = read.value;
+    }
+    return rc;
+}
+
+static int read_store(const struct layers *l, enum store_table table, struct slice key,
+                      struct slice *value, struct fault *fault)
+{
+    if (l->slow->meter == NULL) {
+        return l->store.get(l->store.impl, table, key, value, fault);
+    }
+    struct store_read read = {.table = table, .key = key};
+    int rc = slow_reads_read(l->slow, &l->store, l->hash_key, &read, fault);
+
+    if (rc == 1) {
+        *value = read.value;
+    }
+    return rc;
+}
+
 static int get_stored(const struct layers *l, enum store_table table, struct slice key,
                       struct slice *value, struct fault *fault)
 {
-    int rc = l->store.get(l->store.impl, table, key, value, fault);
+    int rc = read_store(l, table, key, value, fault);
 
     if (rc == 1 && store_table_is(table, STORE_PACKED)) {
         *value = copies_add(l->copies, *value);
@@ -171,7 +220,7 @@ int layers_get_at(const struct layers *l, struct layers_key *key, struct slice *
     if (resident_get(l->resident, table, text_of(key), key->hash, value)) {
         return 1;
     }
-    rc = l->store.get(l->store.impl, table, text_of(key), value, fault);
+    rc = read_store(l, table, text_of(key), value, fault);
     if (rc == 1) {
         resident_missed(l->resident);
     }
@@ -196,9 +245,10 @@ int layers_get(const struct layers *l, enum store_table table, struct slice key,
     }
     rc = layers_get_at(l, &memo->key, value, fault);
     /* What is in the active set changes in its place; a draft's is not for long; and what stays, or
-     * was expanded, may go at any time. */
+     * was expanded, or is kept for a paused query, may go at any time. */
     memo->known = rc == 1 && memo->key.active == NULL && !l->drafting && !stays(l, table) &&
-                  !store_table_is(table, STORE_PACKED);
+                  !store_table_is(table, STORE_PACKED) &&
+                  (l->slow->meter == NULL || l->slow->kept == NULL);
     if (memo->known) {
         memo->value = *value;
         memo->added = added;
@@ -428,6 +478,7 @@ int layers_thaw(struct layers *l, struct fault *fault)
     if (l->store.renew(l->store.impl, fault) != 0) {
         return -1;
     }
+    slow_reads_renew(l->slow, l->other, l->hash_key);
     l->frozen = false;
     l->listed = l->seen_list.n;
     seen_settle(&l->seen);

@@ -19,6 +19,7 @@
 #include "statemachine/store/resident.h"
 #include "statemachine/store/seen.h"
 #include "statemachine/store/seen_list.h"
+#include "statemachine/store/slow_reads.h"
 
 /* A key that is looked up and put, for a caller who does both: hashed once, found once. It holds
  * for one command: layers_freeze ends it. */
@@ -51,6 +52,7 @@ struct layers {
     struct changes *drafts[DRAFTS_MAX]; /* above all, the innermost last */
     struct layers_memo *memos;
     struct copies *copies;     /* of rows that the store has expanded */
+    struct slow_reads *slow;   /* of queries that run in slices */
     bool packs;                /* the next layers_write has the store pack its tables */
     bool retires;              /* the next layers_write lets the store retire runs */
     struct seen seen;          /* what need not be looked for in any layer */
@@ -81,6 +83,20 @@ void layers_close(struct layers *l);
  * layers_thaw; that of a STORE_PACKED table at most until layers_release. */
 int layers_get(const struct layers *l, enum store_table table, struct slice key,
                struct slice *value, struct fault *fault);
+
+/* The store's own seek, for scans. The result borrows as the store says. */
+int layers_seek_stored(const struct layers *l, enum store_table table, struct slice key,
+                       struct slice *found, struct slice *value, struct fault *fault);
+
+/* Between these two, store reads fail once the meter refuses one (slow_reads.h). Nothing may
+ * be put meanwhile, and what was borrowed before the beginning is gone. */
+void layers_begin_slice(struct layers *l, const struct read_meter *meter);
+void layers_end_slice(struct layers *l);
+
+static inline bool layers_is_paused(const struct layers *l)
+{
+    return l->slow->paused;
+}
 
 /* Ends all rows that were read from STORE_PACKED tables. Memory grows with each one until then, so
  * call it between commands and queries, and in every loop over the whole ledger. */

@@ -184,14 +184,14 @@ void scan_close(struct scan *scan)
 /* Loads the store's next pair unless one waits already. */
 static int fill_from_store(struct scan *scan, struct fault *fault)
 {
-    const struct store *store = &scan->layers->store;
     struct slice from = {(const char *)scan->last, scan->last_len};
     int rc;
 
     if (!scan->in_store || scan->store_key.len > 0) {
         return 0;
     }
-    rc = store->seek(store->impl, scan->table, from, &scan->store_key, &scan->store_value, fault);
+    rc = layers_seek_stored(scan->layers, scan->table, from, &scan->store_key, &scan->store_value,
+                            fault);
     if (rc < 0) {
         return -1;
     }

@@ -33,6 +33,13 @@ struct store_watch {
     void *context;
 };
 
+/* Times the store reads of one slice of a query (slow_reads.h). It affects no answer. */
+struct read_meter {
+    bool (*may_read)(void *context);   /* before each read; false ends the slice */
+    bool (*has_waited)(void *context); /* after each read; true keeps its result for later slices */
+    void *context;
+};
+
 /* How far a scrub in parts has come. Zeroed: the start. It stays valid over commits and restarts.
  */
 struct store_scrub_position {

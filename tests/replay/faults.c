@@ -1,4 +1,4 @@
-/* Fails each read from the store in turn.
+/* Fails each read from the store in turn, and pauses each query at each of its reads.
  *
  * The replica is checkpointed before the step under test. Each attempt opens another machine on a
  * copy of that store, without the id filter or resident players, so every read reaches the store.
@@ -252,6 +252,53 @@ static bool fail_one_read(const struct replica *from, struct log log, uint64_t r
     return wrong == NULL;
 }
 
+/* A slice of one read. `context` says whether that is still to come. */
+static bool may_read_once(void *context)
+{
+    bool *is_first = context, may = *is_first;
+
+    *is_first = false;
+    return may;
+}
+
+static bool always_waits(void *context)
+{
+    (void)context;
+    return true;
+}
+
+/* Pauses a query before each of its reads but the first. It must still give the saved answer. */
+static bool slice_query(const struct replica *from, struct log log)
+{
+    struct attempt a;
+    struct event e;
+    bool broken, is_first;
+    const struct read_meter meter = {may_read_once, always_waits, &is_first};
+    const char *wrong = NULL;
+    int rc = 1;
+
+    if (!log_next(&log, &e) || e.kind != EVENT_QUERY) {
+        return true;
+    }
+    attempt_open(&a, from, 0);
+    struct replica *r = &a.replica;
+
+    while (rc == 1 && wrong == NULL) {
+        a.reads = 0;
+        is_first = true;
+        rc = machine_query_slice(r->machine, e.time_ms, e.input, &meter, &r->output, &broken,
+                                 &r->fault);
+        wrong = rc < 0 ? r->fault.text : a.reads > 1 ? "a slice reads past its meter" : NULL;
+    }
+    if (wrong == NULL && log_hash(r->output.base, r->output.len) != e.hash) {
+        wrong = "the answer differs";
+    }
+    bool passed = wrong == NULL || log_report(&log, &e, "in slices: %s", wrong);
+
+    replica_close(r);
+    return passed;
+}
+
 /* Also shows that a machine without caches gives the saved results. */
 static bool choose_reads(struct faults *f, const struct replica *from, struct log log,
                          struct bytes *chosen)
@@ -293,7 +340,7 @@ bool faults_try_step(struct faults *f, struct replica *r, const struct log *log)
         return true;
     }
     replica_checkpoint(r);
-    bool passed = choose_reads(f, r, *log, &chosen);
+    bool passed = choose_reads(f, r, *log, &chosen) && slice_query(r, *log);
 
     for (size_t at = 0; passed && at < chosen.len; at += sizeof(uint64_t)) {
         passed = fail_one_read(r, *log, load_le64(chosen.base + at));

@@ -1,0 +1,27 @@
+/* Decides by the clock when a query has kept the main loop waiting for the disk long enough.
+ *
+ * Only store reads that were slow count, so a query on a warm store runs to its end. Each slice
+ * starts the query again (statemachine/store/slow_reads.h). A slice therefore also waits at least
+ * as long as it has computed, which keeps repeated work below half of the query's time.
+ *
+ * Main loop. Times are microseconds of a monotonic clock. */
+#ifndef FLORIN_QUERY_SLICE_H
+#define FLORIN_QUERY_SLICE_H
+
+#include "statemachine/store/store.h"
+
+enum {
+    QUERY_SLICE_US = 2000,
+    QUERY_SLOW_READ_US = 40, /* above a read from memory, and below one from the fastest disks */
+};
+
+struct query_slice {
+    uint64_t (*now_us)(void);
+    uint64_t began_us, read_began_us;
+    uint64_t waited_us; /* the sum of the slow reads */
+};
+
+/* Starts a slice. The meter borrows it. */
+struct read_meter query_slice_begin(struct query_slice *slice, uint64_t (*now_us)(void));
+
+#endif
