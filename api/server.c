@@ -505,6 +505,11 @@ void api_server_reply(const struct api_server *server, struct slice question, st
     }
 }
 
+struct metrics *api_server_metrics(const struct api_server *server)
+{
+    return server->api.metrics;
+}
+
 const struct api *api_server_api(const struct api_server *server)
 {
     return &server->api;

@@ -79,6 +79,7 @@ void api_server_reply(const struct api_server *server, struct slice question, st
 
 /* Valid until the server is stopped. */
 const struct api *api_server_api(const struct api_server *server);
+struct metrics *api_server_metrics(const struct api_server *server);
 
 /* Refuses new calls to game providers, and aborts those that take over a second more. True once
  * none is left. Does not block: call it until then, before closing the gate. NULL is fine. */

@@ -22,6 +22,7 @@ struct metrics {
     int n_routes;
     uint64_t process_start_s;
     atomic_ullong cut;
+    atomic_ullong loop_blocked_us, query_pauses;
     atomic_ullong https, https_open, https_failed;
     atomic_llong https_end_s;     /* 0: no HTTPS */
     struct route_counts counts[]; /* the last one is that of no route */
@@ -90,6 +91,16 @@ void metrics_set_https_connections(struct metrics *m, uint64_t open)
 void metrics_count_https_failed(struct metrics *m)
 {
     add(&m->https_failed, 1);
+}
+
+void metrics_count_loop_blocked(struct metrics *m, uint64_t duration_us)
+{
+    add(&m->loop_blocked_us, duration_us);
+}
+
+void metrics_set_query_pauses(struct metrics *m, uint64_t total)
+{
+    atomic_store_explicit(&m->query_pauses, total, memory_order_relaxed);
 }
 
 void metrics_set_https_end(struct metrics *m, int64_t unix_s)
@@ -407,6 +418,12 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
     metrics_write_process(out, m->process_start_s);
     write_http(m, labels, out);
     write_https(m, out);
+    metrics_seconds(out, "florin_loop_blocked_seconds_total", "counter",
+                    "Time in turns of the main loop that took 250 ms or more.",
+                    read_counter(&m->loop_blocked_us));
+    metrics_one(out, "florin_query_pauses_total", "counter",
+                "Times that a read paused for other work, because the store waited for the disk.",
+                read_counter(&m->query_pauses));
     if (status != NULL) {
         write_raft(status, out);
         write_members(status, out);

@@ -23,6 +23,10 @@ void metrics_set_https_connections(struct metrics *m, uint64_t open);
 void metrics_count_https_failed(struct metrics *m);
 void metrics_set_https_end(struct metrics *m, int64_t unix_s);
 
+/* From the main loop. */
+void metrics_count_loop_blocked(struct metrics *m, uint64_t duration_us);
+void metrics_set_query_pauses(struct metrics *m, uint64_t total);
+
 /* How a route is called in the text. */
 struct metrics_label {
     const char *method;

@@ -224,6 +224,21 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'florin_loop_blocked_seconds_total{cluster="a",instance="n1"}', values: '0x8 2x20'}
+      - {series: 'florin_loop_blocked_seconds_total{cluster="a",instance="n2"}', values: '0x8 0.3x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlorinLoopBlocked
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "The main loop of n1 was blocked for over a second in five minutes."
+              runbook: "docs/monitoring/README.md#florinloopblocked"
+      - eval_time: 20m
+        alertname: FlorinLoopBlocked
+        exp_alerts: []
+  - interval: 1m
+    input_series:
       - {series: 'florin_overloaded_total{cluster="a",instance="n1"}', values: '0+60x40'}
     alert_rule_test:
       - eval_time: 10m

@@ -77,6 +77,13 @@ groups:
           summary: "The p99 log sync time of {{ $labels.instance }} is {{ $value }} s."
           runbook: "docs/monitoring/README.md#florinslowdisk"
 
+      - alert: FlorinLoopBlocked
+        expr: increase(florin_loop_blocked_seconds_total[5m]) > 1
+        labels: {severity: warn}
+        annotations:
+          summary: "The main loop of {{ $labels.instance }} was blocked for over a second in five minutes."
+          runbook: "docs/monitoring/README.md#florinloopblocked"
+
       - alert: FlorinOverloaded
         expr: rate(florin_overloaded_total[5m]) > 0
         for: 2m

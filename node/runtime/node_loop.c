@@ -422,6 +422,7 @@ static void on_after_poll(uv_check_t *check)
     if (n->pump_wanted && n->phase != PHASE_ENDED) {
         pump(n);
     }
+    loop_watch_look(n);
 }
 
 static void on_signal(uv_signal_t *handle, int number)
@@ -455,6 +456,7 @@ int node_loop_start(struct node *n, struct fault *fault)
     n->wake.data = n->timer.data = n->after_poll.data = n->sigterm.data = n->sigint.data =
         n->sighup.data = n;
     if ((rv = uv_loop_init(&n->loop)) != 0 ||
+        (rv = uv_loop_configure(&n->loop, UV_METRICS_IDLE_TIME)) != 0 ||
         (rv = uv_async_init(&n->loop, &n->wake, on_wake)) != 0 ||
         (rv = uv_timer_init(&n->loop, &n->timer)) != 0 ||
         (rv = uv_check_init(&n->loop, &n->after_poll)) != 0 ||

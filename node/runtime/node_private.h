@@ -22,6 +22,7 @@
 #include "node/tasks/scrubber.h"
 #include "node/runtime/install.h"
 #include "node/runtime/certificates.h"
+#include "node/runtime/loop_watch.h"
 #include "node/runtime/quorum_watch.h"
 #include "node/runtime/recall.h"
 #include "node/os/clocks.h"
@@ -90,6 +91,7 @@ struct node {
     struct read_model *reports; /* NULL: turned off */
     struct room room;
     struct quorum_watch quorum;
+    struct loop_watch loop_watch;
     struct recall recall;
     struct scrubber scrubber;
     struct verifier verifier;
