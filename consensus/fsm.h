@@ -13,12 +13,6 @@
 
 enum { FSM_CHECK_BYTES = 40 };
 
-/* A query without an answer yet. The host pumps again soon. */
-enum {
-    FSM_QUERY_PAUSED = 1,   /* it has had a slice of this turn of the loop */
-    FSM_QUERY_DEFERRED = 2, /* it has not run, because a query has paused in this turn */
-};
-
 struct fsm {
     void *impl;
 
@@ -49,7 +43,7 @@ struct fsm {
     bool (*ready)(void *impl);
 
     /* Appends the answer, as it is at that time; -1: malformed query; *broken: the replica is.
-     * FSM_QUERY_PAUSED or _DEFERRED: ask again. */
+     * 1: it has waited for the disk long enough, and gets further when it is asked again. */
     int (*query)(void *impl, uint64_t time_ms, struct slice query, struct bytes *answer,
                  bool *broken, struct fault *fault);
 

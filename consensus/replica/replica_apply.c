@@ -208,16 +208,11 @@ static int answer_query(struct replica *r, struct work *w, struct fault *fault)
     bytes_clear(work_out(w));
     int rc = fsm->query(fsm->impl, replica_time_ms(r), work_in(w), work_out(w), &broken, &why);
 
-    if (rc > 0 && w->deadline_ms <= replica_now_ms(r)) {
-        work_finish(r, w, RESULT_UNKNOWN);
-        return 0;
-    }
-    if (rc > 0) {
-        /* Those that have not run in this turn go first in the next. A stale query waits among the
-         * reads whose barrier is applied. */
-        if (rc == FSM_QUERY_PAUSED || w->place != WORK_READING) {
-            w->kind = TICKET_QUERY;
-            work_move(r, w, WORK_READING);
+    if (rc == 1) {
+        if (w->deadline_ms <= replica_now_ms(r)) {
+            work_finish(r, w, RESULT_UNKNOWN);
+        } else {
+            work_move(r, w, WORK_DUE); /* behind the others */
         }
         return 0;
     }
@@ -240,7 +235,7 @@ static int answer_due(struct replica *r, bool *again, struct fault *fault)
     uint64_t until_us = due->n > 1 ? replica_now_us(r) + SLICE_US : 0;
 
     while (due->first != NULL) {
-        if (answer_query(r, due->first, fault) != 0) { /* and it is gone */
+        if (answer_query(r, due->first, fault) != 0) {
             return -1;
         }
         if (due->first != NULL && replica_now_us(r) >= until_us) {

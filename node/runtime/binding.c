@@ -88,16 +88,11 @@ static int bound_query(void *impl, uint64_t time_ms, struct slice query, struct 
 {
     struct binding *b = impl;
     struct query_slice slice;
-
-    if (b->query_paused) {
-        return FSM_QUERY_DEFERRED;
-    }
     const struct read_meter meter = query_slice_begin(&slice, monotonic_us);
     int rc = machine_query_slice(*b->machine, time_ms, query, &meter, answer, broken, fault);
 
-    b->query_paused = rc == 1;
-    b->query_pauses += b->query_paused;
-    return b->query_paused ? FSM_QUERY_PAUSED : rc;
+    b->query_pauses += rc == 1;
+    return rc;
 }
 
 static void bound_head(void *impl, uint8_t check[FSM_CHECK_BYTES])

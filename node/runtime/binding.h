@@ -15,8 +15,7 @@ struct binding {
     struct crash_watch crash;
     uint64_t entry_began_us;
     uint64_t query_pauses;
-    bool throttled;    /* an entry waits for throttle.resume_us; the loop clears it in each turn */
-    bool query_paused; /* in this turn, so another must follow; the loop clears it likewise */
+    bool throttled; /* an entry waits for throttle.resume_us; the loop clears it in each turn */
 };
 
 void binding_init(struct fsm *fsm, struct binding *binding); /* borrowed */

@@ -364,7 +364,7 @@ static void pump(struct node *n)
     struct fault fault;
     bool again;
 
-    n->pump_wanted = n->binding.throttled = n->binding.query_paused = false;
+    n->pump_wanted = n->binding.throttled = false;
     finish_writes(n);
     end_checkpoint(n);
     if (install_advance(n, &fault) != 0) {
@@ -394,7 +394,7 @@ static void pump(struct node *n)
     supervisor_feed(&n->supervisor, node_now_ms(n));
     end_when_drained(n);
     end_when_removed(n);
-    if (again || n->binding.query_paused) {
+    if (again) {
         uv_async_send(&n->wake);
     }
     set_timer(n);
