@@ -90,7 +90,7 @@ static int write_outcome(struct exchange *x, struct outcome *o, struct commands 
     if (verdict_is_success(o->verdict)) {
         writer_put_u64(&x->w, "status", 200);
         writer_put_string(&x->w, "code", verdict_code(o->verdict));
-        result = commands_render(&x->w, o, &x->problem);
+        result = commands_render(&x->w, &x->who, o, &x->problem);
     } else {
         problem_of_outcome(&problem, o);
         if (has_command) {

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "api/v1/counterpart.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 
@@ -121,14 +122,26 @@ int commands_read_money(const struct value *object, enum command_type type, bool
     return check_money(c, who, problem);
 }
 
-int commands_render(struct writer *w, struct outcome *o, struct problem *problem)
+/* A replay can be of a payment that staff have entered. */
+static void render_for(struct writer *w, const struct caller *reader, struct outcome *o)
+{
+    struct record copy;
+
+    if (counterpart_record_for(reader, &o->record, &copy) == &copy) {
+        o->record = copy;
+    }
+    render_transaction(w, o);
+}
+
+int commands_render(struct writer *w, const struct caller *reader, struct outcome *o,
+                    struct problem *problem)
 {
     struct outcome item;
     struct fault fault;
     int more;
 
     if (o->n_items == 0) {
-        render_transaction(w, o);
+        render_for(w, reader, o);
         return 0;
     }
     if (o->dry_run) {
@@ -138,7 +151,7 @@ int commands_render(struct writer *w, struct outcome *o, struct problem *problem
     writer_open_list(w);
     while ((more = outcome_next(o, &item, &fault)) == 1) {
         writer_open_map(w);
-        render_transaction(w, &item);
+        render_for(w, reader, &item);
         writer_close_map(w);
     }
     writer_close_list(w);

@@ -14,6 +14,7 @@ int commands_read_money(const struct value *object, enum command_type type, bool
 
 /* Writes the members of what an applied outcome of money answers: a transaction, or `transactions`.
  * 0, or -1 with the problem. */
-int commands_render(struct writer *w, struct outcome *o, struct problem *problem);
+int commands_render(struct writer *w, const struct caller *reader, struct outcome *o,
+                    struct problem *problem);
 
 #endif

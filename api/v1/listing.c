@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <sodium.h>
 
+#include "api/v1/counterpart.h"
 #include "api/v1/player_view.h"
 #include "api/v1/render.h"
 #include "api/v1/sharded_list.h"
@@ -288,20 +289,23 @@ void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle)
     writer_put_given(w, "lifecycle", slice_of(lifecycle_name(lifecycle)));
 }
 
-static void put_refused(struct writer *w, const struct confirmation *attempt)
+static void put_refused(struct exchange *x, const struct confirmation *attempt)
 {
+    struct writer *w = &x->w;
+
     writer_key(w, "confirmation_refused");
     writer_open_map(w);
     if (attempt->principal.len > 0) {
-        writer_put_text(w, "principal", attempt->principal);
+        writer_put_text(w, "principal", counterpart_name_for(&x->who, attempt->principal));
         render_put_time(w, "at", attempt->at_ms);
         writer_put_string(w, "code", verdict_code(attempt->verdict));
     }
     writer_close_map(w);
 }
 
-void listing_put_state(struct writer *w, const struct listed *listed)
+void listing_put_state(struct exchange *x, const struct listed *listed)
 {
+    struct writer *w = &x->w;
     const struct list_item *item = &listed->item;
 
     writer_put_given(w, "state", slice_of(item_state_name(item->state)));
@@ -320,7 +324,7 @@ void listing_put_state(struct writer *w, const struct listed *listed)
         writer_put_given(w, "approval", item->name);
     }
     if (item->was_refused) {
-        put_refused(w, &item->attempt);
+        put_refused(x, &item->attempt);
     }
     listing_put_lifecycle(w, item->lifecycle);
 }
@@ -331,7 +335,7 @@ void listing_write_entry(struct listing *l, const struct listed *listed)
 
     writer_open_map(w);
     render_entry(w, listed->record);
-    listing_put_state(w, listed);
+    listing_put_state(l->x, listed);
     routing_put_shard(l->x);
     writer_close_map(w);
 }

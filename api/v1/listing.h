@@ -64,7 +64,7 @@ bool listing_id_was_too_long(const struct listing *l);
 int listing_await_backfill(struct exchange *x, struct slice player);
 
 /* The members that say what became of a record: state, expires_at, reversed_by, lifecycle. */
-void listing_put_state(struct writer *w, const struct listed *listed);
+void listing_put_state(struct exchange *x, const struct listed *listed);
 void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle);
 
 /* Visitors that write one element. */

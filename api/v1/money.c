@@ -15,7 +15,7 @@ int money_run(struct exchange *x, struct command *c)
         return -1;
     }
     writer_open_map(&x->w);
-    result = commands_render(&x->w, &outcome, &x->problem);
+    result = commands_render(&x->w, &x->who, &outcome, &x->problem);
     writer_close_map(&x->w);
     ticket_release(held);
     return result;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "api/v1/counterpart.h"
 #include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/render.h"
@@ -134,6 +135,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     struct round_view *v = l->context;
     const struct record *r = listed->record;
     struct writer *w = &l->x->w;
+    struct record copy;
 
     v->state = listed->item.state;
     v->lifecycle = listed->item.round_lifecycle;
@@ -162,7 +164,8 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
         return;
     }
     writer_open_map(w);
-    (l->x->who.role == ROLE_PROVIDER ? render_decided : render_entry)(w, r);
+    (l->x->who.role == ROLE_PROVIDER ? render_decided : render_entry)(
+        w, counterpart_record_for(&l->x->who, r, &copy));
     listing_put_lifecycle(w, listed->item.lifecycle);
     writer_close_map(w);
     v->last_written = r->seq;

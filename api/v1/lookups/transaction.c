@@ -1,6 +1,7 @@
 /* GET /v1/transactions/{id}: a principal's own transaction or, for staff, anyone's. */
 #include <stdio.h>
 
+#include "api/v1/counterpart.h"
 #include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/lookups/payment_link.h"
@@ -146,12 +147,16 @@ static int find_either_form(struct lookup *lookup, struct ticket **held, struct 
 
 static void put_record(const struct lookup *lookup, const struct record *r)
 {
-    (lookup->staff ? render_entry : render_decided)(&lookup->listing.x->w, r);
+    struct exchange *x = lookup->listing.x;
+    struct record copy;
+
+    (lookup->staff ? render_entry : render_decided)(&x->w,
+                                                    counterpart_record_for(&x->who, r, &copy));
 }
 
 static void put_state(struct listing *l, const struct listed *listed)
 {
-    listing_put_state(&l->x->w, listed);
+    listing_put_state(l->x, listed);
 }
 
 static void write_related(struct listing *l, const struct listed *listed)

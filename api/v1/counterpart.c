@@ -1,0 +1,39 @@
+#include "api/v1/counterpart.h"
+
+#define NEUTRAL_NAME   "operator"
+#define NEUTRAL_REASON "Entered by the operator."
+
+static bool is_hidden(const struct caller *reader, struct slice name)
+{
+    return (reader->role == ROLE_PROVIDER || reader->role == ROLE_GATEWAY) && name.len > 0 &&
+           !slice_is(name, reader->name);
+}
+
+struct slice counterpart_name_for(const struct caller *reader, struct slice name)
+{
+    return is_hidden(reader, name) ? slice_of(NEUTRAL_NAME) : name;
+}
+
+/* A field that is absent stays absent. */
+static void replace(struct slice *field, const char *text)
+{
+    *field = field->len > 0 ? slice_of(text) : *field;
+}
+
+const struct record *counterpart_record_for(const struct caller *reader, const struct record *r,
+                                            struct record *copy)
+{
+    if (!is_hidden(reader, record_person(r))) {
+        return r;
+    }
+    *copy = *r;
+    replace(&copy->reason, NEUTRAL_REASON);
+    replace(&copy->actor, NEUTRAL_NAME);
+    replace(&copy->key, NEUTRAL_NAME);
+    replace(&copy->approver, NEUTRAL_NAME);
+    /* A gateway may need the metadata of a payment that the back end began. */
+    if (reader->role == ROLE_PROVIDER) {
+        copy->metadata.len = 0;
+    }
+    return copy;
+}
