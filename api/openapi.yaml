@@ -1348,6 +1348,7 @@ paths:
         - {name: measure, in: query, schema: {type: string, enum: [deposits, net_deposits, withdrawals, loss]}, description: "Required for thresholds: what is added up."}
         - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
         - {name: window_days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "For thresholds: the length of the rolling window. Default: the player's whole history."}
+        - {name: partial, in: query, schema: {type: boolean}, description: "For thresholds with `in`: a player whose amounts cannot be converted gets a row without amounts, with the cause in `not_converted`. The other players are listed as usual."}
         - {name: days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "Required for dormant: the days without a bet, payment or session."}
         - {name: unchecked, in: query, schema: {type: boolean}, description: "For thresholds and dormant: only the rows without `checked_at`."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: "Rows in a JSON page."}
@@ -4131,7 +4132,7 @@ components:
         bonus_wagered: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `wagered`."}
         bonus_converted: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the cash paid for the bonus."}
         bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal, refund or chargeback forfeited."}
-        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
+        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction. A provider or gateway gets a neutral text for another's `actor`, `key`, `approver` and `reason`."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
         approval: {$ref: "#/components/schemas/Id"}
@@ -4185,7 +4186,7 @@ components:
         bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
         bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
         bonus_exception: {type: string, enum: [unmatched_win, underwagered]}
-        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
+        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction. A provider or gateway gets a neutral text for another's `actor`, `key`, `approver` and `reason`."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
         approval: {$ref: "#/components/schemas/Id"}
@@ -4522,7 +4523,7 @@ components:
         bonus_exception: {type: string, enum: [unmatched_win, underwagered]}
         campaign: {$ref: "#/components/schemas/Id"}
         terms: {$ref: "#/components/schemas/BonusTerms"}
-        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
+        actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction. A provider or gateway gets a neutral text for another's `actor`, `key`, `approver` and `reason`."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
         approval: {$ref: "#/components/schemas/Id"}
@@ -6111,7 +6112,7 @@ components:
         note: {type: string, description: Present when the period has no rows.}
         warnings:
           type: array
-          description: The parameters that did not take effect. Every format also has them in the header `Florin-Warning`.
+          description: The parameters that did not take effect, such as a segment that has no players. Every format also has them in the header `Florin-Warning`.
           items:
             type: object
             required: [parameter, detail]

@@ -36,9 +36,11 @@ enum report_key {
 };
 
 /* Shards of every release exchange the same keys, so the lists of players reuse some of them. */
-#define DETAIL_TIME  DETAIL_ID
-#define DETAIL_MARK  DETAIL_ORIGINAL
-#define DETAIL_CHECK DETAIL_ROUND
+#define DETAIL_TIME          DETAIL_ID
+#define DETAIL_MARK          DETAIL_ORIGINAL
+#define DETAIL_CHECK         DETAIL_ROUND
+#define DETAIL_NOT_CONVERTED DETAIL_REASON
+#define SUM_NOT_CONVERTED    SUM_WIN_COUNT /* 1 in a row with that detail, which has no amounts */
 
 /* For the same reason, a statement reuses keys and measures that it has no other use for. */
 #define BY_LINE_ORDER      BY_MONTH

@@ -72,10 +72,11 @@ struct report_query {
     struct threshold threshold;    /* of REPORT_THRESHOLDS */
     uint64_t dormant_days;         /* of REPORT_DORMANT */
     struct conversion *conversion; /* borrowed; NULL: each currency has rows of its own */
-    bool unchecked;                /* of both: leave out the players whom staff have checked */
-    bool stale;                    /* the request accepts what this node has applied */
-    bool lines;                    /* of REPORT_STATEMENT: a row for each thing that happened */
-    const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
+    bool partial;   /* of REPORT_THRESHOLDS: a player who cannot be converted gets a row */
+    bool unchecked; /* of both: leave out the players whom staff have checked */
+    bool stale;     /* the request accepts what this node has applied */
+    bool lines;     /* of REPORT_STATEMENT: a row for each thing that happened */
+    const char *operator_name; /* of REPORT_STATEMENT; NULL if the node has none */
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */
@@ -116,6 +117,8 @@ struct reports {
      * table. Returns 0 or -1. */
     int (*read)(struct report_snapshot *snapshot, const struct report_query *query,
                 struct report_table *table, struct fault *fault);
+    /* Whether a player of the segment has a ledger entry. True if that cannot be read. */
+    bool (*has_segment)(struct report_snapshot *snapshot, struct slice segment);
     void (*close)(struct report_snapshot *snapshot);
 
     /* Opens a snapshot to be copied, or returns NULL. It waits up to 30 s for older snapshots. */

@@ -137,6 +137,19 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
                : 0;
 }
 
+static bool has_segment(struct report_snapshot *snapshot, struct slice segment)
+{
+    struct series series;
+    struct fault ignored; /* reading the report's rows meets it again */
+    bool found = false;
+
+    series_scan(snapshot->db, SERIES_ALL_PLAYERS, slice_of(""));
+    while (series_next(snapshot->db, &series)) {
+        found |= slice_equal(series.key.segment, segment);
+    }
+    return found || database_check(snapshot->db, &ignored) != 0;
+}
+
 /* A follower that has failed waits for its readers, and must not wait for a whole backup. */
 static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t size)
 {
@@ -250,6 +263,7 @@ struct read_model *read_model_start(const struct read_model_options *options)
         .schema = SCHEMA_VERSION,
         .open = open_snapshot,
         .read = read_snapshot,
+        .has_segment = has_segment,
         .close = close_snapshot,
         .open_copy = open_copy,
         .copy = copy_snapshot,

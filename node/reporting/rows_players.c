@@ -11,21 +11,28 @@ static bool matches(const struct report_query *query, enum report_key key, struc
 static bool add_row(struct report_table *table, const struct series *series,
                     const struct player_finding *finding)
 {
-    char at[TIME_TEXT_MAX], checked_at[TIME_TEXT_MAX] = "";
+    char at[TIME_TEXT_MAX] = "", checked_at[TIME_TEXT_MAX] = "";
 
     if (finding->checked_at_ms != 0) {
         time_render(finding->checked_at_ms, checked_at);
     }
-    time_render((uint64_t)finding->at_ms, at);
+    if (finding->not_converted == NULL) {
+        time_render((uint64_t)finding->at_ms, at);
+    }
     const struct slice keys[REPORT_KEYS] = {
-        [BY_PLAYER] = series->key.name,          [BY_CURRENCY] = series->key.currency,
-        [BY_SEGMENT] = series->key.segment,      [DETAIL_TIME] = slice_of(at),
-        [DETAIL_MARK] = slice_of(finding->mark), [DETAIL_CHECK] = slice_of(checked_at),
+        [BY_PLAYER] = series->key.name,
+        [BY_CURRENCY] = series->key.currency,
+        [BY_SEGMENT] = series->key.segment,
+        [DETAIL_TIME] = slice_of(at),
+        [DETAIL_MARK] = slice_of(finding->mark),
+        [DETAIL_CHECK] = slice_of(checked_at),
+        [DETAIL_NOT_CONVERTED] = slice_of(finding->not_converted),
     };
     const struct sums sums = {
         .of[SUM_AMOUNT] = finding->sum_minor,
         .of[SUM_LATEST] = finding->latest_minor,
         .of[SUM_BALANCE] = series->totals.of[SUM_BALANCE],
+        .of[SUM_NOT_CONVERTED] = finding->not_converted != NULL,
     };
 
     return report_table_add(table, keys, series->key.scale, &sums);
@@ -61,7 +68,10 @@ int rows_of_players(const struct player_scan *scan)
         int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, &series, &finding)
                                                   : dormancy_find(scan, series, &finding);
 
-        rc = rc == 1 ? check_find(scan, series.key.name, &finding) : rc;
+        /* Without a time of the hit, no check can be known to follow it. */
+        if (rc == 1 && finding.not_converted == NULL) {
+            rc = check_find(scan, series.key.name, &finding);
+        }
         if (rc < 0) {
             return -1;
         }

@@ -24,7 +24,8 @@ struct player_finding {
     const char *mark; /* DETAIL_MARK; static */
     int64_t hit_ms;   /* the start of the last bucket in which a sum rose to the threshold */
     wide_sum sum_minor, latest_minor;
-    uint64_t checked_at_ms; /* DETAIL_CHECK; 0: unchecked */
+    uint64_t checked_at_ms;    /* DETAIL_CHECK; 0: unchecked */
+    const char *not_converted; /* DETAIL_NOT_CONVERTED, or NULL; valid until the next player */
 };
 
 /* The first millisecond after the report's period, or after the present. */

@@ -176,7 +176,7 @@ static wide_sum converted_balance(const struct player_scan *scan, struct slice p
 static int find_converted(const struct player_scan *scan, struct series *first,
                           struct player_finding *finding)
 {
-    const struct conversion *conversion = scan->query->conversion;
+    struct conversion *conversion = scan->query->conversion;
     const struct range range = range_of(scan);
     wide_sum amount_minor = minor_units(scan->query->threshold.amount, conversion->scale);
     struct bytes changes = {0};
@@ -198,10 +198,15 @@ static int find_converted(const struct player_scan *scan, struct series *first,
     bytes_release(&changes);
     if (reached) {
         first->totals.of[SUM_BALANCE] = converted_balance(scan, first->key.name);
-        first->key.currency = conversion->currency;
-        first->key.scale = conversion->scale;
     }
-    return conversion->failed ? fault_set(scan->fault, "%s", conversion->fault.text) : reached;
+    if (conversion->failed && !scan->query->partial) {
+        return fault_set(scan->fault, "%s", conversion->fault.text);
+    }
+    finding->not_converted = conversion->failed ? conversion->fault.text : NULL;
+    conversion->failed = false;
+    first->key.currency = conversion->currency;
+    first->key.scale = conversion->scale;
+    return reached || finding->not_converted != NULL;
 }
 
 int threshold_find(const struct player_scan *scan, struct series *at_end,

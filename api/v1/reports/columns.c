@@ -268,10 +268,21 @@ static const struct report_column threshold_keys[] = {
     {0},
 };
 
+static bool derive_if_converted(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_NOT_CONVERTED] == 0 ? *value : 0;
+    return sums[SUM_NOT_CONVERTED] == 0;
+}
+
 static const struct report_column threshold_figures[] = {
-    {"sum", REPORT_COLUMN_AMOUNT, .index = SUM_AMOUNT},
-    {"latest_sum", REPORT_COLUMN_AMOUNT, .index = SUM_LATEST},
-    {"balance", REPORT_COLUMN_AMOUNT, .index = SUM_BALANCE},
+    {"sum", REPORT_COLUMN_AMOUNT, .index = SUM_AMOUNT, .derive = derive_if_converted},
+    {"latest_sum", REPORT_COLUMN_AMOUNT, .index = SUM_LATEST, .derive = derive_if_converted},
+    {"balance", REPORT_COLUMN_AMOUNT, .index = SUM_BALANCE, .derive = derive_if_converted},
+    {0},
+};
+
+static const struct report_column partial_columns[] = {
+    {"not_converted", REPORT_COLUMN_TEXT, .index = DETAIL_NOT_CONVERTED},
     {0},
 };
 
@@ -431,6 +442,7 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
         add_columns(layout, exchange_figures);
     }
     add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
+    add_columns(layout, query->partial ? partial_columns : NULL);
     if (definition->type == REPORT_STATEMENT) {
         add_statement_columns(layout, query);
     }

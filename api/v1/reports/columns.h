@@ -22,7 +22,8 @@ struct report_column {
     const char *name;
     enum report_column_type type;
     unsigned index; /* enum report_key or enum measure */
-    /* If set, computes the value instead. False: it is undefined for this row. */
+    /* If set, computes *value, which starts as the sum at `index`. False: it is undefined for this
+     * row. */
     bool (*derive)(const wide_sum *sums, wide_sum *value);
     bool is_detail;       /* it has no value in a row without SUM_HAS_DETAILS */
     const char *constant; /* if set, the text of every row; borrowed */

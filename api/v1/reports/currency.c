@@ -61,7 +61,7 @@ int report_find_currencies(struct report_run *run, struct report_request *reques
     return request->query.conversion == NULL ? 0 : prepare_conversion(run, request);
 }
 
-void report_relayed_query(const struct report_run *run, struct bytes *out)
+void report_relayed_query(const struct report_run *run, bool partial, struct bytes *out)
 {
     static const char name[] = "currency=";
     const char *currency = run->request->filters[BY_CURRENCY];
@@ -72,6 +72,8 @@ void report_relayed_query(const struct report_run *run, struct bytes *out)
         if (strncmp(at, name, strlen(name)) == 0 && id_valid(slice_of(currency))) {
             bytes_append(out, name, strlen(name));
             bytes_append(out, currency, strlen(currency));
+        } else if (!partial && strncmp(at, "partial=", strlen("partial=")) == 0) {
+            len += at[len] == '&';
         } else {
             bytes_append(out, at, len);
         }
@@ -80,6 +82,7 @@ void report_relayed_query(const struct report_run *run, struct bytes *out)
             bytes_append(out, at++, 1);
         }
     }
+    out->len -= out->len > 0 && out->base[out->len - 1] == '&';
     bytes_append_u8(out, '\0');
 }
 

@@ -195,7 +195,7 @@ static int reject_conversion(struct exchange *x, const struct conversion *conver
 /* A download has no other place for them. */
 static void add_warning_header(struct exchange *x, const struct report_request *request)
 {
-    char text[REPORT_WARNINGS_MAX * 128] = "";
+    char text[REPORT_WARNINGS_MAX * 256] = "";
 
     for (size_t i = 0, len = 0; i < request->n_warnings; i++, len = strlen(text)) {
         snprintf(text + len, sizeof text - len, "%s%s: %s", i > 0 ? " " : "",
@@ -238,6 +238,7 @@ static int respond(struct exchange *x, struct job *job)
         return not_ready(x, run, result);
     }
     report_total_positions(run);
+    report_check_segments(run, &job->request);
     if (render(x, job) != 0) {
         return request->conversion.failed ? reject_conversion(x, &request->conversion)
                                           : not_ready(x, run, REPORTS_FAILED);

@@ -3,6 +3,7 @@
 #define FLORIN_REPORT_OUTPUT_H
 
 #include <sodium.h>
+#include <stdatomic.h>
 
 #include "api/monitor/deputy.h"
 #include "api/request/shard_choice.h"
@@ -14,6 +15,8 @@
 
 /* Until the response starts. The timeouts of florinctl and of the sample proxy must exceed it. */
 enum { REPORT_PREPARE_MAX_S = 600 };
+
+enum { SEGMENT_LISTS = 2 }; /* `segment` and `exclude_segment` */
 
 /* A request and the rows that answer it. Pointers are borrowed, except the parts' files and
  * the rates. */
@@ -27,7 +30,11 @@ struct report_run {
     struct exchange *x;
     /* By shard: the rows of the others. SHARD_NONE: this node's, for a download. */
     struct part_file parts[SHARDS_MAX + 1];
+    atomic_bool refused_parameter; /* a shard has answered 400 */
     uint64_t shard_seqs[SHARDS_MAX + 1];
+    /* By shard and list: a bit for each segment in the list that has no player there. */
+    uint64_t unknown_segments[SHARDS_MAX + 1][SEGMENT_LISTS];
+    char segment_warnings[SEGMENT_LISTS][ID_MAX + 64];
     struct rate_list rates; /* with `in`, these two */
     char rates_digest[crypto_generichash_BYTES];
     /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
@@ -43,10 +50,17 @@ enum { PART_MISSING_RATE = 422 };
  * request's problem on -1. */
 int report_find_currencies(struct report_run *run, struct report_request *request);
 /* currency.c: appends the query string for other shards, with a NUL. It has the corrected filter,
- * because a shard of 0.4.0 corrects none. */
-void report_relayed_query(const struct report_run *run, struct bytes *out);
+ * because a shard of 0.4.0 corrects none. It has the parameter `partial` only if `partial`. */
+void report_relayed_query(const struct report_run *run, bool partial, struct bytes *out);
 /* currency.c: rounds the converted amounts of a row that is complete. */
 void report_round_row(const struct report_run *run, struct report_row *row);
+
+/* segments.c: notes the segments that a shard's response names as unknown. `head` has its headers.
+ */
+void report_take_segments(struct report_run *run, unsigned shard, struct slice head);
+/* segments.c: warns of the request's segments that no shard has. Needs the parts and the snapshot.
+ */
+void report_check_segments(struct report_run *run, struct report_request *request);
 
 /* rows.c: reads one page of all shards. The caller releases the table, also after -1. */
 int report_read_page(struct report_run *run, struct slice after, size_t limit,
@@ -59,6 +73,11 @@ int report_collect_rows(struct report_run *run);
  * `visit` returns -1. */
 int report_each_row(struct report_run *run,
                     int (*visit)(void *context, const struct report_row *row), void *context);
+
+static inline unsigned report_own_shard(const struct report_run *run)
+{
+    return run->x->topology == NULL ? SHARD_HOME : run->x->topology->self;
+}
 
 /* parts.c. Fetching sets the request's problem on -1; close the parts in either case. */
 int report_fetch_parts(struct report_run *run);

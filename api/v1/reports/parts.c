@@ -40,6 +40,8 @@ int report_write_part(struct report_run *run, FILE *file)
 }
 
 struct part_download {
+    struct report_run *run;
+    unsigned shard;
     struct part_file *part;
     unsigned status;
     struct fault fault;
@@ -57,24 +59,20 @@ static bool receive_part(void *context, struct slice data)
         return scratch_write(d->part->file, &d->part->size, data, &d->fault) == 0;
     }
     d->status = cursor_u16(&head);
+    report_take_segments(d->run, d->shard, data);
     return d->status == 200 || d->status == PART_MISSING_RATE ||
            fault_set(&d->fault, "it answered %u", d->status) == 0;
-}
-
-static unsigned own_shard(const struct report_run *run)
-{
-    return run->x->topology == NULL ? SHARD_HOME : run->x->topology->self;
 }
 
 static int fetch_part(struct shard_call *call, unsigned shard, void *context)
 {
     struct report_run *run = context;
     struct slice name = routing_shard_name(run->x, shard);
-    struct part_download d = {.part = &run->parts[shard]};
+    struct part_download d = {run, shard, .part = &run->parts[shard]};
 
     d.part->file = scratch_open(&d.fault);
     if (d.part->file != NULL &&
-        (shard == own_shard(run)
+        (shard == report_own_shard(run)
              ? deputy_relay(run->x, &run->deputy, call->cancel, receive_part, &d)
              : relay_send(run->x, call, shard, receive_part, &d)) == 0 &&
         part_rewind(d.part, &run->shard_seqs[shard], &d.fault) == 0) {
@@ -83,13 +81,16 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     if (d.status == PART_MISSING_RATE) {
         return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
     }
-    if (shard == own_shard(run)) {
+    if (shard == report_own_shard(run)) {
         run->has_deputy = false; /* this node tries itself */
         if (d.part->file != NULL) {
             fclose(d.part->file);
         }
         *d.part = (struct part_file){0};
         return 0;
+    }
+    if (d.status == 400) {
+        run->refused_parameter = true;
     }
     if (d.status == 400 && (run->request->query.lines || run->request->query.unchecked)) {
         problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
@@ -111,7 +112,7 @@ static bool is_interrupted(const void *context)
     return run->interruption(run) != NULL;
 }
 
-int report_fetch_parts(struct report_run *run)
+static int fetch_parts(struct report_run *run, bool partial)
 {
     struct exchange *x = run->x;
 
@@ -121,19 +122,19 @@ int report_fetch_parts(struct report_run *run)
     }
     struct shard_call call = routing_call(x);
     uint64_t others =
-        x->topology == NULL ? 0 : shards_all(x->topology) & ~SHARD_BIT(own_shard(run));
+        x->topology == NULL ? 0 : shards_all(x->topology) & ~SHARD_BIT(report_own_shard(run));
     const char *accept = x->headers.accept, *query = x->query;
     const struct slice body = x->body;
     struct bytes relayed_query = {0};
 
-    report_relayed_query(run, &relayed_query);
+    report_relayed_query(run, partial, &relayed_query);
     x->query = (const char *)relayed_query.base;
     x->body = (struct slice){run->rates_digest,
                              run->request->query.conversion != NULL ? sizeof run->rates_digest : 0};
     call.cancel = (struct rpc_cancel){is_interrupted, run};
     x->headers.accept = PART_MEDIA_TYPE;
     bool failed = (others != 0 && shards_fan_out(&call, others, fetch_part, run) != 0) ||
-                  (run->has_deputy && fetch_part(&call, own_shard(run), run) != 0);
+                  (run->has_deputy && fetch_part(&call, report_own_shard(run), run) != 0);
 
     x->headers.accept = accept;
     x->query = query;
@@ -142,10 +143,24 @@ int report_fetch_parts(struct report_run *run)
     return failed ? -1 : 0;
 }
 
+/* A shard before 0.6.0 refuses `partial`. A missing rate on another shard then fails the report. */
+int report_fetch_parts(struct report_run *run)
+{
+    const bool partial = run->request->query.partial;
+    int rc = fetch_parts(run, partial);
+
+    if (rc != 0 && partial && run->refused_parameter) {
+        report_close_parts(run);
+        run->x->problem = (struct problem){0};
+        rc = fetch_parts(run, false);
+    }
+    return rc;
+}
+
 void report_total_positions(struct report_run *run)
 {
     if (!run->has_deputy) {
-        run->shard_seqs[own_shard(run)] = run->as_of_seq;
+        run->shard_seqs[report_own_shard(run)] = run->as_of_seq;
     }
     run->as_of_seq = 0;
     for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
@@ -159,5 +174,6 @@ void report_close_parts(struct report_run *run)
         if (part->file != NULL) {
             fclose(part->file);
         }
+        *part = (struct part_file){0};
     }
 }

@@ -94,6 +94,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"window_days", PARAMETER_TEXT, request->criteria[CRITERION_WINDOW_DAYS]},
         {"days", PARAMETER_TEXT, request->criteria[CRITERION_DAYS]},
         {"unchecked", PARAMETER_FLAG, &request->query.unchecked},
+        {"partial", PARAMETER_FLAG, &request->query.partial},
     };
 
     return parameters_read(x, parameters, sizeof parameters / sizeof *parameters);
@@ -306,6 +307,10 @@ static int read_criteria(struct exchange *x, struct report_request *request)
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "The %s report has no parameter `unchecked`.",
                            request->definition->name);
+    }
+    if (request->query.partial && request->query.type != REPORT_THRESHOLDS) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "The %s report has no parameter `partial`.", request->definition->name);
     }
     if (request->query.type == REPORT_THRESHOLDS) {
         return read_threshold(x, request);

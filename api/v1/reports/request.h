@@ -20,7 +20,8 @@ enum report_criterion {
 /* The name of its parameter. */
 const char *report_criterion_name(enum report_criterion criterion);
 
-/* A parameter that had no effect, or another than it seems to ask for. Both texts are static. */
+/* A parameter that had no effect, or another than it seems to ask for. Both texts last as long as
+ * the request. */
 struct report_warning {
     const char *parameter, *detail;
 };

@@ -42,7 +42,7 @@ static int check_space(void *context, uint64_t bytes)
 /* A last sheet records the parameters, so that the file can be reproduced. */
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    enum { FIXED = 7 };
+    enum { FIXED = 8 };
     const struct report_request *request = run->request;
     char seq[24];
     struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA] = {
@@ -53,6 +53,7 @@ int report_write_xlsx(struct report_run *run, FILE *file)
         {"as_of_seq", seq},
         {"in", request->in},
         {"unchecked", request->query.unchecked ? "true" : ""},
+        {"partial", request->query.partial ? "true" : ""},
         [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments}};
     struct xlsx_table table = {.name = request->definition->name,
                                .empty_note = REPORT_EMPTY_NOTE,

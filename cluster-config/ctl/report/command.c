@@ -66,6 +66,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     ctl_path_add(path, CTL_PATH_MAX, "window_days", ctl_option(ctl, "window-days"));
     ctl_path_add_consistency(ctl, path, CTL_PATH_MAX);
     ctl_path_add(path, CTL_PATH_MAX, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
+    ctl_path_add(path, CTL_PATH_MAX, "partial", ctl_flag(ctl, "partial") ? "true" : NULL);
     ctl_path_add(path, CTL_PATH_MAX, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
     ctl_path_add(path, CTL_PATH_MAX, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
@@ -189,7 +190,7 @@ const struct ctl_command ctl_report_commands[] = {
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
      "[--exclude-segment LIST] [--stuck-after SECONDS] [--lines] "
      "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] [--unchecked] "
-     "[--limit N] [--after CURSOR] [--stale]",
+     "[--partial] [--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
@@ -198,6 +199,7 @@ const struct ctl_command ctl_report_commands[] = {
      "net_deposits, withdrawals or loss), --amount and --currency or --in, and dormant needs "
      "--days. "
      "--in adds all currencies up in one, for ggr, payments, liability and thresholds. "
+     "With --partial, thresholds names the players that it cannot convert, instead of failing. "
      "--output takes the format from the file's "
      "extension. A table or JSON holds up "
      "to 10,000 rows; csv and xlsx hold all. --bom starts a CSV with the byte order mark that "

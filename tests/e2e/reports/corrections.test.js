@@ -61,3 +61,37 @@ test('a rate that is over twice or under half the previous one gets a warning', 
   const { stderr } = await home.ctl('rates', 'import', file);
   assert.match(stderr, new RegExp(`^.*warning: 1 EUR = 112 SEK on ${day(2)} is over twice the previous rate, 1 EUR = 11.2 SEK on ${day(3)}.*\n$`));
 });
+
+test('with partial, thresholds names the players that it cannot convert, and lists the others', async () => {
+  await depositor('boris', 's2', '1', 'BGN');
+  await depositor('hristo', 'home', '1', 'BGN');
+  const ask = (name, query) => s2.request('auditor', 'GET', `/v1/reports/${name}?${new URLSearchParams(query)}`);
+  assert.equal((await ask('thresholds', THRESHOLD)).body.code, 'missing_rate');
+  for (const shard of [home, s2]) {
+    const rows = await allRows(shard.nodes[0], 'thresholds', { ...THRESHOLD, partial: true, unchecked: true, limit: 1 });
+    assert.deepEqual(rows.map((row) => [row.player, row.sum, row.balance, row.reached_at !== null, row.not_converted?.slice(0, 32)]), [
+      ['boris', null, null, false, 'There is no rate from BGN to EUR'],
+      ['gail', '4000.00000', '4000.00000', true, undefined],
+      ['greg', '4000.00000', '4000.00000', true, undefined],
+      ['hristo', null, null, false, 'There is no rate from BGN to EUR'],
+    ]);
+  }
+  const csv = await home.ctlOk('report', 'thresholds', '--measure', 'deposits', '--amount', 2000, '--in', 'EUR', '--partial', '--format', 'csv');
+  assert.match(csv, /,checked_at,not_converted\r\nboris,EUR,,no,,,,,,There is no rate from BGN.*\r\ngail,/);
+  assert.match((await ask('ggr', { in: 'EUR', partial: true })).body.detail, /no parameter `partial`/);
+});
+
+test('a report warns of a segment that no shard has', async () => {
+  await depositor('qa', 's2', '1', 'EUR', 'test');
+  await depositor('vip', 'home', '1', 'EUR', 'gold');
+  for (const shard of [home, s2]) {
+    const warnings = async (query) => (await shard.ok('auditor', 'GET', `/v1/reports/ggr?${query}`)).warnings;
+    assert.equal(await warnings('exclude_segment=test,gold'), undefined);
+    assert.deepEqual(await warnings('exclude_segment=tset,test,Gold&segment=gold,silver'), [
+      { parameter: 'segment', detail: 'No player with transactions is in the segment silver.' },
+      { parameter: 'exclude_segment', detail: 'No player with transactions is in the segment tset,Gold.' },
+    ]);
+  }
+  const { stderr } = await home.ctl('report', 'payments', '--exclude-segment', 'tset', '--format', 'csv');
+  assert.match(stderr, /warning: exclude_segment: No player .* tset\./);
+});
