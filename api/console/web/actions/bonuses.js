@@ -27,38 +27,40 @@ const optionalAmount = (name) => input(name, { inputmode: 'decimal', placeholder
 const count = (name, min, max, value) =>
   input(name, { type: 'number', required: true, min, max, value });
 
-/** It needs feature level 5. */
-export const lateSpinsField = async () => (await readCluster()).feature_level >= 5 &&
-  field('Spins won after conversion', select('late_spins', [['review', 'Hold for review'], ['pay', 'Pay as cash']]));
+/** @returns {HTMLElement} The limits of a bonus, and its campaign. */
+export const limitFields = () => div('fields',
+  field('Maximum bet', optionalAmount('max_bet')),
+  field('Maximum payout', optionalAmount('max_conversion')),
+  field('Campaign', input('campaign', { placeholder: 'None', pattern: NAME_PATTERN })));
 
 /**
- * @param {string[]} providers
- * @param {string[]} gateways
- * @param {string[]} weights Empty below feature level 4, where a name has to be typed.
+ * The terms that every bonus has, whether it is granted alone or with free rounds.
+ * @param {HTMLElement[]} spinFields Those that name free spins.
  */
-const furtherTerms = async (providers, gateways, weights) =>
-  h('details', {}, h('summary', {}, 'More terms'), div('fields',
+export async function furtherTerms(...spinFields) {
+  const [gateways, weights, cluster] = await Promise.all([principalIds('gateway'), weightsIds(), readCluster()]);
+  return h('details', {}, h('summary', {}, 'More terms'), div('fields',
     field('Spend first', select('spend', [['cash_first', 'Cash'], ['bonus_first', 'Bonus funds']])),
     field('Stakes that count', select('counts', [['bonus', 'Bonus funds'], ['all', 'All']])),
     field('A withdrawal', select('on_withdrawal', [['forfeit', 'Forfeits it'], ['keep', 'Keeps it']])),
+    // The list is empty below feature level 4, where a name has to be typed.
     field('Game weights', weights.length > 0 ? select('weights', [['', 'None'], ...weights])
       : input('weights', { placeholder: 'None', pattern: NAME_PATTERN })),
-    field('Free spins at', select('provider', [['', 'None'], ...providers])),
-    field('Free spins’ game', input('game', { placeholder: 'Any' })),
-    field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 1024 }),
-      'The provider’s ID of the spins. Without it, a late win is cash.'),
-    await lateSpinsField(),
+    spinFields,
+    cluster.feature_level >= 5 &&
+      field('Spins won after conversion', select('late_spins', [['review', 'Hold for review'], ['pay', 'Pay as cash']])),
     field('Deposit at', select('gateway', [['', 'None'], ...gateways])),
     field('Deposit ID', input('deposit', { placeholder: 'None', maxlength: 1024 }),
       'Its refund or chargeback forfeits the bonus.')));
+}
 
 /**
+ * Reads the wagering, the days, and the fields of limitFields and furtherTerms.
  * @param {Params} values
  * @returns {BonusTerms}
  */
-function termsOf(values) {
-  const { spend, counts, on_withdrawal, provider, game, reference, gateway, deposit } = values;
-  if ((game || reference) && !provider) throw new Error('Choose the provider of the free spins.');
+export function termsOf(values) {
+  const { spend, counts, on_withdrawal, gateway, deposit } = values;
   if (!gateway !== !deposit) throw new Error('Give both the gateway and the ID of the deposit.');
   return {
     wagering: Number(values.wagering),
@@ -70,10 +72,18 @@ function termsOf(values) {
     ...(values.max_conversion && { max_conversion: parseAmount(values.max_conversion) }),
     ...(values.weights && { weights: values.weights }),
     ...(values.campaign && { campaign: values.campaign }),
-    ...(provider && { free_spins: { provider, ...(game && { game }), ...(reference && { reference }) } }),
-    ...(provider && { late_spins: values.late_spins }),
+    ...(values.provider && { late_spins: values.late_spins }),
     ...(deposit && { deposit: { gateway, id: deposit } }),
   };
+}
+
+/**
+ * @param {Params} values
+ * @returns {Partial<BonusTerms>}
+ */
+function spinsOf({ provider, game, reference }) {
+  if ((game || reference) && !provider) throw new Error('Choose the provider of the free spins.');
+  return provider ? { free_spins: { provider, ...(game && { game }), ...(reference && { reference }) } } : {};
 }
 
 /**
@@ -89,20 +99,21 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
   fields: [
     div('fields',
       amountField(),
-      currencyField(await currencyCodes(), usedCurrencies),
-      field('Campaign', input('campaign', { placeholder: 'None', pattern: NAME_PATTERN }))),
+      currencyField(await currencyCodes(), usedCurrencies)),
     div('fields',
       field('Wagering', count('wagering', 0, 200), 'Times the amount.'),
       field('Days', count('days', 1, 366, 30), 'Until it expires.')),
-    div('fields',
-      field('Maximum bet', optionalAmount('max_bet')),
-      field('Maximum payout', optionalAmount('max_conversion'))),
-    await furtherTerms(providers, await principalIds('gateway'), await weightsIds()),
+    limitFields(),
+    await furtherTerms(
+      field('Free spins at', select('provider', [['', 'None'], ...providers])),
+      field('Free spins’ game', input('game', { placeholder: 'Any' })),
+      field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 1024 }),
+        'The provider’s ID of the spins. Without it, a late win is cash.')),
     reasonField(),
   ],
   async prepare(values) {
     const { currency, reason } = values;
-    const [amount, terms] = [parseAmount(values.amount), termsOf(values)];
+    const [amount, terms] = [parseAmount(values.amount), { ...termsOf(values), ...spinsOf(values) }];
     const body = { id: newId('bonus'), player, currency, amount, ...terms, reason };
     const call = { method: 'POST', path: '/bonuses', body };
     /** @type {Entry} */

@@ -5,15 +5,15 @@ import { get, path } from '../lib/api.js';
 import { roundsFacts } from '../lib/bonus.js';
 import { currencyCodes, freeRoundProviders } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { inform, perform } from '../ui/dialog.js';
-import {
-  NAME_PATTERN, checkbox, currencyField, field, input, reasonField,
-} from '../ui/form.js';
+import { checkbox, currencyField, field, input, reasonField } from '../ui/form.js';
 import { gamePicker } from '../ui/game-picker.js';
-import { lateSpinsField } from './bonuses.js';
+import { furtherTerms, limitFields, termsOf } from './bonuses.js';
 
 const DAY_S = 86_400;
+const BONUS_FIELDS = ['wagering', 'funds', 'max_bet', 'max_conversion', 'campaign', 'weights', 'gateway', 'deposit'];
 const STAKES_SHOWN = 20;
 const STAKES_COMING = 'The provider has not sent the stakes of this game yet. Try again in a minute.';
 
@@ -62,30 +62,17 @@ function stakeFields(...controls) {
     field('Days', count('days', 28, 7), 'To play them.')), hint];
 }
 
-/** Both need feature level 5. */
-async function offerFields() {
-  const late = await lateSpinsField();
-  return late && div('fields',
-    field('Bonus funds', input('funds', { inputmode: 'decimal', placeholder: 'None' }), 'Wagered with the wins.'), late);
-}
-
 /**
  * The bonus lasts a week longer than the rounds.
  * @param {Params} values
  */
-function bonusOf({ wagering, max_conversion: cap, campaign, days, funds, late_spins: late }) {
-  if (!wagering && !cap && !campaign && !funds) return undefined;
-  if (!wagering || !cap) throw new Error('A bonus needs both wagering and a maximum payout.');
+function bonusOf(values) {
+  if (!BONUS_FIELDS.some((name) => values[name])) return undefined;
+  if (!values.wagering || !values.max_conversion) throw new Error('A bonus needs both wagering and a maximum payout.');
   return {
-    wagering: Number(wagering),
-    max_conversion: parseAmount(cap),
-    expires_s: (Number(days) + 7) * DAY_S,
-    spend: 'cash_first',
-    counts: 'bonus',
-    on_withdrawal: 'forfeit',
-    ...(campaign && { campaign }),
-    ...(funds && { amount: parseAmount(funds) }),
-    ...(late && { late_spins: late }),
+    ...termsOf(values),
+    expires_s: (Number(values.days) + 7) * DAY_S,
+    ...(values.funds && { amount: parseAmount(values.funds) }),
   };
 }
 
@@ -104,9 +91,10 @@ const grant = async (player, usedCurrencies, picker) => perform({
     stakeFields(...picker.fields, currencyField(await currencyCodes(), usedCurrencies)),
     div('fields',
       field('Wagering', count('wagering', 200), 'Times the wins. Empty pays cash.'),
-      field('Maximum payout', input('max_conversion', { inputmode: 'decimal' })),
-      field('Campaign', input('campaign', { placeholder: 'None', pattern: NAME_PATTERN }))),
-    await offerFields(),
+      (await readCluster()).feature_level >= 5 &&
+        field('Bonus funds', input('funds', { inputmode: 'decimal', placeholder: 'None' }), 'Wagered with the wins.')),
+    limitFields(),
+    await furtherTerms(),
     reasonField(),
   ],
   async prepare(values) {

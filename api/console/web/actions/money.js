@@ -1,7 +1,7 @@
 // Corrections, and the actions on bets and wins.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Entry} from '../lib/types.js' */
-import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
+/** @import {Entry, Params, Round} from '../lib/types.js' */
+import { formatMoney, isZero, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
 import { ApiError, path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
@@ -9,8 +9,9 @@ import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import {
-  NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
+  NAME_PATTERN, amountField, checkbox, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
+import { notice } from '../ui/widgets.js';
 import { readRound, unlessChanged } from './round.js';
 
 /**
@@ -108,29 +109,80 @@ function unlessTooLarge(error) {
   return undefined;
 }
 
+/** @param {Entry} entry */
+const roundOf = async (entry) => (entry.round ? readRound(entry, 1000).catch(unlessTooLarge) : undefined);
+
 /**
- * In a round, it applies only while the round is as the confirmation shows it.
- * @param {Entry} entry A bet, a win or a held adjustment.
+ * The settle that a win has replaced. Voiding only the win leaves that part with the player.
+ * @param {Entry} win
+ * @param {Round} [round]
+ * @returns {{settle?: Entry, warning: string} | undefined}
  */
-export const voidTransaction = (entry) => perform({
-  title: `Void ${nounOf(entry)}`,
-  effect: `${entry.type === 'bet' ? 'Returns the stake' : 'Takes back the amount'} permanently.`,
-  success: `${label(nounOf(entry))} voided.`,
-  danger: true,
-  movesMoney: true,
-  fields: reasonField(),
-  async prepare({ reason }) {
-    const round = entry.round ? await readRound(entry).catch(unlessTooLarge) : undefined;
-    const body = { ...owner(entry), reason, ...(round && (await unlessChanged(round))) };
-    return {
-      call: { method: 'POST', path: path`/transactions/${entry.id}/void`, body },
-      facts: [
-        ...entryFacts(entry),
-        ['Taken back', entry.type === 'settle' && round?.provisional &&
-          formatMoney(round.provisional, round.currency)], // what no win has replaced
-        ['Won in its round', round && formatMoney(round.won, round.currency)],
-        ['Reason', reason],
-      ],
-    };
-  },
-});
+function replacedBy(win, round) {
+  if (win.type !== 'win') return undefined;
+  const applied = round?.transactions.filter(({ outcome }) => outcome === 'applied') ?? [];
+  const standing = applied.filter(({ id }) => !applied.some((each) => each.type === 'rollback' && each.original === id));
+  const settle = standing.findLast(({ type }) => type === 'settle');
+  const others = standing.filter(({ type, id }) => type === 'win' && id !== win.id);
+  const isWhole = round?.next === null && applied.some(({ type }) => type === 'settle');
+  const replaced = !isWhole ? win.replaces ?? '0' : !settle || settle.seq > win.seq ? '0' : sum([
+    round.settle_amount ?? '0', ...[round.provisional, ...others.map((each) => each.replaces)].map((part) => negate(part ?? '0'))]);
+  if (toUnits(replaced) <= 0n) return undefined;
+  const rest = sum([win.amount, negate(replaced)]);
+  const [stays, taken] = toUnits(rest) > 0n ? [replaced, `only ${formatMoney(rest, win.currency)}`] : [win.amount, 'nothing'];
+  return {
+    settle: isWhole ? settle : undefined,
+    warning: `This win replaced ${formatMoney(stays, win.currency)} that staff had paid as a missing win. ` +
+      `Voiding only this win ${isWhole && others.length === 0 ? 'takes' : 'may take'} back ${taken}, ` +
+      'because the player keeps that payment until it is voided too.',
+  };
+}
+
+/**
+ * In a round, it applies only while the round is as the confirmation shows it. A settle is voided
+ * before its win, so that the step which takes the money, and may need approval, is the last.
+ * @param {Entry} entry
+ * @param {Params} values
+ * @returns {Promise<Change>}
+ */
+async function voiding(entry, { reason, both }) {
+  const round = await roundOf(entry);
+  const replaced = replacedBy(entry, round);
+  const settle = both ? replaced?.settle : undefined;
+  const guard = round && await unlessChanged(round);
+  const [call, ...further] = [...(settle ? [settle] : []), entry].map(({ id }, i) => ({
+    method: 'POST', path: path`/transactions/${id}/void`, body: { ...owner(entry), reason, ...(i === 0 && guard) },
+  }));
+  return {
+    call,
+    further,
+    facts: [
+      ...entryFacts(entry),
+      ['Also voided', settle && `The missing win of ${formatMoney(round?.settle_amount ?? '0', entry.currency)} that staff paid`],
+      ['Taken back', round?.provisional && (settle || entry.type === 'settle') && // with what no win has replaced
+        formatMoney(sum([round.provisional, settle ? entry.amount : '0']), round.currency)],
+      ['Won in its round', round && formatMoney(round.won, round.currency)],
+      ['Reason', reason],
+    ],
+    warnings: replaced && !settle ? [replaced.warning] : [],
+  };
+}
+
+/** @param {Entry} entry A bet, a win or a held adjustment. */
+export async function voidTransaction(entry) {
+  const replaced = entry.type === 'win' ? replacedBy(entry, await roundOf(entry)) : undefined;
+  const effect = entry.type === 'bet' ? 'Returns the stake' : 'Takes back the amount';
+  return perform({
+    title: `Void ${nounOf(entry)}`,
+    effect: replaced ? 'Reverses the win permanently.' : `${effect} permanently.`,
+    success: `${label(nounOf(entry))} voided.`,
+    danger: true,
+    movesMoney: true,
+    fields: [
+      replaced && notice('warn', replaced.warning),
+      replaced?.settle && checkbox('Void both: this win, and the missing win that staff paid', 'both'),
+      reasonField(),
+    ],
+    prepare: (values) => voiding(entry, values),
+  });
+}

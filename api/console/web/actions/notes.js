@@ -3,6 +3,7 @@
 import { path } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
+import { session } from '../lib/session.js';
 import { formatTime } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
 import { field } from '../ui/form.js';
@@ -16,7 +17,8 @@ function textField(required) {
   const control = h('textarea', { name: 'text', rows: 5, required });
   control.addEventListener('input', () => control.setCustomValidity(
     new Blob([control.value]).size > TEXT_BYTES ? 'This is too long. Split it into two notes.' : ''));
-  return field('Note', control, 'All staff can read it. Closing the account erases it.');
+  return field('Note', control, `All staff can read it. Closing the account erases it${
+    session()?.scopes?.includes('compliance') ? ', unless support closes it' : ''}.`);
 }
 
 /**

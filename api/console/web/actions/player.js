@@ -1,6 +1,6 @@
 // Player controls. They need a platform key.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Limit, Params, Player, PlayerEvent, Session} from '../lib/types.js' */
+/** @import {Limit, Params, Player, Session} from '../lib/types.js' */
 import { formatMoney, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -13,7 +13,6 @@ import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
 } from '../ui/form.js';
-import { notice } from '../ui/widgets.js';
 import { forfeitWarnings } from './bonuses.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
@@ -34,7 +33,7 @@ const coolingOff = (player) =>
  * @param {Change['facts']} facts
  * @returns {Change}
  */
-const update = ({ id }, body, ...facts) => ({
+export const update = ({ id }, body, ...facts) => ({
   call: { method: 'PATCH', path: path`/players/${id}`, body },
   facts: [['Player', id], ...facts, ['Reason', body.reason]],
 });
@@ -49,41 +48,6 @@ export const toggleFreeze = (player) => perform({
   danger: !player.frozen,
   fields: reasonField(),
   prepare: ({ reason }) => update(player, { frozen: !player.frozen, reason }),
-});
-
-/**
- * Every lock since the withdrawals were last unlocked, newest first.
- * @param {Player} player
- */
-async function lockNotices({ id }) {
-  const notices = [];
-  for (let after; after !== null; ) {
-    /** @type {{events: PlayerEvent[], next: string | null}} */
-    const page = await get(path`/players/${id}/timeline`, { after, limit: 100 });
-    for (const { withdrawals_locked: locked, principal, at, reason } of page.events) {
-      if (locked === false) return notices;
-      if (locked) notices.push(notice('warn', `Locked by ${principal} on ${formatTime(at)}: “${reason}”`));
-    }
-    after = page.next;
-  }
-  return notices;
-}
-
-/** @param {Player} player */
-export const lockScopes = (player) => (player.locked_by_compliance ? ['compliance'] : ['players', 'compliance']);
-
-/** @param {Player} player */
-export const toggleWithdrawalLock = async (player) => perform({
-  title: player.withdrawals_locked ? 'Unlock withdrawals' : 'Lock withdrawals',
-  effect: player.withdrawals_locked
-    ? 'Allows withdrawals and their confirmation again, unless the player is frozen.'
-    : 'Stops new withdrawals and the confirmation of pending ones. The player can still deposit ' +
-      'and play.',
-  success: player.withdrawals_locked ? 'Withdrawals unlocked.' : 'Withdrawals locked.',
-  danger: !player.withdrawals_locked,
-  fields: [player.withdrawals_locked && await lockNotices(player), reasonField()],
-  prepare: ({ reason }) =>
-    update(player, { withdrawals_locked: !player.withdrawals_locked, reason }),
 });
 
 /** @param {Player} player */
@@ -121,7 +85,9 @@ function statusChange(player, { status, day, permanent, reason }) {
 export const changeStatus = (player) => perform({
   title: 'Change status',
   effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened. ' +
-    'Closing needs a zero balance, and erases the password, metadata and notes.',
+    'Closing needs a zero balance, and erases the password, metadata and notes. ' +
+    'Erasing compliance’s notes needs the scope “compliance”.',
+  errors: { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' },
   success: (after) => ((after.restriction ?? after).returns_at
     ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
     : 'Status changed.'),

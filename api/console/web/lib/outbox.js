@@ -15,7 +15,7 @@ const FINAL = [400, 404, 409, 422];
 /**
  * @typedef {object} Change A request, with the text of its confirmation.
  * @property {Call} call
- * @property {Call[]} [further] Sent after it, in order. Not for requests that move money.
+ * @property {Call[]} [further] Sent after it, in order. A retry repeats them all.
  * @property {[string, string | false | undefined][]} facts
  * @property {string[]} [warnings]
  */
@@ -36,6 +36,17 @@ export function newId(prefix) {
 }
 
 /**
+ * @param {Change} change
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>} The first response that awaits approval, or else the last one.
+ */
+export async function sendAll({ call, further = [] }, signal) {
+  const results = [];
+  for (const each of [call, ...further]) results.push(await request({ ...each, signal }));
+  return results.find((result) => result?.approval && result.status === 'pending') ?? results.at(-1);
+}
+
+/**
  * @param {string} title
  * @param {Change} change
  */
@@ -47,7 +58,7 @@ export async function sendOnce(title, change) {
   localStorage.setItem(name, stored);
   for (let attempt = 1; ; attempt++) {
     try {
-      const result = await request({ ...change.call, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const result = await sendAll(change, AbortSignal.timeout(TIMEOUT_MS));
       forget();
       return { ...result, replayed: result.replayed && !uncertain }; // by an earlier request
     } catch (error) {

@@ -1,9 +1,9 @@
 // The players who reached a threshold, and dormant accounts, for staff to check.
 /** @import {Child} from '../lib/dom.js' */
-/** @import {Params, Player, Report, Row} from '../lib/types.js' */
+/** @import {Params, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
+import { lockButtons } from '../actions/locks.js';
 import { NOTE_SCOPES, markChecked } from '../actions/notes.js';
-import { lockScopes, toggleWithdrawalLock } from '../actions/player.js';
 import { parseAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -19,7 +19,7 @@ import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
-import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
+import { card, empty, notice, pageHeader, tabs } from '../ui/widgets.js';
 import { readAccount, statusBadges } from './players.js';
 import { downloadButtons } from './report-views.js';
 
@@ -68,10 +68,11 @@ const LISTS = {
     ],
     query({ count, currency, ...values }) {
       if (!values.amount) throw new Error('Enter the amount that players must have reached.');
-      return { ...values, [count ? 'in' : 'currency']: currency, amount: parseAmount(values.amount) };
+      return { ...values, ...(count ? { in: currency, partial: 'true' } : { currency }), amount: parseAmount(values.amount) };
     },
     columns: ({ tz }) => [
-      { title: 'Reached', cell: (row) => h('time', {}, formatTime(row.reached_at, tz).slice(0, 16)) },
+      { title: 'Reached', cell: (row) => (row.not_converted ? h('span', 'badge warn', 'Not converted')
+        : h('time', {}, formatTime(row.reached_at, tz).slice(0, 16))) },
       { title: 'Sum then', amount: (row) => row.sum },
       { title: 'Latest sum', amount: (row) => row.latest_sum },
     ],
@@ -114,10 +115,12 @@ async function readPage(name, query, after) {
   return { ...page, rows };
 }
 
-/** @param {Player} player */
-const lockButton = (player) =>
-  staffButton(lockScopes(player), `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
-    () => toggleWithdrawalLock(player), 'small');
+/** @param {Row[]} rows */
+function conversionNotice(rows) {
+  const causes = [...new Set(rows.map((row) => row.not_converted).filter(Boolean))];
+  return causes.length > 0 && notice('warn',
+    `The players marked “Not converted” may have reached the amount. ${causes.join(' ')}`);
+}
 
 /**
  * @param {List} list
@@ -139,7 +142,7 @@ const playerTable = (list, query, rows) =>
     can('support') &&
       { title: '', class: 'actions', cell: (row) => row.account && [
         !row.checked_at && staffButton(NOTE_SCOPES, 'Mark as checked', () => markChecked(row.account), 'small'),
-        lockButton(row.account),
+        lockButtons(row.account, 'small'),
       ] },
   ], empty(query.unchecked ? 'No unchecked players' : list.ifEmpty, 'Check the filters if you expected some.', 'player'));
 
@@ -159,7 +162,7 @@ export function dueDiligencePage(params) {
     try {
       const query = currentQuery();
       return [segmentNotice(query), card('Players', [
-        paged((after) => readPage(name, query, after), ({ rows }) => playerTable(list, query, rows)),
+        paged((after) => readPage(name, query, after), ({ rows }) => [conversionNotice(rows), playerTable(list, query, rows)]),
         h('p', 'note', list.note(query)),
       ])];
     } catch (error) {

@@ -1,10 +1,11 @@
 // One player: balances, limits, history and sessions.
 /** @import {Balance, Limit, Params, Player, Session} from '../lib/types.js' */
+import { lockButtons, lockNotice } from '../actions/locks.js';
 import { postCorrection } from '../actions/money.js';
 import { createWithdrawal } from '../actions/payments.js';
 import {
   changeRuleSet, changeStatus, confirmLimit, endSession, limitName, removeLimit, setLimit,
-  lockScopes, toggleFreeze, toggleWithdrawalLock,
+  toggleFreeze,
 } from '../actions/player.js';
 import { formatAmount, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -127,8 +128,7 @@ export const playerPage = (params) =>
         actions: [
           staffButton('players', 'Change status', () => changeStatus(player)),
           staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
-          staffButton(lockScopes(player), `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
-            () => toggleWithdrawalLock(player)),
+          lockButtons(player),
           staffButton('corrections', 'Post correction',
             () => postCorrection(player.id, currencies)),
           staffButton('payments', 'Create withdrawal',
@@ -137,6 +137,7 @@ export const playerPage = (params) =>
       }),
       player.status === 'closed' && balances.some(isUnsettled) && notice('warn',
         'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.'),
+      lockNotice(player),
       pendingApprovals(player.id),
       div('columns',
         div('stack',

@@ -7,13 +7,13 @@ import { div, h } from '../lib/dom.js';
 import { can } from '../lib/session.js';
 import { today } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
-import { perform } from '../ui/dialog.js';
+import { inform, perform } from '../ui/dialog.js';
 import { dateInput, field, filtered, input, select } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
 import { ratePairs, readRates, reportingCurrency } from '../ui/rates.js';
 import { table } from '../ui/table.js';
-import { button, empty } from '../ui/widgets.js';
+import { button, empty, notice } from '../ui/widgets.js';
 
 async function setRate() {
   const codes = await currencyCodes();
@@ -24,6 +24,8 @@ async function setRate() {
     title: 'Set rate',
     effect: 'Converted reports use this rate from its day on, until a later one. No balance changes.',
     success: 'Rate set.',
+    done: (/** @type {{warnings?: string[]}} */ { warnings }) =>
+      warnings && inform('Check the rate', warnings.map((text) => notice('warn', text))),
     fields: div('fields',
       field('Date', day),
       field('One unit of', select('base', options, await reportingCurrency(codes), { required: true })),
@@ -32,11 +34,13 @@ async function setRate() {
     async prepare({ date, base, currency, rate: typed }) {
       if (base === currency) throw new Error('Choose two different currencies.');
       const rate = parseAmount(typed);
-      const former = (await readRates(date, date)).find((each) => each.base === base && each.currency === currency);
+      const former = (await readRates(date, date)).filter((each) =>
+        [each.base, each.currency].every((code) => code === base || code === currency));
       return {
         call: { method: 'POST', path: '/rates', body: { base, rates: [{ date, currency, rate }] } },
         facts: [['Date', date], ['Rate', `1 ${base} = ${formatAmount(rate)} ${currency}`]],
-        warnings: former ? [`This replaces ${formatAmount(former.rate)}, also in past reports.`] : [],
+        warnings: former.map((each) =>
+          `This replaces 1 ${each.base} = ${formatAmount(each.rate)} ${each.currency}, also in past reports.`),
       };
     },
   });

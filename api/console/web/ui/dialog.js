@@ -2,9 +2,9 @@
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Params} from '../lib/types.js' */
-import { ApiError, request } from '../lib/api.js';
+import { ApiError } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { discardUnresolved, sendOnce, unresolved } from '../lib/outbox.js';
+import { discardUnresolved, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
 import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
 import { form } from './form.js';
@@ -91,13 +91,6 @@ function closeIfStale(error, dialog) {
   inform('Nothing was changed', notice('warn',
     'The round or the amount has changed in the meantime. Check the page, then decide again.'));
   return true;
-}
-
-/** @param {Change} change */
-async function sendAll({ call, further = [] }) {
-  let result;
-  for (const each of [call, ...further]) result = await request(each);
-  return result;
 }
 
 /** @param {Dialog} dialog */

@@ -1,0 +1,88 @@
+// Locking and unlocking a player's withdrawals, and making a lock compliance's.
+/** @import {Player, PlayerEvent} from '../lib/types.js' */
+import { get, path } from '../lib/api.js';
+import { div, fill } from '../lib/dom.js';
+import { session } from '../lib/session.js';
+import { formatTime } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
+import { perform } from '../ui/dialog.js';
+import { reasonField } from '../ui/form.js';
+import { notice } from '../ui/widgets.js';
+import { update } from './player.js';
+
+/**
+ * Every lock since the withdrawals were last unlocked, newest first.
+ * @param {Player} player
+ */
+async function readLocks({ id }) {
+  const locks = [];
+  for (let after; after !== null; ) {
+    /** @type {{events: PlayerEvent[], next: string | null}} */
+    const page = await get(path`/players/${id}/timeline`, { after, limit: 100 });
+    for (const { withdrawals_locked: locked, principal, at, reason } of page.events) {
+      if (locked === false) return locks;
+      if (locked) locks.push(`Locked by ${principal} on ${formatTime(at)}: “${reason}”`);
+    }
+    after = page.next;
+  }
+  return locks;
+}
+
+/**
+ * Says whose lock it is.
+ * @param {Player} player
+ */
+export function lockNotice(player) {
+  if (!player.withdrawals_locked) return undefined;
+  const whose = player.locked_by_compliance ? 'This withdrawal lock is compliance’s, so support cannot lift it.'
+    : 'This withdrawal lock is not compliance’s, so support can lift it.';
+  const text = div({}, whose);
+  readLocks(player).then((locks) => fill(text, whose, locks.map((lock) => div({}, lock))),
+    () => {}); // the card of changes reports the error
+  return notice('warn', text);
+}
+
+const CHANGES = {
+  lock: {
+    title: 'Lock withdrawals',
+    effect: 'Stops new withdrawals and the confirmation of pending ones. The player can still deposit and play.',
+    success: 'Withdrawals locked.',
+    danger: true,
+  },
+  unlock: {
+    title: 'Unlock withdrawals',
+    effect: 'Allows withdrawals and their confirmation again, unless the player is frozen.',
+    success: 'Withdrawals unlocked.',
+  },
+  takeOver: {
+    title: 'Take over lock',
+    effect: 'Withdrawals stay locked, and the lock becomes compliance’s. Support can then no longer lift it.',
+    success: 'The lock is now compliance’s.',
+  },
+};
+
+/**
+ * @param {Player} player
+ * @param {keyof typeof CHANGES} how
+ */
+const changeLock = (player, how) => perform({
+  ...CHANGES[how],
+  fields: [lockNotice(player), reasonField()],
+  prepare: ({ reason }) => update(player, { withdrawals_locked: how !== 'unlock', reason }),
+});
+
+/**
+ * Only a key that lists the scope makes a lock compliance's. A key without scopes does not.
+ * @param {Player} player
+ * @param {string} [classes]
+ */
+export function lockButtons(player, classes) {
+  const { withdrawals_locked: locked, locked_by_compliance: isOfCompliance } = player;
+  /** @param {keyof typeof CHANGES} how */
+  const buttonFor = (how) => staffButton(isOfCompliance ? 'compliance' : ['players', 'compliance'],
+    CHANGES[how].title, () => changeLock(player, how), classes);
+  return [
+    locked && !isOfCompliance && session()?.scopes?.includes('compliance') && buttonFor('takeOver'),
+    buttonFor(locked ? 'unlock' : 'lock'),
+  ];
+}
