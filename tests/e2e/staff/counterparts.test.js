@@ -48,7 +48,7 @@ for (const shard of ['home', 's2']) {
     }
     const undo = { id: `undo-${shard}`, ...money, original: `w-${shard}` };
     await ask('provider', 'POST', 'rollbacks', undo);
-    await ask('provider', 'POST', 'batches', { commands: [{ type: 'rollback', ...undo }] });
+    await ask('provider', 'POST', 'batches', { transactions: [{ type: 'rollback', ...undo }] });
     const real = await home.ok('auditor', 'GET', `/v1/transactions/w-${shard}:void`);
     assert.deepEqual([texts(real), real.approver], [{ actor: 'secret-agent', key: agent.key, reason }, 'secret-boss']);
   });
