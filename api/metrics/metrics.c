@@ -23,7 +23,7 @@ struct metrics {
     uint64_t process_start_s;
     atomic_ullong cut;
     atomic_ullong loop_blocked_us, query_pauses;
-    atomic_ullong https, https_open, https_failed;
+    atomic_ullong https, https_open, https_failed, https_delayed;
     atomic_llong https_end_s;     /* 0: no HTTPS */
     struct route_counts counts[]; /* the last one is that of no route */
 };
@@ -101,6 +101,11 @@ void metrics_count_loop_blocked(struct metrics *m, uint64_t duration_us)
 void metrics_set_query_pauses(struct metrics *m, uint64_t total)
 {
     atomic_store_explicit(&m->query_pauses, total, memory_order_relaxed);
+}
+
+void metrics_count_https_delayed(struct metrics *m)
+{
+    add(&m->https_delayed, 1);
 }
 
 void metrics_set_https_end(struct metrics *m, int64_t unix_s)
@@ -221,6 +226,10 @@ static void write_https(const struct metrics *m, struct bytes *out)
                 read_counter(&m->https_open));
     metrics_one(out, "florin_https_handshakes_failed_total", "counter",
                 "Client TLS handshakes that failed or timed out.", read_counter(&m->https_failed));
+    metrics_one(
+        out, "florin_https_handshakes_delayed_total", "counter",
+        "Steps of client TLS handshakes that waited 250 ms or more behind other handshakes.",
+        read_counter(&m->https_delayed));
     metrics_one(out, "florin_https_certificate_end_seconds", "gauge",
                 "Expiry of the HTTPS certificate, in Unix time.", (uint64_t)end_s);
 }

@@ -21,6 +21,7 @@ void metrics_count_cut(struct metrics *m);
 void metrics_count_https(struct metrics *m, uint64_t open);
 void metrics_set_https_connections(struct metrics *m, uint64_t open);
 void metrics_count_https_failed(struct metrics *m);
+void metrics_count_https_delayed(struct metrics *m); /* a step of a handshake has waited long */
 void metrics_set_https_end(struct metrics *m, int64_t unix_s);
 
 /* From the main loop. */

@@ -16,7 +16,7 @@
 
 enum {
     BACKLOG = 1024,
-    ACCEPTS = 16, /* in one turn of the loop: a handshake costs a fraction of a millisecond */
+    ACCEPTS = 16, /* in one turn of the loop */
     TICK_MS = 20,
     GRACE_MS = 100, /* nobody is cut who has been waited for less */
     SAY_EVERY_MS = 10000,
@@ -90,7 +90,7 @@ static bool make_room(struct https *h)
     struct link *l;
 
     for (l = h->oldest; l != NULL; l = l->next) {
-        if (link_waits(l) && now_ms(h) - l->since_ms >= GRACE_MS &&
+        if (link_waits(l) && !l->queued && now_ms(h) - l->since_ms >= GRACE_MS &&
             (longest == NULL || l->since_ms < longest->since_ms)) {
             longest = l;
         }
@@ -191,6 +191,7 @@ static void end_if_empty(struct https *h)
 {
     if (h->stop_by_ms != 0 && h->n_links == 0 && !uv_is_closing((uv_handle_t *)&h->tick)) {
         uv_close((uv_handle_t *)&h->tick, NULL);
+        uv_close((uv_handle_t *)&h->slice, NULL);
         uv_close((uv_handle_t *)&h->wake, NULL);
     }
 }
@@ -263,9 +264,10 @@ static int start_loop(struct https *h, struct fault *fault)
 {
     int rv = uv_loop_init(&h->loop);
 
-    if (rv == 0 && (uv_async_init(&h->loop, &h->wake, on_wake) != 0 ||
-                    uv_timer_init(&h->loop, &h->tick) != 0 ||
-                    uv_poll_init(&h->loop, &h->listener, h->listen_fd) != 0)) {
+    if (rv == 0 &&
+        (uv_async_init(&h->loop, &h->wake, on_wake) != 0 ||
+         uv_timer_init(&h->loop, &h->tick) != 0 || uv_idle_init(&h->loop, &h->slice) != 0 ||
+         uv_poll_init(&h->loop, &h->listener, h->listen_fd) != 0)) {
         abort(); /* at start, with nothing to lose */
     }
     if (rv != 0) {
@@ -273,7 +275,8 @@ static int start_loop(struct https *h, struct fault *fault)
                          "cannot start the HTTPS event loop: %s; check the limit of open files",
                          uv_strerror(rv));
     }
-    h->wake.data = h->tick.data = h->listener.data = h;
+    h->wake.data = h->tick.data = h->slice.data = h->listener.data = h;
+    TAILQ_INIT(&h->handshakes);
     listen_again(h);
     if ((rv = start_thread(h)) != 0) {
         return fault_set(fault, "cannot start the HTTPS thread: %s; raise the task limit",

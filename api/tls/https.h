@@ -4,7 +4,9 @@
  * Guarantees: TLS 1.2 or later; the certificate can be reloaded under load; bytes and half-closes
  * pass unchanged; at most one TLS record is buffered in each direction; a connection takes no
  * worker before its first request byte. At the connection limit, each new connection evicts one
- * that is handshaking, silent or not reading. api/seats.h deals with incomplete requests. */
+ * that is handshaking, silent or not reading. api/seats.h deals with incomplete requests.
+ * Handshakes take turns in slices of a few milliseconds, between which open connections are served.
+ */
 #ifndef FLORIN_HTTPS_H
 #define FLORIN_HTTPS_H
 

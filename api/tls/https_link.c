@@ -70,7 +70,13 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     if (status != 0) {
         e->events = 0; /* libuv has stopped watching; reading or writing will tell why */
     }
-    link_turn(l, e == &l->client, e == &l->server);
+    if (l->stage == LINK_SHAKING) {
+        uv_poll_stop(poll);
+        e->events = 0;
+        https_queue_add(l->https, l);
+    } else {
+        link_turn(l, e == &l->client, e == &l->server);
+    }
 }
 
 static void end_open(struct link *l, struct link_end *e, int fd)
@@ -111,6 +117,7 @@ static void end_watch(struct link_end *e, int events)
 
 static void close_client(struct link *l)
 {
+    https_queue_remove(l->https, l);
     SSL_free(l->ssl);
     l->ssl = NULL;
     end_close(&l->client);
@@ -511,6 +518,15 @@ void link_begin(struct https *h, int fd, const struct sockaddr *from)
     }
     end_open(l, &l->client, fd);
     https_link_began(h, l);
+    if (l->stage == LINK_SHAKING) {
+        https_queue_add(h, l);
+    } else {
+        link_turn(l, true, false);
+    }
+}
+
+void link_shake(struct link *l)
+{
     link_turn(l, true, false);
 }
 

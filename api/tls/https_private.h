@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <sys/queue.h>
 #include <uv.h>
 
 #include "api/tls/https.h"
@@ -49,6 +50,9 @@ struct link {
     bool wants_write;          /* TLS itself: the handshake, or its end */
     bool needs_read;           /* TLS can't write before it has read more */
     bool ended;                /* and is freed when its handles are closed */
+    bool queued;               /* its handshake waits for its turn, and nothing is watched */
+    uint64_t queued_ms;
+    TAILQ_ENTRY(link) in_queue;
     unsigned handles;
 };
 
@@ -61,6 +65,7 @@ struct https {
     uv_loop_t loop;
     uv_async_t wake; /* to stop; sent from another thread */
     uv_timer_t tick; /* runs while there are links */
+    uv_idle_t slice; /* runs while handshakes are queued */
     uv_poll_t listener;
     int listen_fd;
     unsigned port;
@@ -72,6 +77,9 @@ struct https {
     unsigned n_links;
     uint64_t said_ms; /* of failed handshakes */
     unsigned unsaid;
+    TAILQ_HEAD(, link) handshakes;
+    unsigned n_queued;
+    uint64_t flood_logged_ms;
     char piece[HTTPS_PIECE]; /* where bytes are on their way through */
 };
 
@@ -81,6 +89,13 @@ void https_failed(struct https *h, const struct link *l, const char *why);
 /* https.c: notes a link that is there, and that it has ended. */
 void https_link_began(struct https *h, struct link *l);
 void https_link_ended(struct https *h, struct link *l);
+
+/* https_queue.c: the link's handshake can go on, and waits for link_shake; it waits no longer. */
+void https_queue_add(struct https *h, struct link *l);
+void https_queue_remove(struct https *h, struct link *l);
+
+/* The next step of the handshake, which may take milliseconds. It may end the link. */
+void link_shake(struct link *l);
 
 /* Takes over a descriptor that was accepted. */
 void link_begin(struct https *h, int fd, const struct sockaddr *from);
