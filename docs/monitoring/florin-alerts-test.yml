@@ -23,6 +23,39 @@ tests:
       - eval_time: 1m
         alertname: FlorinNoLeader
         exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_https_handshakes_delayed_total{cluster="a",instance="n1"}', values: '0x5 1500x10'}
+      - {series: 'florin_https_handshakes_delayed_total{cluster="a",instance="n2"}', values: '0+5x15'}
+      - {series: 'haproxy_frontend_current_sessions{instance="p1",proxy="cluster"}', values: '3000x5 17000x10'}
+      - {series: 'haproxy_frontend_limit_sessions{instance="p1",proxy="cluster"}', values: '20000x15'}
+      - {series: 'haproxy_process_current_connections{instance="p2"}', values: '100x5 1900x10'}
+      - {series: 'haproxy_process_max_connections{instance="p2"}', values: '2000x15'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinHandshakesDelayed
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinHandshakesDelayed
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 gets more TLS handshakes than it can complete in time."
+              runbook: "docs/monitoring/README.md#florinhandshakesdelayed"
+      - eval_time: 5m
+        alertname: FlorinProxyFull
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: FlorinProxyFull
+        exp_alerts:
+          - exp_labels: {severity: "page", instance: "p1", proxy: "cluster"}
+            exp_annotations:
+              summary: "HAProxy at p1 is near its limit of connections."
+              runbook: "docs/monitoring/README.md#florinproxyfull"
+          - exp_labels: {severity: "page", instance: "p2"}
+            exp_annotations:
+              summary: "HAProxy at p2 is near its limit of connections."
+              runbook: "docs/monitoring/README.md#florinproxyfull"
   # All nodes die: none has figures any more.
   - interval: 1m
     input_series:

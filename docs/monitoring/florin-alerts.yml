@@ -241,6 +241,23 @@ groups:
           summary: "A certificate of {{ $labels.instance }} expires in less than 14 days."
           runbook: "docs/monitoring/README.md#florincertificateends"
 
+      - alert: FlorinHandshakesDelayed
+        expr: increase(florin_https_handshakes_delayed_total[5m]) > 100
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} gets more TLS handshakes than it can complete in time."
+          runbook: "docs/monitoring/README.md#florinhandshakesdelayed"
+
+      - alert: FlorinProxyFull
+        expr: >-
+          haproxy_frontend_current_sessions > 0.8 * haproxy_frontend_limit_sessions
+          or haproxy_process_current_connections > 0.8 * haproxy_process_max_connections
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "HAProxy at {{ $labels.instance }} is near its limit of connections."
+          runbook: "docs/monitoring/README.md#florinproxyfull"
+
       - alert: FlorinRestarting
         expr: changes(process_start_time_seconds{job="florin"}[15m]) > 2
         labels: {severity: page}

@@ -111,6 +111,10 @@ openssl s_client -connect "127.0.0.1:$(api_port 1)" -tls1_2 </dev/null >/dev/nul
 export FLORIN_CA=$dir/pki/ca.crt
 expect "metrics at the cluster's address" 403 "$(https 2 "$(api_port 1)" /metrics)"
 expect "metrics at the node's address" 200 "$(https 2 "$(node_port 1)" /metrics)"
+expect "the proxy's own metrics" 200 "$(https 2 "$(node_port 1)" /haproxy-metrics)"
+for name in $(grep -ohE '\bhaproxy_[a-z_]+' docs/monitoring/florin-alerts.yml | sort -u); do
+    grep -q "^$name[{ ]" "$answer" || fail "an alert needs $name, which HAProxy lacks"
+done
 nodes=$("$florinctl" --endpoints "$(tls_endpoints node_port)" cluster status --json | sed -n 's/^ *"node": //p' | sort | tr -d '\n')
 expect "each address is one node" "1,2,3," "$nodes"
 "$florinctl" --endpoints "$(tls_endpoints node_port)" top --once >"$dir/top.out" || fail "top --once"
@@ -193,6 +197,21 @@ expect "the flooding address" 000 "$(https_bet 1 "$(api_port 1)" flood-2)"
 for fd in "${idle[@]}"; do
     exec {fd}>&-
 done
+
+# --- many idle connections from many addresses -------------------------------------------------
+
+# A connection that has sent nothing holds its place for 35 s. HAProxy accepts connections in order.
+NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
+    const port = process.argv[1];
+    (async () => {
+        let closed = 0;
+        for (let i = 0; i < 3200; i++) {
+            const socket = net.connect({ port, host: "127.0.0.1", localAddress: `127.0.1.${1 + (i % 20)}` });
+            await events.once(socket.on("close", () => closed++).resume(), "connect");
+        }
+        const [response] = await events.once(https.get({ port, host: "127.0.0.1", path: "/readyz" }), "response");
+        process.exit(response.statusCode === 200 && closed === 0 ? 0 : 1);
+    })()' "$(api_port 2)" || fail "a newcomer is not served beside 3,200 idle connections"
 
 # --- nodes that end under load -----------------------------------------------------------------
 
