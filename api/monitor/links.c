@@ -5,6 +5,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/fence.h"
+#include "api/shard/health.h"
 #include "statemachine/base/split.h"
 
 enum {
@@ -14,8 +15,8 @@ enum {
 };
 
 static const char *const remedies[RPC_CAUSES] = {
-    [CAUSE_UNREACHABLE] =
-        "start its nodes, and check the network and the endpoints in florinctl shard list",
+    [CAUSE_UNREACHABLE] = "start its nodes, and check their disks, the network and the endpoints "
+                          "in florinctl shard list",
     [CAUSE_NO_LEADER] = "reconnect the node, or start a majority of its shard's voters",
     [CAUSE_WRONG_CLUSTER] = "correct the address with florinctl shard endpoints",
     [CAUSE_RESTORED] = "run florinctl shard repair",
@@ -92,6 +93,20 @@ static void log_pass(struct reporter *reporter, struct link *link)
            rpc_cause_name(pass->cause), pass->why.text, remedies[pass->cause]);
 }
 
+static bool is_hung(const struct shard_call *call, unsigned shard)
+{
+    struct shard_endpoint endpoints[SHARD_ENDPOINTS_MAX];
+    unsigned n = health_endpoints(rpc_client_health(call->shards->client, shard),
+                                  call->topology->map.shards[shard].endpoints, endpoints);
+
+    for (unsigned i = 0; i < n; i++) {
+        if (slice_equal(endpoints[i].url, call->probed)) {
+            return health_rank(endpoints[i], NEED_LOG, time_steady_us()) == ENDPOINT_HUNG;
+        }
+    }
+    return false;
+}
+
 static int probe_next(struct shard_call *call, unsigned shard, void *context)
 {
     struct links *links = context;
@@ -106,9 +121,19 @@ static int probe_next(struct shard_call *call, unsigned shard, void *context)
     call->probed = slice_cut(&link->unprobed, ',');
     call->cause = &cause;
     call->authoritative = true; /* so a node that has no leader or was restored declines it */
+    bool hung = is_hung(call, shard);
+
+    if (hung) { /* waiting for it again would delay the pass and the monitor's other jobs */
+        *call = shard_call_part(call, 8);
+    }
     if (fence_probe(call, shard) != 0 && cause == CAUSE_NONE) {
         link->unprobed.len = 0; /* this node did not make the call, so the pass says nothing */
         return 0;
+    }
+    if (cause == CAUSE_NONE && hung) { /* a node whose disk hangs serves the probe's stale read */
+        cause = CAUSE_UNREACHABLE;
+        problem_set(call->problem, PROBLEM_UNAVAILABLE, "%.*s: " HEALTH_HUNG_TEXT,
+                    (int)call->probed.len, call->probed.base);
     }
     pass->shard = call->topology->map.shards[shard].name;
     pass->endpoints[cause]++;

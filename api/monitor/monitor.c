@@ -11,6 +11,7 @@
 #include "api/monitor/follow.h"
 #include "api/monitor/links.h"
 #include "api/monitor/secrets.h"
+#include "api/monitor/watch.h"
 #include "api/shard/fence.h"
 #include "statemachine/types/dialect/kept.h"
 
@@ -29,6 +30,7 @@ struct monitor {
     int stop_fd;
     struct self_report self;
     struct links *links;
+    struct watch *watch;
     struct follower follower;
     /* The directory_version at which each of these last succeeded, plus one. */
     uint64_t reported_version, checked_version;
@@ -203,6 +205,7 @@ struct monitor *monitor_start(const struct api *api, const struct listeners *lis
     m->api = api;
     m->follower.reporter = api->reporter;
     m->links = links_new(api->reporter);
+    m->watch = watch_start(api->shards);
     self_report_init(&m->self, listeners, api->keyring);
     m->stop_fd = eventfd(0, EFD_CLOEXEC);
     if (m->stop_fd < 0 || pthread_create(&m->thread, NULL, run_monitor, m) != 0) {
@@ -216,6 +219,7 @@ void monitor_stop(struct monitor *m)
     eventfd_write(m->stop_fd, 1);
     pthread_join(m->thread, NULL);
     close(m->stop_fd);
+    watch_stop(m->watch);
     links_free(m->links);
     free(m);
 }

@@ -212,7 +212,10 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     if (result == RESULT_UNAVAILABLE) {
         send_tagged(r, RPC_DECLINED, slice_of("it has no leader or is stopping"));
     } else {
-        send_tagged(r, RPC_OK, slice_of(""));
+        struct gate_view view;
+
+        gate_view(call->shards->gate, &view);
+        send_tagged(r, RPC_OK, slice_of(view.voter ? "" : RPC_STANDBY_TEXT));
         send_tagged(r, result, result == RESULT_OK ? slice_of_bytes(&t->out) : slice_of(""));
     }
     ticket_release(t);
@@ -321,7 +324,9 @@ static void serve(struct exchange *x, struct rpc *r)
     /* Waiting for a leader would use up the caller's time, and this node may be the one cut off. */
     if (!view.ready && h->method == RPC_TICKET &&
         (h->kind != TICKET_STALE_QUERY || (h->flags & RPC_AUTHORITATIVE))) {
-        send_tagged(r, RPC_NO_LEADER, slice_of("it has no leader"));
+        /* The caller waits out RPC_NO_LEADER, which is right only for an ordinary election. */
+        send_tagged(r, gate_is_behind(x->api->gate, 0) ? RPC_DECLINED : RPC_NO_LEADER,
+                    slice_of(view.stalled ? "it is stalled" : "it has no leader"));
     } else if (h->method == RPC_GAMES) {
         serve_games(r);
     } else if ((reason = check_call(&call, h)) != NULL) {

@@ -57,7 +57,7 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
     if (mutates && check_not_restored(call) != 0) {
         return -1;
     }
-    rpc->pool = shard;
+    rpc->pool = rpc->shard = shard;
     /* The remaining workers serve local players and the calls from other shards. */
     rpc->in_flight_max = call->shards->workers / 2 / (map->count > 1 ? map->count - 1 : 1) + 1;
     if (rpc->long_running) {
@@ -67,8 +67,8 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
     rpc->endpoints = map->shards[shard].endpoints;
     if (call->probed.len > 0) {
         rpc->pool = RPC_POOL_PROBES;
-        rpc->in_flight_max = SHARDS_MAX;
-        rpc->endpoints = call->probed;
+        rpc->in_flight_max = SHARDS_MAX * (SHARD_ENDPOINTS_MAX + 1);
+        rpc->probed = call->probed;
     }
     rpc->deadline_us = call->deadline_us;
     rpc->cancel = call->cancel;
@@ -86,6 +86,12 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
         return problem_set(call->problem, PROBLEM_OVERLOADED,
                            "%u requests at this node are already waiting for shard %.*s.",
                            rpc->in_flight_max, (int)name.len, name.base);
+    case RPC_STUCK:
+        note_cause(call, CAUSE_UNREACHABLE);
+        return problem_set(call->problem, PROBLEM_OVERLOADED,
+                           "Shard %.*s does not answer, and %d requests at this node are already "
+                           "waiting.",
+                           (int)name.len, name.base, RPC_STUCK_CALLS_MAX);
     default:
         note_cause(call, rpc->cause == CAUSE_NONE ? CAUSE_UNREACHABLE : rpc->cause);
         if (call->probed.len > 0) {

@@ -8,27 +8,32 @@
 
 #include "api/codec/time.h"
 #include "api/shard/envelope.h"
+#include "api/shard/health.h"
 #include "statemachine/base/split.h"
 
 enum {
     CONNECT_TIMEOUT_MS = 1500,
     RESPONSE_MARGIN_MS = 250, /* the callee gives up this much earlier, so that a 503 arrives */
-    SUSPICION_US = 10000000,
+    WAIT_POLL_MS = 50,
     ELECTION_POLL_US = 50000,
     KEEPALIVE_S = 5,
 };
 
 struct connection {
     CURL *curl;
+    CURLM *multi;      /* keeps the connection between calls */
     unsigned endpoint; /* the index of the one that it last used */
     struct connection *next;
 };
 
 struct pool {
-    pthread_mutex_t lock; /* guards the next three */
+    pthread_mutex_t lock; /* guards the next two, and writes to the two after them */
     struct connection *idle;
-    unsigned in_flight, created;
-    atomic_uint_fast64_t suspect_until_us, endpoint_suspect_until_us[SHARD_ENDPOINTS_MAX];
+    unsigned created;
+    atomic_uint in_flight;
+    atomic_uint_fast64_t busy_since_us; /* when in_flight was last 0 */
+    atomic_uint_fast64_t suspect_until_us;
+    struct shard_health health;
 };
 
 struct rpc_client {
@@ -43,13 +48,18 @@ struct rpc_client {
 struct attempt {
     struct rpc_client *client;
     struct rpc_call *call;
-    struct slice url;
+    struct shard_endpoint endpoint; /* without `health` if nothing is known of it */
+    struct connection *connection;
+    uint64_t began_us;
     struct envelope envelope;
     struct bytes input; /* received and not yet decrypted */
     unsigned n_sent;    /* libcurl resends a request if a reused connection breaks */
     unsigned n_frames;
     enum rpc_status status;
     bool complete;
+    bool standby; /* the node does not vote */
+    bool ticket_failed;
+    bool left; /* it gave up waiting for a silent endpoint */
 };
 
 struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate,
@@ -67,6 +77,7 @@ struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate 
     client->headers = curl_slist_append(client->headers, "Expect:");
     for (unsigned i = 0; i <= RPC_POOL_PROBES; i++) {
         pthread_mutex_init(&client->pools[i].lock, NULL);
+        health_init(&client->pools[i].health);
     }
     return client;
 }
@@ -79,9 +90,11 @@ void rpc_client_free(struct rpc_client *client)
 
             pool->idle = first->next;
             curl_easy_cleanup(first->curl);
+            curl_multi_cleanup(first->multi);
             free(first);
         }
         pthread_mutex_destroy(&pool->lock);
+        health_destroy(&pool->health);
     }
     curl_slist_free_all(client->headers);
     curl_global_cleanup();
@@ -118,8 +131,8 @@ static void explain(const struct attempt *a, enum rpc_cause cause, struct slice 
         return;
     }
     a->call->cause = cause;
-    snprintf(a->call->error, sizeof a->call->error, "%.*s: %.*s", (int)a->url.len, a->url.base,
-             (int)why.len, why.base);
+    snprintf(a->call->error, sizeof a->call->error, "%.*s: %.*s", (int)a->endpoint.url.len,
+             a->endpoint.url.base, (int)why.len, why.base);
 }
 
 static bool take_frame(struct attempt *a, struct slice message)
@@ -129,11 +142,16 @@ static bool take_frame(struct attempt *a, struct slice message)
     } else if (a->n_frames == 0 && message.base[0] == RPC_WORKING) {
         a->status = RPC_WORKING;
     } else if (a->n_frames++ > 0) {
+        a->ticket_failed = a->call->header.method == RPC_TICKET && message.base[0] != RESULT_OK;
         return a->call->receive(a->call->context, message);
-    } else if ((a->status = (uint8_t)message.base[0]) != RPC_OK) {
-        struct slice reason = {message.base + 1, message.len - 1};
+    } else {
+        struct slice text = {message.base + 1, message.len - 1};
 
-        explain(a, rpc_cause_of(reason), reason);
+        a->status = (uint8_t)message.base[0];
+        a->standby = slice_is(text, RPC_STANDBY_TEXT);
+        if (a->status != RPC_OK) {
+            explain(a, rpc_cause_of(text), text);
+        }
     }
     return true;
 }
@@ -176,34 +194,103 @@ static bool is_cancelled(const struct rpc_call *call)
     return call->cancel.wanted != NULL && call->cancel.wanted(call->cancel.context);
 }
 
-/* Called at least once a second during a long-running call. */
-static int on_progress(void *context, curl_off_t total, curl_off_t got, curl_off_t due,
-                       curl_off_t sent)
+static enum health_need need_of(const struct rpc_call *call)
 {
-    const struct attempt *a = context;
+    return call->header.method == RPC_TICKET && call->header.kind != TICKET_STALE_QUERY ? NEED_LOG
+                                                                                        : NEED_NODE;
+}
+
+static bool is_stuck(struct pool *pool)
+{
+    return atomic_load(&pool->in_flight) > 0 &&
+           health_is_stuck(&pool->health, atomic_load(&pool->busy_since_us), time_steady_us());
+}
+
+/* The calls that wait for stuck shards, if this pool's shard is one of them; otherwise 0. */
+static unsigned count_stuck_calls(struct rpc_client *client, unsigned number)
+{
+    unsigned count = 0;
+
+    if (number == SHARD_NONE || number == RPC_POOL_PROBES || !is_stuck(&client->pools[number])) {
+        return 0;
+    }
+    for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
+        struct pool *pool = &client->pools[shard];
+
+        count += is_stuck(pool) ? atomic_load(&pool->in_flight) : 0;
+    }
+    return count;
+}
+
+/* The time that a long-running call takes says nothing about its endpoint. */
+static bool teaches(const struct attempt *a)
+{
+    return a->endpoint.health != NULL && !a->call->long_running;
+}
+
+/* Calls that began before their shard was known to be stuck may exceed the limit for such calls. */
+static bool should_leave(const struct attempt *a, uint64_t now_us)
+{
+    enum health_need need = need_of(a->call);
+
+    return health_should_leave(a->endpoint, need, a->began_us, now_us) ||
+           (health_rank(a->endpoint, need, now_us) == ENDPOINT_HUNG &&
+            count_stuck_calls(a->client, a->call->pool) > RPC_STUCK_CALLS_MAX);
+}
+
+static bool keeps_waiting(struct attempt *a)
+{
+    const struct rpc_call *call = a->call;
+    bool unanswered = a->n_frames == 0 && a->status != RPC_WORKING;
+    uint64_t now_us = time_steady_us();
     struct gate_view view;
 
-    (void)total, (void)got, (void)due, (void)sent;
+    if (teaches(a) && unanswered) {
+        health_wait(a->endpoint, need_of(call), now_us);
+        a->left = call->pool != RPC_POOL_PROBES && should_leave(a, now_us);
+    }
+    if (a->left || is_cancelled(call)) {
+        return false;
+    }
+    if (!call->long_running) {
+        return true; /* libcurl has the deadline */
+    }
     gate_view(a->client->gate, &view);
-    return view.stopping || is_cancelled(a->call) ||
-           (a->n_frames == 0 && a->status != RPC_WORKING &&
-            time_steady_us() > a->call->deadline_us);
+    return !view.stopping && !(unanswered && now_us > call->deadline_us);
+}
+
+/* curl_easy_perform would look up from its wait only once a second. */
+static CURLcode perform(struct attempt *a)
+{
+    CURLM *multi = a->connection->multi;
+    int running = 0, queued = 0;
+
+    curl_multi_add_handle(multi, a->connection->curl);
+    while (curl_multi_perform(multi, &running) == CURLM_OK && running > 0 && keeps_waiting(a)) {
+        curl_multi_poll(multi, NULL, 0, WAIT_POLL_MS, NULL);
+    }
+    const CURLMsg *done = curl_multi_info_read(multi, &queued);
+    CURLcode code = done != NULL ? done->data.result : CURLE_OPERATION_TIMEDOUT;
+
+    curl_multi_remove_handle(multi, a->connection->curl);
+    return code;
 }
 
 static struct connection *connection_new(const struct rpc_client *client, unsigned number)
 {
     struct connection *connection = calloc(1, sizeof *connection);
     CURL *curl = curl_easy_init();
+    CURLM *multi = curl_multi_init();
     struct gate_view view;
 
-    if (connection == NULL || curl == NULL) {
+    if (connection == NULL || curl == NULL || multi == NULL) {
         abort();
     }
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_MAXCONNECTS, 1L);
+    curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, 1L);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPIDLE, (long)KEEPALIVE_S);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPINTVL, (long)KEEPALIVE_S);
@@ -213,9 +300,9 @@ static struct connection *connection_new(const struct rpc_client *client, unsign
     curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
     curl_easy_setopt(curl, CURLOPT_PREREQFUNCTION, on_send);
-    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
     gate_view(client->gate, &view);
     connection->curl = curl;
+    connection->multi = multi;
     connection->endpoint = (unsigned)view.node_id + number; /* spreads the load */
     return connection;
 }
@@ -226,6 +313,9 @@ static struct connection *acquire(const struct rpc_client *client, struct pool *
 
     pthread_mutex_lock(&pool->lock);
     if (pool->in_flight < max) {
+        if (pool->in_flight == 0) {
+            pool->busy_since_us = time_steady_us();
+        }
         pool->in_flight++;
         connection = pool->idle != NULL ? pool->idle : connection_new(client, pool->created++);
         pool->idle = connection->next;
@@ -263,20 +353,17 @@ static CURLcode transfer(struct attempt *a, CURL *curl, long left_ms)
     rpc_header_encode(&call->header, &header);
     envelope_encrypt(&a->envelope, slice_of_bytes(&header), &request);
     envelope_encrypt(&a->envelope, call->body, &request);
-    snprintf(url, sizeof url, "%.*s" RPC_PATH, (int)a->url.len, a->url.base);
+    snprintf(url, sizeof url, "%.*s" RPC_PATH, (int)a->endpoint.url.len, a->endpoint.url.base);
     curl_easy_setopt(curl, CURLOPT_URL, url);
     curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)request.len);
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.base);
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, at_most(left_ms / 2 + 1, CONNECT_TIMEOUT_MS));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, call->long_running ? 0L : left_ms);
-    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, call->long_running ? 0L : 1L);
     curl_easy_setopt(curl, CURLOPT_FORBID_REUSE, call->pool == RPC_POOL_PROBES ? 1L : 0L);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, a);
     curl_easy_setopt(curl, CURLOPT_PREREQDATA, a);
-    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, a);
-    CURLcode code = curl_easy_perform(curl);
+    CURLcode code = perform(a);
 
-    curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 1L);
     bytes_release(&header);
     bytes_release(&request);
     bytes_release(&a->input);
@@ -347,7 +434,7 @@ static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
     struct curl_slist *addresses;
     struct fault fault;
 
-    if (resolve(a->client, a->url, wait_ms, &addresses, &fault) != RESOLVER_FOUND) {
+    if (resolve(a->client, a->endpoint.url, wait_ms, &addresses, &fault) != RESOLVER_FOUND) {
         explain(a, CAUSE_UNREACHABLE, slice_of(fault.text));
         return;
     }
@@ -357,59 +444,108 @@ static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
     curl_slist_free_all(addresses);
 }
 
-/* Of the untried endpoints: the first healthy one from `first` on, else the earliest to fail. */
-static unsigned choose_endpoint(struct pool *pool, unsigned first, unsigned n, unsigned tried)
+/* The endpoints that the call may try. Returns their number. */
+static unsigned list_endpoints(struct rpc_client *client, const struct rpc_call *call,
+                               struct shard_endpoint endpoints[static SHARD_ENDPOINTS_MAX])
 {
-    uint64_t now_us = time_steady_us(), best_us = UINT64_MAX;
-    unsigned best = 0;
+    unsigned n =
+        health_endpoints(call->shard == SHARD_NONE ? NULL : rpc_client_health(client, call->shard),
+                         call->endpoints, endpoints);
+    struct shard_endpoint probed = {.url = call->probed};
 
-    for (unsigned i = 0; i < n && best_us > now_us; i++) {
+    if (call->probed.len == 0) {
+        return n;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        probed = slice_equal(endpoints[i].url, call->probed) ? endpoints[i] : probed;
+    }
+    endpoints[0] = probed;
+    return 1;
+}
+
+struct choice {
+    unsigned index;
+    enum endpoint_rank rank;
+};
+
+/* Of the untried endpoints with the best rank, the first from `first` on. */
+static struct choice choose_endpoint(const struct shard_endpoint *endpoints, unsigned n,
+                                     unsigned first, unsigned tried, enum health_need need)
+{
+    struct choice best = {n, ENDPOINT_HUNG};
+
+    for (unsigned i = 0; i < n && best.rank != ENDPOINT_VOTER; i++) {
         unsigned index = (first + i) % n;
-        uint64_t until_us = atomic_load(&pool->endpoint_suspect_until_us[index]);
+        enum endpoint_rank rank = endpoints[index].health == NULL
+                                      ? ENDPOINT_VOTER
+                                      : health_rank(endpoints[index], need, time_steady_us());
 
-        if ((tried & 1U << index) == 0 && until_us < best_us) {
-            best = index;
-            best_us = until_us;
+        if ((tried & 1U << index) == 0 && (best.index == n || rank < best.rank)) {
+            best = (struct choice){index, rank};
         }
     }
     return best;
 }
 
-enum round { ROUND_DONE, ROUND_FAILED, ROUND_ELECTING };
+static bool is_accepted(const struct attempt *a)
+{
+    return a->n_frames > 0 && a->status == RPC_OK;
+}
+
+/* A node that has waited in vain also answers, shortly before the call's deadline. */
+static enum health_outcome outcome_of(const struct attempt *a, uint64_t now_us)
+{
+    uint64_t took_us = now_us - a->began_us;
+
+    if (is_accepted(a) && !a->ticket_failed) {
+        return a->standby ? HEALTH_SERVED_BY_STANDBY : HEALTH_SERVED;
+    }
+    return took_us < HEALTH_DOUBT_US && now_us + 2 * took_us < a->call->deadline_us
+               ? HEALTH_REFUSED
+               : HEALTH_TIMED_OUT;
+}
+
+enum round { ROUND_DONE, ROUND_FAILED, ROUND_AGAIN };
 
 static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call,
                                 struct connection *connection)
 {
-    struct pool *pool = &client->pools[call->pool];
-    struct slice urls[SHARD_ENDPOINTS_MAX], rest = call->endpoints;
+    struct shard_endpoint endpoints[SHARD_ENDPOINTS_MAX];
+    unsigned n = list_endpoints(client, call, endpoints);
     enum round round = ROUND_FAILED;
-    unsigned n = 0;
 
-    while (rest.len > 0 && n < SHARD_ENDPOINTS_MAX) {
-        urls[n++] = slice_cut(&rest, ',');
-    }
     for (unsigned i = 0, tried = 0; i < n; i++) {
-        unsigned index = choose_endpoint(pool, connection->endpoint, n, tried);
-        struct attempt a = {client, call, .url = urls[index]};
+        struct choice next =
+            choose_endpoint(endpoints, n, connection->endpoint, tried, need_of(call));
+        struct attempt a = {client, call, endpoints[next.index], connection,
+                            .began_us = time_steady_us()};
         long left_ms = time_left_ms(call);
 
         if (left_ms <= 0) {
             return ROUND_FAILED;
         }
-        tried |= 1U << index;
-        connection->endpoint = index;
+        if (next.rank >= ENDPOINT_DOUBTED && round == ROUND_AGAIN) {
+            break; /* it may be the leader that the others are replacing */
+        }
+        if (next.rank == ENDPOINT_HUNG && call->pool == call->shard) {
+            explain(&a, CAUSE_UNREACHABLE, slice_of(HEALTH_HUNG_TEXT));
+            break;
+        }
+        tried |= 1U << next.index;
+        connection->endpoint = next.index;
         try_endpoint(&a, connection->curl, left_ms);
         if (is_cancelled(call)) { /* the endpoint is not at fault */
             return ROUND_FAILED;
         }
-        bool accepted = a.n_frames > 0 && a.status == RPC_OK;
+        if (teaches(&a)) {
+            uint64_t now_us = time_steady_us();
 
-        atomic_store(&pool->endpoint_suspect_until_us[index],
-                     accepted ? 0 : time_steady_us() + SUSPICION_US);
-        if (accepted && a.n_frames > 1) {
+            health_record(a.endpoint, need_of(call), outcome_of(&a, now_us), now_us);
+        }
+        if (is_accepted(&a) && a.n_frames > 1) {
             return a.complete ? ROUND_DONE : ROUND_FAILED;
         }
-        round = a.status == RPC_NO_LEADER ? ROUND_ELECTING : round;
+        round = a.status == RPC_NO_LEADER || a.left ? ROUND_AGAIN : round;
     }
     return round;
 }
@@ -417,26 +553,36 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
 enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call)
 {
     struct pool *pool = &client->pools[call->pool];
-    struct connection *connection = acquire(client, pool, call->in_flight_max);
     enum round round;
+
+    if (count_stuck_calls(client, call->pool) >= RPC_STUCK_CALLS_MAX) {
+        return RPC_STUCK;
+    }
+    struct connection *connection = acquire(client, pool, call->in_flight_max);
 
     if (connection == NULL) {
         return RPC_POOL_FULL;
     }
     snprintf(call->error, sizeof call->error, "the deadline has passed");
     /* An attempt without time for its response would turn a 503 into a 504. */
-    while ((round = try_endpoints(client, call, connection)) == ROUND_ELECTING &&
+    while ((round = try_endpoints(client, call, connection)) == ROUND_AGAIN &&
            call->pool != RPC_POOL_PROBES &&
            time_steady_us() + UINT64_C(1000) * RESPONSE_MARGIN_MS < call->deadline_us) {
         usleep(ELECTION_POLL_US);
     }
     release(pool, connection);
     atomic_store(&pool->suspect_until_us,
-                 round == ROUND_DONE ? 0 : time_steady_us() + SUSPICION_US);
+                 round == ROUND_DONE ? 0 : time_steady_us() + HEALTH_SUSPICION_US);
     return round == ROUND_DONE ? RPC_DONE : RPC_FAILED;
 }
 
 bool rpc_client_suspects(struct rpc_client *client, unsigned pool)
 {
-    return atomic_load(&client->pools[pool].suspect_until_us) > time_steady_us();
+    return atomic_load(&client->pools[pool].suspect_until_us) > time_steady_us() ||
+           is_stuck(&client->pools[pool]);
+}
+
+struct shard_health *rpc_client_health(struct rpc_client *client, unsigned shard)
+{
+    return &client->pools[shard].health;
 }

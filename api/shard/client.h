@@ -1,8 +1,8 @@
 /* Calls to other shards over libcurl, with a pool of connections for each shard.
  *
  * A pool is also a bulkhead: it limits the calls in flight, so a shard that hangs cannot occupy
- * all of this node's workers. A call fails over between the shard's endpoints, and an endpoint that
- * has failed is tried last for a while. Any thread; calls block. */
+ * all of this node's workers, or all of a proxy's connections to this node. A call fails over
+ * between the shard's endpoints, in the order of health.h. Any thread; calls block. */
 #ifndef FLORIN_SHARD_CLIENT_H
 #define FLORIN_SHARD_CLIENT_H
 
@@ -11,6 +11,7 @@
 #include "api/shard/rpc.h"
 
 struct rpc_client;
+struct shard_health;
 
 /* Borrows all three. Long-running calls end when the gate reports that the node is stopping. */
 struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate,
@@ -20,7 +21,11 @@ void rpc_client_free(struct rpc_client *client);
 /* Its calls keep no connection open, and do not wait for an election. */
 enum { RPC_POOL_PROBES = SHARDS_MAX + 1 };
 
-/* Lets the caller give up a long-running call. Polled at least once a second. */
+/* The calls that may wait for shards that make no progress, as in an election. The sample HAProxy
+ * configuration has 70 connections to a node, and the rest of them must stay free. */
+enum { RPC_STUCK_CALLS_MAX = 48 };
+
+/* Lets the caller give up a call. Polled several times a second. */
 struct rpc_cancel {
     bool (*wanted)(const void *context); /* may be NULL */
     const void *context;
@@ -29,7 +34,9 @@ struct rpc_cancel {
 struct rpc_call {
     unsigned pool; /* the shard's number, SHARD_NONE for long-running calls, or RPC_POOL_PROBES */
     unsigned in_flight_max;
+    unsigned shard; /* whose endpoints these are, or SHARD_NONE: then nothing is learned of them */
     struct slice endpoints;
+    struct slice probed;      /* if given, the only URL to try, even if it is hung or not listed */
     struct rpc_header header; /* the client fills in the times */
     struct slice body;
     uint32_t principal;   /* as in a ticket */
@@ -45,12 +52,15 @@ struct rpc_call {
     char error[200];
 };
 
-enum rpc_result { RPC_DONE, RPC_FAILED, RPC_POOL_FULL };
+enum rpc_result { RPC_DONE, RPC_FAILED, RPC_POOL_FULL, RPC_STUCK };
 
 enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call);
 
-/* True if the latest call to the shard failed, within the last few seconds. */
+/* True if the shard is stuck, or the latest call to it failed within the last few seconds. */
 bool rpc_client_suspects(struct rpc_client *client, unsigned pool);
+
+/* Valid as long as the client. */
+struct shard_health *rpc_client_health(struct rpc_client *client, unsigned shard);
 
 /* True for http://HOST[:PORT] or https://HOST[:PORT] of at most SHARD_URL_MAX characters. */
 bool rpc_endpoint_valid(struct slice url);

@@ -2,7 +2,7 @@
  *
  * The request has two encrypted frames (envelope.h): the header and the body. The response has a
  * status frame, any number of data frames and an empty frame. The status frame is a u8 status
- * and, unless that is RPC_OK, the reason as text. Pure; decoded slices borrow. */
+ * and a text: the reason, unless the status is RPC_OK. Pure; decoded slices borrow. */
 #ifndef FLORIN_SHARD_RPC_H
 #define FLORIN_SHARD_RPC_H
 
@@ -20,6 +20,10 @@
 #define RPC_OTHER_SHARD_TEXT "it belongs to another shard or deployment"
 #define SHARD_RESTORED_TEXT  "was restored from a backup; run: florinctl shard repair"
 #define SHARD_REPLACED_TEXT  "was replaced by another cluster; stop one of the two for good"
+
+/* The text of RPC_OK from a node that does not vote. Releases before 0.6.0 neither send nor read
+ * it. */
+#define RPC_STANDBY_TEXT "standby"
 
 enum { RPC_HEADER_MAX = 512, RPC_CLOCK_SKEW_MS = 60000 };
 

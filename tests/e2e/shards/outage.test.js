@@ -49,7 +49,7 @@ test('a shard that hangs gets 504s and a bounded share of the workers', async (t
   await waitFor('the excess to be rejected', () => codes.length >= 1.5 * WORKERS);
   await home.ok('provider', 'POST', '/v1/bets', bet('of-home'));
   await home.ok('provider', 'POST', '/v1/bets', bet('of-s2'));
-  assert.deepEqual([...new Set(codes)], ['overloaded']);
+  assert.deepEqual(codes.filter((code) => !['overloaded', 'unavailable'].includes(code)), []);
 
   s3.nodes[0].process.kill('SIGCONT');
   await Promise.all(flood);

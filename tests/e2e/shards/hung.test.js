@@ -1,0 +1,109 @@
+// A shard whose nodes or disks hang, and one with a frozen member.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { fakeDisks } from '../support/disk.js';
+import { startShards } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
+import { balance, bet, listed, metric } from './support.js';
+
+const STUCK_CALLS_MAX = 48;
+const PATIENT = { 'florin-timeout-ms': 30000, connection: 'close' };
+const send = (cluster, body) => cluster.nodes[0].request('provider', 'POST', '/v1/bets', body, PATIENT);
+const signal = (nodes, name) => nodes.forEach((node) => node.process.kill(name));
+
+async function start(t, options) {
+  const site = await startShards(1, { nodes: 1, config: { http_threads: 256 } });
+  t.after(() => site.stop());
+  await site.addShard('s2', await site.startCandidate(options));
+  for (const shard of ['home', 's2']) await site.addPlayer(`of-${shard}`, shard, '1000');
+  return site.shards;
+}
+
+/** Bets at `entry` for the player of `shard`, from `hang()` until after `recover()`. */
+async function expectRefusals(entry, healthy, shard, { hang, recover }) {
+  const before = await balance(entry, `of-${shard}`);
+  const bets = Array.from({ length: 2 * STUCK_CALLS_MAX }, () => bet(`of-${shard}`));
+  const refused = bet(`of-${shard}`);
+  const statuses = [];
+  let flood;
+  hang();
+  try {
+    flood = bets.map(async (body, i) => (statuses[i] = (await send(entry, body)).status));
+    const answered = () => statuses.filter(Boolean).length;
+    await waitFor('the excess to end', () => answered() >= bets.length - STUCK_CALLS_MAX);
+    const line = new RegExp(`shard unavailable: .* shard=${shard} cause=(unreachable|no_leader)`);
+    await waitFor('the log', () => line.test(entry.nodes[0].log()));
+    await waitFor('the metric', async () => (await metric(entry.nodes[0], `florin_shard_up{remote_shard="${shard}"}`)) === 0);
+    assert.equal((await send(entry, bet(`of-${healthy}`))).status, 200);
+    const { status, text } = await send(entry, refused);
+    assert.equal(status, 503, text);
+    assert.match(text, new RegExp(`Shard ${shard} `));
+  } finally {
+    recover();
+  }
+  await Promise.all(flood);
+  await waitFor('the recovery', () => balance(entry, `of-${shard}`));
+  // 503 means that a bet is in no log, so only the others are sent again.
+  const possible = bets.filter((_, i) => statuses[i] !== 503);
+  for (const body of possible) await entry.ok('provider', 'POST', '/v1/bets', body);
+  assert.equal(await balance(entry, `of-${shard}`), before - possible.length);
+}
+
+test('requests for a frozen home shard are refused, and few wait', async (t) => {
+  const { home, s2 } = await start(t);
+  await expectRefusals(s2, 's2', 'home', {
+    hang: () => signal(home.nodes, 'SIGSTOP'),
+    recover: () => signal(home.nodes, 'SIGCONT'),
+  });
+});
+
+test('requests for a shard whose disks hang are refused, and few wait', async (t) => {
+  let disks;
+  const { home, s2 } = await start(t, { prepare: (cluster) => (disks = fakeDisks(cluster)) });
+  await expectRefusals(home, 'home', 's2', {
+    hang: () => disks.hang(s2.nodes[0]),
+    recover: () => disks.recover(s2.nodes[0]),
+  });
+});
+
+test('no bet fails while a voter is frozen, and an election is waited out', async (t) => {
+  const { home, s2 } = await start(t, { nodes: 3 });
+  for (const node of s2.nodes) {
+    signal([node], 'SIGSTOP');
+    const responses = await Promise.all(Array.from({ length: 6 }, () => send(home, bet('of-s2'))));
+    signal([node], 'SIGCONT');
+    // A busy machine may need more than 3 s for the election. The shard then counts as down.
+    for (const { status, text } of responses) assert.ok(status === 200 || /no leader/.test(text), text);
+    await node.ready();
+    await waitFor('the shard', () => balance(home, 'of-s2'));
+  }
+});
+
+test('bets go to voters, and not to a standby', async (t) => {
+  const { home, s2 } = await start(t);
+  const standby = s2.newNode();
+  await standby.format('--join');
+  standby.start();
+  await s2.ctlOk('cluster', 'add', standby.id, standby.peerAddress, '--shard', 's2', '--timeout', '90s');
+  await waitFor('its endpoint', async () => (await listed(home, 's2')).endpoints.length === 2);
+  const failing = () => metric(home.nodes[0], 'florin_shard_endpoints_failing{remote_shard="s2",cause="unreachable"}');
+
+  // A whole pass of probes shows that the home shard has heard from the standby.
+  signal([standby], 'SIGSTOP');
+  try {
+    await waitFor('the alert', async () => (await failing()) === 1);
+    assert.equal((await send(home, bet('of-s2'))).status, 200);
+    await waitFor('the log', () => new RegExp(`endpoint failing.* shard=s2 .*${standby.url}`).test(home.nodes[0].log()));
+  } finally {
+    signal([standby], 'SIGCONT');
+  }
+  await waitFor('the alert to end', async () => (await failing()) === 0);
+
+  // A slow moment makes the home shard probe the standby, which forwards that read.
+  await waitFor('bets that bypass the standby', async () => {
+    const before = await metric(standby, 'florin_forwarded_total');
+    await Promise.all(Array.from({ length: 20 }, () => home.ok('provider', 'POST', '/v1/bets', { ...bet('of-s2'), amount: '0.01' })));
+    return (await metric(standby, 'florin_forwarded_total')) === before;
+  });
+});
