@@ -10,7 +10,6 @@
 #include "api/router/request_log.h"
 #include "api/router/routes.h"
 #include "api/codec/time.h"
-#include "api/metrics/principals.h"
 
 enum {
     BODY_MAX = 1024 * 1024,      /* of a buffered body */
@@ -376,7 +375,7 @@ static void request_finish(struct request *r)
     struct exchange *x = &r->x;
     uint64_t ended_us;
 
-    principal_metrics_count(x->api->principal_metrics, x->who.name, x->who.role, x->problem.status);
+    request_count(x, time_steady_us() - r->began_us);
     send_response(r);
     ended_us = time_steady_us();
     metrics_count(x->api->metrics, mounts_route_number(x), x->status, ended_us - r->began_us);

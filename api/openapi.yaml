@@ -39,6 +39,7 @@ info:
     |---|---|---|
     | `Florin-Timeout-Ms` | request | How long to wait for the outcome, at most 30000. |
     | `Florin-Request-Id` | both | An id that is logged for failed or slow requests. The node generates one if it is missing or invalid. |
+    | `traceparent` | request | A W3C trace context. Its trace id is logged beside the request id. An invalid one is ignored. |
     | `Florin-Node` | response | The id of the responding node. |
     | `Florin-Leader` | response | The id of the leader, or `none`. |
     | `Florin-Applied` | response | The last ledger sequence number that the node has applied. |
@@ -2664,6 +2665,7 @@ paths:
       operationId: transferLeadership
       tags: [Cluster]
       summary: Transfer leadership
+      description: Also works while the leader's disk hangs. The audit event is then written after the transfer.
       x-florin-roles: [operator]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
@@ -3133,8 +3135,11 @@ paths:
       operationId: getReadiness
       tags: [Monitoring]
       summary: Readiness probe
+      description: Gets 503 from a node that is stalled, catching up or without a leader.
       x-florin-roles: []
       security: []
+      parameters:
+        - {name: voter, in: query, schema: {type: boolean, default: false}, description: "Pass only if the node is also a voter."}
       responses:
         "200":
           description: The node can serve a linearizable read.
@@ -5564,6 +5569,7 @@ components:
         url: {type: string, description: "Its `advertise_url`, or else the URL of its HTTPS or HTTP listener. Absent until it has reported one."}
         lag: {type: integer, format: int64, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
         disk_free_bytes: {type: integer, format: int64, description: "As it last reported. Absent while it is disconnected."}
+        round_trip_us: {type: integer, format: int64, description: "Of the responding node's last probe. Absent if unknown."}
         match_index: {type: integer, format: int64, description: "Its last replicated log index. Only the leader reports it."}
         version: {type: string, nullable: true, description: "Null until the responding node has heard from it."}
         max_feature_level: {type: integer, format: int64, nullable: true, description: "The highest feature level that it supports."}
@@ -5610,6 +5616,9 @@ components:
         term: {type: integer, format: int64}
         ready: {type: boolean}
         stopping: {type: boolean}
+        stalled: {type: boolean, description: "Whether this node has trailed the commit index for 2 s without progress."}
+        behind: {type: boolean, description: "Whether this node refuses writes and streams, because it is stalled, catching up or without a leader."}
+        sync_age_ms: {type: integer, format: int64, description: "The age of its oldest unfinished log sync, or 0."}
         first_index: {type: integer, format: int64}
         last_index: {type: integer, format: int64}
         stored_index: {type: integer, format: int64}

@@ -375,12 +375,36 @@ static unsigned delay_by_path(const struct exchange *x)
     return 0;
 }
 
+/* The router has refused the request before `handle`. The response still depends on the route and,
+ * for a delay, on the signature. */
+static void recognize(struct exchange *x, struct request *r)
+{
+    const struct problem refusal = x->problem;
+
+    r->call.route = dialect_route_of(r->call.dialect, slice_of(x->rest), &r->call.path_id);
+    r->is_signed =
+        r->call.route != NULL && x->body.len <= r->call.dialect->body_max && check_keys(x, r) == 0;
+    x->problem = refusal;
+}
+
+static bool is_unpaid(struct request *r)
+{
+    const struct dialect_route *route = r->call.route;
+
+    return r->is_signed && r->call.dialect->role == ROLE_PROVIDER && route->must_complete != NULL &&
+           route->must_complete(call_body(&r->call));
+}
+
 static void fail(struct exchange *x)
 {
     struct request *r = x->context;
 
+    if (r != NULL && r->call.route == NULL && x->route != NULL && x->problem.status == 503) {
+        recognize(x, r);
+    }
     writer_open_map(&x->w);
     if (r != NULL) {
+        x->unpaid = is_unpaid(r);
         x->status = r->call.dialect->reject(&r->call, &x->problem, &x->w);
         if (r->call.is_delayed) {
             x->delay = (struct delay){r->began_us + UINT64_C(1000) * r->call.dialect->delay_ms,
@@ -397,6 +421,15 @@ static void fail(struct exchange *x)
     }
 }
 
+static void ids(const struct exchange *x, struct bytes *out)
+{
+    struct request *r = x->context;
+
+    if (r != NULL && r->is_signed) {
+        refusal_ids(call_body(&r->call), &r->call.dialect->safe_fields, out);
+    }
+}
+
 static const struct route routes[] = {
     {"POST", "/p/{provider}/{route...}", 0, BODY_RAW, ON_OWNER, .handle = handle,
      .reads_query = true},
@@ -405,6 +438,6 @@ static const struct route routes[] = {
     {"GET", "/p/{provider}/{route...}", 0, BODY_RAW, ON_OWNER, .handle = handle},
 };
 
-const struct mount provider_dialect_mount = {"/p/", &routes[0], 1, begin, .fail = fail};
-const struct mount gateway_dialect_mount = {"/g/", &routes[1], 1, begin, .fail = fail};
-const struct mount provider_get_mount = {NULL, &routes[2], 1, .fail = fail};
+const struct mount provider_dialect_mount = {"/p/", &routes[0], 1, begin, .fail = fail, .ids = ids};
+const struct mount gateway_dialect_mount = {"/g/", &routes[1], 1, begin, .fail = fail, .ids = ids};
+const struct mount provider_get_mount = {NULL, &routes[2], 1, .fail = fail, .ids = ids};

@@ -1,5 +1,6 @@
 #include "api/http/head.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -64,6 +65,23 @@ static bool lists(const char *list, const char *token)
     return false;
 }
 
+/* W3C Trace Context: VERSION-TRACEID-PARENTID-FLAGS, to which a later version may add fields.
+ * Returns NULL for an invalid header, which is ignored. */
+static const char *trace_id_of(const char *value)
+{
+    static const char form[] = "xx-xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx-xxxxxxxxxxxxxxxx-xx";
+    size_t i;
+
+    for (i = 0; form[i] != '\0'; i++) {
+        if (form[i] == '-' ? value[i] != '-' : !isxdigit((unsigned char)value[i])) {
+            return NULL;
+        }
+    }
+    const char *id = value + strlen("xx-");
+
+    return (value[i] == '\0' || value[i] == '-') && strspn(id, "0") < TRACE_ID_LEN ? id : NULL;
+}
+
 /* Returns NULL, or the reason to reject the request. */
 static const char *take_field(struct head *h, const char *name, const char *value)
 {
@@ -94,6 +112,8 @@ static const char *take_field(struct head *h, const char *name, const char *valu
         h->has_host = true;
     } else if (is_name(name, "Authorization") && h->headers.authorization != NULL) {
         return "Authorization: send this header only once.";
+    } else if (is_name(name, "traceparent")) {
+        h->headers.trace_id = trace_id_of(value);
     } else {
         headers_take(&h->headers, name, value);
     }

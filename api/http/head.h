@@ -14,6 +14,7 @@
 
 enum {
     HEAD_MAX = 16384,
+    TRACE_ID_LEN = 32,
     HEAD_FIELDS_MAX = 63, /* the web server would forget what comes after them */
 };
 
@@ -34,6 +35,7 @@ struct request_headers {
     const char *last_event_id; /* of a client that takes a stream up again */
     const char *request_id;    /* Florin-Request-Id */
     const char *forwarded;     /* X-Forwarded-For, the last one */
+    const char *trace_id; /* the TRACE_ID_LEN hex digits in a valid traceparent; no NUL follows */
 };
 
 /* CivetWeb's parse. The strings point into its receive buffer, which is larger than HEAD_MAX. */

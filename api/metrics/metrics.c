@@ -14,8 +14,7 @@ enum { STATUSES = sizeof statuses / sizeof *statuses };
 
 struct route_counts {
     atomic_ullong by_status[STATUSES];
-    atomic_ullong bucket[STATUS_BUCKETS];
-    atomic_ullong sum_us;
+    struct durations durations;
 };
 
 struct metrics {
@@ -55,21 +54,27 @@ static uint64_t read_counter(const atomic_ullong *counter)
     return atomic_load_explicit(counter, memory_order_relaxed);
 }
 
+void durations_add(struct durations *d, uint64_t us)
+{
+    size_t b = 0;
+
+    while (status_bucket_us[b] != 0 && us > status_bucket_us[b]) {
+        b++;
+    }
+    add(&d->bucket[b], 1);
+    add(&d->sum_us, us);
+}
+
 void metrics_count(struct metrics *m, int route, int status, uint64_t duration_us)
 {
     struct route_counts *c = &m->counts[route < 0 || route >= m->n_routes ? m->n_routes : route];
     size_t i = 0;
-    size_t b = 0;
 
     while (statuses[i] != 0 && statuses[i] != status) {
         i++;
     }
-    while (status_bucket_us[b] != 0 && duration_us > status_bucket_us[b]) {
-        b++;
-    }
     add(&c->by_status[i], 1);
-    add(&c->bucket[b], 1);
-    add(&c->sum_us, duration_us);
+    durations_add(&c->durations, duration_us);
 }
 
 void metrics_count_cut(struct metrics *m)
@@ -166,11 +171,24 @@ static void histogram(struct bytes *out, const char *name, const char *label,
     series_line(out, "%s_count{%.*s} %llu", name, trimmed, label, (unsigned long long)count);
 }
 
+void durations_write(const struct durations *d, const char *name, const char *label,
+                     struct bytes *out)
+{
+    uint64_t bucket[STATUS_BUCKETS], any = 0;
+
+    for (size_t i = 0; i < STATUS_BUCKETS; i++) {
+        bucket[i] = read_counter(&d->bucket[i]);
+        any |= bucket[i];
+    }
+    if (any != 0) {
+        histogram(out, name, label, bucket, read_counter(&d->sum_us));
+    }
+}
+
 static void write_http(const struct metrics *m, const struct metrics_label *labels,
                        struct bytes *out)
 {
     static const struct metrics_label none = {"any", "none"};
-    uint64_t bucket[STATUS_BUCKETS];
     char label[160];
     int r;
     size_t i;
@@ -194,17 +212,9 @@ static void write_http(const struct metrics *m, const struct metrics_label *labe
                   "Time from the parsed request to the sent response.");
     for (r = 0; r <= m->n_routes; r++) {
         const struct metrics_label *l = r == m->n_routes ? &none : &labels[r];
-        uint64_t any = 0;
 
-        for (i = 0; i < STATUS_BUCKETS; i++) {
-            bucket[i] = read_counter(&m->counts[r].bucket[i]);
-            any |= bucket[i];
-        }
-        if (any != 0) {
-            snprintf(label, sizeof label, "route=\"%s\",method=\"%s\",", l->path, l->method);
-            histogram(out, "florin_http_request_seconds", label, bucket,
-                      read_counter(&m->counts[r].sum_us));
-        }
+        snprintf(label, sizeof label, "route=\"%s\",method=\"%s\",", l->path, l->method);
+        durations_write(&m->counts[r].durations, "florin_http_request_seconds", label, out);
     }
     metrics_one(
         out, "florin_http_connections_cut_total", "counter",
@@ -326,6 +336,32 @@ static void write_members(const struct cluster_status *s, struct bytes *out)
     }
 }
 
+static void write_stalls(const struct cluster_status *s, struct bytes *out)
+{
+    metrics_seconds(out, "florin_log_sync_age_seconds", "gauge",
+                    "Age of the oldest unfinished write and sync of the log; 0 if there is none.",
+                    s->sync_age_us);
+    metrics_one(out, "florin_stalled", "gauge",
+                "1 while this node has trailed the commit index for 2 s without progress.",
+                s->stalled);
+    metrics_one(out, "florin_behind", "gauge",
+                "1 while this node refuses writes and streams: it is stalled, catching up or "
+                "without a leader.",
+                s->behind);
+    metrics_one(out, "florin_slow_handovers_total", "counter",
+                "Times this node gave up leadership because its log trailed its followers'.",
+                s->slow_handovers);
+    series_header(out, "florin_peer_round_trip_seconds", "gauge",
+                  "Round-trip time of the last probe of this member.");
+    for (uint32_t i = 0; i < s->n_members; i++) {
+        if (s->members[i].round_trip_us != 0) {
+            series_line(out, "florin_peer_round_trip_seconds{peer=\"%llu\"} %s",
+                        (unsigned long long)s->members[i].id,
+                        seconds_of(s->members[i].round_trip_us).text);
+        }
+    }
+}
+
 static void write_checks(struct bytes *out, const struct cluster_status *s)
 {
     metrics_one(out, "florin_store_damaged", "gauge",
@@ -436,6 +472,7 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
     if (status != NULL) {
         write_raft(status, out);
         write_members(status, out);
+        write_stalls(status, out);
         write_work(status, out);
     }
 }

@@ -1,9 +1,11 @@
-/* The text format of Prometheus, shared by metrics.c and metrics_process.c. */
+/* The text format of Prometheus, shared by the files that write metrics. */
 #ifndef FLORIN_METRICS_PRIVATE_H
 #define FLORIN_METRICS_PRIVATE_H
 
+#include <stdatomic.h>
 #include <stdint.h>
 
+#include "consensus/status.h"
 #include "statemachine/base/bytes.h"
 
 /* One metric of one series. */
@@ -16,6 +18,17 @@ void metrics_unknown(struct bytes *out, const char *name, const char *help);
 /* Like metrics_one, for microseconds, written as seconds. */
 void metrics_seconds(struct bytes *out, const char *name, const char *type, const char *help,
                      uint64_t us);
+
+/* A histogram that any thread may add to. All zeros is an empty one. */
+struct durations {
+    atomic_ullong bucket[STATUS_BUCKETS];
+    atomic_ullong sum_us;
+};
+
+void durations_add(struct durations *d, uint64_t us);
+/* Writes nothing if it is empty. `label` is like `route="x",`. */
+void durations_write(const struct durations *d, const char *name, const char *label,
+                     struct bytes *out);
 
 /* metrics_process.c */
 /* When this process started, in Unix seconds. Call it once: the result moves with the clock, and a

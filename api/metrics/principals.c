@@ -5,6 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/metrics/metrics_private.h"
+#include "api/metrics/series.h"
+
 enum result { OK, REJECTED, INVALID, DENIED, THROTTLED, FAILED, RESULTS };
 
 static const char *const results[RESULTS] = {"ok",     "rejected",  "invalid",
@@ -14,6 +17,8 @@ struct row {
     char name[SHORT_ID_MAX + 1];
     enum role role;
     atomic_ullong requests[RESULTS];
+    atomic_ullong unpaid, overloaded;
+    struct durations durations;
 };
 
 struct principal_metrics {
@@ -84,41 +89,67 @@ static enum result result_of(int status)
     }
 }
 
-void principal_metrics_count(struct principal_metrics *m, const char *name, enum role role,
-                             int status)
+void principal_metrics_count(struct principal_metrics *m, const struct principal_request *r)
 {
     struct row *row;
 
-    if (role != ROLE_PROVIDER && role != ROLE_GATEWAY) {
+    if (r->role != ROLE_PROVIDER && r->role != ROLE_GATEWAY) {
         return;
     }
-    row = find_row(m, name);
+    row = find_row(m, r->name);
     if (row == NULL) {
-        row = add_row(m, name, role);
+        row = add_row(m, r->name, r->role);
     }
-    if (row != NULL) {
-        atomic_fetch_add_explicit(&row->requests[result_of(status)], 1, memory_order_relaxed);
+    if (row == NULL) {
+        return;
+    }
+    atomic_fetch_add_explicit(&row->requests[result_of(r->status)], 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&row->unpaid, r->unpaid, memory_order_relaxed);
+    atomic_fetch_add_explicit(&row->overloaded, r->overloaded, memory_order_relaxed);
+    durations_add(&row->durations, r->took_us);
+}
+
+static void write_requests(const struct row *rows, unsigned n, struct bytes *out)
+{
+    char label[sizeof "provider=\"\"," + SHORT_ID_MAX];
+
+    series_header(out, "florin_provider_requests_total", "counter",
+                  "Requests of each provider and gateway, by result.");
+    for (const struct row *row = rows; row < rows + n; row++) {
+        for (int r = 0; r < RESULTS; r++) {
+            series_line(out,
+                        "florin_provider_requests_total{provider=\"%s\",role=\"%s\",result=\"%s\"} "
+                        "%llu",
+                        row->name, role_name(row->role), results[r],
+                        atomic_load(&row->requests[r]));
+        }
+    }
+    series_header(out, "florin_provider_request_seconds", "histogram",
+                  "Time from a provider's or gateway's request until its response is ready.");
+    for (const struct row *row = rows; row < rows + n; row++) {
+        snprintf(label, sizeof label, "provider=\"%s\",", row->name);
+        durations_write(&row->durations, "florin_provider_request_seconds", label, out);
     }
 }
 
 void principal_metrics_write(const struct principal_metrics *m, struct bytes *out)
 {
-    static const char header[] =
-        "# HELP florin_provider_requests_total Requests of each provider and gateway, by result.\n"
-        "# TYPE florin_provider_requests_total counter\n";
-    char line[256];
+    unsigned n = m->n_rows;
 
-    bytes_append(out, header, sizeof header - 1);
-    for (unsigned i = 0, n = m->n_rows; i < n; i++) {
-        const struct row *row = &m->rows[i];
-
-        for (int r = 0; r < RESULTS; r++) {
-            snprintf(line, sizeof line,
-                     "florin_provider_requests_total{provider=\"%s\",role=\"%s\",result=\"%s\"} "
-                     "%llu\n",
-                     row->name, role_name(row->role), results[r], atomic_load(&row->requests[r]));
-            bytes_append(out, line, strlen(line));
+    write_requests(m->rows, n, out);
+    series_header(out, "florin_provider_unpaid_total", "counter",
+                  "Wins and rollbacks that were refused or timed out. Each attempt counts.");
+    for (const struct row *row = m->rows; row < m->rows + n; row++) {
+        if (row->role == ROLE_PROVIDER) {
+            series_line(out, "florin_provider_unpaid_total{provider=\"%s\"} %llu", row->name,
+                        atomic_load(&row->unpaid));
         }
+    }
+    series_header(out, "florin_provider_overloaded_total", "counter",
+                  "Requests of each provider and gateway that were refused as overloaded.");
+    for (const struct row *row = m->rows; row < m->rows + n; row++) {
+        series_line(out, "florin_provider_overloaded_total{provider=\"%s\"} %llu", row->name,
+                    atomic_load(&row->overloaded));
     }
 }
 

@@ -16,10 +16,17 @@ struct principal_metrics;
 struct principal_metrics *principal_metrics_new(void);
 void principal_metrics_free(struct principal_metrics *m);
 
-/* `name` is a principal that exists; other roles than provider and gateway are ignored. `status` is
- * the HTTP status that /v1 gives the request's problem, or 0 for a success. */
-void principal_metrics_count(struct principal_metrics *m, const char *name, enum role role,
-                             int status);
+struct principal_request {
+    const char *name; /* of a principal that exists */
+    enum role role;
+    int status;      /* the HTTP status that /v1 gives the request's problem, or 0 for a success */
+    unsigned unpaid; /* its wins and rollbacks that did not succeed */
+    bool overloaded;
+    uint64_t took_us;
+};
+
+/* Ignores other roles than provider and gateway. */
+void principal_metrics_count(struct principal_metrics *m, const struct principal_request *r);
 
 /* Appends Prometheus text. */
 void principal_metrics_write(const struct principal_metrics *m, struct bytes *out);

@@ -69,18 +69,37 @@ int exchange_read(struct exchange *x, void *buffer, size_t size)
 }
 
 /* What is waited here is no longer left for the ledger: the client waits for the whole call. */
+static void deduct_wait(struct exchange *x, int64_t began_ns)
+{
+    unsigned waited_ms = (unsigned)((limiter_now_ns() - began_ns) / NS_PER_MS);
+
+    x->timeout_ms = waited_ms < x->timeout_ms ? x->timeout_ms - waited_ms : 1;
+}
+
+int exchange_check_current(struct exchange *x)
+{
+    int64_t began_ns = limiter_now_ns();
+
+    if (gate_is_behind(x->api->gate, x->timeout_ms)) {
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                           "This node is stalled, catching up or without a leader. This request "
+                           "was not applied, but an earlier one that got 504 may still be applied. "
+                           "Retry on another node, with the same id.");
+    }
+    deduct_wait(x, began_ns);
+    return 0;
+}
+
 static int take_turn(struct exchange *x)
 {
     int64_t began_ns = limiter_now_ns();
-    unsigned waited_ms;
 
     if (turns_take(x->api->bodies, x->timeout_ms) != 0) {
         return problem_set(&x->problem, PROBLEM_OVERLOADED,
                            "Too many large request bodies are waiting to be parsed. Retry later.");
     }
     x->has_turn = true;
-    waited_ms = (unsigned)((limiter_now_ns() - began_ns) / NS_PER_MS);
-    x->timeout_ms = waited_ms < x->timeout_ms ? x->timeout_ms - waited_ms : 1;
+    deduct_wait(x, began_ns);
     return 0;
 }
 

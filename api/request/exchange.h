@@ -117,7 +117,8 @@ struct exchange {
     unsigned timeout_ms;
     struct tree tree; /* the body; empty on routes without one, or without an optional one */
     bool has_turn;
-    bool changed; /* what was asked for is done: only the answer is still to be found */
+    bool changed;    /* what was asked for is done: only the answer is still to be found */
+    unsigned unpaid; /* a provider's wins and rollbacks in this request that did not succeed */
 
     /* See shard_choice.h. */
     const struct topology *topology;     /* NULL: unsharded */
@@ -192,6 +193,9 @@ bool exchange_has_credentials(const struct exchange *x);
  * part of EXCHANGE_RESPONSE_START, so the handler must neither delay its response nor write to
  * `client`. */
 bool exchange_client_left(const struct exchange *x);
+
+/* 0, or -1 with 503 if this node is behind its cluster. It may wait for a node that is starting. */
+int exchange_check_current(struct exchange *x);
 
 /* Finds out who asks, by the request's headers: 0 and x->who, or -1 and the problem. */
 int exchange_authenticate(struct exchange *x);

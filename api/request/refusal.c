@@ -156,7 +156,102 @@ void refusal_note(const struct exchange *x, const struct refused_request *reques
     add(x, request, &x->problem, x->status, &fields);
 }
 
+void refusal_ids(const struct value *body, const struct safe_fields *safe, struct bytes *out)
+{
+    keep_paths(out, KEPT_ID, body, safe->ids);
+}
+
 /* ---- /v1 ---- */
+
+/* The router reads no body of a caller whom it turns away, and a batch drops its own. The caller
+ * releases *storage. */
+static const struct value *native_body(const struct exchange *x, struct tree *storage)
+{
+    enum form form;
+
+    if (x->tree.root != NULL || x->body.len == 0 || x->body.len > REREAD_BYTES_MAX) {
+        return x->tree.root;
+    }
+    form = body_form(x->headers.content_type, &form) == 0 ? form : FORM_JSON;
+    body_parse(x->body, form, storage, &(struct problem){0});
+    return storage->root;
+}
+
+void refusal_native_ids(const struct exchange *x, struct bytes *out)
+{
+    struct tree storage = {0};
+
+    if (x->route->long_ids && strstr(x->route->path, "{id}") != NULL) {
+        keep_text(out, KEPT_ID, "id", slice_of(x->ids[strstr(x->route->path, "{player}") != NULL]));
+    }
+    refusal_ids(native_body(x, &storage), &native, out);
+    tree_release(&storage);
+}
+
+static bool has_type(const struct value *item, const char *type)
+{
+    return slice_is(value_text(value_get(item, "type")), type);
+}
+
+static bool is_dry_run(const struct value *body)
+{
+    const struct value *dry_run = value_get(body, "dry_run");
+
+    return value_is(dry_run, VALUE_BOOL) && dry_run->boolean;
+}
+
+static bool is_owed(const struct value *item)
+{
+    return has_type(item, "win") || has_type(item, "rollback");
+}
+
+static unsigned count_in_transaction(const struct value *transaction)
+{
+    unsigned n = is_owed(transaction);
+
+    for (const struct value *i = value_first(value_get(transaction, "items")); i != NULL;
+         i = i->next) {
+        if (has_type(i, "bet")) {
+            return 0;
+        }
+        n += is_owed(i);
+    }
+    return is_dry_run(transaction) ? 0 : n;
+}
+
+unsigned refusal_count_owed(const struct value *body)
+{
+    unsigned n = count_in_transaction(body);
+
+    for (const struct value *t = value_first(value_get(body, "transactions")); t != NULL;
+         t = t->next) {
+        n += count_in_transaction(t);
+    }
+    return n;
+}
+
+static unsigned count_in_command(const struct command *c)
+{
+    unsigned n = c->type == COMMAND_WIN || c->type == COMMAND_ROLLBACK;
+
+    for (size_t i = 0; i < c->n_items; i++) {
+        if (c->items[i].type == COMMAND_BET) {
+            return 0;
+        }
+        n += c->items[i].type == COMMAND_WIN || c->items[i].type == COMMAND_ROLLBACK;
+    }
+    return c->dry_run ? 0 : n;
+}
+
+/* Without a body, this keeps the count that a large batch has made. */
+static void count_unpaid(struct exchange *x, const struct value *body)
+{
+    if (strcmp(x->route->path, "/v1/wins") == 0 || strcmp(x->route->path, "/v1/rollbacks") == 0) {
+        x->unpaid = !is_dry_run(body);
+    } else if (body != NULL) {
+        x->unpaid = refusal_count_owed(body);
+    }
+}
 
 static void keep_path_id(struct bytes *out, const struct exchange *x)
 {
@@ -169,15 +264,13 @@ static void keep_path_id(struct bytes *out, const struct exchange *x)
     }
 }
 
-void refusal_note_native(const struct exchange *x)
+void refusal_note_native(struct exchange *x)
 {
     const struct principal_name *who = &x->proven;
     struct bytes fields = {0};
-    struct tree body = {0};
-    enum form form;
+    struct tree storage = {0};
 
-    if ((who->role != ROLE_PROVIDER && who->role != ROLE_GATEWAY) ||
-        !refusal_is_unrecorded(&x->problem)) {
+    if (who->role != ROLE_PROVIDER && who->role != ROLE_GATEWAY) {
         return;
     }
     bool read = strcmp(x->method, "GET") == 0 || strcmp(x->route->path, "/v1/authenticate") == 0;
@@ -185,16 +278,17 @@ void refusal_note_native(const struct exchange *x)
     const struct refused_request request = {slice_of(who->name), who->role,
                                             refusal_class_of(&x->problem, owed, read),
                                             .call = x->route->path};
+    const struct value *body = native_body(x, &storage);
 
-    /* The router reads no body of a caller whom it turns away, and a batch drops its own. */
-    if (x->tree.root == NULL && x->body.len > 0 && x->body.len <= REREAD_BYTES_MAX) {
-        form = body_form(x->headers.content_type, &form) == 0 ? form : FORM_JSON;
-        body_parse(x->body, form, &body, &(struct problem){0});
+    if (who->role == ROLE_PROVIDER) {
+        count_unpaid(x, body);
     }
-    keep_request(&fields, x->tree.root != NULL ? x->tree.root : body.root, &native);
-    keep_path_id(&fields, x);
-    tree_release(&body);
-    add(x, &request, &x->problem, x->status, &fields);
+    if (refusal_is_unrecorded(&x->problem)) {
+        keep_request(&fields, body, &native);
+        keep_path_id(&fields, x);
+        add(x, &request, &x->problem, x->status, &fields);
+    }
+    tree_release(&storage);
 }
 
 static void add_item(const struct exchange *x, bool is_bet, const struct problem *problem,
@@ -207,21 +301,22 @@ static void add_item(const struct exchange *x, bool is_bet, const struct problem
     add(x, &request, problem, problem->status, fields);
 }
 
-void refusal_note_item(const struct exchange *x, const struct value *item,
-                       const struct problem *problem)
+void refusal_note_item(struct exchange *x, const struct value *item, const struct problem *problem)
 {
     struct bytes fields = {0};
 
+    x->unpaid += count_in_transaction(item);
     keep_request(&fields, item, &native);
-    add_item(x, slice_is(value_text(value_get(item, "type")), "bet"), problem, &fields);
+    add_item(x, has_type(item, "bet"), problem, &fields);
 }
 
-void refusal_note_command(const struct exchange *x, const struct command *c,
+void refusal_note_command(struct exchange *x, const struct command *c,
                           const struct problem *problem)
 {
     struct bytes fields = {0};
     char amount[AMOUNT_TEXT_MAX] = "";
 
+    x->unpaid += count_in_command(c);
     if (!refusal_is_unrecorded(problem)) {
         return;
     }

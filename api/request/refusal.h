@@ -37,12 +37,21 @@ enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bo
 /* With x->problem or, if there is none, as an event that was acknowledged and ignored. */
 void refusal_note(const struct exchange *x, const struct refused_request *request);
 
-/* After any request under /v1 has failed. */
-void refusal_note_native(const struct exchange *x);
+/* Appends the transaction ids in a body, which may be NULL, as fields for refusal_field_take. */
+void refusal_ids(const struct value *body, const struct safe_fields *safe, struct bytes *out);
+/* Likewise for a request under /v1. A body above 16 KiB is not parsed again, so a large batch has
+ * none. */
+void refusal_native_ids(const struct exchange *x, struct bytes *out);
+
+/* The wins and rollbacks in a body under /v1, or in an item of a batch. Those that share an atomic
+ * transaction with a bet do not count: they fail with a bet that lacks funds. */
+unsigned refusal_count_owed(const struct value *body);
+
+/* These three also count x->unpaid. The first is for any request under /v1 that has failed. */
+void refusal_note_native(struct exchange *x);
 /* For an item of a batch that could not be read, or that the ledger has rejected. */
-void refusal_note_item(const struct exchange *x, const struct value *item,
-                       const struct problem *problem);
-void refusal_note_command(const struct exchange *x, const struct command *c,
+void refusal_note_item(struct exchange *x, const struct value *item, const struct problem *problem);
+void refusal_note_command(struct exchange *x, const struct command *c,
                           const struct problem *problem);
 
 #endif

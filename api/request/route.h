@@ -28,6 +28,13 @@ enum route_scope {
     ON_THIS_OR_NAMED, /* likewise, but without the parameter it runs on this node */
 };
 
+/* What a node that is behind (gate_is_behind) does with a route. Its keys may be out of date. */
+enum route_behind {
+    BEHIND_BY_METHOD, /* serves a GET and what stays ON_THIS_NODE, and refuses the rest */
+    BEHIND_SERVES,    /* the route only reads, or repairs the cluster */
+    BEHIND_REFUSES,   /* the route follows the ledger, which would look idle */
+};
+
 /* As a route's `needs`: open to a key with any scopes, or none. */
 enum { NO_SCOPE = SCOPES_ALL + 1 };
 
@@ -42,6 +49,7 @@ struct route {
     /* A key with scopes must have one of these (enum staff_scope). If none is stated, a GET needs
      * SCOPE_READ and any other method is closed to such a key. */
     unsigned needs;
+    enum route_behind behind;
     bool long_ids;       /* the ids in the path are of transactions, players or rounds, not names */
     bool foreign_ids;    /* with long_ids: any other id is mapped by foreign_id, not rejected */
     bool reads_query;    /* without it, a query string is an error on any method but GET */
@@ -72,6 +80,8 @@ struct mount {
     /* Writes x->problem into the emptied response, and may change x->status and x->content_type.
      * x->route may be NULL. NULL: an RFC 9457 problem document. */
     void (*fail)(struct exchange *x);
+    /* Appends the request's transaction ids for the log: see refusal_ids. NULL: those of /v1. */
+    void (*ids)(const struct exchange *x, struct bytes *out);
 };
 
 #endif

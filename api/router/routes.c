@@ -154,6 +154,15 @@ static int check_room(struct exchange *x, const struct route *r)
     return problem_set(&x->problem, PROBLEM_OVERLOADED, "%s", "");
 }
 
+/* Precedes the credentials: old keys would admit a disabled caller, and reject a new one. */
+static int check_behind(struct exchange *x, const struct route *r)
+{
+    bool serves = r->behind == BEHIND_BY_METHOD ? is_get(r) || r->scope == ON_THIS_NODE
+                                                : r->behind == BEHIND_SERVES;
+
+    return serves ? 0 : exchange_check_current(x);
+}
+
 static int check_credentials(struct exchange *x, const struct route *r)
 {
     if (r->roles == 0) {
@@ -210,8 +219,8 @@ static int read_body(struct exchange *x, const struct route *r)
 /* All that comes before the handler, in this order. */
 static int admit(struct exchange *x, const struct route *r)
 {
-    return read_timeout(x) == 0 && check_credentials(x, r) == 0 && check_room(x, r) == 0 &&
-                   check_query(x, r) == 0 && read_body(x, r) == 0
+    return read_timeout(x) == 0 && check_behind(x, r) == 0 && check_credentials(x, r) == 0 &&
+                   check_room(x, r) == 0 && check_query(x, r) == 0 && read_body(x, r) == 0
                ? 0
                : -1;
 }

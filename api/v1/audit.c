@@ -8,7 +8,7 @@
 #include "api/v1/staff/audit_search.h"
 #include "api/v1/staff/download.h"
 
-enum { LIMIT_DEFAULT = 100 };
+enum { LIMIT_DEFAULT = 100, BEGIN_MS = 250, CONFIRM_MS = 1000 };
 
 int audit_record(struct exchange *x, const char *call, struct slice subject, struct slice note)
 {
@@ -40,6 +40,57 @@ void audit_record_later(struct exchange *x, const char *call)
         gate_hand_in(x->api->gate, t, TIMEOUT_MAX_MS);
         ticket_release(t);
     }
+}
+
+/* The ledger knows a command by its origin, so all copies of an event leave one record. */
+static int submit_copy(const struct exchange *x, const struct ticket *event, unsigned timeout_ms,
+                       struct problem *problem)
+{
+    struct ticket *t = ticket_new(TICKET_COMMANDS);
+    struct outcome outcome;
+
+    bytes_append(&t->in, event->in.base, event->in.len);
+    t->n_commands = 1;
+    t->urgent = t->exempt = true;
+    ticket_name(t, x->request_id);
+    int rc = ask_submit(x->api->gate, t, timeout_ms, problem) != 0
+                 ? -1
+                 : commands_outcome(t, &outcome, problem);
+
+    ticket_release(t);
+    return rc;
+}
+
+int audit_begin(struct exchange *x, const char *call, struct slice subject, struct ticket **event)
+{
+    struct command c;
+
+    command_init(&c);
+    c.type = COMMAND_ACTION;
+    c.id = slice_of(call);
+    c.name = subject;
+    if (commands_ask(x, &c, event) != 0) {
+        return -1;
+    }
+    (void)submit_copy(x, *event, BEGIN_MS, &(struct problem){0});
+    return 0;
+}
+
+bool audit_confirm(const struct exchange *x, const char *call, struct ticket *event)
+{
+    struct problem problem;
+    bool recorded = submit_copy(x, event, CONFIRM_MS, &problem) == 0;
+
+    if (!recorded) {
+        gate_hand_in(x->api->gate, event, TIMEOUT_MAX_MS);
+        report(x->api->reporter, LEVEL_WARN, "api",
+               "an audit event is not confirmed: the audit log may lack this call",
+               "call=%s by=%s key=%s from=%s request=%s why=%s "
+               "remedy=\"keep this line as its record\"",
+               call, x->who.name, x->who.key, x->remote, x->request_id, problem.code);
+    }
+    ticket_release(event);
+    return recorded;
 }
 
 static int write_page(struct exchange *x, struct answer *a)

@@ -156,7 +156,7 @@ static void items_read(struct items *b, struct exchange *x, const struct value *
 }
 
 /* Rejects the items that need more than `level`, and moves the others to a new ticket. */
-static void items_keep_level(struct items *b, const struct exchange *x, unsigned level)
+static void items_keep_level(struct items *b, struct exchange *x, unsigned level)
 {
     struct ticket *all = b->ticket;
     struct cursor frames = cursor_of(all->in.base, all->in.len);
@@ -261,6 +261,7 @@ int handle_batch(struct exchange *x)
     static const struct field fields[] = {{"transactions", FIELD_LIST, 0, true}};
     struct items b;
     const struct value *list;
+    unsigned owed;
     int result = -1;
 
     if (fields_read(x->tree.root, fields, 1, &list, &x->problem) != 0) {
@@ -278,10 +279,13 @@ int handle_batch(struct exchange *x)
     }
     ticket_name(b.ticket, x->request_id);
     items_read(&b, x, list);
+    owed = refusal_count_owed(x->tree.root);
     exchange_drop_body(x);
     result = items_submit(&b, x);
     if (result == 0) {
         result = write_results(x, &b);
+    } else {
+        x->unpaid = owed;
     }
 
 out:

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "api/backend/reports.h"
+#include "api/request/parameters.h"
 #include "api/request/shard_choice.h"
 #include "api/shard/fence.h"
 #include "api/v1/handlers.h"
@@ -71,6 +72,9 @@ static void write_members(struct writer *w, const struct cluster_status *s)
         }
         if (s->members[i].has_disk) {
             writer_put_u64(w, "disk_free_bytes", s->members[i].disk_free_bytes);
+        }
+        if (s->members[i].round_trip_us != 0) {
+            writer_put_u64(w, "round_trip_us", s->members[i].round_trip_us);
         }
         if (leads) {
             writer_put_u64(w, "match_index", s->members[i].match_index);
@@ -225,6 +229,9 @@ int handle_cluster(struct exchange *x)
     writer_put_u64(w, "term", s.term);
     writer_put_bool(w, "ready", view.ready);
     writer_put_bool(w, "stopping", view.stopping);
+    writer_put_bool(w, "stalled", s.stalled);
+    writer_put_bool(w, "behind", s.behind);
+    writer_put_u64(w, "sync_age_ms", s.sync_age_us / 1000);
     writer_put_u64(w, "first_index", s.first_index);
     writer_put_u64(w, "last_index", s.last_index);
     writer_put_u64(w, "stored_index", s.stored_index);
@@ -270,15 +277,40 @@ int handle_health(struct exchange *x)
     return 0;
 }
 
+/* A query without `voter` is ignored: probes may add parameters of their own. */
+static int check_fitness(struct exchange *x)
+{
+    bool needs_voter = false;
+    const struct parameter voter = {"voter", PARAMETER_FLAG, &needs_voter};
+    struct gate_view view;
+
+    if (x->query != NULL && strstr(x->query, "voter=") != NULL &&
+        parameters_read(x, &voter, 1) != 0) {
+        return -1;
+    }
+    bool behind = gate_is_behind(x->api->gate, x->timeout_ms);
+
+    gate_view(x->api->gate, &view);
+    if (view.stalled || behind) {
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This node is %s. See its log.",
+                           view.stalled ? "stalled" : "catching up or without a leader");
+    }
+    if (needs_voter && !view.voter) {
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This node is not a voter.");
+    }
+    return 0;
+}
+
 int handle_ready(struct exchange *x)
 {
+    x->timeout_ms = x->timeout_ms < READY_TIMEOUT_MS ? x->timeout_ms : READY_TIMEOUT_MS;
+    if (check_fitness(x) != 0) {
+        return -1;
+    }
     const struct query q = {.type = QUERY_HEAD};
     /* A node with much to do is ready: taken out by a proxy, it would leave its load to the others,
      * who have as much. */
-    const struct asker asker = {.name = x->request_id,
-                                .timeout_ms = x->timeout_ms < READY_TIMEOUT_MS ? x->timeout_ms
-                                                                               : READY_TIMEOUT_MS,
-                                .exempt = true};
+    const struct asker asker = {.name = x->request_id, .timeout_ms = x->timeout_ms, .exempt = true};
     struct ticket *held;
     struct answer a;
 

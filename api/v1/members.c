@@ -8,10 +8,6 @@
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
 
-/* The new one shows in milliseconds, or not without an election: the client knows then that
- * leadership has gone, and is not kept waiting for whom it went to. */
-enum { LEADER_SHOWS_MS = 1000 };
-
 static int record_change(struct exchange *x, const struct member_change *change)
 {
     static const char *const calls[] = {[MEMBER_ADD] = "member_add",
@@ -134,32 +130,11 @@ int handle_member_remove(struct exchange *x)
     return 0;
 }
 
-/* Who leads now; 0: nobody has shown it in time. This node may still follow the one that handed
- * over: whoever answers a question leads. */
-static uint64_t find_leader(struct exchange *x)
-{
-    const struct query q = {.type = QUERY_HEAD};
-    const struct asker asker = {.name = x->request_id,
-                                .timeout_ms = x->timeout_ms < LEADER_SHOWS_MS ? x->timeout_ms
-                                                                              : LEADER_SHOWS_MS,
-                                .exempt = true};
-    struct gate_view view;
-    struct ticket *held;
-    struct answer a;
-    struct problem none;
-
-    if (ask_query(x->api->gate, TICKET_QUERY, &q, &asker, &held, &a, &none) != 0) {
-        return 0;
-    }
-    ticket_release(held);
-    gate_view(x->api->gate, &view);
-    return view.leader_id;
-}
-
 int handle_transfer(struct exchange *x)
 {
     static const struct field fields[] = {{"to", FIELD_NODE, 0, false}};
-    struct ticket *t;
+    struct ticket *t, *event;
+    struct gate_view view;
     uint64_t to = 0;
     char id[24];
     int result;
@@ -168,7 +143,7 @@ int handle_transfer(struct exchange *x)
         return -1;
     }
     snprintf(id, sizeof id, "%llu", (unsigned long long)to);
-    if (audit_record(x, "transfer", slice_of(to == 0 ? "" : id), slice_of("")) != 0) {
+    if (audit_begin(x, "transfer", slice_of(to == 0 ? "" : id), &event) != 0) {
         return -1;
     }
     t = ticket_new(TICKET_TRANSFER);
@@ -176,9 +151,14 @@ int handle_transfer(struct exchange *x)
     ticket_name(t, x->request_id);
     result = ask_submit(x->api->gate, t, x->timeout_ms, &x->problem);
     ticket_release(t);
+    /* This node may still follow the old leader. Once a command has been answered, it knows the new
+     * one. */
+    bool answered = audit_confirm(x, "transfer", event);
+
     if (result == 0) {
+        gate_view(x->api->gate, &view);
         writer_open_map(&x->w);
-        render_node(&x->w, "leader", find_leader(x));
+        render_node(&x->w, "leader", answered ? view.leader_id : 0);
         writer_close_map(&x->w);
     }
     return result;

@@ -2,10 +2,11 @@
  *
  * An event is `id: SEQ`, `data: ` and the entry as GET /v1/ledger has it. It comes from this node's
  * own applied state, which holds only what a majority has; so a stream has no gaps and never goes
- * back. It ends when the client leaves, when the node stops, when its key expires, and when its key
- * or policy changes: a disabled key must not go on listening. A client that comes back says where
- * it was by the header Last-Event-ID (browsers do that themselves). With `ids=hash` an id is
- * `SEQ-HASH`, so that a reconnect also detects a restored ledger that has grown past SEQ again.
+ * back. It ends when the client leaves, when the node stops or falls behind, when its key expires,
+ * and when its key or policy changes: a disabled key must not go on listening. A client that comes
+ * back says where it was by the header Last-Event-ID (browsers do that themselves). With `ids=hash`
+ * an id is `SEQ-HASH`, so that a reconnect also detects a restored ledger that has grown past SEQ
+ * again.
  *
  * `player` and `type` leave entries out. An event with an id and no data then tells the position.
  */

@@ -76,6 +76,9 @@ bool stream_grant_holds(struct exchange *x)
 {
     struct gate_view view;
 
+    if (gate_is_behind(x->api->gate, 0)) {
+        return false;
+    }
     gate_view(x->api->gate, &view);
     if (view.directory_version != x->directory_version && !has_same_grant(x, TICKET_STALE_QUERY) &&
         !has_same_grant(x, TICKET_QUERY)) {

@@ -62,6 +62,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         split(text, &p);
         if (head_check(&p, &h, &problem) == 0) {
             must(p.n_fields == 0 ? !h.keep_alive : p.n_fields == lines);
+            must(h.headers.trace_id == NULL ||
+                 strspn(h.headers.trace_id, "0123456789abcdefABCDEF") == TRACE_ID_LEN);
             must(!h.chunked || h.body_len == 0);
             for (size_t i = 0; i < p.n_fields; i++) {
                 must(p.fields[i].value[0] == '\0' || strchr(p.fields[i].value, '\0')[-1] != ' ');

@@ -31,6 +31,23 @@ static void show_space_warnings(const json_t *row)
     }
 }
 
+static void show_stall(const json_t *row)
+{
+    long long node = json_integer_value(json_object_get(row, "node"));
+    long long sync_age_s = json_integer_value(json_object_get(row, "sync_age_ms")) / 1000;
+
+    if (sync_age_s > 0) {
+        printf("node %lld: a log sync has been running for %lld s: check its disk\n", node,
+               sync_age_s);
+    }
+    if (json_is_true(json_object_get(row, "stalled"))) {
+        printf("node %lld: stalled, so it refuses writes and streams: see its log\n", node);
+    } else if (json_is_true(json_object_get(row, "behind"))) {
+        printf("node %lld: catching up or without a leader, so it refuses writes and streams\n",
+               node);
+    }
+}
+
 static int show_members(const struct ctl_view *v)
 {
     static const char *const columns[] = {"id",          "address", "role", "connected",
@@ -53,6 +70,7 @@ static int show_members(const struct ctl_view *v)
     }
     json_array_foreach(v->rows, i, row)
     {
+        show_stall(row);
         show_space_warnings(row);
         if (ctl_view_apart(v, row)) {
             printf("node %" JSON_INTEGER_FORMAT

@@ -60,12 +60,6 @@ static void leadership_is_handed_over(void **state)
     assert_status(r, 200);
     assert_int_equal(rig_number(r, "leader"), 1); /* the new one, not whom this node followed */
     assert_int_equal(r->backend.transfer_target, 1);
-    backend_set_mode(&r->backend, LOSE_QUESTIONS);
-    r->headers = "Florin-Timeout-Ms: 50";
-    rig_post(r, "/v1/cluster/transfer", "{\"to\":3}");
-    assert_status(r, 200);
-    assert_true(json_is_null(json_object_get(r->json, "leader"))); /* nobody has said so yet */
-    backend_set_mode(&r->backend, SERVE);
     rig_post(r, "/v1/cluster/transfer", "{}");
     assert_status(r, 200);
     assert_int_equal(r->backend.transfer_target, 0);

@@ -320,6 +320,31 @@ static void streams_are_bounded_and_end_with_the_server(void **state)
     }
 }
 
+static void *listen_to_the_end(void *context)
+{
+    struct listener *l = context;
+
+    l->result = curl_easy_perform(l->curl);
+    return NULL;
+}
+
+static void a_stream_ends_when_the_node_falls_behind(void **state)
+{
+    struct rig *r = rig_of(state);
+    struct listener l;
+    pthread_t thread;
+
+    listener_open(&l, r, "", NULL);
+    pthread_create(&thread, NULL, listen_to_the_end, &l);
+    while (!atomic_load(&l.heard)) {
+        nanosleep(&(struct timespec){0, 1000000}, NULL);
+    }
+    backend_set_health(&r->backend, true, true);
+    pthread_join(thread, NULL);
+    assert_int_equal(l.result, CURLE_OK);
+    listener_close(&l);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, rig_open, rig_close)
@@ -329,6 +354,7 @@ int main(void)
         TEST(a_stream_outlasts_the_arrival_of_its_key),
         TEST(another_key_may_change_while_a_stream_opens),
         TEST(a_stream_ends_if_its_key_changes_while_it_opens),
+        TEST(a_stream_ends_when_the_node_falls_behind),
         TEST(what_is_asked_wrongly_is_refused),
         TEST(streams_are_bounded_and_end_with_the_server),
     };

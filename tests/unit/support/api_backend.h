@@ -20,6 +20,7 @@ enum backend_mode {
     SERVE,         /* as a leader does */
     LEAVE_QUEUED,  /* takes tickets and does nothing: no leader */
     LEAVE_ENTERED, /* takes commands into its "log" and loses them */
+    HUNG_LEADER,   /* likewise, until a transfer: the successor serves */
     LOSE_QUESTIONS /* does what it is told, and then says no more */
 };
 
@@ -31,6 +32,7 @@ struct backend {
     pthread_mutex_t lock; /* guards what follows, and the ledger */
     pthread_cond_t changed;
     bool woken, ending;
+    bool stalled, behind, standby; /* see backend_set_health */
     enum backend_mode mode;
     enum ticket_result transfer_result;
     uint64_t transfer_target;
@@ -75,7 +77,10 @@ static inline void backend_publish(struct backend *b)
         .applied_seq = machine_sequence(backend_own_state(b)),
         .directory_version = machine_directory_version(backend_own_state(b)),
         .feature_level = machine_feature_level(b->ledger.machine),
-        .ready = true,
+        .behind_at_ms = b->behind ? 1 : 0,
+        .ready = !b->stalled,
+        .stalled = b->stalled,
+        .voter = !b->standby,
     };
 
     gate_publish(b->gate, &view);
@@ -162,6 +167,10 @@ static inline void backend_take(struct backend *b, struct ticket *t)
 
     if (b->mode == LOSE_QUESTIONS) {
         hold = t->kind == TICKET_QUERY;
+    }
+    if (b->mode == HUNG_LEADER && t->kind == TICKET_TRANSFER) {
+        b->mode = SERVE;
+        hold = false;
     }
     b->n_exempt += t->exempt;
     if (b->mode != LEAVE_QUEUED && !ticket_enter(t)) {
@@ -292,6 +301,15 @@ static inline void backend_set_mode(struct backend *b, enum backend_mode mode)
 {
     pthread_mutex_lock(&b->lock);
     b->mode = mode;
+    backend_publish(b);
+    pthread_mutex_unlock(&b->lock);
+}
+
+static inline void backend_set_health(struct backend *b, bool stalled, bool behind)
+{
+    pthread_mutex_lock(&b->lock);
+    b->status.stalled = b->stalled = stalled;
+    b->status.behind = b->behind = behind;
     backend_publish(b);
     pthread_mutex_unlock(&b->lock);
 }
