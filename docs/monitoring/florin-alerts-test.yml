@@ -255,6 +255,206 @@ tests:
       - eval_time: 20m
         alertname: FlorinSlowDisk
         exp_alerts: []
+  # The disk hangs, so the histogram stands still.
+  - interval: 5s
+    input_series:
+      - {series: 'florin_log_sync_age_seconds{cluster="a",instance="n1"}', values: '0+5x20'}
+    alert_rule_test:
+      - eval_time: 15s
+        alertname: FlorinSlowDisk
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "A log sync of n1 has been running for 15s."
+              runbook: "docs/monitoring/README.md#florinslowdisk"
+  - interval: 5s
+    input_series:
+      - {series: 'florin_log_sync_age_seconds{cluster="a",instance="n1"}', values: '0 1 0 2 0'}
+    alert_rule_test:
+      - eval_time: 15s
+        alertname: FlorinSlowDisk
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_stalled{cluster="a",instance="n1"}', values: '1x40'}
+      - {series: 'florin_leader{cluster="a",instance="n2"}', values: '1x40'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlorinNodeStalled
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 is stalled or behind, and refuses writes."
+              runbook: "docs/monitoring/README.md#florinnodestalled"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_behind{cluster="a",instance="n1"}', values: '1x40'}
+      - {series: 'florin_leader{cluster="a",instance="n2"}', values: '1x40'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlorinNodeStalled
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 is stalled or behind, and refuses writes."
+              runbook: "docs/monitoring/README.md#florinnodestalled"
+  # FlorinNoLeader covers this.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_behind{cluster="a",instance="n1"}', values: '1x40'}
+      - {series: 'florin_leader{cluster="a",instance="n2"}', values: '0x40'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlorinNodeStalled
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_slow_handovers_total{cluster="a",instance="n1"}', values: '0x5 1x30'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: FlorinLeaderHandedOver
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 gave up leadership because its disk was slower than the others'."
+              runbook: "docs/monitoring/README.md#florinleaderhandedover"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_slow_handovers_total{cluster="a",instance="n1"}', values: '0x5 1x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FlorinLeaderHandedOver
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_peer_round_trip_seconds{cluster="a",instance="n1",peer="4"}', values: '0.5x40'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinPeerSlow
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1", peer: "4"}
+            exp_annotations:
+              summary: "A round trip from n1 to node 4 takes 500ms."
+              runbook: "docs/monitoring/README.md#florinpeerslow"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_peer_round_trip_seconds{cluster="a",instance="n1",peer="4"}', values: '0.08x40'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinPeerSlow
+        exp_alerts: []
+  # Twenty refused wins.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '3x20 23x20'}
+    alert_rule_test:
+      - eval_time: 22m
+        alertname: FlorinProviderUnpaid
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "a refuses wins or rollbacks of demo."
+              runbook: "docs/monitoring/README.md#florinproviderunpaid"
+  # They are the provider's first requests.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '_x20 20x20'}
+    alert_rule_test:
+      - eval_time: 22m
+        alertname: FlorinProviderUnpaid
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "a refuses wins or rollbacks of demo."
+              runbook: "docs/monitoring/README.md#florinproviderunpaid"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '_x20 20x20'}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: FlorinProviderUnpaid
+        exp_alerts: []
+  # A thousand bets without funds each minute.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '0x40'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="rejected"}', values: '0+1000x40'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="failed"}', values: '0x40'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FlorinProviderUnpaid
+        exp_alerts: []
+  # A thousand bets without funds each minute.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '0x40'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="rejected"}', values: '0+1000x40'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="failed"}', values: '0x40'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FlorinProviderFailing
+        exp_alerts: []
+  - interval: 15s
+    input_series:
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="ok"}', values: '0+900x40'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="failed"}', values: '0+100x40'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlorinProviderFailing
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "Over 5% of the requests of demo fail or time out in a."
+              runbook: "docs/monitoring/README.md#florinproviderfailing"
+  # One short outage.
+  - interval: 15s
+    input_series:
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="ok"}', values: '0+100x60'}
+      - {series: 'florin_provider_requests_total{cluster="a",instance="n1",provider="demo",result="failed"}', values: '0x24 500x40'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: FlorinProviderFailing
+        exp_alerts: []
+  - interval: 15s
+    input_series:
+      - {series: 'florin_provider_overloaded_total{cluster="a",instance="n1",provider="demo"}', values: '0+50x40'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinProviderOverloaded
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "a refuses requests of demo as overloaded."
+              runbook: "docs/monitoring/README.md#florinprovideroverloaded"
+  - interval: 15s
+    input_series:
+      - {series: 'florin_provider_overloaded_total{cluster="a",instance="n1",provider="demo"}', values: '0x8 50x40'}
+    alert_rule_test:
+      - eval_time: 4m30s
+        alertname: FlorinProviderOverloaded
+        exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="0.5"}', values: '0+900x40'}
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="2.5"}', values: '0+1000x40'}
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="+Inf"}', values: '0+1000x40'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlorinProviderSlow
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "The p99 latency of demo in a is above 0.5 s."
+              runbook: "docs/monitoring/README.md#florinproviderslow"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="0.5"}', values: '0+999x40'}
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="2.5"}', values: '0+1000x40'}
+      - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="+Inf"}', values: '0+1000x40'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlorinProviderSlow
+        exp_alerts: []
   - interval: 1m
     input_series:
       - {series: 'florin_loop_blocked_seconds_total{cluster="a",instance="n1"}', values: '0x8 2x20'}

@@ -84,6 +84,76 @@ groups:
           summary: "The main loop of {{ $labels.instance }} was blocked for over a second in five minutes."
           runbook: "docs/monitoring/README.md#florinloopblocked"
 
+      # A sync that hangs never enters the histogram. This rule must fire before disk_stall_timeout.
+      - alert: FlorinSlowDisk
+        expr: florin_log_sync_age_seconds > 5
+        labels: {severity: page}
+        annotations:
+          summary: "A log sync of {{ $labels.instance }} has been running for {{ $value | humanizeDuration }}."
+          runbook: "docs/monitoring/README.md#florinslowdisk"
+
+      - alert: FlorinNodeStalled
+        expr: (florin_stalled == 1 or florin_behind == 1) and on (cluster) max by (cluster) (florin_leader) == 1
+        for: 15s
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} is stalled or behind, and refuses writes."
+          runbook: "docs/monitoring/README.md#florinnodestalled"
+
+      - alert: FlorinLeaderHandedOver
+        expr: increase(florin_slow_handovers_total[10m]) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} gave up leadership because its disk was slower than the others'."
+          runbook: "docs/monitoring/README.md#florinleaderhandedover"
+
+      - alert: FlorinPeerSlow
+        expr: avg_over_time(florin_peer_round_trip_seconds[1m]) > 0.25
+        for: 2m
+        labels: {severity: warn}
+        annotations:
+          summary: "A round trip from {{ $labels.instance }} to node {{ $labels.peer }} takes {{ $value | humanizeDuration }}."
+          runbook: "docs/monitoring/README.md#florinpeerslow"
+
+      # A series begins with a provider's first request, and increase() would miss its first value.
+      - alert: FlorinProviderUnpaid
+        expr: |
+          sum by (cluster, provider) (
+            florin_provider_unpaid_total unless last_over_time(florin_provider_unpaid_total[1d] offset 10m)
+            or increase(florin_provider_unpaid_total[10m])) >= 15
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.cluster }} refuses wins or rollbacks of {{ $labels.provider }}."
+          runbook: "docs/monitoring/README.md#florinproviderunpaid"
+
+      # The last term keeps one short outage from raising it.
+      - alert: FlorinProviderFailing
+        expr: |
+          sum by (cluster, provider) (rate(florin_provider_requests_total{result="failed"}[5m]))
+            > 0.05 * sum by (cluster, provider) (rate(florin_provider_requests_total[5m]))
+          and sum by (cluster, provider) (increase(florin_provider_requests_total{result="failed"}[1m])) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "Over 5% of the requests of {{ $labels.provider }} fail or time out in {{ $labels.cluster }}."
+          runbook: "docs/monitoring/README.md#florinproviderfailing"
+
+      - alert: FlorinProviderOverloaded
+        expr: sum by (cluster, provider) (rate(florin_provider_overloaded_total[1m])) > 0
+        for: 2m
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.cluster }} refuses requests of {{ $labels.provider }} as overloaded."
+          runbook: "docs/monitoring/README.md#florinprovideroverloaded"
+
+      - alert: FlorinProviderSlow
+        expr: histogram_quantile(0.99, sum by (cluster, provider, le) (rate(florin_provider_request_seconds_bucket[2m]))) > 0.5
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "The p99 latency of {{ $labels.provider }} in {{ $labels.cluster }} is above 0.5 s."
+          runbook: "docs/monitoring/README.md#florinproviderslow"
+
       - alert: FlorinOverloaded
         expr: rate(florin_overloaded_total[5m]) > 0
         for: 2m

@@ -18,6 +18,8 @@ metrics=$FLORIN_RUN/metrics
 for n in 1 2 3; do # the leader has some that the others have not
     curl -fsS --noproxy '*' "$(endpoint $n)/v1/players/alice/balances" \
         -H "Authorization: Bearer $FLORIN_PLATFORM_KEY" >/dev/null
+    curl -fsS --noproxy '*' "$(endpoint $n)/v1/whoami" \
+        -H "Authorization: Bearer $FLORIN_PROVIDER_KEY" >/dev/null
     curl -fsS --noproxy '*' "$(endpoint $n)/metrics"
 done >"$metrics"
 # The demo has no approvals, so the publisher sends nothing.
