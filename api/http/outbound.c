@@ -100,6 +100,7 @@ static void set_route(CURL *curl, const struct outbound_request *r)
         curl_easy_setopt(curl, CURLOPT_HTTPPROXYTUNNEL, 1L);
     }
     if (r->ca_file != NULL) {
+        curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* authorities may be replaced */
         curl_easy_setopt(curl, CURLOPT_CAINFO, r->ca_file);
         curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
     }

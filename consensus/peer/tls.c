@@ -127,10 +127,12 @@ static int check_own(struct tls *tls, const struct tls_files *files, uint64_t no
     X509 *x = SSL_CTX_get0_certificate(tls->context);
     const char *cluster_id = tls->cluster_id;
     X509_STORE_CTX *verify = X509_STORE_CTX_new();
+    STACK_OF(X509) *intermediates = NULL; /* the rest of the certificate's file */
     int rv = -1;
 
+    SSL_CTX_get0_chain_certs(tls->context, &intermediates);
     if (verify == NULL ||
-        X509_STORE_CTX_init(verify, SSL_CTX_get_cert_store(tls->context), x, NULL) != 1) {
+        X509_STORE_CTX_init(verify, SSL_CTX_get_cert_store(tls->context), x, intermediates) != 1) {
         openssl_fault(fault, "the certificate can't be checked");
         goto out;
     }

@@ -158,6 +158,8 @@ bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url)
            curl_easy_setopt(curl, CURLOPT_NOPROXY, "*") == CURLE_OK && /* never by a detour */
            curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
            curl_easy_setopt(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) == CURLE_OK &&
+           /* Each new connection reads the file again, so that an authority can be replaced. */
+           curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L) == CURLE_OK &&
            /* Beside the file, libcurl would trust the system's directory of authorities. */
            (ca == NULL || (curl_easy_setopt(curl, CURLOPT_CAINFO, ca) == CURLE_OK &&
                            curl_easy_setopt(curl, CURLOPT_CAPATH, NULL) == CURLE_OK));
