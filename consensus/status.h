@@ -73,7 +73,8 @@ struct cluster_status {
         char version[STATUS_VERSION_MAX];
         char api_url[STATUS_URL_MAX]; /* as the member advertised it, or empty */
         bool has_lag, has_disk;
-        uint64_t lag; /* committed log entries that it lacks, as the leader last reported */
+        bool books_in_order; /* as it last said; false for an earlier release */
+        uint64_t lag;        /* committed log entries that it lacks, as the leader last reported */
         uint64_t disk_free_bytes;
         uint64_t round_trip_us; /* of the last probe from this node; 0: not known */
     } members[STATUS_MEMBERS_MAX];

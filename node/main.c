@@ -70,7 +70,8 @@ static void usage(void)
           "  0  Clean shutdown.\n"
           "  1  A sync of the Raft log took longer than disk_stall_timeout.\n"
           "  2  Invalid command line or configuration.\n"
-          "  3  The node was removed, replaced by a restore, or lost its data. Do not restart it.\n"
+          "  3  The node was removed or replaced by a restore, or its data is lost or wrong.\n"
+          "     Do not restart it.\n"
           "  70  Fatal error. The last log line gives the cause and the remedy.\n",
           stdout);
 }

@@ -29,6 +29,7 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->probe.sent_us);
         bytes_append_u64(out, a->probe.echo_us);
         bytes_append_u64(out, a->probe.held_us);
+        bytes_append_u8(out, a->health.books_in_order);
     }
 }
 
@@ -83,6 +84,7 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
     if (a->health.known && !optional.failed) {
         a->health.archived_ms = cursor_u64(&optional);
         a->probe = decode_probe(&optional);
+        a->health.books_in_order = cursor_u8(&optional) == 1;
     }
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);

@@ -83,6 +83,8 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault);
 void replica_set_disk_free(struct replica *r, uint64_t bytes);
 /* Likewise: the time up to which an archiver has told this node that the archive is complete. */
 void replica_set_archived(struct replica *r, uint64_t unix_ms);
+/* Likewise: that no verification of this node's state is pending or has failed. */
+void replica_set_books_in_order(struct replica *r, bool in_order);
 
 /* The store holds the state up to `index` durably. */
 int replica_checkpointed(struct replica *r, uint64_t index, struct slice manifest,

@@ -1,12 +1,14 @@
-/* Lets any node report every member's free disk space, replication lag and round trip, and the
- * archive's progress. The figures are for display only: no decision depends on them. They travel in
+/* Lets any node report every member's free disk space, replication lag, round trip and books, and
+ * the archive's progress. No decision in consensus/ depends on these figures. They travel in
  * advertisements (advertisement.h). */
 #include "consensus/replica/replica_private.h"
 
 static struct peer_health own_health(const struct replica *r, const struct cluster_status *s)
 {
-    struct peer_health health = {
-        .known = true, .disk_free_bytes = r->disk_free_bytes, .archived_ms = r->archived_ms};
+    struct peer_health health = {.known = true,
+                                 .disk_free_bytes = r->disk_free_bytes,
+                                 .archived_ms = r->archived_ms,
+                                 .books_in_order = r->books_in_order};
 
     for (uint32_t i = 0; s->leader_id == s->node_id && i < s->n_members; i++) {
         uint64_t id = s->members[i].id, match = s->members[i].match_index;
@@ -30,6 +32,11 @@ void replica_set_disk_free(struct replica *r, uint64_t bytes)
 void replica_set_archived(struct replica *r, uint64_t unix_ms)
 {
     r->archived_ms = unix_ms;
+}
+
+void replica_set_books_in_order(struct replica *r, bool in_order)
+{
+    r->books_in_order = in_order;
 }
 
 struct peer_health replica_health(const struct replica *r)
@@ -85,6 +92,7 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
         s->archived_ms = health.archived_ms > s->archived_ms ? health.archived_ms : s->archived_ms;
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;
+        s->members[i].books_in_order = health.books_in_order;
         s->members[i].has_lag = false;
         for (uint8_t k = 0; k < leader.n_lags; k++) {
             if (leader.lags[k].id == s->members[i].id) {

@@ -123,6 +123,7 @@ struct replica {
     bool short_of_room; /* this node's disk, as the host says */
     bool no_room;       /* leading, and too few voters have room: writes are refused */
     uint64_t disk_free_bytes, archived_ms;
+    bool books_in_order;
     struct peer_word {
         uint64_t peer; /* 0: a free place */
         bool short_of_room;

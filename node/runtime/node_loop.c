@@ -340,6 +340,30 @@ static void end_when_removed(struct node *n)
     node_end_now(n, EXIT_REMOVED);
 }
 
+/* As the leader, this node would pay from its wrong balances, and the intact nodes would stop
+ * because they differ from it. If no voter is intact, stopping would help nobody. */
+static void end_when_books_wrong(struct node *n)
+{
+    struct cluster_status s;
+
+    if (n->verifier.books != BOOKS_WRONG || n->phase == PHASE_ENDED) {
+        return;
+    }
+    replica_status(n->replica, &s);
+    for (uint32_t i = 0; i < s.n_members; i++) {
+        if (s.members[i].books_in_order && s.members[i].role == MEMBER_VOTER &&
+            s.members[i].id != s.node_id) {
+            report(n->reporter, LEVEL_ERROR, "node",
+                   "this node's books are wrong, and another voter's are in order: it exits",
+                   "node=%llu intact_node=%llu remedy=\"replace this node; see "
+                   "docs/operating/membership.md\"",
+                   (unsigned long long)s.node_id, (unsigned long long)s.members[i].id);
+            node_end_now(n, EXIT_REMOVED);
+            return;
+        }
+    }
+}
+
 /* True: there is more to do than fits in one turn. */
 static bool pump_replica(struct node *n)
 {
@@ -394,6 +418,7 @@ static void pump(struct node *n)
     supervisor_feed(&n->supervisor, node_now_ms(n));
     end_when_drained(n);
     end_when_removed(n);
+    end_when_books_wrong(n);
     if (again) {
         uv_async_send(&n->wake);
     }

@@ -108,6 +108,7 @@ int room_look(struct node *n, struct fault *fault)
     replica_set_disk_free(n->replica, n->room.free_bytes);
     replica_set_archived(n->replica, log_server_archived_ms(n->log_server));
     judge(n);
+    replica_set_books_in_order(n->replica, n->verifier.books == BOOKS_IN_ORDER);
     if (n->room.checkpoint_waits && !checkpointer_busy(n->checkpointer) && room_for_checkpoint(n)) {
         checkpointer_start(n->checkpointer, n->machine);
     }

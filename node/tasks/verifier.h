@@ -1,7 +1,7 @@
 /* Runs the verification that a restore or recovery has postponed (node/datadir/unverified.h).
  *
  * It recomputes the books of the last checkpoint on a thread that yields to bets, and then removes
- * the mark or writes the cause into it. The node keeps serving either way. While there is a mark,
+ * the mark or writes the cause into it. The node keeps serving meanwhile. While there is a mark,
  * each start and each installed snapshot begins again from the first record.
  *
  * LMDB reuses no pages meanwhile. So the verification is cancelled once half of the store's free
