@@ -105,6 +105,9 @@ test('beside a shard of 0.4.0, reports work, and their new parameters ask for th
     }
     assert.equal((await report(at, thresholds)).rows.length, 2);
   }
+  // The older shard gets no `partial`, and cannot say which segments it lacks.
+  const partial = await report(home, `${thresholds}&partial=true&exclude_segment=test`);
+  assert.deepEqual([partial.rows.length, partial.warnings], [2, undefined]);
   for (const path of added) assert.equal((await report(home, path)).code, 'upgrade_required', path);
   await restartAs(s2.nodes[0], NEW);
   for (const path of added) assert.ok((await report(home, path)).rows.length > 0, path);
