@@ -409,6 +409,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .reconciler = options->reconciler,
         .vault = options->vault == NULL ? (struct vault){NULL} : *options->vault,
         .log_feed = options->log_feed,
+        .sync_watch = options->sync_watch,
         .keyring = &s->keyring,
     };
     if (options->cluster_id != NULL) {

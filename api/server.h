@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "api/metrics/metrics.h"
 #include "consensus/submit.h"
 #include "api/tls/https.h"
 #include "api/backend/inquirer.h"
@@ -45,6 +46,7 @@ struct api_server_options {
     const struct reports *reports;  /* borrowed. NULL: reports are turned off */
     const struct vault *vault;      /* copied. NULL: no backups and no audits */
     struct log_feed log_feed;       /* all NULL: the log is not served */
+    struct sync_watch sync_watch;   /* all NULL: the main loop is asked */
     struct inquirer inquirer;       /* all NULL: no other member answers */
     struct reporter *reporter;      /* borrowed until stop; or NULL */
 };

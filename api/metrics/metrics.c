@@ -338,16 +338,9 @@ static void write_members(const struct cluster_status *s, struct bytes *out)
 
 static void write_stalls(const struct cluster_status *s, struct bytes *out)
 {
-    metrics_seconds(out, "florin_log_sync_age_seconds", "gauge",
-                    "Age of the oldest unfinished write and sync of the log; 0 if there is none.",
-                    s->sync_age_us);
     metrics_one(out, "florin_stalled", "gauge",
                 "1 while this node has trailed the commit index for 2 s without progress.",
                 s->stalled);
-    metrics_one(out, "florin_behind", "gauge",
-                "1 while this node refuses writes and streams: it is stalled, catching up or "
-                "without a leader.",
-                s->behind);
     metrics_one(out, "florin_slow_handovers_total", "counter",
                 "Times this node gave up leadership because its log trailed its followers'.",
                 s->slow_handovers);
@@ -475,4 +468,15 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
         write_stalls(status, out);
         write_work(status, out);
     }
+}
+
+void metrics_write_health(uint64_t sync_age_us, bool behind, struct bytes *out)
+{
+    metrics_seconds(out, "florin_log_sync_age_seconds", "gauge",
+                    "Age of the oldest unfinished write and sync of the log; 0 if there is none.",
+                    sync_age_us);
+    metrics_one(out, "florin_behind", "gauge",
+                "1 while this node refuses writes and streams: it is stalled, catching up or "
+                "without a leader.",
+                behind);
 }

@@ -28,6 +28,13 @@ void metrics_set_https_end(struct metrics *m, int64_t unix_s);
 void metrics_count_loop_blocked(struct metrics *m, uint64_t duration_us);
 void metrics_set_query_pauses(struct metrics *m, uint64_t total);
 
+/* Tells the age of the oldest unfinished log sync without the main loop, which may be the thread
+ * that hangs in it. Any thread. */
+struct sync_watch {
+    uint64_t (*age_us)(const void *impl);
+    const void *impl;
+};
+
 /* How a route is called in the text. */
 struct metrics_label {
     const char *method;
@@ -38,5 +45,8 @@ struct metrics_label {
  * not tell: then only the counters of requests are written, and florin_up is 0. */
 void metrics_write(const struct metrics *m, const struct metrics_label *labels,
                    const struct cluster_status *status, struct bytes *out);
+
+/* Appends the figures that are known also while the main loop hangs. */
+void metrics_write_health(uint64_t sync_age_us, bool behind, struct bytes *out);
 
 #endif

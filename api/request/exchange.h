@@ -60,6 +60,7 @@ struct api {
     const struct reports *reports;  /* backend/reports.h; NULL: turned off */
     struct vault vault;             /* all NULL: this server has none */
     struct log_feed log_feed;       /* likewise */
+    struct sync_watch sync_watch;   /* all NULL: the main loop is asked */
     uint64_t started_ms; /* Unix ms of the server's start: one process is told from the next */
     const struct keyring *keyring; /* never NULL, but may be empty */
     struct monitor *monitor;       /* NULL if `shards` is */

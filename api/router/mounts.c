@@ -14,6 +14,9 @@
 #include "api/metrics/principals.h"
 #include "api/router/shard_rpc.h"
 
+/* Less than a scraper waits, so that a node whose main loop hangs can still say so. */
+enum { STATUS_TIMEOUT_MS = 3000 };
+
 static int handle_metrics(struct exchange *x);
 
 static const struct route metrics_route = {"GET", "/metrics", .scope = ON_THIS_NODE,
@@ -66,7 +69,8 @@ static int handle_metrics(struct exchange *x)
 {
     struct metrics_label *labels = calloc((size_t)mounts_route_count() + 1, sizeof *labels);
     struct metrics_label *label = labels;
-    struct cluster_status status;
+    const struct sync_watch *sync = &x->api->sync_watch;
+    struct cluster_status status = {0};
 
     if (labels == NULL) {
         return problem_set(&x->problem, PROBLEM_OVERLOADED, "%s", "");
@@ -77,7 +81,10 @@ static int handle_metrics(struct exchange *x)
         }
     }
     x->content_type = "text/plain; version=0.0.4; charset=utf-8";
+    x->timeout_ms = x->timeout_ms < STATUS_TIMEOUT_MS ? x->timeout_ms : STATUS_TIMEOUT_MS;
     metrics_write(x->api->metrics, labels, ask_status(x, &status) == 0 ? &status : NULL, x->out);
+    metrics_write_health(sync->age_us != NULL ? sync->age_us(sync->impl) : status.sync_age_us,
+                         gate_is_behind(x->api->gate, 0), x->out);
     phase_view_write_metrics(x->api->phase, x->out);
     if (x->api->reports != NULL) {
         metrics_write_reports(x->api->reports->status(x->api->reports->impl), x->out);

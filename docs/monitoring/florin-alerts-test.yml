@@ -265,7 +265,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
-              summary: "A log sync of n1 has been running for 15s."
+              summary: "The disk or the main loop of n1 hangs."
+              runbook: "docs/monitoring/README.md#florinslowdisk"
+  # A read or a sync has caught the main loop.
+  - interval: 5s
+    input_series:
+      - {series: 'florin_up{cluster="a",instance="n1"}', values: '1 0x20'}
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: FlorinSlowDisk
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "The disk or the main loop of n1 hangs."
               runbook: "docs/monitoring/README.md#florinslowdisk"
   - interval: 5s
     input_series:
