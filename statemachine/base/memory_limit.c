@@ -37,9 +37,12 @@ uint64_t memory_limit_of_cgroup(const char *mount, const char *group)
     for (int len = (int)strlen(group); len >= 0; len--) {
         if (group[len] == '/' || group[len] == '\0') {
             snprintf(path, sizeof path, "%s%.*s/memory.max", mount, len, group);
-            const uint64_t bytes = limit_in(path);
+            const uint64_t killed_at = limit_in(path);
 
-            lowest = MIN(lowest, bytes);
+            snprintf(path, sizeof path, "%s%.*s/memory.high", mount, len, group);
+            const uint64_t throttled_at = limit_in(path);
+
+            lowest = MIN(lowest, MIN(killed_at, throttled_at));
         }
     }
     return lowest;

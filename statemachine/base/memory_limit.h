@@ -7,8 +7,8 @@
 /* The host's memory, or the limit of the process's container or cgroup (v2). Any thread. */
 uint64_t memory_limit_bytes(void);
 
-/* The lowest limit of the v2 cgroup `group` ("/a/b") and its parents, in the hierarchy that is
- * mounted at `mount`. UINT64_MAX if none has a limit. */
+/* The lowest memory.max or memory.high of the v2 cgroup `group` ("/a/b") and its parents, in the
+ * hierarchy that is mounted at `mount`. UINT64_MAX if none has a limit. */
 uint64_t memory_limit_of_cgroup(const char *mount, const char *group);
 
 #endif

@@ -254,11 +254,11 @@ static void test_stop_and_failure(void **state)
     seen_release(&s);
 }
 
-static void set_limit(const char *cgroup, const char *text)
+static void set_limit(const char *cgroup, const char *kind, const char *text)
 {
     char path[PATH_MAX];
 
-    snprintf(path, sizeof path, "%s/memory.max", cgroup);
+    snprintf(path, sizeof path, "%s/memory.%s", cgroup, kind);
     FILE *file = fopen(path, "w");
 
     assert_non_null(file);
@@ -274,14 +274,18 @@ static void test_parent_cgroup(void **state)
     fixture_folder(mount);
     snprintf(slice, sizeof slice, "%s/slice", mount);
     assert_int_equal(mkdir(slice, 0700), 0);
-    set_limit(slice, "max");
+    set_limit(slice, "max", "max");
     assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), UINT64_MAX);
-    set_limit(mount, "8192");
+    set_limit(mount, "max", "8192");
     assert_int_equal(memory_limit_of_cgroup(mount, "/"), 8192);
     assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), 8192);
-    set_limit(slice, "4096");
+    set_limit(slice, "max", "4096");
     assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), 4096);
     assert_int_equal(memory_limit_of_cgroup(mount, "/slice/service"), 4096);
+    set_limit(slice, "high", "max");
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), 4096);
+    set_limit(mount, "high", "2048");
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice/service"), 2048);
     fixture_remove(slice);
     fixture_remove(mount);
 }
