@@ -4,6 +4,9 @@
  * Guarantees: the watchdog is fed from the loop itself, so a loop that hangs is a node that is
  * restarted; a node that nobody supervises behaves the same and says nothing.
  *
+ * A supervisor other than systemd names a file in FLORIN_HEARTBEAT_FILE. The loop touches that file
+ * every second; before the loop's first turn and after its last, the node has no such file.
+ *
  * Loop thread only. */
 #ifndef FLORIN_SUPERVISOR_H
 #define FLORIN_SUPERVISOR_H
@@ -13,6 +16,7 @@
 struct supervisor {
     uint64_t feed_every_ms; /* 0: no watchdog */
     uint64_t feed_at_ms;
+    const char *heartbeat_file; /* the environment's; or NULL */
 };
 
 /* Reads what the supervisor asked for (NOTIFY_SOCKET, WATCHDOG_USEC), once, at start. */
@@ -30,5 +34,8 @@ void supervisor_feed(struct supervisor *s, uint64_t now_ms);
 uint64_t supervisor_deadline_ms(const struct supervisor *s);
 
 void supervisor_stopping(void);
+
+/* Removes the heartbeat file. */
+void supervisor_loop_ended(const struct supervisor *s);
 
 #endif

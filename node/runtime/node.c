@@ -407,6 +407,7 @@ int node_run(struct node *node)
     crash_watch_begin(&node->binding.crash);
     uv_run(&node->loop, UV_RUN_DEFAULT);
     crash_watch_end(&node->binding.crash);
+    supervisor_loop_ended(&node->supervisor);
     return node->result;
 }
 

@@ -4,10 +4,12 @@
 #include <stddef.h>
 #include <cmocka.h>
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -98,6 +100,29 @@ static void test_no_watchdog_wants_nothing(void **state)
     assert_true(supervisor_deadline_ms(&s) == UINT64_MAX);
 }
 
+static void test_heartbeat_file(void **state)
+{
+    const struct listener *l = *state;
+    const struct timespec long_ago[2] = {{.tv_sec = 1}, {.tv_sec = 1}};
+    struct supervisor s;
+    struct stat file;
+    char path[128];
+
+    snprintf(path, sizeof path, "%s/heartbeat", l->folder);
+    setenv("FLORIN_HEARTBEAT_FILE", path, 1);
+    supervisor_init(&s, 500);
+    assert_int_equal(stat(path, &file), -1);
+    supervisor_feed(&s, 500);
+    assert_int_equal(supervisor_deadline_ms(&s), 1500);
+    assert_int_equal(utimensat(AT_FDCWD, path, long_ago, 0), 0);
+    supervisor_feed(&s, 1500);
+    assert_int_equal(stat(path, &file), 0);
+    assert_true(file.st_mtime > 1);
+    supervisor_loop_ended(&s);
+    assert_int_equal(stat(path, &file), -1);
+    unsetenv("FLORIN_HEARTBEAT_FILE");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -106,6 +131,7 @@ int main(void)
                                         listener_open, listener_close),
         cmocka_unit_test_setup_teardown(test_no_watchdog_wants_nothing, listener_open,
                                         listener_close),
+        cmocka_unit_test_setup_teardown(test_heartbeat_file, listener_open, listener_close),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
