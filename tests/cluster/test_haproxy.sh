@@ -253,4 +253,17 @@ FLORIN_ENDPOINTS=$plain_endpoints
 "$florinctl" ledger --verify >/dev/null || fail "the ledger does not verify"
 found=$("$florinctl" ledger --limit 1000 --json | grep -c '"id": "load-[1-4]-[0-9]*"')
 expect "each bet once" $((4 * per_client)) "$found"
+
+# --- a 503 is not repeated at the same node ----------------------------------------------------
+
+refusals() {
+    curl -fsS --noproxy '*' "http://127.0.0.1:$(florind_port 1)/metrics" |
+        awk '/^florin_http_requests_total.*"\/v1\/bets".*"503"/ { n = $2 } END { print n + 0 }'
+}
+kill -9 "$(node_pid 2)" "$(node_pid 3)"
+wait_for "node 1 has no leader" answers "$(node_port 1)" /readyz 503
+before=$(refusals)
+expect "a bet without a leader" 503 "$(https_bet 2 "$(node_port 1)" refused -H 'Florin-Timeout-Ms: 200')"
+wait_for "node 1 has counted it" eval "[ \$(refusals) -gt $before ]"
+expect "node 1 is asked once" $((before + 1)) "$(refusals)"
 echo "haproxy: all as it should be; under load: $statuses"
