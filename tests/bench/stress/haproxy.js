@@ -27,7 +27,7 @@ function configOf({ cluster, id, port }) {
 }
 
 /**
- * Starts the home shard and its proxies. `targets` reach the first proxy's port for clients.
+ * Starts the home shard and its proxies. The targets of `newClient` reach the first proxy's port for clients.
  * @param {import('./trial.js').Trial} trial
  */
 export async function startBehindProxies(trial) {
@@ -43,8 +43,11 @@ export async function startBehindProxies(trial) {
     cluster.write(`pki/${file}.pem`, Buffer.concat([read(`${file}.key`), read(`${file}.crt`)]));
   }
   const ca = read('ca.crt').toString();
-  const agent = new Agent({ keepAlive: true, secureContext: createSecureContext({ ca }) });
-  trial.defer(() => agent.destroy());
+  const newAgent = (maxSockets) => {
+    const agent = new Agent({ keepAlive: true, maxSockets, secureContext: createSecureContext({ ca }) });
+    trial.defer(() => agent.destroy());
+    return agent;
+  };
   // The first proxy starts last, so that its first checks find the others up.
   for (const node of cluster.nodes.toReversed()) {
     const config = cluster.write(`haproxy${node.id}.cfg`, configOf(node));
@@ -52,11 +55,15 @@ export async function startBehindProxies(trial) {
     trial.defer(() => proxy.kill('SIGKILL'));
     let output = '';
     proxy.stderr.on('data', (text) => (output = (output + text).slice(-2000)));
-    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, agent };
+    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, agent: newAgent(1) };
     await waitFor(`proxy ${node.id}`, async () => proxy.exitCode !== null || (await call(own, '/readyz')) === 200, 20_000);
     assert.equal(proxy.exitCode, null, output);
   }
   const port = cluster.basePort + 21;
-  const targets = CLIENT_ADDRESSES.map((localAddress) => ({ url: `https://127.0.0.1:${port}`, agent, localAddress }));
-  return { cluster, port, ca, targets };
+  /** @param {number} perAddress A small pool keeps one pause from causing a storm of handshakes. */
+  const newClient = (perAddress) => {
+    const agent = newAgent(perAddress);
+    return CLIENT_ADDRESSES.map((localAddress) => ({ url: `https://127.0.0.1:${port}`, agent, localAddress }));
+  };
+  return { port, ca, newClient };
 }

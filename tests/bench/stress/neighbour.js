@@ -106,7 +106,7 @@ function handshakes({ port, ca, connections }, count) {
 async function idle({ port, ca, connections }, count) {
   const ADDRESSES = 20;
   const secureContext = tls.createSecureContext({ ca, maxVersion: 'TLSv1.2' });
-  const until = performance.now() + 30_000;
+  const until = performance.now() + 45_000; // the proxy closes a connection that is idle for 60 s
   const openFrom = async (localAddress) => {
     let session;
     for (let i = 0; i < connections / ADDRESSES && performance.now() < until; i++) {

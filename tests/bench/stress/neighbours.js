@@ -92,6 +92,7 @@ async function history(trial) {
   trial.checkP99(asBeforeMs(trial.healthy));
   trial.check(Object.keys(statuses).join() === '200', `lists: ${listed(statuses)}; the longest took ${inSeconds(longestMs)}`, 'all 200');
   await trial.checkLeaderChanges(0);
+  trial.noteLog(/main loop was blocked|route=\S*transactions/);
 }
 
 /** @param {Trial} trial */
@@ -117,18 +118,17 @@ async function handshakes(trial) {
   const { slowestMs } = await trial.runSick(load);
   trial.check(slowestMs < 200, `the slowest bet: ${inMs(slowestMs)}`, 'under 200 ms');
   trial.note(`the newcomers: ${listed(await stop())}`);
+  trial.noteLog(/TLS handshakes/);
 }
 
 /** @param {Trial} trial */
 async function idleConnections(trial) {
-  const { port, ca, targets } = await startBehindProxies(trial);
-  const [{ agent }] = targets;
-  agent.maxSockets = 2; // for each address: a pool, so that one pause causes no storm of handshakes
-  const load = { ...trial.load([], 50), targets };
+  const { port, ca, newClient } = await startBehindProxies(trial);
+  const load = { ...trial.load([], 50), targets: newClient(2) };
   await trial.runHealthy(load);
-  agent.destroy(); // the measured client returns as a newcomer
+  load.targets[0].agent.destroy();
   const stop = await trial.neighbour('idle', { port, ca, connections: 3000 });
-  await trial.runSick(load);
+  await trial.runSick({ ...load, targets: newClient(2) });
   trial.checkAllServed();
   const counts = await stop();
   trial.check(counts.handshakes === 3000, `the idle connections at the end: ${listed(counts)}`, '3,000 handshakes');

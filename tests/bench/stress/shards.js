@@ -17,11 +17,11 @@ async function addShard({ site }) {
 
 /** @param {Trial} trial */
 async function hungShard(trial) {
-  const { targets } = await startBehindProxies(trial);
+  const { newClient } = await startBehindProxies(trial);
   const shard = await addShard(trial);
-  const load = { ...trial.load([]), targets };
-  const doomed = { ...load, players: REMOTE_PLAYERS };
-  await openLoop(doomed, 1);
+  const load = { ...trial.load([]), targets: newClient(4) };
+  const doomed = { ...load, targets: newClient(Infinity), players: REMOTE_PLAYERS };
+  await openLoop({ ...doomed, rate: 20 }, 2); // fills the placement caches
   await trial.runHealthy(load);
   trial.freeze(shard.nodes);
   const [lost] = await Promise.all([openLoop(doomed, trial.seconds), trial.runSick(load)]);
