@@ -3135,7 +3135,7 @@ paths:
       operationId: getReadiness
       tags: [Monitoring]
       summary: Readiness probe
-      description: Gets 503 from a node that is stalled, catching up or without a leader.
+      description: Gets 503 from a node that is stalled, catching up or without a leader. Without `voter`, the query is ignored.
       x-florin-roles: []
       security: []
       parameters:

@@ -82,7 +82,7 @@ int exchange_check_current(struct exchange *x)
 
     if (gate_is_behind(x->api->gate, x->timeout_ms)) {
         return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
-                           "This node is stalled, catching up or without a leader. This request "
+                           "This node has no leader, or is stalled or catching up. This request "
                            "was not applied, but an earlier one that got 504 may still be applied. "
                            "Retry on another node, with the same id.");
     }
