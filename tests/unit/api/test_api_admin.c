@@ -332,9 +332,9 @@ static void a_full_gate_is_overloaded(void **state)
     rig_post(r, "/v1/wins", WIN);
     assert_problem(r, 503, "overloaded");
     assert_true(rig_header(r, "Retry-After: 1"));
-    r->key = NULL; /* refused before anybody looks at the key: that would take time */
+    r->key = NULL; /* the key comes first: it tells whose turn it is */
     rig_post(r, "/v1/wins", WIN);
-    assert_problem(r, 503, "overloaded");
+    assert_problem(r, 401, "bad_credentials");
     rig_get(r, "/metrics"); /* the counters of requests can still be had */
     assert_status(r, 200);
     assert_non_null(strstr((const char *)r->body.base, "\nflorin_up 0\n"));
