@@ -13,7 +13,8 @@ enum {
      */
     LATE_FACTOR = 4,
     LATE_MIN_MS = 100,
-    PAUSE_ELECTION_TIMEOUTS = 10, /* between two handovers by this node */
+    LATE_MAX_ELECTION_TIMEOUTS = 4, /* after the commit, which may have waited for an absent node */
+    PAUSE_ELECTION_TIMEOUTS = 10,   /* between two handovers by this node */
 };
 
 /* The other voter that is connected and has stored the most; 0 if there is no other voter. */
@@ -76,8 +77,10 @@ static uint64_t late_ms(const struct driver *d)
     if (oldest == NULL || d->commit <= d->raft.last_stored) {
         return 0;
     }
-    uint64_t due_ms =
-        oldest->appended_ms + MAX(LATE_MIN_MS, LATE_FACTOR * d->own_disk.commit_took_ms);
+    uint64_t took_ms = d->own_disk.commit_took_ms;
+    uint64_t most_ms =
+        took_ms + (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
+    uint64_t due_ms = oldest->appended_ms + MAX(LATE_MIN_MS, MIN(LATE_FACTOR * took_ms, most_ms));
 
     return d->now_ms > due_ms ? d->now_ms - due_ms : 0;
 }

@@ -78,6 +78,8 @@ enum { STANDING_MARKS = 16 };
 /* Times are on the replica's monotonic clock. */
 struct standing {
     uint64_t heard_ms;          /* when a leader was last heard, or the start */
+    uint64_t judged_ms;         /* the last look */
+    uint64_t fresh_from_ms;     /* what was heard earlier may have waited while the loop was away */
     uint64_t current_until_ms;  /* the state counts as current until then; 0: it never has */
     uint64_t catch_up_until_ms; /* as in gate_view */
     uint64_t term;              /* of the marks */

@@ -13,6 +13,7 @@ enum {
     STALL_MS = 2000,
     PATIENCE_ELECTION_TIMEOUTS = 3, /* an election ends within two */
     MARK_EVERY_MS = 250,
+    DRAIN_MS = 500,     /* to read the old messages that have waited for a frozen loop */
     CATCH_UP_MS = 1000, /* how long writes wait for a node that has found a leader again */
 };
 
@@ -26,7 +27,8 @@ void replica_standing_init(struct replica *r)
 {
     uint64_t now = replica_now_ms(r);
 
-    r->standing = (struct standing){.heard_ms = now, .catch_up_until_ms = now + patience_ms(r)};
+    r->standing = (struct standing){
+        .heard_ms = now, .judged_ms = now, .catch_up_until_ms = now + patience_ms(r)};
 }
 
 bool replica_lacks_leader(const struct replica *r)
@@ -99,8 +101,14 @@ void replica_judge_standing(struct replica *r)
     struct standing *s = &r->standing;
     struct commit_news news = {0};
     bool has_leader = driver_commit_news(r->driver, &news);
+    uint64_t now = replica_now_ms(r);
 
-    if (has_leader) {
+    if (now >= s->judged_ms + patience_ms(r)) {
+        s->fresh_from_ms = now + DRAIN_MS;
+        s->catch_up_until_ms = s->fresh_from_ms + CATCH_UP_MS;
+    }
+    s->judged_ms = now;
+    if (has_leader && (news.as_of_ms >= s->fresh_from_ms || news.sole_voter)) {
         if (news.as_of_ms >= s->heard_ms + patience_ms(r)) {
             s->catch_up_until_ms = news.as_of_ms + CATCH_UP_MS;
         }

@@ -94,6 +94,7 @@ static void test_a_leader_hands_over_only_when_that_helps(void **state)
     } cases[] = {
         {{NEVER, 0, 0}, 1000, 1200},       /* its disk hangs */
         {{900, 0, 0}, 1000, 2000},         /* ... or is slow */
+        {{NEVER, 0, 5000}, 9900, 10200},   /* ... while a follower is away for a while */
         {{50, 0, 0}, NEVER, NEVER},        /* ... but not slow enough to matter */
         {{900, 500, 500}, NEVER, NEVER},   /* all are slow */
         {{NEVER, 0, NEVER}, NEVER, NEVER}, /* no majority is healthy */
@@ -255,6 +256,22 @@ static void test_a_loop_that_hangs_is_behind_unless_it_is_the_only_voter(void **
     assert_false(gate_is_behind(alone->gate, 0));
     host_free(follower);
     host_free(alone);
+}
+
+static void test_a_thawed_node_does_not_believe_the_heartbeats_that_waited(void **state)
+{
+    struct host *h = current_follower();
+
+    (void)state;
+    h->now_ms += 60000;
+    hear(h, 1, 1, false);
+    assert_true(gate_is_behind(h->gate, 0));
+    h->now_ms += 500;
+    host_pump(h);
+    assert_true(gate_is_behind(h->gate, 0));
+    hear(h, 1, 1, false);
+    assert_false(gate_is_behind(h->gate, 0));
+    host_free(h);
 }
 
 static void expect(struct ticket *t, enum ticket_result result)
@@ -426,6 +443,7 @@ int main(void)
         cmocka_unit_test(test_a_follower_that_progresses_too_slowly_is_behind),
         cmocka_unit_test(test_a_new_leaders_commit_index_is_not_believed),
         cmocka_unit_test(test_a_loop_that_hangs_is_behind_unless_it_is_the_only_voter),
+        cmocka_unit_test(test_a_thawed_node_does_not_believe_the_heartbeats_that_waited),
         cmocka_unit_test(test_an_election_is_waited_out_but_no_longer),
         cmocka_unit_test(test_principals_take_turns_in_each_entry),
         cmocka_unit_test(test_a_forwarded_ticket_keeps_its_principal),
