@@ -986,6 +986,8 @@ paths:
       summary: Release a held win
       description: |
         Makes a held win or adjustment available. Any other transaction returns 409 `win_not_held`.
+        If its round has a settle, `missing_win` says that the two are the same money. Without it the player keeps
+        both, and the release is listed as `win_with_settle`. `missing_win` without a settle returns 409 `no_settle`.
       x-florin-roles: [platform]
       x-florin-scopes: [disputes]
       requestBody:
@@ -1169,7 +1171,7 @@ paths:
         From feature level 4 the hold never expires after such an attempt, or one that awaits approval.
         Repeating the request returns the original
         result, which is also how to resolve a timeout. A cancelled or expired hold returns 409
-        `hold_closed`; if the money was paid out anyway, reserve and confirm it under a new id. The
+        `hold_closed`. Pay out only after a 200, or report a payout that has already left with `paid`. The
         response's `id` is the withdrawal's id plus `:confirm` (or `:cancel`), so it can exceed the
         length limit of ids. A gateway with `ids_scope` set to `player` must send `player`.
       x-florin-roles: [platform, gateway]
@@ -1196,7 +1198,7 @@ paths:
       operationId: cancelWithdrawal
       tags: [Payments]
       summary: Cancel a withdrawal
-      description: It returns 409 `confirmation_waiting` while a confirmation awaits approval (feature level 4), and without `not_paid` once another principal's confirmation has been refused (feature level 5).
+      description: It returns 409 `confirmation_waiting` while a confirmation awaits approval (feature level 4), and without `not_paid` once another principal's confirmation has been refused (feature level 5). From feature level 6 everyone needs `not_paid` once two principals have tried to confirm, and a cancellation after any such attempt is listed as `withdrawal_in_doubt`.
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
       requestBody:
@@ -1206,6 +1208,34 @@ paths:
       responses:
         "200":
           description: The hold was released.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/withdrawals/{id}/return:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: The withdrawal id.
+        schema: {$ref: "#/components/schemas/LongId"}
+    post:
+      operationId: returnWithdrawal
+      tags: [Payments]
+      summary: Book a payout that has come back
+      description: |
+        Credits all or part of a confirmed withdrawal, whoever reported it. The `id` in the body is one of the
+        gateway's ids, whoever sends it. An unconfirmed withdrawal returns 409 `not_paid_out`, and returns above
+        the confirmed amount 422 `exceeds_payout`. Neither is recorded. Feature level 6.
+      x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/WithdrawalReturn"}}
+      responses:
+        "200":
+          description: A transaction of type `withdrawal_return`. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
         "202": {$ref: "#/components/responses/Pending"}
@@ -1344,7 +1374,7 @@ paths:
         - {name: campaign, in: query, schema: {type: string}, description: "A filter for bonuses."}
         - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
-        - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions, such as `stuck_round`."}
+        - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions: one kind, such as `stuck_round`, or several with commas."}
         - {name: stuck_after_s, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
         - {name: measure, in: query, schema: {type: string, enum: [deposits, net_deposits, withdrawals, loss]}, description: "Required for thresholds: what is added up."}
         - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
@@ -3480,7 +3510,7 @@ components:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,64}$"
       example: goodwill
-      description: Gives a correction its own account in the journal. Feature level 3.
+      description: Gives a correction its own account in the journal. Feature level 3. From feature level 6, Florin gives one to a release beside a settle (`missing_win`, `another_win`) and to an irregular end of a withdrawal (`paid_under_lock`, `paid_after_expiry`, `paid_after_cancel`, `in_doubt`).
     PlayerCreate:
       type: object
       additionalProperties: false
@@ -3650,6 +3680,18 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
+        paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
+        reason: {$ref: "#/components/schemas/Reason"}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+    WithdrawalReturn:
+      type: object
+      additionalProperties: false
+      required: [id, amount]
+      properties:
+        id: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The gateway's id of the return. It must differ from the withdrawal's."}
+        amount: {$ref: "#/components/schemas/Amount"}
+        player: {$ref: "#/components/schemas/LongId"}
+        gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways use the withdrawal's id."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     WithdrawalCancel:
@@ -3708,6 +3750,8 @@ components:
       properties:
         provider: {$ref: "#/components/schemas/Id"}
         player: {$ref: "#/components/schemas/LongId"}
+        missing_win: {type: boolean, description: "It is the win that the settle of its round has paid in advance. That settle is voided in the same step. Feature level 6."}
+        if_seq: {allOf: [{$ref: "#/components/schemas/IfSeq"}], description: "Only with `missing_win`."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     TransactionVoid:
@@ -4099,7 +4143,7 @@ components:
       required: [id, type, player, currency, amount, balance, seq, at, replayed]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -4154,7 +4198,7 @@ components:
       required: [id, type, outcome]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, transaction]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, transaction]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -4482,7 +4526,7 @@ components:
       required: [id, type, currency, amount, balance, seq, at, replayed, outcome, hash, prev_hash, previous, debit, credit, provider, postings]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -5218,6 +5262,7 @@ components:
             debit: {type: string, description: "The account that pays, if all of its entries agree."}
             credit: {type: string}
             not_paid: {type: boolean, description: "A cancellation states this against a refused confirmation."}
+            missing_win: {type: boolean, description: "A release also voids the settle of its round."}
             paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
             currency: {type: string, description: "This and the next two describe the grant of a bonus."}
             bonus_amount: {$ref: "#/components/schemas/Amount"}
@@ -5427,7 +5472,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
+        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.withdrawal_return, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
         timestamp: {$ref: "#/components/schemas/Time"}
         data: {$ref: "#/components/schemas/Entry"}
     PlayerEvent:
@@ -6154,6 +6199,9 @@ components:
         - cluster_closed
         - compliance_lock
         - confirmation_waiting
+        - not_paid_out
+        - exceeds_payout
+        - no_settle
         - currency_mismatch
         - currency_not_allowed
         - deferred

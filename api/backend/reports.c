@@ -54,19 +54,31 @@ const char *exception_kind_name(enum exception_kind kind)
         [EXCEPTION_UNMATCHED_WIN] = "unmatched_win",
         [EXCEPTION_WIN_AFTER_FINAL] = "win_after_final",
         [EXCEPTION_WIN_FORFEITED] = "win_forfeited",
+        [EXCEPTION_WIN_WITH_SETTLE] = "win_with_settle",
+        [EXCEPTION_WITHDRAWAL_FORCED] = "withdrawal_forced",
+        [EXCEPTION_WITHDRAWAL_IN_DOUBT] = "withdrawal_in_doubt",
     };
 
     return kind < EXCEPTION_KINDS ? names[kind] : "";
 }
 
-enum exception_kind exception_kind_parse(struct slice name)
+unsigned exception_kinds_parse(struct slice names)
 {
-    enum exception_kind kind = 0;
+    unsigned kinds = names.len == 0 ? ~0U : 0;
 
-    while (kind < EXCEPTION_KINDS && !slice_is(name, exception_kind_name(kind))) {
-        kind++;
+    while (names.len > 0) {
+        const struct slice name = slice_cut(&names, ',');
+        enum exception_kind kind = 0;
+
+        while (kind < EXCEPTION_KINDS && !slice_is(name, exception_kind_name(kind))) {
+            kind++;
+        }
+        if (kind == EXCEPTION_KINDS) {
+            return 0;
+        }
+        kinds |= REPORT_BIT(kind);
     }
-    return kind;
+    return kinds;
 }
 
 bool reports_find_players(const struct reports *reports, const struct player_query *query,

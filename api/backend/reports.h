@@ -53,12 +53,15 @@ enum exception_kind {
     EXCEPTION_UNMATCHED_WIN,
     EXCEPTION_WIN_AFTER_FINAL,
     EXCEPTION_WIN_FORFEITED,
+    EXCEPTION_WIN_WITH_SETTLE,
+    EXCEPTION_WITHDRAWAL_FORCED,
+    EXCEPTION_WITHDRAWAL_IN_DOUBT,
     EXCEPTION_KINDS,
 };
 
 const char *exception_kind_name(enum exception_kind kind);
-/* EXCEPTION_KINDS if the name is unknown. */
-enum exception_kind exception_kind_parse(struct slice name);
+/* The REPORT_BITs of a comma-separated list of names. All if it is empty; 0 if one is unknown. */
+unsigned exception_kinds_parse(struct slice names);
 
 struct report_query {
     enum report_type type;

@@ -49,14 +49,16 @@ static const struct body bodies[] = {
         BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL), MAY(reason, REASON)),
     [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
                               MAY(no_expiry, BOOL), MAY(resent, BOOL), MAY(reason, REASON)),
-    [COMMAND_WITHDRAW_CONFIRM] = BODY(ENDS_PAYMENT, MAY(amount, AMOUNT)),
+    [COMMAND_WITHDRAW_CONFIRM] = BODY(ENDS_PAYMENT, MAY(amount, AMOUNT), MAY(paid, BOOL)),
     [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT, MAY(not_paid, BOOL)),
+    [COMMAND_WITHDRAW_RETURN] = BODY(NEEDS(id, LONG_ID), NEEDS(amount, AMOUNT), ENDS_PAYMENT),
     [COMMAND_CHARGEBACK] = BODY(TAKES_BACK),
     [COMMAND_REFUND] = BODY(TAKES_BACK),
     [COMMAND_REVERSAL] = BODY(ENDS_PAYMENT),
     [COMMAND_CORRECTION] = BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON),
                                 MAY(category, ID), MAY(dry_run, BOOL)),
-    [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON)),
+    [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON),
+                                 MAY(missing_win, BOOL), IF_SEQ),
     [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
     [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ),
     [COMMAND_SETTLE] = BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT),
@@ -96,6 +98,14 @@ static int check_money(const struct command *c, const struct caller *who, struct
     }
     if (c->not_paid && c->reason.len == 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "not_paid: requires the field reason");
+    }
+    if (c->paid && rights_are_staff(&who->rights)) {
+        return problem_set(problem, PROBLEM_FORBIDDEN,
+                           "A person's key cannot send `paid`. Confirm without it, or have the "
+                           "gateway or the back end report the payout.");
+    }
+    if (c->type == COMMAND_WIN_RELEASE && c->if_seq != 0 && !c->missing_win) {
+        return problem_set(problem, PROBLEM_MALFORMED, "if_seq: requires missing_win");
     }
     if (c->close_round && c->round.len == 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "close_round: requires the field round");

@@ -33,7 +33,7 @@ int handle_money(struct exchange *x)
     }
     if (spec->acts_on_round) {
         c.round = slice_of(x->ids[0]);
-    } else if (spec->id_suffix != NULL) {
+    } else if (spec->id_suffix != NULL || type == COMMAND_WITHDRAW_RETURN) {
         c.original = slice_of(x->ids[0]);
     }
     if (spec->needs_backfill && listing_await_backfill(x, c.player) != 0) {

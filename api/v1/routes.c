@@ -88,6 +88,8 @@ static const struct route routes[] = {
      MONEY(WITHDRAW_CONFIRM), .needs = SCOPE_PAYMENTS},
     {"POST", "/v1/withdrawals/{id}/cancel", PLATFORM | GATEWAY, BODY_OPTIONAL, ON_OWNER,
      MONEY(WITHDRAW_CANCEL), .needs = SCOPE_PAYMENTS},
+    {"POST", "/v1/withdrawals/{id}/return", PLATFORM | GATEWAY, BODY_REQUIRED, ON_OWNER,
+     MONEY(WITHDRAW_RETURN), .needs = SCOPE_PAYMENTS},
     {"POST", "/v1/chargebacks", PLATFORM | GATEWAY, BODY_REQUIRED, ON_OWNER, MONEY(CHARGEBACK),
      .needs = SCOPE_PAYMENTS},
     {"POST", "/v1/chargebacks/{id}/reverse", PLATFORM | GATEWAY, BODY_OPTIONAL, ON_OWNER,

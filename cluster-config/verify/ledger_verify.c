@@ -358,8 +358,7 @@ static void remember_id(struct ledger_verifier *v, const struct record *r)
     /* A withdrawal ends once, in a namespace of its own: a client may well call a bet "w:confirm".
      * An end that was refused (the gateway's balance has no room) ended nothing, and stands apart.
      */
-    bool end = r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL;
-    bool ended = end && r->verdict == VERDICT_APPLIED;
+    bool ended = record_ends_withdrawal(r);
     struct slice id = ended ? r->original : r->id;
     const struct node *ids = find_ids(v, r->principal);
     crypto_generichash_state state;

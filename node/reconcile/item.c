@@ -20,7 +20,8 @@ static const struct {
     [ITEM_REFUND] = {"refund", -1, "", "refund"},
     [ITEM_CHARGEBACK] = {"chargeback", -1, "", "chargeback|dispute"},
     [ITEM_REVERSAL] = {"reversal", 1, "",
-                       "reversal|chargeback reversal|dispute reversal|refund failure"},
+                       "reversal|chargeback reversal|dispute reversal|refund failure|withdrawal "
+                       "return|payout return"},
     [ITEM_UNCAPTURED] = {"uncaptured", -1, "",
                          "uncaptured|partial capture reversal|charge failure"},
     [ITEM_ROUND] = {"round", 0, "", ""},

@@ -149,7 +149,7 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     if (r->type == COMMAND_UNALLOCATED) {
         return unallocated_item(run, r, item, id);
     }
-    if (item->type == ITEM_WITHDRAWAL || item->type == ITEM_REVERSAL ||
+    if (item->type == ITEM_WITHDRAWAL || r->type == COMMAND_REVERSAL ||
         (original_ids && item->type != ITEM_DEPOSIT)) {
         *id = r->original;
     }

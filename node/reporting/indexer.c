@@ -76,7 +76,9 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
         account_format(account, house);
         class = house;
         /* The correction that empties a stray has no category, and must cancel the copy. */
-        detail = e->record->adopted ? detail : e->record->category;
+        if (e->record->type == COMMAND_CORRECTION && !e->record->adopted) {
+            detail = e->record->category;
+        }
     }
     const struct series_key key = series_of(e, SERIES_ACCOUNT, slice_of(class), detail);
     struct sums change;
@@ -275,6 +277,22 @@ static void track_settle(struct effect *e)
     }
 }
 
+/* The rules mark these by a category. */
+static void track_doubts(struct effect *e)
+{
+    const struct record *r = e->record;
+    const bool confirms = r->type == COMMAND_WITHDRAW_CONFIRM;
+
+    if (record_is(r, CATEGORY_ANOTHER_WIN)) {
+        flag(e, EXCEPTION_WIN_WITH_SETTLE, r->requested_minor);
+    } else if (record_is(r, CATEGORY_IN_DOUBT)) {
+        flag(e, EXCEPTION_WITHDRAWAL_IN_DOUBT,
+             e->context->freed_minor - (confirms ? r->requested_minor : 0));
+    } else if (confirms && r->category.len > 0) {
+        flag(e, EXCEPTION_WITHDRAWAL_FORCED, r->requested_minor);
+    }
+}
+
 static void track_bonus(struct effect *e)
 {
     const struct record *r = e->record;
@@ -323,6 +341,7 @@ static void add_applied(struct effect *e)
     }
     track_holds(e);
     track_settle(e);
+    track_doubts(e);
     if (r->bonus.id.len > 0) {
         track_bonus(e);
     }

@@ -47,6 +47,12 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
                             &(struct sums){.of[SUM_AMOUNT] = exception->amount_minor});
 }
 
+static bool is_double_payment(enum exception_kind kind)
+{
+    return kind == EXCEPTION_WIN_AFTER_FINAL || kind == EXCEPTION_WIN_WITH_SETTLE ||
+           kind == EXCEPTION_WITHDRAWAL_IN_DOUBT;
+}
+
 /* A round can be closed and a hold kept without an entry, so the current state has the last word.
  */
 static bool visit_entry(void *context, const struct feed_entry *entry)
@@ -59,7 +65,7 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
     if (!report_query_has_segment(listing->query, entry->context.segment) ||
         (player.len > 0 && !slice_equal(player, entry->record.player)) ||
         (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry)) ||
-        (exception->kind == EXCEPTION_WIN_AFTER_FINAL && !entry->context.is_paid_twice)) {
+        (is_double_payment(exception->kind) && !entry->context.is_paid_twice)) {
         return true;
     }
     if (exception->kind != EXCEPTION_STUCK_ROUND ||
@@ -129,8 +135,7 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
 {
     struct listing listing = {.source = source, .query = query, .table = table, .fault = fault};
     struct exception_range range = range_of(query, table->after);
-    struct slice kind = query->filters[BY_KIND];
-    unsigned kinds = kind.len > 0 ? REPORT_BIT(exception_kind_parse(kind)) : ~0U;
+    const unsigned kinds = exception_kinds_parse(query->filters[BY_KIND]);
 
     if (kinds != REPORT_BIT(EXCEPTION_STUCK_ROUND)) {
         exception_scan(db, range, kinds, visit, &listing);

@@ -70,6 +70,8 @@ static struct words words_of(const struct feed_entry *entry)
         [COMMAND_WITHDRAW_CONFIRM] = {"withdrawal", "Withdrawal paid to you"},
         [COMMAND_WITHDRAW_CANCEL] = {"withdrawal_return",
                                      "Withdrawal cancelled: back in your cash"},
+        [COMMAND_WITHDRAW_RETURN] = {"withdrawal",
+                                     "Payout returned by the bank: back in your cash"},
         [COMMAND_REFUND] = {"refund", "Deposit refunded to you"},
         [COMMAND_CHARGEBACK] = {"chargeback", "Deposit taken back by your bank (chargeback)"},
         [COMMAND_CORRECTION] = {"correction", "Correction by the operator"},

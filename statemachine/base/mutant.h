@@ -60,6 +60,9 @@ enum mutant {
     MUTANT_FORGET_USAGE,     /* each operation has the whole allowance */
     MUTANT_KEEP_SPLIT,       /* a win stays cash when the cash stake that earned it is returned */
     MUTANT_SKIP_CAP,         /* a converted bonus pays its whole value, above max_conversion */
+    MUTANT_PASS_SETTLE,      /* a win that names no bet is paid in full beside a settle */
+    MUTANT_IGNORE_PAID,      /* a lock stops a confirmation that says `paid` */
+    MUTANT_HIDE_CANCEL,      /* a cancellation after a refused confirmation is not listed */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -186,7 +186,8 @@ static int describe_freed(const struct state *s, const struct record *subject,
     const struct record *r = &entry->record;
     struct transaction row = {0};
 
-    if (subject == r || !(subject->held || subject->type == COMMAND_WITHDRAW)) {
+    if (subject == r || !(subject->held || subject->type == COMMAND_WITHDRAW) ||
+        record_is(r, CATEGORY_PAID_AFTER_CANCEL)) {
         return 0;
     }
     if (r->type != COMMAND_ROLLBACK) {
@@ -236,6 +237,55 @@ static int describe_win_after_final(const struct state *s, struct feed_entry *en
     return 0;
 }
 
+/* The doubt ends with the win's reversal, or with the void of the round's settle. */
+static int describe_another_win(const struct state *s, const struct record *win,
+                                struct feed_entry *entry, struct fault *fault)
+{
+    struct transaction row = {0};
+    struct round round = {0};
+
+    if (state_transaction_of(s, win, &row, fault) < 0 ||
+        (win->round.len > 0 &&
+         state_round(s, win->principal, win->player, win->round, &round, fault) < 0)) {
+        return -1;
+    }
+    const struct provisional *p = &round.provisional;
+    const bool is_voided = p->seq > entry->record.seq || (p->seq != 0 && p->amount_minor == 0);
+
+    entry->context.is_paid_twice = row.rolled_by == 0 && !is_voided;
+    return 0;
+}
+
+/* The doubt about a cancellation ends once the payout is booked after all. */
+static int describe_doubtful_end(const struct state *s, struct feed_entry *entry,
+                                 struct fault *fault)
+{
+    const struct record *r = &entry->record;
+    struct id_space ids;
+    struct hold hold = {0};
+
+    if (state_id_space(s, r->principal, r->player, &ids, fault) != 0 ||
+        state_hold(s, ids, r->original, &hold, fault) < 0) {
+        return -1;
+    }
+    entry->context.is_paid_twice = hold.closed_by == r->seq;
+    return 0;
+}
+
+/* For an entry that may have given the player some money a second time: whether that is still so.
+ */
+static int describe_double_payment(const struct state *s, const struct record *subject,
+                                   struct feed_entry *entry, struct fault *fault)
+{
+    if (record_is(&entry->record, CATEGORY_ANOTHER_WIN)) {
+        return describe_another_win(s, subject, entry, fault);
+    }
+    if (record_is(&entry->record, CATEGORY_IN_DOUBT)) {
+        return describe_doubtful_end(s, entry, fault);
+    }
+    return describe_win_after_final(s, entry, fault);
+}
+
 static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_entry *entry,
                       struct fault *fault)
 {
@@ -258,7 +308,7 @@ static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_ent
     };
     if (describe_play(w, subject, entry, fault) != 0 || describe_final(s, entry, fault) != 0 ||
         describe_freed(s, subject, entry, fault) != 0 ||
-        describe_win_after_final(s, entry, fault) != 0 ||
+        describe_double_payment(s, subject, entry, fault) != 0 ||
         feed_window_segment(w, &entry->record, &entry->context.segment, fault) != 0) {
         return -1;
     }

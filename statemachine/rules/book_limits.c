@@ -83,6 +83,8 @@ static void count_payment(struct money *m, int64_t spent_minor)
     const struct record *r = &m->record, *original = &m->original.record;
     unsigned periods = periods_of_record(m, &m->transaction);
     bool pays_out = r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_REFUND;
+    bool comes_back = r->type == COMMAND_WITHDRAW_RETURN ||
+                      (r->type == COMMAND_REVERSAL && original->type == COMMAND_REFUND);
 
     use(m, m->effect, periods, spent_minor);
     if (pays_out && !mode_counts_payout(m->state)) {
@@ -90,8 +92,7 @@ static void count_payment(struct money *m, int64_t spent_minor)
     } else if (pays_out && !is_legacy(m->state, LEGACY_NO_NET_DEPOSITS)) {
         purse_pay_out(&m->purse, undoes_deposit(m) ? periods_of_original(m) : periods,
                       r->requested_minor);
-    } else if (r->type == COMMAND_REVERSAL && original->type == COMMAND_REFUND &&
-               !was_legacy(m->state, original->seq, LEGACY_NO_NET_DEPOSITS)) {
+    } else if (comes_back && !was_legacy(m->state, original->seq, LEGACY_NO_NET_DEPOSITS)) {
         purse_pay_out(&m->purse, periods_of_original(m), -r->requested_minor);
     }
 }

@@ -104,7 +104,10 @@ static unsigned compare(const struct money *m, const struct entry_ref *first)
     const struct command *c = m->command;
     const struct record *r = &first->record;
 
-    if (m->spec->id_suffix != NULL) { /* only a confirmation has content: its amount */
+    if (c->missing_win && !record_is(r, CATEGORY_MISSING_WIN)) {
+        return CONFLICT_CATEGORY;
+    }
+    if (m->spec->id_suffix != NULL) { /* otherwise only a confirmation has content: its amount */
         return c->type != COMMAND_WITHDRAW_CONFIRM || same_payout(m, r) ? 0 : CONFLICT_AMOUNT;
     }
     /* A record with another id is the first item of an atomic call. */

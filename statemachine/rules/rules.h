@@ -33,7 +33,7 @@ struct decision {
 struct step_options {
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
     bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
-    bool may_overdraw;      /* a fee: not all of its command's credits have become available */
+    bool may_overdraw;      /* a fee or void: a credit that covers it is not available yet */
     bool needs_review;      /* a credit: it is held whatever its size */
     bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
     bool is_only_win;       /* that its round may have */
@@ -82,6 +82,7 @@ rule_fn *rule_for_adoption(enum command_type type);
 rule_fn rules_money;
 rule_fn rules_atomic;
 rule_fn rules_hold_end;
+rule_fn rules_return;
 rule_fn rules_round_close;
 rule_fn rules_reversal;
 rule_fn rules_win_release;
@@ -122,6 +123,9 @@ void rules_money_refuse(struct state *s, const struct command *c, const struct r
                         struct decision *d);
 /* If c is a confirmation, it has got `verdict` and not succeeded: its hold then never expires. */
 void rules_keep_hold(struct state *s, const struct command *c, enum verdict verdict);
+/* The attempts to confirm the withdrawal that c would cancel. An approval
+ * keeps this as its operation's if_seq, so that a further attempt makes it stale. */
+uint64_t rules_count_attempts(struct state *s, const struct command *c);
 /* Closes c's round by the newest record. */
 void rules_round_end(struct state *s, const struct command *c);
 /* Whether the round may have been closed right after record `seq`. */

@@ -171,6 +171,10 @@ static void reverse(struct money *m, struct decision *d)
         d->verdict = VERDICT_INVALID_STATE;
         return;
     }
+    if (m->original.record.type == COMMAND_WITHDRAW_RETURN) {
+        d->verdict = VERDICT_INVALID_STATE;
+        return;
+    }
     if (t->seq != 0 && t->deposit_seq == 0) { /* it took nothing back */
         if (!hook_reverse_nothing(m, d)) {
             d->verdict = VERDICT_INVALID_STATE;

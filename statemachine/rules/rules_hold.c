@@ -5,7 +5,13 @@
  * ledger's clock needs no record and no timer: whoever looks compares the clock.
  *
  * Once anyone has tried to confirm a withdrawal, the money may have left. Its hold is then kept: it
- * never expires, and anyone else cancels it only by stating that it was not paid. */
+ * never expires, and anyone else cancels it only by stating that it was not paid. The record that
+ * frees such money has a category, by which reports list it.
+ *
+ * A confirmation with `paid` is no request but a report: it is booked whatever has become of the
+ * hold or the player, and is listed if it would otherwise have been refused. */
+#include <sys/param.h>
+
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
@@ -92,12 +98,14 @@ static enum verdict part(const struct money *m, int64_t *minor)
     return VERDICT_APPLIED;
 }
 
-/* The amount of a hold that has expired is available again, and may have been spent. */
-static void pay_out(struct money *m, bool expired, enum verdict *verdict)
+/* The amount of a hold that has ended is available again, and may have been spent. */
+static void pay_out(struct money *m, bool has_ended, enum verdict *verdict)
 {
     struct record *r = &m->record;
 
-    if (expired) {
+    if (has_ended && m->command->paid) {
+        money_transfer(m, SHORTFALL_DEBT, verdict);
+    } else if (has_ended) {
         m->waived = VERDICT_HOLD_CLOSED;
         money_transfer(m, SHORTFALL_REJECT, verdict);
     } else {
@@ -108,6 +116,17 @@ static void pay_out(struct money *m, bool expired, enum verdict *verdict)
 
 /* If the attempt was made below level 5, its sender is unknown. The gateway knows if it has paid.
  */
+static struct slice confirmer_of(const struct hold *h)
+{
+    return h->attempt.principal.len > 0 ? h->attempt.principal : h->gateway;
+}
+
+/* The most that anyone has tried to confirm. Below level 6 the amount was not kept. */
+static int64_t tried_minor(const struct hold *h)
+{
+    return h->is_kept && h->attempts.count == 0 ? h->amount_minor : h->attempts.largest_minor;
+}
+
 static bool may_cancel(const struct money *m, const struct hold *h)
 {
     const struct command *c = m->command;
@@ -120,37 +139,88 @@ static bool may_cancel(const struct money *m, const struct hold *h)
         return true;
     }
     return (c->not_paid && c->reason.len > 0) ||
-           slice_equal(c->principal,
-                       h->attempt.principal.len > 0 ? h->attempt.principal : h->gateway);
+           (!h->attempts.by_several && slice_equal(c->principal, confirmer_of(h)));
+}
+
+static bool has_expired(const struct money *m, const struct hold *h)
+{
+    return h->expires_at_ms <= m->state->clock_ms;
+}
+
+static bool is_locked(const struct money *m)
+{
+    return m->player.frozen || m->player.withdrawals_locked;
+}
+
+/* The checks of a confirmation without `paid`, and of a cancellation. */
+static enum verdict check_request(const struct money *m, const struct hold *h)
+{
+    const bool is_exempt = mode_is_exempt(m->state);
+
+    /* A hold may have expired only because its end was lost in a restore. */
+    if (h->closed_by != 0 || (has_expired(m, h) && !state_is_reopening(m->state) && !is_exempt)) {
+        return VERDICT_HOLD_CLOSED;
+    }
+    if (is_exempt) {
+        return VERDICT_APPLIED;
+    }
+    if (m->record.type == COMMAND_WITHDRAW_CONFIRM) {
+        return m->player.frozen ? VERDICT_PLAYER_FROZEN
+               : is_locked(m)   ? VERDICT_WITHDRAWALS_LOCKED
+                                : VERDICT_APPLIED;
+    }
+    if (m->state->approved != NULL && m->command->if_seq != h->attempts.count) {
+        return VERDICT_APPROVAL_STALE;
+    }
+    return may_cancel(m, h) ? VERDICT_APPLIED : VERDICT_CONFIRMATION_WAITING;
+}
+
+/* Why reports must list the end of the hold; or "". */
+static const char *category_of_end(const struct money *m, const struct hold *h)
+{
+    const struct record *r = &m->record;
+    const bool paid = m->command->paid;
+    const int64_t confirmed_minor = r->type == COMMAND_WITHDRAW_CONFIRM ? r->requested_minor : 0;
+
+    if (is_legacy(m->state, LEGACY_UNLISTED_CANCELS)) {
+        return "";
+    }
+    if (h->closed_by != 0) {
+        assert(paid); /* and it was cancelled: a second confirmation is a replay */
+        return CATEGORY_PAID_AFTER_CANCEL;
+    }
+    if (paid && has_expired(m, h)) {
+        return CATEGORY_PAID_AFTER_EXPIRY;
+    }
+    if (paid && is_locked(m)) {
+        return CATEGORY_PAID_UNDER_LOCK;
+    }
+    return confirmed_minor < tried_minor(h) && !MUTANT(m->state, MUTANT_HIDE_CANCEL)
+               ? CATEGORY_IN_DOUBT
+               : "";
 }
 
 static void end_hold(struct money *m, struct hold *h, struct decision *d)
 {
     struct record *r = &m->record;
     enum verdict verdict = part(m, &r->requested_minor);
-    bool is_exempt = mode_is_exempt(m->state);
-    bool expired = h->expires_at_ms <= m->state->clock_ms;
-    bool confirms = r->type == COMMAND_WITHDRAW_CONFIRM;
 
-    /* A hold may have expired only because its end was lost in a restore. */
-    if (verdict == VERDICT_APPLIED &&
-        (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_exempt))) {
-        verdict = VERDICT_HOLD_CLOSED;
-    } else if (!confirms && !is_exempt && !may_cancel(m, h)) {
-        verdict = VERDICT_CONFIRMATION_WAITING;
+    if (verdict == VERDICT_APPLIED && (!m->command->paid || MUTANT(m->state, MUTANT_IGNORE_PAID))) {
+        verdict = check_request(m, h);
+    }
+    if (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED) {
+        money_decline(m, verdict, d);
+        return;
     }
     if (verdict != VERDICT_APPLIED) {
         d->verdict = verdict;
         return;
     }
-    if (confirms && !is_exempt && (m->player.frozen || m->player.withdrawals_locked)) {
-        money_decline(m, m->player.frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, d);
-        return;
-    }
-    if (confirms) {
-        pay_out(m, expired, &verdict);
+    if (r->type == COMMAND_WITHDRAW_CONFIRM) {
+        pay_out(m, h->closed_by != 0 || has_expired(m, h), &verdict);
     }
     if (verdict == VERDICT_APPLIED) {
+        r->category = slice_of(category_of_end(m, h));
         free_hold(m, h->seq);
         h->closed_by = m->state->seq + 1;
         state_put_hold(m->state, m->ids, r->original, h);
@@ -189,6 +259,27 @@ static bool is_worth_noting(const struct state *s, const struct command *c, cons
            h->attempt.verdict == VERDICT_APPROVAL_REJECTED;
 }
 
+/* A confirmation with a bad amount counts as one of the whole withdrawal. */
+static void count_attempt(const struct money *m, struct hold *h)
+{
+    int64_t minor = h->amount_minor;
+
+    part(m, &minor);
+    h->attempts.by_several |= h->is_kept && !slice_equal(m->command->principal, confirmer_of(h));
+    h->attempts.largest_minor = MAX(tried_minor(h), minor);
+    h->attempts.count++;
+}
+
+uint64_t rules_count_attempts(struct state *s, const struct command *c)
+{
+    struct money m;
+    struct hold h;
+
+    assert(c->type == COMMAND_WITHDRAW_CANCEL);
+    money_begin(&m, s, c);
+    return find_withdrawal(&m, &h) ? h.attempts.count : 0;
+}
+
 void rules_keep_hold(struct state *s, const struct command *c, enum verdict verdict)
 {
     struct money m;
@@ -204,12 +295,15 @@ void rules_keep_hold(struct state *s, const struct command *c, enum verdict verd
         (c->player.len > 0 && !slice_equal(c->player, r->player))) {
         return;
     }
+    NEED(state_currency, s, r->currency, &m.currency);
+    if (!is_legacy(s, LEGACY_UNLISTED_CANCELS)) {
+        count_attempt(&m, &h);
+    }
     if (is_worth_noting(s, c, &h, verdict)) {
         h.attempt = (struct confirmation){c->principal, s->clock_ms, verdict};
-    } else if (h.expires_at_ms == HOLD_NEVER) {
+    } else if (h.expires_at_ms == HOLD_NEVER && h.attempts.count == 0) {
         return;
     }
-    NEED(state_currency, s, r->currency, &m.currency);
     NEED(state_purse, s, r->player, r->currency, &m.purse);
     for (struct active_hold *a = m.purse.holds; a < m.purse.holds + m.purse.n_holds; a++) {
         a->expires_at_ms = a->seq == h.seq ? HOLD_NEVER : a->expires_at_ms;

@@ -67,6 +67,8 @@
  * From level 5 on:
  *   player       that u8 is 2 if compliance has locked them
  *   hold         that u8 is 2, and struct confirmation follows it, if the attempt is known
+ * From level 6 on:
+ *   hold         that u8 is 3, and struct attempts follows the confirmation, once there is one
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -214,6 +216,13 @@ struct purse {
     uint8_t n_holds;
 };
 
+/* Level 6: all confirmations of a withdrawal that have not succeeded. */
+struct attempts {
+    uint64_t count;
+    int64_t largest_minor;
+    bool by_several; /* principals */
+};
+
 struct hold {
     uint64_t seq;       /* of its withdrawal */
     uint64_t closed_by; /* seq of what confirmed or cancelled it; 0: none */
@@ -222,13 +231,15 @@ struct hold {
     struct slice player, currency, gateway;
     bool is_kept;                /* someone has tried to confirm it, so it never expires */
     struct confirmation attempt; /* level 5: who has, and why in vain */
+    struct attempts attempts;
 };
 
 /* Whether its money may have been paid out. An approver who rejects a confirmation says that it was
- * not. */
+ * not, but speaks only for that confirmation's sender. */
 static inline bool hold_may_be_paid(const struct hold *h)
 {
-    return h->is_kept && h->attempt.verdict != VERDICT_APPROVAL_REJECTED;
+    return h->is_kept &&
+           (h->attempt.verdict != VERDICT_APPROVAL_REJECTED || h->attempts.by_several);
 }
 
 struct session {
@@ -311,8 +322,8 @@ struct transaction {
     uint64_t released_by; /* seq of a held win's release; 0: none */
     uint64_t wins;        /* that settle a bet (settlement.h) */
     int64_t taken_minor;  /* of a deposit, by chargebacks and refunds that stand; of those, by
-                             partial reversals */
-    uint64_t deposit_seq; /* of an applied chargeback or refund */
+                             partial reversals; of a confirmation, by returns */
+    uint64_t deposit_seq; /* of an applied chargeback or refund; a return has its confirmation's */
     /* For replays; kept here so that the record can keep its version 1 encoding. */
     int64_t unavailable_minor; /* balance less available, right after it */
     struct reached_limit limit;

@@ -262,10 +262,16 @@ int hold_decode(const struct state *s, struct slice value, struct hold *h, struc
     h->player = text_take(&in);
     h->currency = text_take(&in);
     h->gateway = text_take(&in);
-    unsigned mark = in.left != STAMP_BYTES ? take_mark(&in) : 0;
+    unsigned mark = in.left != STAMP_BYTES ? take_mark(&in, 3) : 0;
 
     h->is_kept = mark != 0;
-    h->attempt = mark == 2 ? confirmation_take(&in) : (struct confirmation){0};
+    h->attempt = mark >= 2 ? confirmation_take(&in) : (struct confirmation){0};
+    h->attempts = (struct attempts){0};
+    if (mark == 3) {
+        h->attempts.count = cursor_u64(&in);
+        h->attempts.largest_minor = (int64_t)cursor_u64(&in);
+        h->attempts.by_several = cursor_u8(&in) != 0;
+    }
     uint32_t stamp = rewinds_take_stamp(&in);
 
     if (h->closed_by == 0) {
@@ -301,7 +307,13 @@ void state_put_hold(struct state *s, struct id_space ids, struct slice id, const
     text_append(&s->value, h->player);
     text_append(&s->value, h->currency);
     text_append(&s->value, h->gateway);
-    if (h->attempt.principal.len > 0) {
+    if (h->attempts.count > 0) {
+        bytes_append_u8(&s->value, 3);
+        confirmation_append(&s->value, &h->attempt);
+        bytes_append_u64(&s->value, h->attempts.count);
+        bytes_append_u64(&s->value, (uint64_t)h->attempts.largest_minor);
+        bytes_append_u8(&s->value, h->attempts.by_several);
+    } else if (h->attempt.principal.len > 0) {
         bytes_append_u8(&s->value, 2);
         confirmation_append(&s->value, &h->attempt);
     } else if (h->is_kept) {

@@ -54,7 +54,7 @@ int player_decode(struct slice value, struct player *p, struct fault *fault)
     p->session_epoch = bits & PLAYER_EXTENDED ? cursor_u32(&in) : 0;
     p->time_zone = bits & PLAYER_EXTENDED ? text_take(&in) : slice_of(NULL);
     p->zone_rules = slice_of(NULL);
-    unsigned lock = take_mark(&in);
+    unsigned lock = take_mark(&in, 2);
 
     p->withdrawals_locked = lock != 0;
     p->locked_by_compliance = lock == 2;

@@ -38,15 +38,15 @@ static inline struct cursor cursor_over(struct slice s)
     return cursor_of(s.base, s.len);
 }
 
-/* The u8 1 or 2 that may follow here; 0 at the end of the row. */
-static inline unsigned take_mark(struct cursor *in)
+/* The u8 from 1 to `highest` that may follow here; 0 at the end of the row. */
+static inline unsigned take_mark(struct cursor *in, unsigned highest)
 {
     if (in->left == 0) {
         return 0;
     }
     unsigned mark = cursor_u8(in);
 
-    in->failed |= mark != 1 && mark != 2;
+    in->failed |= mark == 0 || mark > highest;
     return mark;
 }
 

@@ -74,7 +74,8 @@ enum command_type {
     COMMAND_SETTLE = 23,      /* level 3: staff pay a missing win (features/settle/provisional.h) */
     COMMAND_BONUS_GRANT = 24, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_END = 25,
-    COMMAND_SETTLE_FINAL = 26, /* level 4: no win will replace the settle of a round */
+    COMMAND_SETTLE_FINAL = 26,    /* level 4: no win will replace the settle of a round */
+    COMMAND_WITHDRAW_RETURN = 27, /* level 6: the payout of withdrawal `original` has come back */
     COMMAND_CURRENCY_CREATE = 32,
     COMMAND_PRINCIPAL_CREATE = 33,
     COMMAND_KEY_CREATE = 34,
@@ -379,6 +380,10 @@ struct command {
 
     /* Level 5. */
     bool not_paid; /* cancel, with a reason: although another's confirmation was refused */
+
+    /* Level 6. */
+    bool paid;        /* confirm: the money has left, so no lock or end of the hold stops it */
+    bool missing_win; /* release: it is the win that its round's settle has paid in advance */
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

@@ -87,6 +87,9 @@ enum field_key {
     KEY_WITHDRAWALS_LOCKED = 102,
     /* Level 5. */
     KEY_NOT_PAID = 103,
+    /* Level 6. */
+    KEY_PAID = 104,
+    KEY_MISSING_WIN = 105,
     KEY_COUNT,
 };
 

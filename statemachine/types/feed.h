@@ -54,7 +54,7 @@ struct feed_context {
     int64_t freed_minor;      /* what was held of the subject, if this record ends that hold */
     uint64_t settle_seq;      /* of the settle that it replaces, restores, voids or makes final */
     bool settle_held;         /* it was held at that time */
-    bool is_paid_twice;       /* a win after a final settle; both stand at the time of the query */
+    bool is_paid_twice;       /* perhaps, at the time of the query: see describe_double_payment */
 };
 
 struct feed_entry {

@@ -115,7 +115,7 @@ struct record {
     struct slice key;   /* id of the key that asked */
     struct slice reason;
     struct slice metadata; /* packed (metadata.h) */
-    struct slice category; /* of a correction */
+    struct slice category; /* of a correction; from level 6 also one of CATEGORY_... below */
     struct slice spins;    /* level 4: the provider's id of its free spins */
     /* Level 3: the second person, and the id of the approval (staff/approval.h). */
     struct slice approver, approval;
@@ -172,6 +172,29 @@ static inline struct slice record_final_settle(const struct record *r)
     return r->type == COMMAND_WIN && r->reason.len > skipped
                ? (struct slice){r->reason.base + skipped, r->reason.len - skipped}
                : slice_of("");
+}
+
+/* Level 6: the categories that the rules give. First, of a release in a round with a settle. */
+#define CATEGORY_MISSING_WIN "missing_win" /* the record before it has voided the settle */
+#define CATEGORY_ANOTHER_WIN "another_win" /* the player keeps both */
+/* Of a confirmation that was booked only because it said `paid`. */
+#define CATEGORY_PAID_UNDER_LOCK   "paid_under_lock"
+#define CATEGORY_PAID_AFTER_EXPIRY "paid_after_expiry"
+#define CATEGORY_PAID_AFTER_CANCEL "paid_after_cancel"
+/* Of a cancellation or partial confirmation that frees money which someone had tried to confirm. */
+#define CATEGORY_IN_DOUBT "in_doubt"
+
+/* Staff choose the category of a correction, so there these names mean nothing. */
+static inline bool record_is(const struct record *r, const char *category)
+{
+    return r->category.len > 0 && r->type != COMMAND_CORRECTION && slice_is(r->category, category);
+}
+
+/* Whether it confirms or cancels a withdrawal that no earlier record has ended. */
+static inline bool record_ends_withdrawal(const struct record *r)
+{
+    return (r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL) &&
+           r->verdict == VERDICT_APPLIED && !record_is(r, CATEGORY_PAID_AFTER_CANCEL);
 }
 
 /* The word after the colon if the id is derived from the original's ("w1:confirm", "b1:void"), or

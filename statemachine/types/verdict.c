@@ -124,6 +124,15 @@ static const struct verdict_entry verdicts[] = {
      "Compliance has locked the player's withdrawals.",
      "Only a key with the scope compliance, or one without scopes, lifts this lock. Staff need "
      "the same to close the account."},
+    {VERDICT_NOT_PAID_OUT, 409, "not_paid_out", "The withdrawal has not been confirmed.",
+     "Only a confirmed payout can return. If the money did leave, confirm the withdrawal and retry "
+     "with the same id. Otherwise cancel it."},
+    {VERDICT_EXCEEDS_PAYOUT, 422, "exceeds_payout", "The returns would exceed the payout.",
+     "The returns of a withdrawal cannot add up to more than was confirmed. Check whether this "
+     "return is already booked under another id."},
+    {VERDICT_NO_SETTLE, 409, "no_settle", "No settle stands in the round of this win.",
+     "Nothing was released. If the win was settled in another round, void that settle. Then "
+     "release the win without missing_win."},
     {VERDICT_BONUS_ACTIVE, 409, "bonus_active", "The player already has an active bonus.",
      "A player has one active bonus in each currency, even at zero funds. Forfeit it or wait for "
      "its end, then retry."},
@@ -175,8 +184,9 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_UNKNOWN_ROUND, 404, "unknown_round", "There is no such round.",
      "No bet or win has opened this round. Check the round, player and provider."},
     {VERDICT_HOLD_CLOSED, 409, "hold_closed", "The withdrawal is no longer pending.",
-     "It was confirmed or cancelled, or has expired. If an expired withdrawal was paid out, create "
-     "a new one and confirm it."},
+     "It was confirmed or cancelled, or has expired. If it was paid out anyway, have the gateway "
+     "or "
+     "the back end confirm it with paid."},
     {VERDICT_FORBIDDEN_CHANGE, 409, "self_excluded", "The self-exclusion is still in force.",
      "A self-exclusion cannot be ended or shortened. Extend it, or wait until it ends."},
     {VERDICT_UNKNOWN_RULE_SET, 404, "unknown_rule_set", "The rule set does not exist.",

@@ -151,6 +151,11 @@ enum verdict {
 
     VERDICT_CONFIRMATION_WAITING = 240, /* level 4 */
     VERDICT_COMPLIANCE_LOCK = 241,      /* level 5 */
+
+    /* Level 6. */
+    VERDICT_NOT_PAID_OUT = 250,
+    VERDICT_EXCEEDS_PAYOUT = 251,
+    VERDICT_NO_SETTLE = 252,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

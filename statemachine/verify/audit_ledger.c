@@ -205,8 +205,7 @@ static int audit_record(struct audit *a, uint64_t seq, struct fault *fault)
     a->n_woven += r.action != 0 ? 1 : 0;
     if (r.verdict == VERDICT_APPLIED) {
         a->n_withdrawals += r.type == COMMAND_WITHDRAW ? 1 : 0;
-        a->n_ends +=
-            r.type == COMMAND_WITHDRAW_CONFIRM || r.type == COMMAND_WITHDRAW_CANCEL ? 1 : 0;
+        a->n_ends += record_ends_withdrawal(&r) ? 1 : 0;
     }
     if (audit_postings(a, &r, fault) != 0 || audit_bonus_of_record(a, &r, fault) != 0 ||
         audit_links_of_record(a, &r, fault) != 0) {

@@ -100,7 +100,8 @@ static int check_settle(const struct audit *a, const struct record *r, struct fa
 
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault)
 {
-    bool takes_back = r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND;
+    bool takes_back = r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND ||
+                      r->type == COMMAND_WITHDRAW_RETURN;
     char buffer[STORE_KEY_MAX];
     struct transaction t = {0};
 
@@ -161,7 +162,10 @@ int audit_links_of_row(const struct audit *a, const struct record *r, const stru
         if (state_record(a->state, t->deposit_seq, &other, fault) != 0) {
             return -1;
         }
-        if (other.type != COMMAND_DEPOSIT || !slice_equal(other.id, r->original)) {
+        const enum command_type linked =
+            r->type == COMMAND_WITHDRAW_RETURN ? COMMAND_WITHDRAW_CONFIRM : COMMAND_DEPOSIT;
+
+        if (other.type != linked || !slice_equal(record_id_stem(&other), r->original)) {
             return audit_wrong(fault, r->seq, "it is linked to a deposit that it does not name");
         }
     }

@@ -40,6 +40,7 @@ const ACCESS = {
     POST /v1/refunds/{id}/reverse
     POST /v1/withdrawals
     POST /v1/withdrawals/{id}/cancel
+    POST /v1/withdrawals/{id}/return
     POST /v1/withdrawals/{id}/confirm`,
   'platform anonymous': `
     POST /v1/login`,

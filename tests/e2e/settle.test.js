@@ -168,16 +168,14 @@ for (const [name, game] of Object.entries(GAMES)) {
   });
 }
 
-test('a win that comes as a promo or under another round is paid, and the settle stays listed', async () => {
-  for (const how of [{ kind: 'promo' }, { round: randomUUID() }]) {
-    const r = await newRound();
-    await r.play('bets', 'next', { amount: '10', round: how.round });
-    const { body: settle } = await r.settle('50');
-    assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 180);
-    assert.deepEqual(await r.exceptions(), [['unmatched_settle', 50]]);
-    await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'arrived');
-    assert.equal(await balance(home, r.player), 130);
-  }
+test('a win that comes under another round is paid, and the settle stays listed', async () => {
+  const [r, round] = [await newRound(), randomUUID()];
+  await r.play('bets', 'next', { amount: '10', round });
+  const { body: settle } = await r.settle('50');
+  assert.equal(+(await r.play('wins', 'win', { amount: '50', round })).available, 180);
+  assert.deepEqual(await r.exceptions(), [['unmatched_settle', 50]]);
+  await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'arrived');
+  assert.equal(await balance(home, r.player), 130);
 });
 
 test('a final settle leaves the exceptions, stays in the totals, and stays held', async () => {
@@ -187,7 +185,7 @@ test('a final settle leaves the exceptions, stays in the totals, and stays held'
     assert.equal((await r.staff(`rounds/${r.round}/settle/final`)).status, 200);
     assert.deepEqual(await r.exceptions(), left);
     await r.play('wins', 'later', { amount: '5', bet: r.id('bet') });
-    assert.deepEqual(await r.exceptions(), [...left, ['win_after_final', 5]]);
+    assert.deepEqual(await r.exceptions(), [...left, ['held_win', 5]]);
 
     const [ggr] = await allRows(home, 'ggr', { game: r.round });
     assert.equal(+ggr.wins, +amount + 5);
@@ -195,7 +193,7 @@ test('a final settle leaves the exceptions, stays in the totals, and stays held'
     assert.ok(!statement.some(({ kind, type }) => (kind ?? type) === 'settle_final'));
     const lines = ['round,player,bet,win', `${r.round},${r.player},10,${+amount + 5}`];
     const { differences } = await reconcile(home, { provider: 'demo', currency: 'EUR' }, lines);
-    assert.deepEqual(differences.filter(({ round }) => round === r.round).map(({ fields }) => fields), [['settle']]);
+    assert.deepEqual(differences.filter(({ round }) => round === r.round), []);
   }
 });
 

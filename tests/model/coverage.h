@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 13 };
+enum { SITUATIONS = 23, LINKS = 18 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
@@ -16,7 +16,7 @@ struct coverage {
         const char *name;
         uint64_t count;
     } situations[SITUATIONS];    /* hard combinations of rules */
-    struct counted links[LINKS]; /* the rules of levels 4 and 5 */
+    struct counted links[LINKS]; /* the rules of level 4 and later */
 };
 
 /* Counts the command that the model has just decided. */

@@ -175,6 +175,7 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_WITHDRAW, g->holds, generator_withdraw},
         {COMMAND_WITHDRAW_CONFIRM, g->hoards ? 20 : g->holds / 2, generator_end_hold},
         {COMMAND_WITHDRAW_CANCEL, g->hoards ? 20 : g->holds / 3, generator_end_hold},
+        {COMMAND_WITHDRAW_RETURN, g->model.level_6 ? g->holds / 3 : 0, generator_return},
         {COMMAND_CHARGEBACK, g->disputes, generator_chargeback},
         {COMMAND_REFUND, g->disputes / 2, generator_chargeback},
         {COMMAND_REVERSAL, g->disputes / 2, generator_reversal},
@@ -234,6 +235,7 @@ void generator_command(struct generator *g, struct command *c)
     generator_aim_at_bonus(g, c);
     generator_aim_at_settle(g, c);
     generator_link(g, c);
+    generator_pay_once(g, c);
     name_own_gateway(c);
     generator_staff(g, c);
     generator_actor(g, c);
@@ -421,6 +423,9 @@ static void character(struct generator *g, size_t n)
     g->level_5_step =
         g->level_4_step +
         (generator_percent(g, 40) ? 0 : chance_below(&g->chance, (unsigned)(2 * n / 3) + 1));
+    g->level_6_step =
+        g->level_5_step +
+        (generator_percent(g, 30) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

@@ -27,13 +27,13 @@ struct generator {
     unsigned rounds, sessions; /* how many names of them */
     unsigned wins, deposits, atomic, round_closes, holds, session_commands, updates; /* weights */
 
-    size_t upgrade_step;               /* at or beyond the script's end: it stays at level 1 */
-    size_t level_3_step;               /* likewise; if equal, level 2 is skipped */
-    size_t level_4_step, level_5_step; /* likewise */
-    unsigned long_percent;             /* ids that need level 2 */
-    unsigned reference_percent;        /* steps of a play that have a reference */
-    unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
-    unsigned bonuses;                          /* a weight from level_3 on */
+    size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
+    size_t level_3_step; /* likewise; if equal, level 2 is skipped */
+    size_t level_4_step, level_5_step, level_6_step; /* likewise */
+    unsigned long_percent;                           /* ids that need level 2 */
+    unsigned reference_percent;                      /* steps of a play that have a reference */
+    unsigned disputes, staff, plays, payments;       /* weights; zero until level_2 */
+    unsigned bonuses;                                /* a weight from level_3 on */
     unsigned bonus_rounds; /* the first of a few rounds that are newer than most bonuses */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
     bool level_3, level_4, level_5; /* likewise */
@@ -145,6 +145,11 @@ void generator_protection(struct generator *g, struct command *c);
 void generator_settle(struct generator *g, struct command *c);
 /* Now and then directs a new command at a recent settle, or gives it an if_seq. */
 void generator_aim_at_settle(struct generator *g, struct command *c);
+
+/* level6/generate.c */
+void generator_return(struct generator *g, struct command *c);
+/* May add `paid` to a confirmation, or `missing_win` to a release. */
+void generator_pay_once(struct generator *g, struct command *c);
 
 /* level4/generate.c */
 void generator_settle_final(struct generator *g, struct command *c);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/level4/rules.h"
+#include "tests/model/level6/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
 
@@ -359,6 +359,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_3 = m->level >= FEATURE_LEVEL_3;
         m->level_4 = m->level >= FEATURE_LEVEL_4;
         m->level_5 = m->level >= FEATURE_LEVEL_5;
+        m->level_6 = m->level >= FEATURE_LEVEL_6;
         if (rises) {
             model_keep_waiting_holds(m);
         }
@@ -385,6 +386,9 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_WITHDRAW_CONFIRM:
     case COMMAND_WITHDRAW_CANCEL:
         model_end_hold(m, c, o);
+        break;
+    case COMMAND_WITHDRAW_RETURN:
+        model_return(m, c, o);
         break;
     case COMMAND_CURRENCY_CREATE:
     case COMMAND_PRINCIPAL_CREATE:
@@ -448,7 +452,7 @@ static void execute(struct model *m, const struct command *c, struct m_outcome *
     struct command as_gateway;
 
     c = name_person(m, c, &as_gateway);
-    if (c == &as_gateway && takes_derived_id(c)) {
+    if ((c == &as_gateway || c->type == COMMAND_WITHDRAW_RETURN) && takes_derived_id(c)) {
         out->outcome.verdict = VERDICT_RESERVED_ID;
         return;
     }

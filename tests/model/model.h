@@ -206,6 +206,9 @@ struct m_hold {
     bool kept;             /* someone tried to confirm it */
     struct slice tried_by; /* from level 5: who, and what became of that */
     enum verdict tried;
+    unsigned n_tries; /* these three: from level 6 */
+    int64_t most_tried;
+    bool by_several;
     struct slice player, currency, gateway;
     int64_t minor;
     uint64_t expires_at_ms;
@@ -265,8 +268,8 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4, level_5;        /* or higher */
-    uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
+    bool level_2, level_3, level_4, level_5, level_6; /* or higher */
+    uint64_t level_1_seq, level_2_seq, level_3_seq;   /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool begins_entry;        /* the next command is the first of its log entry */

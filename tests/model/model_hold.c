@@ -104,6 +104,20 @@ struct m_hold *model_named_hold(struct model *m, const struct command *c)
     return w == NULL ? NULL : model_hold(m, w->principal, w->player, w->id);
 }
 
+static void count_try(struct model *m, struct m_hold *h, const struct command *c)
+{
+    int64_t minor;
+
+    if (decimal_to_minor(c->amount, model_currency(m, h->currency)->scale, &minor) != 0 ||
+        minor == 0 || minor > h->minor || (h->kept && h->n_tries == 0)) {
+        minor = h->minor;
+    }
+    h->most_tried = minor > h->most_tried ? minor : h->most_tried;
+    h->by_several |=
+        h->kept && !slice_equal(c->principal, h->tried_by.len > 0 ? h->tried_by : h->gateway);
+    h->n_tries++;
+}
+
 void model_keep_hold(struct model *m, const struct command *confirmation, enum verdict verdict)
 {
     struct m_hold *h = model_named_hold(m, confirmation);
@@ -116,6 +130,9 @@ void model_keep_hold(struct model *m, const struct command *confirmation, enum v
                    h->tried == VERDICT_APPROVAL_REJECTED;
 
     model_touch(m, h, sizeof *h);
+    if (m->level_6) {
+        count_try(m, h, confirmation);
+    }
     if (m->level_5 && is_open &&
         !(verdict == VERDICT_APPROVAL_REJECTED &&
           model_confirmation_waits(m, h->player, confirmation->original))) {
@@ -128,9 +145,28 @@ void model_keep_hold(struct model *m, const struct command *confirmation, enum v
 
 static bool may_be_paid(const struct model *m, const struct m_hold *h, const struct command *cancel)
 {
-    return m->level_5 && h->kept && h->tried != VERDICT_APPROVAL_REJECTED &&
-           !slice_equal(cancel->principal, h->tried_by.len > 0 ? h->tried_by : h->gateway) &&
+    const bool knows =
+        h->tried == VERDICT_APPROVAL_REJECTED ||
+        slice_equal(cancel->principal, h->tried_by.len > 0 ? h->tried_by : h->gateway);
+
+    return m->level_5 && h->kept && (h->by_several || !knows) &&
            !(cancel->not_paid && cancel->reason.len > 0);
+}
+
+static const char *category_of(struct model *m, const struct m_hold *h, const struct command *c,
+                               int64_t asked)
+{
+    const struct m_player *p = model_player(m, h->player);
+    const int64_t tried = h->kept && h->n_tries == 0 ? h->minor : h->most_tried;
+
+    if (c->paid && !holds_now(m, h)) {
+        return h->ended ? "paid_after_cancel" : "paid_after_expiry";
+    }
+    if (c->paid && (p->frozen || p->withdrawals_locked)) {
+        return "paid_under_lock";
+    }
+    return m->level_6 && tried > (c->type == COMMAND_WITHDRAW_CONFIRM ? asked : 0) ? "in_doubt"
+                                                                                   : "";
 }
 
 void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
@@ -158,15 +194,19 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         model_keep_hold(m, c, o->verdict);
         return;
     }
-    if (h->ended || (!holds_now(m, h) && m->phase == CLUSTER_OPEN)) {
+    if (!c->paid && (h->ended || (!holds_now(m, h) && m->phase == CLUSTER_OPEN))) {
         o->verdict = VERDICT_HOLD_CLOSED;
         return;
     }
     const struct m_player *p = model_player(m, h->player);
 
-    if (confirms && (p->frozen || p->withdrawals_locked)) {
+    if (confirms && !c->paid && (p->frozen || p->withdrawals_locked)) {
         model_decline(m, &d, p->frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, o);
         model_keep_hold(m, c, o->verdict);
+        return;
+    }
+    if (!confirms && m->call.is_approved && c->if_seq != h->n_tries) {
+        o->verdict = VERDICT_APPROVAL_STALE;
         return;
     }
     if (!confirms && m->level_4 &&
@@ -175,13 +215,15 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         return;
     }
     if (confirms) {
-        o->verdict =
-            holds_now(m, h) ? model_move(m, &d, d.debit, d.credit, d.asked) : model_pay(m, &d);
+        o->verdict = holds_now(m, h) ? model_move(m, &d, d.debit, d.credit, d.asked)
+                     : c->paid       ? model_take_or_owe(m, &d, d.credit)
+                                     : model_pay(m, &d);
     }
     if (o->verdict != VERDICT_APPLIED && m->phase != CLUSTER_OPEN) {
         return;
     }
     model_touch(m, h, sizeof *h);
-    h->ended = o->verdict == VERDICT_APPLIED;
+    full.category = slice_of(o->verdict == VERDICT_APPLIED ? category_of(m, h, c, d.asked) : "");
+    h->ended |= o->verdict == VERDICT_APPLIED;
     model_write_down(m, &d, o->verdict, o);
 }

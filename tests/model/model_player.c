@@ -157,6 +157,12 @@ static int64_t pays_out(struct model *m, const struct record *r, enum limit_peri
         m->notes[note->deposit_seq - 1].periods[period] != note->periods[period]) {
         return 0;
     }
+    if (r->type == COMMAND_WITHDRAW_RETURN) {
+        return !is_old(m, note->deposit_seq) &&
+                       m->notes[note->deposit_seq - 1].periods[period] == note->periods[period]
+                   ? -r->requested_minor
+                   : 0;
+    }
     if (r->type != COMMAND_REVERSAL) {
         return r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_REFUND ? r->requested_minor
                                                                                 : 0;

@@ -173,6 +173,7 @@ static void say_level_2(FILE *out, const struct command *c)
     say(out, " provider ", c->provider);
     say(out, " zone ", c->time_zone);
     fputs(c->staff ? " staff" : "", out);
+    fprintf(out, "%s%s", c->paid ? " paid" : "", c->missing_win ? " missing_win" : "");
     fprintf(out, "%s%s%s", c->negative ? " negative" : "", c->no_expiry ? " no_expiry" : "",
             c->metadata.len > 0 ? " metadata" : "");
     if (c->type == COMMAND_SESSION_OPEN) {
@@ -227,7 +228,8 @@ static void say_terms(FILE *out, struct slice encoded)
 void say_command(FILE *out, const struct command *c)
 {
     if (c->type <= COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE ||
-        c->type == COMMAND_SETTLE_FINAL || c->type == COMMAND_BONUS_END) {
+        c->type == COMMAND_SETTLE_FINAL || c->type == COMMAND_WITHDRAW_RETURN ||
+        c->type == COMMAND_BONUS_END) {
         say_money(out, c);
     } else if (c->type == COMMAND_BONUS_GRANT) {
         say_money(out, c);

@@ -21,6 +21,7 @@ const cancel = async (id, more) => outcome(await boss.post(`withdrawals/${id}/ca
 const hold = async (player) => (await send('gateway', 'withdrawals', payment(player, '50'))).id;
 const settle = (player, more) => send('platform', 'rounds/r/settle', money(player, '200', { provider: 'demo', reason: 'lost', ...more }));
 const play = (path, player, amount) => send('provider', path, money(player, amount, { round: 'r' }));
+const release = ({ id }, more) => send('platform', `wins/${id}/release`, { provider: 'demo', ...more });
 
 async function refusedHold(player) {
   const id = await hold(player);
@@ -83,18 +84,13 @@ const CASES = {
     await play('bets', player, '5');
     await settle(player);
     await play('bets', player, '5');
-    return [() => play('wins', player, '7'), 297];
+    return [async () => release(await play('wins', player, '7')), 297];
   },
-  async 'a win after a final settle is listed'(player) {
+  async 'a win after a final settle is held'(player) {
     await play('bets', player, '10');
-    const { id } = await settle(player);
+    await settle(player);
     await send('platform', 'rounds/r/settle/final', { provider: 'demo', player, reason: 'never' });
-    return [async () => {
-      await play('wins', player, '200');
-      const report = `/v1/reports/exceptions?player=${player}&kind=win_after_final`;
-      assert.equal((await waitFor(report, async () => (await home.request('auditor', 'GET', report)).body.rows)).length, 1);
-      await send('platform', `transactions/${id}/void`, { provider: 'demo', reason: 'it came' });
-    }, 290];
+    return [async () => release(await play('wins', player, '200'), { missing_win: true }), 290];
   },
 };
 

@@ -43,6 +43,7 @@ static const struct translation {
     {"REFUND_WITH_DATA", .event = PAYMENT_NOTICE},
     {"VOID_PENDING_REFUND", .event = PAYMENT_NOTICE},
     {"SETTLED_REVERSED", .event = PAYMENT_NOTICE},
+    {"PAIDOUT_REVERSED", .event = PAYMENT_NOTICE},
     {"AUTHORISATION_ADJUSTMENT", .event = PAYMENT_NOTICE},
     {0},
 };

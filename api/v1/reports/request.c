@@ -244,11 +244,10 @@ static int read_filters(struct exchange *x, struct report_request *request,
                       &request->query.excluded_segments) != 0) {
         return -1;
     }
-    if (kind[0] != '\0' && exception_kind_parse(slice_of(kind)) == EXCEPTION_KINDS) {
-        return reject(
-            x, "kind", kind,
-            "correction, debt, expired_hold, held_win, shortfall, stuck_round, tombstone, "
-            "underwagered, unmatched_settle or unmatched_win");
+    if (exception_kinds_parse(slice_of(kind)) == 0) {
+        return reject(x, "kind", kind,
+                      "a kind of exception, such as stuck_round, held_win, unmatched_settle or "
+                      "withdrawal_in_doubt; docs/reference/reports.md lists them all");
     }
     if (read_number(x, "stuck_after_s", texts->stuck_after_s, 0, STUCK_AFTER_S_MAX,
                     &stuck_after_s) != 0) {
@@ -256,7 +255,7 @@ static int read_filters(struct exchange *x, struct report_request *request,
     }
     if (texts->stuck_after_s[0] != '\0' &&
         (request->query.type != REPORT_EXCEPTIONS ||
-         (kind[0] != '\0' && exception_kind_parse(slice_of(kind)) != EXCEPTION_STUCK_ROUND))) {
+         (exception_kinds_parse(slice_of(kind)) & REPORT_BIT(EXCEPTION_STUCK_ROUND)) == 0)) {
         report_warn(request, "stuck_after_s", "It is ignored: this report lists no stuck rounds.");
     }
     request->query.stuck_after_ms = (int64_t)stuck_after_s * 1000;

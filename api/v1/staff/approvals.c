@@ -54,6 +54,9 @@ static void write_operation(struct exchange *x, const struct command *c,
     if (c->not_paid) {
         writer_put_bool(w, "not_paid", true);
     }
+    if (c->missing_win) {
+        writer_put_bool(w, "missing_win", true);
+    }
     writer_put_given(w, "category", c->category);
     writer_put_given(w, "reason", c->reason);
     render_put_metadata(w, c->metadata);

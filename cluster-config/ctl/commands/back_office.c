@@ -55,7 +55,9 @@ static int refund_reverse(struct ctl *ctl, char **args, int n_args)
 static int win_release(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
-    return post_about(ctl, "/v1/wins/", args[0], "/release", json_object());
+    return post_about(
+        ctl, "/v1/wins/", args[0], "/release",
+        json_pack("{so*}", "missing_win", ctl_flag(ctl, "missing-win") ? json_true() : NULL));
 }
 
 static int transaction_void(struct ctl *ctl, char **args, int n_args)
@@ -110,8 +112,11 @@ const struct ctl_command ctl_back_office_commands[] = {
      "Record the refund of a deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
     {"refund reverse", REVERSE, 1, 1, CTL_PLATFORM, refund_reverse,
      "Return a failed refund to the player."},
-    {"held-win release", "ID --provider ID [--player PLAYER] [--reason TEXT]", 1, 1, CTL_PLATFORM,
-     win_release, "Make a win that is held for review available."},
+    {"held-win release",
+     "ID --provider ID [--player PLAYER] [--missing-win] [--if-seq N] [--reason TEXT]", 1, 1,
+     CTL_PLATFORM, win_release,
+     "Make a win that is held for review available. With --missing-win it is the win that its "
+     "round's settle has paid, so that settle is voided in the same step."},
     {"transaction void", VOID, 1, 1, CTL_PLATFORM, transaction_void,
      "Reverse a provider's bet or win, held or not."},
     {"round close", END_ROUND, 2, 2, CTL_PLATFORM, round_close,

@@ -139,16 +139,18 @@ static int ctl_withdrawal_add(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/withdrawals", body);
 }
 
-static int end_withdrawal(struct ctl *ctl, const char *id, const char *how, const char *amount)
+/* Takes the body. */
+static int follow_withdrawal(struct ctl *ctl, const char *id, const char *how, json_t *body)
 {
     char path[CTL_PATH_MAX];
-    json_t *body;
 
     if (!ctl_path_of(path, "/v1/withdrawals/", id, how)) {
+        json_decref(body);
         return CTL_USAGE;
     }
-    body = json_object();
-    put(body, "amount", amount);
+    if (ctl_flag(ctl, "paid")) {
+        json_object_set_new(body, "paid", json_true());
+    }
     if (ctl_flag(ctl, "not-paid")) {
         json_object_set_new(body, "not_paid", json_true());
     }
@@ -157,13 +159,26 @@ static int end_withdrawal(struct ctl *ctl, const char *id, const char *how, cons
 
 static int ctl_withdrawal_confirm(struct ctl *ctl, char **args, int n_args)
 {
-    return end_withdrawal(ctl, args[0], "/confirm", n_args == 2 ? args[1] : NULL);
+    json_t *body = json_object();
+
+    put(body, "amount", n_args == 2 ? args[1] : NULL);
+    return follow_withdrawal(ctl, args[0], "/confirm", body);
 }
 
 static int ctl_withdrawal_cancel(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
-    return end_withdrawal(ctl, args[0], "/cancel", NULL);
+    return follow_withdrawal(ctl, args[0], "/cancel", json_object());
+}
+
+static int ctl_withdrawal_return(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *body = json_object();
+
+    (void)n_args;
+    put(body, "id", args[0]);
+    put(body, "amount", args[2]);
+    return follow_withdrawal(ctl, args[1], "/return", body);
 }
 
 const struct ctl_command ctl_money_commands[] = {
@@ -189,14 +204,21 @@ const struct ctl_command ctl_money_commands[] = {
      5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
      "days). --resent books one that was accepted before a restore."},
-    {"withdrawal confirm", "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--reason TEXT]", 1, 2,
-     CTL_PLATFORM, ctl_withdrawal_confirm,
-     "Confirm that the withdrawal, or AMOUNT of it, was paid out. Use a key of the principal that "
+    {"withdrawal confirm", "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--paid] [--reason TEXT]",
+     1, 2, CTL_PLATFORM, ctl_withdrawal_confirm,
+     "Debit the withdrawal, or AMOUNT of it, before you pay it out. --paid reports a payout that "
+     "has already left, which is booked even under a lock or after its hold has ended. Use a key "
+     "of the principal that "
      "created it, unless the gateway has shared ids. --player is required if ids are scoped by "
      "player."},
     {"withdrawal cancel", "ID [--player PLAYER] [--gateway ID] [--not-paid] [--reason TEXT]", 1, 1,
      CTL_PLATFORM, ctl_withdrawal_cancel,
      "Cancel a withdrawal and release its hold. If the confirmation of someone else was refused, "
      "check with the gateway, and give --not-paid and a reason."},
+    {"withdrawal return",
+     "ID WITHDRAWAL_ID AMOUNT [--player PLAYER] [--gateway ID] [--reason TEXT] " METADATA_USAGE, 3,
+     3, CTL_PLATFORM, ctl_withdrawal_return,
+     "Credit AMOUNT of a confirmed payout that has failed or come back. ID is the gateway's id of "
+     "the return."},
     {0},
 };

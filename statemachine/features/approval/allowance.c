@@ -98,6 +98,7 @@ static unsigned differences(const struct command *a, const struct command *b)
     bool same_amount = decimal_at_largest_scale(a->amount) == decimal_at_largest_scale(b->amount) &&
                        a->negative == b->negative;
     bool same_round = slice_equal(a->round, b->round) && slice_equal(a->provider, b->provider);
+    bool same_category = slice_equal(a->category, b->category) && a->missing_win == b->missing_win;
 
     return (a->type == b->type ? payload_differences(a, b) : CONFLICT_TYPE) |
            (slice_equal(a->player, b->player) ? 0 : CONFLICT_PLAYER) |
@@ -107,7 +108,7 @@ static unsigned differences(const struct command *a, const struct command *b)
            (slice_equal(a->bet, b->bet) ? 0 : CONFLICT_BET) |
            (slice_equal(a->original, b->original) ? 0 : CONFLICT_ORIGINAL) |
            (slice_equal(a->gateway, b->gateway) ? 0 : CONFLICT_GATEWAY) |
-           (slice_equal(a->category, b->category) ? 0 : CONFLICT_CATEGORY) |
+           (same_category ? 0 : CONFLICT_CATEGORY) |
            (a->expires_s == b->expires_s && a->no_expiry == b->no_expiry ? 0 : CONFLICT_EXPIRES_S);
 }
 
@@ -253,7 +254,9 @@ static void put_approval(const struct request *r, uint64_t number, struct slice 
     struct command guarded = *r->command;
     struct bytes charge = {0}, operation = {0};
 
-    if (guarded.if_seq == 0) {
+    if (guarded.type == COMMAND_WITHDRAW_CANCEL) {
+        guarded.if_seq = rules_count_attempts(s, r->command);
+    } else if (guarded.if_seq == 0) {
         round_guard_seq(s, r->command, &guarded.if_seq);
     }
     charge_append(&charge, &r->rehearsal.charge);

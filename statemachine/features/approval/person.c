@@ -49,7 +49,7 @@ void rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const st
     find_resolver(s, c, resolver);
     bool for_gateway = takes_gateway_id(s, c);
 
-    if (for_gateway && is_reserved(c->id)) {
+    if ((for_gateway || c->type == COMMAND_WITHDRAW_RETURN) && is_reserved(c->id)) {
         d->verdict = VERDICT_RESERVED_ID;
         return;
     }

@@ -172,7 +172,7 @@ static bool count_free_rounds(struct state *s, const struct command *c, const st
 
 void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r)
 {
-    const enum charge_kind kind = command_spec(c->type)->charge;
+    const enum charge_kind kind = c->missing_win ? CHARGE_LARGEST : command_spec(c->type)->charge;
     const struct reopening reopening = s->reopening;
     const struct action_head actions = s->actions;
     struct decision d = {.verdict = VERDICT_APPLIED};

@@ -140,7 +140,7 @@ void merge_adopt_payout(struct adoptee *a)
     const struct record *r = a->record;
     struct correction k = {{.principal = r->principal,
                             .reason = slice_of("Another copy of the player has paid it out.")},
-                           .player_minor = -r->amount_minor};
+                           .player_minor = -r->requested_minor};
     const uint64_t seq = a->state->seq + 1;
     uint8_t name[HASH_BYTES];
     struct decided earlier;

@@ -3,7 +3,10 @@
  * A settle is for the bet that it names, or else for the bets of its round before it. A win is for
  * the bet that it names, and pays only what exceeds a settle for that bet. A win that names none
  * meets any settle of its round that no bet has followed. Amounts never decide, and no other round
- * is touched. */
+ * is touched.
+ *
+ * Any other credit of the round may be the same money, unless it is a win for another known bet. It
+ * is held until staff say which it is (resolve.c). */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/bonus.h"
@@ -11,19 +14,24 @@
 #include "statemachine/rules/related.h"
 #include "statemachine/state/settlement.h"
 
-/* Finds the settle of the round of the win's bet, or else of its own round. */
-static bool find_settle(const struct money *m, struct settle *settle)
+bool settle_of_round(const struct state *s, const struct record *win, struct slice name,
+                     struct settle *settle)
 {
-    const struct record *win = &m->record;
-    struct slice name = m->has_bet ? m->original.record.round : win->round;
     struct round round;
 
-    if (name.len == 0 || !TRY(state_round, m->state, win->principal, win->player, name, &round) ||
+    if (name.len == 0 || !TRY(state_round, s, win->principal, win->player, name, &round) ||
         round.provisional.amount_minor == 0 || !slice_equal(round.currency, win->currency)) {
         return false;
     }
-    TRY(state_settle, m->state, round.provisional.seq, settle);
+    TRY(state_settle, s, round.provisional.seq, settle);
     return true;
+}
+
+/* Finds the settle of the round of the win's bet, or else of its own round. */
+static bool find_settle(const struct money *m, struct settle *settle)
+{
+    return settle_of_round(m->state, &m->record,
+                           m->has_bet ? m->original.record.round : m->record.round, settle);
 }
 
 void hook_stake_counted(const struct state *s, struct round *round, uint64_t seq, int change)
@@ -86,17 +94,29 @@ static bool is_for(const struct money *m, const struct settle *settle)
                                             : m->original.record.seq < paid->seq);
 }
 
+/* Whether a win can be told from the missing one by its bet. The only win of a round cannot. */
+static bool names_known_bet(const struct money *m)
+{
+    return m->has_bet && !m->options.is_only_win;
+}
+
 static bool replaces(const struct money *m, const struct settle *settle)
 {
     if (is_legacy(m->state, LEGACY_GUESSES_SETTLES)) {
         return legacy_win_is_for(m, settle);
+    }
+    /* Nothing is left to replace, so this win is paid in full. It may still be the missing one, so
+     * it counts: the rollback of an earlier win must not bring the settle back beside it. */
+    if (!is_legacy(m->state, LEGACY_PAYS_BESIDE_SETTLES) && m->record.win_kind != WIN_PROMO &&
+        provisional_left(settle->provisional) == 0 && !names_known_bet(m)) {
+        return true;
     }
     return !m->principal.policy.review_settles && settle->provisional.takes != SETTLE_TAKES_FINAL &&
            is_for(m, settle);
 }
 
 /* Staff have said that this win would never come. It is paid, and its reason lets reports and
- * reconciliations list it. */
+ * reconciliations list it. From level 6 it is held instead. */
 static void mark_after_final(struct money *m, const struct settle *settle)
 {
     const struct slice id = settle->entry.record.id;
@@ -123,7 +143,8 @@ static void replace(struct money *m, enum verdict *verdict)
     if (!find_settle(m, &settle)) {
         return;
     }
-    if (settle.provisional.takes == SETTLE_TAKES_FINAL) {
+    if (settle.provisional.takes == SETTLE_TAKES_FINAL &&
+        is_legacy(m->state, LEGACY_PAYS_BESIDE_SETTLES)) {
         mark_after_final(m, &settle);
     }
     if (!replaces(m, &settle) ||
@@ -152,6 +173,31 @@ static bool awaits_review(const struct money *m)
            TRY(state_settles, m->state, &m->record, SETTLES_ALL, &settles) && settles.n_open > 0;
 }
 
+static bool is_unreplaced(const struct money *m, struct slice round, struct settle *settle)
+{
+    return settle_of_round(m->state, &m->record, round, settle) &&
+           settle->provisional.seq != m->transaction.settle_seq &&
+           provisional_left(settle->provisional) > 0;
+}
+
+/* Whether the credit may be the money of a settle that it has not replaced. */
+static bool may_pay_twice(const struct money *m)
+{
+    const struct record *credit = &m->record;
+    const bool is_prize = credit->win_kind == WIN_PROMO;
+    struct settle settle;
+
+    if (is_legacy(m->state, LEGACY_PAYS_BESIDE_SETTLES) || credit->amount_minor == 0 ||
+        MUTANT(m->state, MUTANT_PASS_SETTLE)) {
+        return false;
+    }
+    if (m->has_bet && is_unreplaced(m, m->original.record.round, &settle) &&
+        (is_prize || is_for(m, &settle))) {
+        return true;
+    }
+    return (is_prize || !names_known_bet(m)) && is_unreplaced(m, credit->round, &settle);
+}
+
 bool hook_win_planned(struct money *m, enum verdict *verdict)
 {
     if (!m->purse.has_had_settle) {
@@ -160,5 +206,6 @@ bool hook_win_planned(struct money *m, enum verdict *verdict)
     if (m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0)) {
         replace(m, verdict);
     }
-    return is_legacy(m->state, LEGACY_GUESSES_SETTLES) ? legacy_match_credit(m) : awaits_review(m);
+    return is_legacy(m->state, LEGACY_GUESSES_SETTLES) ? legacy_match_credit(m)
+                                                       : may_pay_twice(m) || awaits_review(m);
 }

@@ -20,7 +20,7 @@ static bool find_round(const struct state *s, const struct command *c, struct gu
 {
     *g = (struct guarded){c->provider.len > 0 ? c->provider : c->principal, c->player, c->round,
                           .own_seq = 0};
-    if (c->type == COMMAND_VOID) {
+    if (c->type == COMMAND_VOID || c->missing_win) {
         struct entry_ref original;
         struct id_space ids;
 

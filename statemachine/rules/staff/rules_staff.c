@@ -87,6 +87,9 @@ void rules_void(struct state *s, const struct command *c, struct decision *d)
         money_book(&m, VERDICT_TOMBSTONE, d);
         return;
     }
+    if (m.options.may_overdraw) {
+        m.principal.policy.shortfall = SHORTFALL_DEBT;
+    }
     enum verdict verdict = rules_reverse(&m);
 
     if (verdict == VERDICT_APPLIED) {

@@ -51,6 +51,7 @@ test('of a capture and its failure, the later one waits for staff', async () => 
 test('a partial capture, a reversed settlement and a resubmitted refund reach staff', async () => {
   await assertEnds([ofP('CAPTURE', 'C', 60)], '100 CAPTURE needs_review');
   await assertEnds([ofP('SETTLED_REVERSED', 'S', 100)], '100 SETTLED_REVERSED needs_review');
+  await assertEnds([ofP('PAIDOUT_REVERSED', 'S', 100)], '100 PAIDOUT_REVERSED needs_review');
   const again = { ...ofP('REFUND', 'R', 30), reason: 'Transaction Auto-recaptured' };
   await assertEnds([again], '100 REFUND needs_review');
 });

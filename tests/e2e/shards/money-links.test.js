@@ -339,22 +339,6 @@ test('a player who keeps playing is still charged back', async () => {
   assert.deepEqual(await funds(player), [0, 0]);
 });
 
-test('a win after a final settle is listed until the settle is voided', async () => {
-  const player = await newPlayer('10');
-  await send('provider', 'bets', money(player, '10', { round: 'late' }));
-  const paid = await settle(player, 'late', '200');
-  await send('platform', 'rounds/late/settle/final', { provider: 'demo', player, reason: 'never' });
-  const win = await send('provider', 'wins', money(player, '200', { round: 'late' }));
-  const differences = async (lines) =>
-    (await reconcile(home, { provider: 'demo', limit: 1000 }, lines)).differences.filter((each) => each.player === player && each.kind === 'mismatched');
-  const byId = ['id,type,player,currency,amount', `${win.id},win,${player},EUR,200`];
-  assert.deepEqual(await exceptions(player, 'win_after_final'), [200]);
-  assert.deepEqual((await differences(byId)).map(({ fields, detail }) => [fields, detail]), [[['settle'], "paid twice: void the round's final settle"]]);
-
-  await send('platform', `transactions/${paid.id}/void`, { provider: 'demo', reason: 'it came' });
-  assert.deepEqual([await exceptions(player, 'win_after_final'), await differences(byId), await funds(player)], [[], [], [200, 0]]);
-});
-
 test('the settle of a free spin goes to the bonus that its bet names', async () => {
   const bets = new Map([
     ['demo', (player) => ctl('bet', unique('b'), player, 'EUR', 0, '--kind', 'freespin', '--spins', 'R', '--round', 'round')],
@@ -409,7 +393,7 @@ test('the round and the approval of its settle show a voided win, but not to the
 const FOLLOW_UPS = {
   'The provider will still send the win.': [['win 100'], 100],
   'The provider will never send it.': [['final'], 100],
-  'It was paid in full: as a promotion, under another round, or after a further bet.': [['promo 100', 'void'], 100],
+  'It was paid under another round or bet.': [['promo 100', 'void'], 100],
   'There was no such win.': [['void'], 0],
   'The provider paid more.': [['win 120', 'void'], 120],
   'The provider paid less, and nothing more is owed.': [['win 60', 'void'], 60],

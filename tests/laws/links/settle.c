@@ -87,13 +87,18 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
     const bool is_for_round =
         r->settle_bet == 0 || (names_no_bet && t->run.level >= FEATURE_LEVEL_5);
     const bool is_settled = is_for_round ? stake < r->settle : stake == r->settle_bet;
-    const bool replaces = is_settled && !is_promo && !is_unknown && !r->is_final && !c->is_reviewed;
+    const bool is_recent = t->run.level >= FEATURE_LEVEL_6;
+    const bool is_unclear = is_unknown || names_no_bet;
+    const bool replaces =
+        !is_promo && ((is_settled && !is_unknown && !r->is_final && !c->is_reviewed) ||
+                      (is_recent && is_unclear && r->settle != 0 && unreplaced(r) == 0));
     const struct text names = is_unknown ? expand(t, "round r%u bet lost", round)
                               : names_no_bet
                                   ? expand(t, "round r%u", round)
                                   : expand(t, "bet b%u {round r%u|round r{0|1}|}", stake, round);
     const unsigned replaced = replaces ? MIN(amount, unreplaced(r)) : 0;
-    bool in_review = false;
+    bool in_review =
+        is_recent && !replaces && unreplaced(r) > 0 && (is_settled || is_promo || is_unclear);
 
     for (unsigned i = 0; i < ROUNDS; i++) {
         in_review |= c->is_reviewed && is_open(&c->rounds[i]);
@@ -102,12 +107,13 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
                 is_promo ? "kind promo" : "")) {
         return;
     }
-    expect(t, !was_held(t) || in_review || amount > MAX_WIN,
-           "only max_win and review_settles hold a win");
-    expect(t, was_held(t) || !in_review, "review_settles holds every win beside an open settle");
+    /* A prize is also held by the settle of the round that it names beside its bet. */
+    expect(t, !was_held(t) || in_review || amount > MAX_WIN || (is_recent && is_promo),
+           "only max_win, review_settles and a doubt about its round hold a win");
+    expect(t, was_held(t) || !in_review, "a win that may be a settled one is held");
     expect(t,
            (record_final_settle(&t->run.memory.outcome.record).len > 0) ==
-               (t->run.level >= FEATURE_LEVEL_5 && r->is_final && is_settled && !is_promo &&
+               (t->run.level == FEATURE_LEVEL_5 && r->is_final && is_settled && !is_promo &&
                 !is_unknown),
            "exactly the win of a final settle names it");
     sometimes(t, replaced > 0 && replaced < amount, "a win exceeds its settle");

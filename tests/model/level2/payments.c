@@ -85,7 +85,9 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
 {
     bool ends_hold = c->type == COMMAND_WITHDRAW_CONFIRM || c->type == COMMAND_WITHDRAW_CANCEL;
 
-    return find_payment(m, c, id, any_reporter || c->staff, c->staff && ends_hold);
+    return find_payment(m, c, id, any_reporter || c->staff,
+                        (c->staff && ends_hold) ||
+                            (any_reporter && c->type == COMMAND_WITHDRAW_RETURN));
 }
 
 const struct m_transaction *model_rebooked(struct model *m, const struct command *c,

@@ -1,5 +1,5 @@
 /* Staff commands on a provider's transactions: release, void and round void. */
-#include "tests/model/level5/rules.h"
+#include "tests/model/level6/rules.h"
 #include "tests/model/bonus/rules.h"
 
 enum { VOID_ENTRIES_MAX = 1000 };
@@ -22,23 +22,18 @@ bool model_win_is_held(struct model *m, const struct record *win)
     return win->held && model_stands(m, win) && model_end(m, win, "release")->transaction.seq == 0;
 }
 
-static void release(struct model *m, const struct command *c, const struct record *win,
-                    struct outcome *o)
+/* Checks c->if_seq against the round of the transaction. */
+static enum verdict guard_of(struct model *m, const struct command *c,
+                             const struct record *original)
 {
-    struct command full;
-    struct deed d = model_follow_up(c, win, model_end(m, win, "release"), &full);
+    bool in_round = model_round(m, original->principal, original->player, original->round)->exists;
 
-    if (d.own->seq != 0) {
-        model_first_answer(m, d.own, c->origin, o);
-    } else if (model_under_review(m, win) == 0) {
-        o->verdict = VERDICT_WIN_NOT_HELD;
-    } else {
-        d.subject_seq = win->seq;
-        d.asked = model_under_review(m, win);
-        d.review_minor = -d.asked;
-        model_split_release(m, &d, win);
-        model_write_down(m, &d, VERDICT_APPLIED, o);
-    }
+    return in_round && !m->indexing && m->level_5 && m->call.is_approved &&
+                   (original->type == COMMAND_WIN || original->type == COMMAND_SETTLE)
+               ? model_guard_of_play(m, original, c->if_seq)
+           : in_round || m->indexing    ? model_guard(m, c, original->player, original->round)
+           : c->if_seq == original->seq ? VERDICT_APPLIED
+                                        : VERDICT_STALE;
 }
 
 static void void_one(struct model *m, const struct command *c, const struct record *original,
@@ -54,16 +49,7 @@ static void void_one(struct model *m, const struct command *c, const struct reco
         return;
     }
     if (can_void && c->type == COMMAND_VOID && c->if_seq != 0) {
-        bool in_round =
-            model_round(m, original->principal, original->player, original->round)->exists;
-
-        o->verdict = in_round && !m->indexing && m->level_5 && m->call.is_approved &&
-                             (original->type == COMMAND_WIN || original->type == COMMAND_SETTLE)
-                         ? model_guard_of_play(m, original, c->if_seq)
-                     : in_round || m->indexing
-                         ? model_guard(m, c, original->player, original->round)
-                     : c->if_seq == original->seq ? VERDICT_APPLIED
-                                                  : VERDICT_STALE;
+        o->verdict = guard_of(m, c, original);
         if (o->verdict != VERDICT_APPLIED) {
             return;
         }
@@ -80,6 +66,59 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     }
 }
 
+/* The first half of releasing the missing win. What the player lacks is lent. */
+static enum verdict void_settle(struct model *m, const struct command *c, const struct record *win,
+                                const struct record *settle)
+{
+    struct policy *policy = &model_principal(m, c->provider)->policy;
+    const enum shortfall shortfall = policy->shortfall;
+    struct outcome o = {.verdict = VERDICT_APPLIED};
+    struct command undo;
+
+    if (c->if_seq != 0) {
+        o.verdict = guard_of(m, c, win);
+    }
+    if (o.verdict == VERDICT_APPLIED) {
+        memcpy(&undo, c, offsetof(struct command, currencies));
+        undo.reason = c->reason.len > 0 ? c->reason : slice_of("The missing win has arrived.");
+        policy->shortfall = SHORTFALL_DEBT;
+        void_one(m, &undo, settle, &o);
+        policy->shortfall = shortfall;
+    }
+    return o.verdict;
+}
+
+static void release(struct model *m, const struct command *c, uint64_t seq, struct outcome *o)
+{
+    const struct record *win = &m->records[seq - 1], *settle = model_settle_beside(m, win);
+    const struct m_transaction *own = &model_end(m, win, "release")->transaction;
+    const bool is_another = settle != NULL && m->notes[seq - 1].settle_seq != settle->seq;
+    struct command full;
+
+    if (own->seq != 0 && c->missing_win &&
+        !slice_is(m->records[own->seq - 1].category, "missing_win")) {
+        o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+        o->conflicts = CONFLICT_CATEGORY;
+    } else if (own->seq != 0) {
+        model_first_answer(m, own, c->origin, o);
+    } else if (c->missing_win && model_win_is_held(m, win) && settle == NULL) {
+        o->verdict = VERDICT_NO_SETTLE;
+    } else if (model_under_review(m, win) == 0) {
+        o->verdict = VERDICT_WIN_NOT_HELD;
+    } else if (!c->missing_win ||
+               (o->verdict = void_settle(m, c, win, settle)) == VERDICT_APPLIED) {
+        win = &m->records[seq - 1]; /* the records may have moved */
+        struct deed d = model_follow_up(c, win, model_end(m, win, "release"), &full);
+
+        full.category = slice_of(c->missing_win ? "missing_win" : is_another ? "another_win" : "");
+        d.subject_seq = win->seq;
+        d.asked = model_under_review(m, win);
+        d.review_minor = -d.asked;
+        model_split_release(m, &d, win);
+        model_write_down(m, &d, VERDICT_APPLIED, o);
+    }
+}
+
 void model_review(struct model *m, const struct command *c, struct outcome *o)
 {
     const struct m_transaction *t = model_transaction(m, c->provider, c->player, c->original);
@@ -93,7 +132,7 @@ void model_review(struct model *m, const struct command *c, struct outcome *o)
     } else if (c->type == COMMAND_VOID) {
         void_one(m, c, original, o);
     } else {
-        release(m, c, original, o);
+        release(m, c, original->seq, o);
     }
 }
 

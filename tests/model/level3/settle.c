@@ -1,5 +1,5 @@
 /* A missing win that staff pay, the wins that replace it, and if_seq. */
-#include "tests/model/level5/rules.h"
+#include "tests/model/level6/rules.h"
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
@@ -458,17 +458,20 @@ enum verdict model_replace(struct model *m, struct deed *d)
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
     const struct record *settle = model_standing_settle(m, c, bet != NULL ? bet->round : c->round);
-    bool follows = settle != NULL &&
-                   (m->level_4 ? model_is_settled_win(m, c, settle)
-                               : is_for(m, d, settle) && !fits_another(m, d, settle)) &&
-                   model_may_follow(m, d, settle);
+    bool follows =
+        settle != NULL &&
+        (m->level_4 ? model_is_settled_win(m, c, settle) || model_joins_replaced(m, c, settle)
+                    : is_for(m, d, settle) && !fits_another(m, d, settle)) &&
+        model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 
     d->reason = settle != NULL ? model_after_final(m, d, settle) : d->reason;
     d->settle_seq = follows ? settle->seq : 0;
     d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
     bool in_doubt =
-        d->asked > d->prepaid_minor && (m->level_4 ? model_awaits_review(m, c) : note_doubts(m, d));
+        d->asked > d->prepaid_minor &&
+        (m->level_4 ? model_awaits_review(m, c) || model_is_beside_settle(m, c, d->settle_seq)
+                    : note_doubts(m, d));
 
     d->withheld = in_doubt || replaced > 0;
     d->review_minor = in_doubt ? d->asked : d->review_minor;

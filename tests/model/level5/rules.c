@@ -40,7 +40,7 @@ bool model_is_late_spin(struct model *m, const struct deed *d)
 
 struct slice model_after_final(struct model *m, const struct deed *win, const struct record *settle)
 {
-    if (!m->level_5 || win->asked == 0 || !model_is_final(m, settle) ||
+    if (m->level != FEATURE_LEVEL_5 || win->asked == 0 || !model_is_final(m, settle) ||
         !model_is_win_of(m, win->c, settle)) {
         return slice_of("");
     }

@@ -58,9 +58,9 @@ static bool is_staff_work(const struct command *c)
                c->payload.base[0] == PAYMENT_STAFF_REFUND;
     }
     return c->resent || c->provider.len > 0 || c->type == COMMAND_WITHDRAW_CONFIRM ||
-           c->type == COMMAND_WITHDRAW_CANCEL || c->type == COMMAND_CORRECTION ||
-           c->type == COMMAND_OPENING_BALANCE || c->type == COMMAND_BONUS_GRANT ||
-           c->type == COMMAND_BONUS_END;
+           c->type == COMMAND_WITHDRAW_CANCEL || c->type == COMMAND_WITHDRAW_RETURN ||
+           c->type == COMMAND_CORRECTION || c->type == COMMAND_OPENING_BALANCE ||
+           c->type == COMMAND_BONUS_GRANT || c->type == COMMAND_BONUS_END;
 }
 
 bool model_must_wait(struct model *m, const struct command *c)

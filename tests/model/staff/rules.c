@@ -86,6 +86,10 @@ static int64_t value_of(const struct model *m, const struct record *r)
 {
     const struct record *whole = r;
 
+    /* A settle's void and the release of its win count as the larger of the two. */
+    if (record_is(r, CATEGORY_MISSING_WIN)) {
+        return MAX(r->requested_minor - value_of(m, r - 1), 0);
+    }
     while (r->type == COMMAND_WITHDRAW_CONFIRM &&
            !(whole->type == COMMAND_WITHDRAW && slice_equal(whole->id, r->original) &&
              slice_equal(whole->principal, r->principal))) {
@@ -247,7 +251,8 @@ static unsigned conflicts(const struct command *a, const struct command *b)
         {slice_equal(a->bet, b->bet), CONFLICT_BET},
         {slice_equal(a->original, b->original), CONFLICT_ORIGINAL},
         {slice_equal(a->gateway, b->gateway), CONFLICT_GATEWAY},
-        {slice_equal(a->category, b->category), CONFLICT_CATEGORY},
+        {slice_equal(a->category, b->category) && a->missing_win == b->missing_win,
+         CONFLICT_CATEGORY},
         {a->expires_s == b->expires_s && a->no_expiry == b->no_expiry, CONFLICT_EXPIRES_S},
         {same_terms(a, b), CONFLICT_TERMS},
     };
@@ -307,8 +312,12 @@ static uint64_t seen_seq(m_rule *rule, struct model *m, const struct command *c,
 {
     struct command guarded;
 
-    if (c->if_seq != 0 || (c->type != COMMAND_VOID && c->type != COMMAND_ROUND_VOID &&
-                           c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL)) {
+    if (c->type == COMMAND_WITHDRAW_CANCEL) {
+        return model_named_hold(m, c)->n_tries;
+    }
+    if (c->if_seq != 0 ||
+        (c->type != COMMAND_VOID && !c->missing_win && c->type != COMMAND_ROUND_VOID &&
+         c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL)) {
         return c->if_seq;
     }
     for (uint64_t seq = model_player(m, player)->last_seq; seq > 0;

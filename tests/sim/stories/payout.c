@@ -1,18 +1,32 @@
 /* A withdrawal that a gateway or a clerk confirms, while staff lock, unlock, reject and cancel. The
  * story has a player of its own, because a lock stops every withdrawal of its player. From level 5,
- * an officer with the scope compliance locks, and the clerk is the first who tries to unlock. */
+ * an officer with the scope compliance locks, and the clerk is the first who tries to unlock.
+ * From level 6, the gateway may report the payout as `paid`, and a part of it may return. */
 #include <stdio.h>
 
 #include "statemachine/types/staff/rights.h"
 #include "tests/sim/stories/story.h"
 
 /* Each message has the slot of its own number. Those up to WITHDRAW are sent in this order. */
-enum { PLAYER, KEY, DEPOSIT, WITHDRAW, ASK, LOCK, UNLOCK, REJECT, CONFIRM, CANCEL, MESSAGES };
+enum {
+    PLAYER,
+    KEY,
+    DEPOSIT,
+    WITHDRAW,
+    ASK,
+    LOCK,
+    UNLOCK,
+    REJECT,
+    CONFIRM,
+    CANCEL,
+    RETURN,
+    MESSAGES
+};
 
 static const enum command_type types[MESSAGES] = {
-    COMMAND_PLAYER_CREATE,    COMMAND_KEY_CREATE,     COMMAND_DEPOSIT,       COMMAND_WITHDRAW,
-    COMMAND_WITHDRAW_CONFIRM, COMMAND_PLAYER_UPDATE,  COMMAND_PLAYER_UPDATE, COMMAND_REJECT,
-    COMMAND_WITHDRAW_CONFIRM, COMMAND_WITHDRAW_CANCEL};
+    COMMAND_PLAYER_CREATE,    COMMAND_KEY_CREATE,      COMMAND_DEPOSIT,        COMMAND_WITHDRAW,
+    COMMAND_WITHDRAW_CONFIRM, COMMAND_PLAYER_UPDATE,   COMMAND_PLAYER_UPDATE,  COMMAND_REJECT,
+    COMMAND_WITHDRAW_CONFIRM, COMMAND_WITHDRAW_CANCEL, COMMAND_WITHDRAW_RETURN};
 
 static int64_t amount_of(const struct story *s)
 {
@@ -83,6 +97,11 @@ static void write_message(const struct story *s, unsigned message, struct comman
         c->staff = message == ASK;
         c->original = slice_of(s->ids[WITHDRAW]);
     }
+    c->paid = message == CONFIRM && s->may_report && s->slots[CONFIRM].amount_minor % 2 == 0;
+    if (message == RETURN) {
+        c->id = slice_of(s->ids[RETURN]);
+        c->amount = (struct decimal){s->slots[RETURN].amount_minor, 2};
+    }
     if (message == CANCEL && s->is_recent && s->slots[CANCEL].amount_minor % 3 != 0) {
         c->principal = slice_of(SIM_PLATFORM);
         c->staff = true;
@@ -96,6 +115,7 @@ static enum verdict refuse(struct turn *t, char who)
     if (t->level >= FEATURE_LEVEL_5 && t->story->refused == 0) {
         t->story->refused = who;
     }
+    *(who == 'b' ? &t->story->bank_tried : &t->story->clerk_tried) = true;
     return VERDICT_WITHDRAWALS_LOCKED;
 }
 
@@ -106,6 +126,10 @@ static bool may_cancel(const struct turn *t)
 
     if (asked == VERDICT_PENDING || t->level < FEATURE_LEVEL_5 || t->command->not_paid) {
         return asked != VERDICT_PENDING;
+    }
+    /* An older story does not know which attempts level 6 has seen. */
+    if (s->bank_tried && s->clerk_tried && t->level >= FEATURE_LEVEL_6) {
+        return !s->may_report && t->outcome->verdict == VERDICT_APPLIED;
     }
     if (s->refused != 0) {
         return s->refused == 'b' && !t->command->staff;
@@ -132,6 +156,7 @@ static enum verdict ask(struct turn *t)
         snprintf(s->approval, sizeof s->approval, "%.*s", (int)t->outcome->payload.len,
                  t->outcome->payload.base);
         *own = (struct slot){.decided = true, .verdict = VERDICT_PENDING};
+        s->clerk_tried = true;
     }
     return own->verdict;
 }
@@ -151,16 +176,27 @@ static enum verdict end(struct turn *t, unsigned message)
 {
     struct story *s = t->story;
 
-    if (s->ended) {
+    if (s->slots[message].decided || (s->ended && !t->command->paid)) {
         return s->slots[message].decided ? VERDICT_APPLIED : VERDICT_HOLD_CLOSED;
     }
-    if (message == CONFIRM ? s->locked : !may_cancel(t)) {
+    if (message == CONFIRM ? s->locked && !t->command->paid : !may_cancel(t)) {
         return message == CONFIRM ? refuse(t, 'b') : VERDICT_CONFIRMATION_WAITING;
     }
     s->ended = s->slots[message].decided = true;
     t->position.review_minor = 0;
     t->position.net_minor -= message == CONFIRM ? amount_of(s) : 0;
     return VERDICT_APPLIED;
+}
+
+static enum verdict give_back(struct turn *t)
+{
+    const struct story *s = t->story;
+
+    if (!s->slots[CONFIRM].decided) {
+        return VERDICT_NOT_PAID_OUT;
+    }
+    return s->slots[RETURN].amount_minor > amount_of(s) ? VERDICT_EXCEEDS_PAYOUT
+                                                        : story_transfer(t, RETURN, 1);
 }
 
 static enum verdict change_lock(struct turn *t)
@@ -198,6 +234,8 @@ static enum verdict decide(struct turn *t, unsigned message)
         t->position.review_minor += s->slots[WITHDRAW].decided ? 0 : amount_of(s);
         s->slots[WITHDRAW].decided = true;
         return VERDICT_APPLIED;
+    case RETURN:
+        return give_back(t);
     case LOCK:
     case UNLOCK:
         return change_lock(t);

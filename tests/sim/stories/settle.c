@@ -10,7 +10,7 @@ static const struct message {
 } messages[] = {
     {COMMAND_BET, BET},       {COMMAND_SETTLE, SETTLE},       {COMMAND_WIN, WIN},
     {COMMAND_PLAY, LAST_WIN}, {COMMAND_ROLLBACK, UNDO_WIN},   {COMMAND_WIN_RELEASE, SETTLE},
-    {COMMAND_VOID, SETTLE},   {COMMAND_SETTLE_FINAL, SETTLE},
+    {COMMAND_VOID, SETTLE},   {COMMAND_SETTLE_FINAL, SETTLE}, {COMMAND_WIN_RELEASE, LAST_WIN},
 };
 
 static void write_message(const struct story *s, unsigned number, struct command *c,
@@ -21,13 +21,14 @@ static void write_message(const struct story *s, unsigned number, struct command
     c->type = m.type;
     c->principal = slice_of(s->reviewed ? SIM_REVIEW_PROVIDER : SIM_SETTLE_PROVIDER);
     c->player = slice_of(s->player_name);
-    if (m.slot == SETTLE) {
+    if (m.slot == SETTLE || m.type == COMMAND_WIN_RELEASE) {
         c->provider = c->principal;
         c->principal = slice_of(SIM_PLATFORM);
         c->reason = slice_of("missing");
     }
     if (m.type == COMMAND_VOID || m.type == COMMAND_WIN_RELEASE) {
-        c->original = slice_of(s->settle_id);
+        c->missing_win = m.slot == LAST_WIN;
+        c->original = slice_of(c->missing_win ? s->ids[LAST_WIN] : s->settle_id);
     } else if (m.type == COMMAND_SETTLE_FINAL) {
         c->round = slice_of(s->name);
     } else if (m.type == COMMAND_ROLLBACK) {
@@ -64,8 +65,9 @@ static bool holds_wins(const struct turn *t)
 {
     const struct story *s = t->story;
 
-    return (s->reviewed || (s->corrected && t->level < FEATURE_LEVEL_4)) && !s->ended &&
-           standing_minor(&s->slots[SETTLE]) > 0;
+    return standing_minor(&s->slots[SETTLE]) > 0 &&
+           (s->ended ? t->level >= FEATURE_LEVEL_6
+                     : s->reviewed || (s->corrected && t->level < FEATURE_LEVEL_4));
 }
 
 static int64_t unreplaced_minor(const struct story *s)
@@ -127,6 +129,25 @@ static enum verdict make_final(struct story *s)
     return s->ended ? VERDICT_APPLIED : s->opened ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_ROUND;
 }
 
+/* Staff say that the last win is the one that they have paid in advance. */
+static enum verdict resolve(struct story *s)
+{
+    struct slot *settle = &s->slots[SETTLE], *win = &s->slots[LAST_WIN];
+
+    if (!win->decided || win->released) {
+        return win->released ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (!win->held || win->amount_minor == win->prepaid_minor) {
+        return VERDICT_WIN_NOT_HELD;
+    }
+    if (standing_minor(settle) == 0) {
+        return VERDICT_NO_SETTLE;
+    }
+    settle->reversed = win->released = true;
+    win->held = false;
+    return VERDICT_APPLIED;
+}
+
 static enum verdict act(struct turn *t, struct message m)
 {
     struct story *s = t->story;
@@ -139,6 +160,9 @@ static enum verdict act(struct turn *t, struct message m)
     }
     if (m.type == COMMAND_SETTLE_FINAL) {
         return make_final(s);
+    }
+    if (t->command->missing_win) {
+        return resolve(s);
     }
     if (m.type != COMMAND_VOID && m.type != COMMAND_WIN_RELEASE) {
         return pay(t, m.slot);

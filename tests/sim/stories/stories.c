@@ -159,6 +159,7 @@ static void begin_story(struct world *w, unsigned number)
         random_chance(&w->random, 200)) {
         s->linked = upgrade_level(w) >= FEATURE_LEVEL_4 && random_chance(&w->random, 750);
         s->is_recent = upgrade_level(w) >= FEATURE_LEVEL_5;
+        s->may_report = upgrade_level(w) >= FEATURE_LEVEL_6;
         t.kind = s->linked && random_chance(&w->random, 500) ? &story_payout : &story_bonus;
         s->player = SIM_PLAYERS + w->stories->n_bonuses;
         w->stories->bonuses[w->stories->n_bonuses++] = number;

@@ -6,7 +6,7 @@
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_upgrade.h"
 
-enum { STORY_SLOTS = 10, STORY_NAME_MAX = 24, STORY_AMOUNT_MAX = 5000 };
+enum { STORY_SLOTS = 11, STORY_NAME_MAX = 24, STORY_AMOUNT_MAX = 5000 };
 
 /* One transaction of a story, as far as the log has decided it. */
 struct slot {
@@ -33,17 +33,19 @@ struct story {
     char settle_id[STORY_NAME_MAX + 8];       /* what a settle in slot 1 is recorded as */
     char held_settle_id[STORY_NAME_MAX + 16]; /* of the settle that the ledger books itself */
     uint32_t player;
-    bool reviewed;  /* the provider of its settle has the policy review_settles */
-    bool corrected; /* between its bet and its settle, a correction may have paid the win */
-    bool linked;    /* its bonus names a deposit and free spins */
-    bool is_recent; /* it began at level 5, and may send the fields of that level */
-    bool locked;    /* its player's withdrawals */
-    bool variant;   /* a round that plays close; a payment that names no player */
+    bool reviewed;   /* the provider of its settle has the policy review_settles */
+    bool corrected;  /* between its bet and its settle, a correction may have paid the win */
+    bool linked;     /* its bonus names a deposit and free spins */
+    bool is_recent;  /* it began at level 5, and may send the fields of that level */
+    bool may_report; /* it began at level 6, and its gateway may send `paid` */
+    bool locked;     /* its player's withdrawals */
+    bool variant;    /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
         ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
     bool assigned;
     char refused; /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
+    bool bank_tried, clerk_tried;               /* to confirm, in vain */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char approval[SHORT_ID_MAX + 1];
     uint64_t restore;       /* the turn's, when the story last had one */

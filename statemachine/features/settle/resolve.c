@@ -1,0 +1,87 @@
+/* What staff say about a held win in a round that has a settle.
+ *
+ * The missing win: the settle is voided and the win is released, both or neither. What the player
+ * has spent of the settle becomes debt under every policy, and the release repays that debt.
+ * Another win: it is released, and reports list the release by its category. */
+#include "statemachine/features/settle/settle.h"
+
+#include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/state/settlement.h"
+
+/* False if c names nothing that can be released. */
+static bool find_held(const struct state *s, const struct command *c, struct entry_ref *win)
+{
+    struct id_space ids;
+
+    TRY(state_id_space, s, c->provider, c->player, &ids);
+    return TRY(state_entry, s, ids, c->original, win) && entry_is_held(win) &&
+           win->transaction.rolled_by == 0 &&
+           (c->player.len == 0 || slice_equal(c->player, win->record.player));
+}
+
+/* The settle of the round of the win's bet, or else of its own round. */
+static bool find_settle(const struct state *s, const struct entry_ref *win, struct settle *settle)
+{
+    const struct record *r = &win->record;
+    struct entry_ref bet;
+
+    if (r->type == COMMAND_SETTLE) {
+        return false;
+    }
+    return (TRY(settlement_find_bet, s, win->ids, r, &bet) &&
+            settle_of_round(s, r, bet.record.round, settle)) ||
+           settle_of_round(s, r, r->round, settle);
+}
+
+static void void_and_release(struct state *s, struct command *release, struct slice settle_id,
+                             struct decision *d)
+{
+    struct command undo = *release;
+    struct decision undone = {.verdict = VERDICT_APPLIED};
+    struct draft draft;
+
+    undo.type = COMMAND_VOID;
+    undo.original = settle_id;
+    undo.missing_win = false;
+    undo.if_seq = 0;
+    undo.reason = undo.reason.len > 0 ? undo.reason : slice_of("The missing win has arrived.");
+    undo.options = &(struct step_options){.may_overdraw = true};
+    release->category = slice_of(CATEGORY_MISSING_WIN);
+    draft_begin(s, &draft);
+    rules_void(s, &undo, &undone);
+    d->verdict = undone.verdict;
+    if (d->verdict == VERDICT_APPLIED) {
+        rules_win_release(s, release, d);
+    }
+    if (d->verdict == VERDICT_APPLIED) {
+        draft_keep(s);
+    } else {
+        draft_drop(s, &draft);
+    }
+}
+
+void rules_resolve_win(struct state *s, const struct command *c, struct decision *d)
+{
+    struct command release = *c;
+    struct entry_ref win;
+    struct settle settle;
+    const bool is_held = !is_legacy(s, LEGACY_PAYS_BESIDE_SETTLES) && find_held(s, c, &win);
+    const bool has_settle = is_held && find_settle(s, &win, &settle);
+
+    release.category = slice_of(""); /* a merge passes that of the other copy */
+    if (!is_held || !c->missing_win) {
+        if (has_settle && win.transaction.settle_seq != settle.provisional.seq) {
+            release.category = slice_of(CATEGORY_ANOTHER_WIN);
+        }
+        rules_win_release(s, &release, d);
+        return;
+    }
+    if (!has_settle) {
+        d->verdict = VERDICT_NO_SETTLE;
+        return;
+    }
+    round_guard_check(s, c, &d->verdict);
+    if (d->verdict == VERDICT_APPLIED) {
+        void_and_release(s, &release, settle.entry.record.id, d);
+    }
+}
