@@ -1,14 +1,15 @@
 /* laws TRIALS SEED [PROPERTY]
  *
- * Runs each property with the seeds from SEED on: odd ones at level 4, even ones at level 3. A full
- * run also shows that the properties can fail: each law must reject the rules of level 2 and, with
- * -DFLORIN_MUTANTS, its injected bugs. */
+ * Runs each property with the seeds from SEED on, which take turns among its feature levels. A full
+ * run also shows that the properties can fail: each law must reject the rules of an older level
+ * and, with -DFLORIN_MUTANTS, its injected bugs. */
 #include "tests/laws/laws.h"
 
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
 
-static const struct law *const laws[] = {&law_undo,       &law_netting,   &law_delivery, &law_owed,
-                                         &law_protection, &law_allowance, &law_wagering, NULL};
+static const struct law *const laws[] = {
+    &law_undo,      &law_netting,  &law_delivery, &law_owed,        &law_protection,
+    &law_allowance, &law_wagering, &law_win_once, &law_payout_once, NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)
@@ -23,8 +24,8 @@ static struct trial *run_trial(const struct property *p, const struct plan *plan
 /* Returns false if the property does not exist at the plan's level. */
 static bool choose_level(const struct property *p, struct plan *plan)
 {
-    if (plan->level == FEATURE_LEVEL_2) {
-        return p->level <= FEATURE_LEVEL_3;
+    if (plan->is_too_old) {
+        return plan->level > FEATURE_LEVEL_2 || p->level <= FEATURE_LEVEL_3;
     }
     const unsigned lowest = p->level != 0 ? p->level : FEATURE_LEVEL_3;
 
@@ -122,9 +123,14 @@ static bool can_fail(const struct law *law, struct plan plan, uint64_t trials)
     }
     return detected;
 #else
-    plan.level = FEATURE_LEVEL_2;
+    const unsigned since = law->properties[0].level;
+    char what[32];
+
+    plan.is_too_old = true;
+    plan.level = since >= FEATURE_LEVEL_6 ? since - 1 : FEATURE_LEVEL_2;
+    snprintf(what, sizeof what, "the mistakes of level %u", plan.level);
     /* Level 2 has no bonuses. */
-    return law == &law_wagering || detects(law, plan, trials, "the mistakes of level 2");
+    return law == &law_wagering || detects(law, plan, trials, what);
 #endif
 }
 
@@ -158,7 +164,12 @@ int main(int argc, char **argv)
                 failures += !check(laws[i], p, plan, trials, &tally);
             }
         }
-        failures += full && !can_fail(laws[i], plan, trials);
+        /* A law of one property is checked in full by naming that property. */
+        const bool is_whole =
+            full || (trials >= FULL_RUN_TRIALS && laws[i]->properties[1].name == NULL &&
+                     strcmp(only, laws[i]->properties[0].name) == 0);
+
+        failures += is_whole && !can_fail(laws[i], plan, trials);
     }
     if (properties == 0) {
         fprintf(stderr, "laws: unknown property '%s'\n", argv[3]);

@@ -244,6 +244,11 @@ void upgrade(struct trial *t)
     raise_level(t, t->plan->level);
 }
 
+void upgrade_up_to(struct trial *t, unsigned level)
+{
+    raise_level(t, level < t->plan->level ? level : t->plan->level);
+}
+
 void upgrade_partly(struct trial *t)
 {
     raise_level(t, t->plan->level > FEATURE_LEVEL_3 && one_in(t, 2) ? FEATURE_LEVEL_3

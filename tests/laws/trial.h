@@ -26,6 +26,7 @@ struct text {
 struct plan {
     uint64_t seed;
     unsigned level;                /* under test; every trial starts at level 2 */
+    bool is_too_old;               /* for the law, which must therefore fail */
     unsigned mutant;               /* enum mutant */
     bool skipped[TRIAL_LINES_MAX]; /* the optional lines that shrinking has removed */
 };
@@ -81,6 +82,8 @@ void optional(struct trial *t, const char *pattern, ...) PATTERN;
 
 /* Raises the feature level to the plan's, unless that has happened. */
 void upgrade(struct trial *t);
+/* The same, but it stops at `level`. */
+void upgrade_up_to(struct trial *t, unsigned level);
 /* The same, but may stop at level 3, so that level 4 inherits its state. */
 void upgrade_partly(struct trial *t);
 
