@@ -37,6 +37,7 @@ const approvalFacts = (approval) => [
   ['Money moves', direction(approval)],
   ['Requested by', approval.requested_by],
   ['They state', approval.operation.not_paid && 'It was reported as paid, but was not'],
+  ['They state', approval.operation.missing_win && 'It is the missing win, so the advance is taken back'],
   ['Their reason', approval.operation.reason],
 ];
 

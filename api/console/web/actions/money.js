@@ -2,9 +2,10 @@
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Entry, Params, Round} from '../lib/types.js' */
 import { formatMoney, isZero, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
-import { ApiError, path, request } from '../lib/api.js';
+import { ApiError, get, path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
@@ -90,15 +91,79 @@ const owner = ({ provider, player }) => ({ provider, player });
 /** @param {Entry} entry */
 export const nounOf = ({ type }) => ({ adjust: 'adjustment', settle: 'win' })[type] ?? type;
 
+/** @param {Entry} win */
+const releaseEffect = (win) => (isZero(win.bonus_amount) ? 'The player can then stake or withdraw this amount.'
+  : 'The bonus part then falls under the terms of its bonus. The rest is cash.' +
+    (win.bonus_state === 'converted' ? ' That bonus has converted, so it pays cash without more wagering.' : ''));
+
+/**
+ * The round whose settle the win may repeat: that of its bet, or else its own.
+ * @param {Entry} win
+ * @returns {Promise<Round | undefined>}
+ */
+async function settledRound(win) {
+  /** @param {unknown} error */
+  const unlessUnknown = (error) => (error instanceof ApiError && error.status === 404 ? undefined : unlessTooLarge(error));
+  if (win.type === 'settle') return undefined;
+  /** @type {Entry | undefined} */
+  const bet = win.bet ? await get(path`/transactions/${win.bet}`, owner(win)).catch(unlessUnknown) : undefined;
+  for (const name of new Set([bet?.round, win.round])) {
+    const round = name ? await readRound({ ...owner(win), round: name }).catch(unlessUnknown) : undefined;
+    if (round?.provisional !== undefined && round.currency === win.currency) return round;
+  }
+  return undefined;
+}
+
+/**
+ * @param {Entry} win
+ * @param {Round} round It has a settle.
+ */
+function resolveWin(win, round) {
+  const { currency, provisional: advance = '0' } = round;
+  const held = win.held_amount ?? win.amount;
+  return perform({
+    title: `Release ${nounOf(win)}`,
+    effect: `Staff have paid a missing win of ${formatMoney(round.settle_amount ?? advance, currency)} in ` +
+      'this round. Look in the provider’s game log whether this is the same money.',
+    success: `${label(nounOf(win))} released.`,
+    movesMoney: true,
+    fields: [
+      field('This is', select('which', [['', 'Choose…'],
+        ['missing', 'The missing win: take the advance back'],
+        ['another', 'Another win: the player keeps both']], undefined, { required: true })),
+      reasonField(),
+    ],
+    prepare({ which, reason }) {
+      const missing = which === 'missing';
+      // The ledger checks if_seq against the win's own round.
+      const unchanged = round.round === win.round && { if_seq: round.last_seq };
+      const body = { ...owner(win), reason, ...(missing && { missing_win: true, ...unchanged }) };
+      return {
+        call: { method: 'POST', path: path`/wins/${win.id}/release`, body },
+        facts: [
+          ...entryFacts({ ...win, amount: held }),
+          ['This is', missing ? 'The missing win' : 'Another win'],
+          ['Advance taken back', missing && formatMoney(advance, currency)],
+          ['Change for the player', formatMoney(missing ? sum([held, negate(advance)]) : held, currency)],
+          ['Reason', reason],
+        ],
+        warnings: missing && toUnits(held) < toUnits(advance)
+          ? ['This win is smaller than the advance. If the rest is still owed, pay it as a missing win again.'] : [],
+      };
+    },
+  });
+}
+
 /** @param {Entry} win A held win or adjustment. */
-export const releaseWin = (win) => withReason({
-  title: `Release ${nounOf(win)}`,
-  effect: isZero(win.bonus_amount) ? 'The player can then stake or withdraw this amount.'
-    : 'The bonus part then falls under the terms of its bonus. The rest is cash.' +
-      (win.bonus_state === 'converted' ? ' That bonus has converted, so it pays cash without more wagering.' : ''),
-  success: `${label(nounOf(win))} released.`,
-}, path`/wins/${win.id}/release`, () => owner(win),
-entryFacts({ ...win, amount: win.held_amount ?? win.amount }));
+export async function releaseWin(win) {
+  const round = (await readCluster()).feature_level >= 6 ? await settledRound(win) : undefined;
+  return round ? resolveWin(win, round) : withReason({
+    title: `Release ${nounOf(win)}`,
+    effect: releaseEffect(win),
+    success: `${label(nounOf(win))} released.`,
+  }, path`/wins/${win.id}/release`, () => owner(win),
+  entryFacts({ ...win, amount: win.held_amount ?? win.amount }));
+}
 
 /**
  * A round that is too large to read is voided one transaction at a time.

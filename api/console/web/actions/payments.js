@@ -41,7 +41,7 @@ export async function createWithdrawal(player, usedCurrencies) {
   const onlyGateway = gateways.length === 1 ? gateways[0] : undefined;
   return perform({
     title: 'Create withdrawal',
-    effect: 'Holds the amount. Pay it out at the gateway, then confirm the withdrawal here.',
+    effect: 'Holds the amount. Confirm the withdrawal here, and only then pay it out at the gateway.',
     success: 'Withdrawal created. The amount is on hold.',
     movesMoney: true,
     fields: [
@@ -105,7 +105,8 @@ const NOT_SHARED = {
 /** @param {Entry} hold */
 export const confirmWithdrawal = (hold) => perform({
   title: 'Confirm withdrawal',
-  effect: 'Books the payout. Florin sends no money: confirm only what the gateway has paid.',
+  effect: 'Books the payout. Florin sends no money: unless the gateway has paid already, pay it out ' +
+    'there once this has succeeded.',
   success: 'Withdrawal confirmed.',
   errors: {
     ...NOT_SHARED,
@@ -162,6 +163,61 @@ export const cancelWithdrawal = (hold) => perform({
     return {
       call: { method: 'POST', path: path`/withdrawals/${hold.id}/cancel`, body },
       facts: [...entryFacts(hold, requestedOf(hold)), ['Reason', reason]],
+    };
+  },
+});
+
+/**
+ * Only a key with neither scopes nor allowance may state this.
+ * @param {Entry} hold
+ */
+export const reportPayout = (hold) => perform({
+  title: 'Book as paid',
+  effect: 'For money that the gateway has already paid out. It is booked even under a lock or a ' +
+    'freeze. What the player has spent since the hold ended becomes debt.',
+  success: 'Payout booked.',
+  errors: NOT_SHARED,
+  danger: true,
+  movesMoney: true,
+  fields: [amountField(editableAmount(requestedOf(hold))), reasonField()],
+  prepare({ amount: typed, reason }) {
+    const amount = amountUpTo(typed, requestedOf(hold), hold.currency, 'requested');
+    const body = { ...owner(hold), amount, paid: true, reason };
+    return {
+      call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body },
+      facts: [...entryFacts(hold, amount), ['Reason', reason]],
+    };
+  },
+});
+
+/**
+ * What was paid out of a withdrawal and has not come back.
+ * @param {Entry} withdrawal
+ */
+export const stillPaidOut = ({ related = [] }) => sum(related
+  .filter(({ type, outcome }) => ['withdrawal_confirm', 'withdrawal_return'].includes(type) && outcome === 'applied')
+  .map((entry) => (entry.type === 'withdrawal_return' ? negate(entry.amount) : requestedOf(entry))));
+
+/** @param {Entry} withdrawal A confirmed one. */
+export const returnPayout = (withdrawal) => perform({
+  title: 'Book return',
+  effect: 'For a payout that has failed or come back. Gives the amount back to the player, and ' +
+    'repays any debt first.',
+  success: 'Return booked.',
+  movesMoney: true,
+  fields: [
+    div('fields',
+      amountField(editableAmount(stillPaidOut(withdrawal))),
+      field('Reference', input('id', { required: true, maxlength: 128 }), 'The gateway’s ID of the return.')),
+    reasonField(),
+  ],
+  prepare({ id, amount: typed, reason }) {
+    if (id === withdrawal.id) throw new Error('That is the withdrawal’s ID. Enter the return’s own.');
+    const amount = amountUpTo(typed, stillPaidOut(withdrawal), withdrawal.currency, 'left of this payout');
+    const body = { id, ...owner(withdrawal), amount, reason };
+    return {
+      call: { method: 'POST', path: path`/withdrawals/${withdrawal.id}/return`, body },
+      facts: [...entryFacts(withdrawal, amount), ['Reference', id], ['Reason', reason]],
     };
   },
 });

@@ -23,8 +23,12 @@ const LABELS = new Map(Object.entries({
   tombstone: 'Nothing to reverse',
   unallocated_assign: 'Payment assignment',
   unallocated_refund: 'Payment refund',
+  win_with_settle: 'Win kept beside a missing win',
   withdrawal_cancel: 'Withdrawal cancellation',
   withdrawal_confirm: 'Withdrawal confirmation',
+  withdrawal_forced: 'Paid out despite a lock or an ended hold',
+  withdrawal_in_doubt: 'Given back after a confirmation',
+  withdrawal_return: 'Returned payout',
 }));
 
 /**

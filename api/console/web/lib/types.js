@@ -89,7 +89,8 @@
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
  *   bet?: string, game?: string, provider?: string, gateway?: string, debit?: string,
- *   credit?: string, paid?: string, not_paid?: boolean, reason?: string, category?: string, metadata?: Params,
+ *   credit?: string, paid?: string, not_paid?: boolean, missing_win?: boolean,
+ *   reason?: string, category?: string, metadata?: Params,
  *   terms?: BonusTerms, free_rounds?: RoundsTerms, bonus_amount?: string, currency?: string}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,

@@ -10,6 +10,7 @@ import { h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { addDays, today, zone } from '../lib/time.js';
 import { exceedsAllowance, refusalText } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
@@ -23,6 +24,8 @@ import { readAccount } from './players.js';
 import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const PAGE_ITEMS = 50;
+const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
+const DOUBT_DAYS = 30;
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
 /**
@@ -94,6 +97,22 @@ const stuckRoundColumns = () => [
   { title: 'Open stakes', amount: (row) => row.amount, currency: (row) => row.currency },
 ];
 
+/**
+ * A row that turns out to be right stays in the report, so this reads only recent ones.
+ * @type {ReturnType<typeof reader>}
+ */
+const readDoubts = (limit, { after } = {}) => reader('/reports/exceptions', 'rows',
+  { kind: DOUBTS, from: addDays(today(), -DOUBT_DAYS), tz: zone() })(limit, { after });
+
+/** @returns {Column<Row>[]} */
+const doubtColumns = () => [
+  { title: 'Time', cell: (row) => time(row.at) },
+  { title: 'What happened', cell: (row) => label(row.kind), class: 'wrap' },
+  { title: 'Transaction', cell: (row) => transactionLink(row.id, row) },
+  { title: 'Player', cell: (row) => playerLink(row.player) },
+  { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency },
+];
+
 /** @returns {(Column<Unallocated> | false)[]} */
 const unallocatedColumns = () => [
   { title: 'Time', cell: (payment) => time(payment.at), class: 'wide' },
@@ -133,7 +152,7 @@ const keptColumns = () => [
 ];
 
 /**
- * Staff pay before they confirm, so a refused confirmation would tell them of a lock too late.
+ * Staff may pay before they confirm, and a refused confirmation would tell them of a lock too late.
  * @param {Entry[]} holds
  */
 const withAccounts = (holds) => Promise.all(holds.map(async (hold) =>
@@ -207,6 +226,13 @@ export const QUEUES = [
     read: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
     rows: withAccounts,
     columns: withdrawalColumns,
+  },
+  {
+    name: 'payments-to-check',
+    title: 'Payments to check',
+    summary: `Perhaps paid twice, or despite a lock, in the last ${DOUBT_DAYS} days`,
+    read: readDoubts,
+    columns: doubtColumns,
   },
   {
     name: 'closed-accounts',

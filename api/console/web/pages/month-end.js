@@ -24,7 +24,12 @@ const COUNT_UP_TO = 100;
 const QUEUE_ROWS = 1000;
 
 const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'],
-  ['unmatched_settle', 'Missing wins paid by staff']];
+  ['unmatched_settle', 'Missing wins paid by staff'], ['win_after_final', 'Wins after a final missing win']];
+
+/** A row of these stays even when it is right, so only the month's own are counted. */
+const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
+  ['withdrawal_in_doubt', 'Withdrawals given back after a confirmation'],
+  ['withdrawal_forced', 'Payouts despite a lock or an ended hold']];
 
 /** A title, a report and its grouping. */
 const DOWNLOADS = [
@@ -132,18 +137,23 @@ function tieOutCards(books, query) {
  * @param {Params} query
  * @returns {Promise<{title: string, address: string, count: string}[]>}
  */
-function readOpenItems(query) {
+async function readOpenItems(query) {
   const end = endOfDay(query.to, query.tz);
   /** @type {(title: string, address: string, read: ReturnType<typeof reader>, time: string) => Promise<any>} */
   const queue = (title, address, read, time) => read(QUEUE_ROWS).then(({ items, next }) =>
     ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }),
   (error) => (error.problem?.code === 'upgrade_required' ? { title, address, count: '0' } : Promise.reject(error)));
+  const items = [];
+  // One at a time, because a node runs only a few reports at once.
+  for (const item of [...OPEN_ITEMS, ...ITEMS_TO_CHECK]) {
+    const [kind, title] = item;
+    const from = OPEN_ITEMS.includes(item) ? '' : query.from;
+    const { rows, next } = await report('exceptions', { ...query, from, kind, limit: `${COUNT_UP_TO}` });
+    const address = href('reports', { ...query, from: from || '2000-01-01', name: 'exceptions', kind });
+    items.push({ title, address, count: `${rows.length}${next ? '+' : ''}` });
+  }
   return Promise.all([
-    ...OPEN_ITEMS.map(async ([kind, title]) => {
-      const { rows, next } = await report('exceptions', { ...query, from: '', kind, limit: `${COUNT_UP_TO}` });
-      const address = href('reports', { ...query, from: '2000-01-01', name: 'exceptions', kind });
-      return { title, address, count: `${rows.length}${next ? '+' : ''}` };
-    }),
+    ...items,
     queue('Unallocated payments', href('attention', { queue: 'unallocated' }), readUnallocated, 'at'),
     queue('Pending approvals', href('approvals'), reader('/approvals', 'approvals'), 'requested_at'),
   ]);

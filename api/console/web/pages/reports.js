@@ -50,7 +50,8 @@ const REPORTS = [
 ];
 
 const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
-  'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited'];
+  'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited', 'win_with_settle',
+  'withdrawal_forced', 'withdrawal_in_doubt'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 

@@ -2,7 +2,8 @@
 /** @import {Entry, Params, Round} from '../lib/types.js' */
 import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
 import {
-  cancelWithdrawal, confirmWithdrawal, reverseTakeBack, takeBack,
+  cancelWithdrawal, confirmWithdrawal, reportPayout, returnPayout, reverseTakeBack, stillPaidOut,
+  takeBack,
 } from '../actions/payments.js';
 import { canFinalize, finalizeSettle, readRound } from '../actions/round.js';
 import { formatMoney, isZero } from '../lib/amount.js';
@@ -10,7 +11,7 @@ import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
-import { can } from '../lib/session.js';
+import { can, session } from '../lib/session.js';
 import { label } from '../lib/text.js';
 import { approvalWarning, isOwnOfToday, refusalText } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
@@ -25,6 +26,20 @@ import {
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 
+/** @param {Entry} entry */
+function withdrawalActions(entry) {
+  if (entry.state === 'confirmed') {
+    return !isZero(stillPaidOut(entry)) && staffButton('payments', 'Book return', () => returnPayout(entry));
+  }
+  const pending = entry.state === 'pending';
+  return !entry.confirmation_approval && [
+    (!pending || entry.confirmation_refused) && !session()?.scopes && !session()?.allowance &&
+      staffButton('payments', 'Book as paid', () => reportPayout(entry)),
+    pending && staffButton('payments', 'Cancel withdrawal', () => cancelWithdrawal(entry), 'danger'),
+    pending && staffButton('payments', 'Confirm withdrawal', () => confirmWithdrawal(entry), 'primary'),
+  ];
+}
+
 /**
  * @param {Entry} entry
  * @param {Round} [round] Of a settle.
@@ -32,12 +47,7 @@ import { pendingApprovals } from './approvals.js';
 function actions(entry, round) {
   const { type, state } = entry;
   if (entry.outcome !== 'applied' || entry.reversed_by) return [];
-  if (type === 'withdrawal') {
-    return state === 'pending' && !entry.confirmation_approval && [
-      staffButton('payments', 'Cancel withdrawal', () => cancelWithdrawal(entry), 'danger'),
-      staffButton('payments', 'Confirm withdrawal', () => confirmWithdrawal(entry), 'primary'),
-    ];
-  }
+  if (type === 'withdrawal') return withdrawalActions(entry);
   if (type === 'deposit') {
     return entry.lifecycle !== 'returned' && [
       staffButton('payments', 'Book refund', () => takeBack(entry, 'refund')),
@@ -72,6 +82,17 @@ function payoutNotice(hold) {
   return can('support') && warning && notice('warn', warning);
 }
 
+/** @type {Params} */
+const CATEGORIES = {
+  another_win: 'The player keeps this win and the missing win that staff paid in the same round. ' +
+    'If they are the same money, void the missing win.',
+  in_doubt: 'Someone had tried to confirm the amount that this gave back. Check with the gateway. ' +
+    'If it was paid out, have the gateway or the back end report it as paid.',
+  paid_under_lock: 'This was paid out although the player was frozen, or their withdrawals were locked.',
+  paid_after_expiry: 'This was paid out after its hold had lapsed.',
+  paid_after_cancel: 'This was paid out although the withdrawal had been cancelled.',
+};
+
 /** @param {Entry} entry */
 function explanation(entry) {
   const { type, outcome, state, unallocated, gateway } = entry;
@@ -83,7 +104,10 @@ function explanation(entry) {
   }
   if (state === 'expired') {
     return notice('info', 'The hold has lapsed, and the player can use the amount again. ' +
-      'If it was paid out, create a new withdrawal and confirm it.');
+      'If it was paid out, have the gateway or the back end report it as paid.');
+  }
+  if (type !== 'correction' && entry.category && entry.category in CATEGORIES) {
+    return notice('warn', CATEGORIES[entry.category]);
   }
   if (state === 'held' && entry.bonus_state === 'converted' && (entry.spins || entry.kind === 'freespin')) {
     return notice('warn', 'This free spin was won after its bonus had converted. Releasing it pays ' +

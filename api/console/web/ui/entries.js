@@ -11,9 +11,9 @@ import { table } from './table.js';
 import { clipped, copyable, facts, money, muted, time, toneOf } from './widgets.js';
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
-  'withdrawal_confirm', 'withdrawal_cancel', 'refund', 'chargeback', 'reversal', 'correction',
-  'opening_balance', 'settle', 'settle_final', 'win_release', 'round_close', 'round_void',
-  'bonus_grant', 'bonus_end'];
+  'withdrawal_confirm', 'withdrawal_cancel', 'withdrawal_return', 'refund', 'chargeback', 'reversal',
+  'correction', 'opening_balance', 'settle', 'settle_final', 'win_release', 'round_close',
+  'round_void', 'bonus_grant', 'bonus_end'];
 
 /** @param {Entry} entry */
 export function stateOf(entry) {
