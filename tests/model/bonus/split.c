@@ -299,7 +299,8 @@ bool model_may_follow(struct model *m, const struct deed *d, const struct record
     }
     choose_basis(m, &win);
     if (win.basis.is_spin) {
-        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq &&
+        return (paid->leg == 0 || paid->bonus_seq == win.basis.fixed.bonus) &&
+               win.basis.fixed.bonus < settle->seq &&
                (!paid->is_spin || paid->fixed.bonus == win.basis.fixed.bonus);
     }
     return win.basis.leg == 0 || (win.basis.leg < settle->seq &&
