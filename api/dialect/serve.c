@@ -391,8 +391,8 @@ static bool is_unpaid(struct request *r)
 {
     const struct dialect_route *route = r->call.route;
 
-    return r->is_signed && r->call.dialect->role == ROLE_PROVIDER && route->must_complete != NULL &&
-           route->must_complete(call_body(&r->call));
+    return r->is_signed && route != NULL && r->call.dialect->role == ROLE_PROVIDER &&
+           route->must_complete != NULL && route->must_complete(call_body(&r->call));
 }
 
 static void fail(struct exchange *x)

@@ -5,7 +5,7 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-#include "consensus/status.h"
+#include "consensus/submit.h"
 #include "statemachine/base/bytes.h"
 
 /* One metric of one series. */
