@@ -17,6 +17,7 @@ enum {
     WAIT_POLL_MS = 50,
     ELECTION_POLL_US = 50000,
     KEEPALIVE_S = 5,
+    PRINCIPAL_SLOTS = 256,
 };
 
 struct connection {
@@ -27,7 +28,8 @@ struct connection {
 };
 
 struct pool {
-    pthread_mutex_t lock; /* guards the next two, and writes to the two after them */
+    pthread_mutex_t lock; /* guards the next three, and writes to the two after them */
+    uint16_t of_principal[PRINCIPAL_SLOTS]; /* calls in flight, by hash */
     struct connection *idle;
     unsigned created;
     atomic_uint in_flight;
@@ -307,12 +309,17 @@ static struct connection *connection_new(const struct rpc_client *client, unsign
     return connection;
 }
 
-static struct connection *acquire(const struct rpc_client *client, struct pool *pool, unsigned max)
+/* A pool that one principal has filled grows by half for the principals that have few calls. */
+static struct connection *acquire(const struct rpc_client *client, struct pool *pool,
+                                  const struct rpc_call *call)
 {
     struct connection *connection = NULL;
+    uint16_t *own = &pool->of_principal[call->principal % PRINCIPAL_SLOTS];
+    unsigned max = call->in_flight_max;
 
     pthread_mutex_lock(&pool->lock);
-    if (pool->in_flight < max) {
+    if (pool->in_flight < max + (*own < max / 4 ? max / 2 : 0)) {
+        ++*own;
         if (pool->in_flight == 0) {
             pool->busy_since_us = time_steady_us();
         }
@@ -324,9 +331,10 @@ static struct connection *acquire(const struct rpc_client *client, struct pool *
     return connection;
 }
 
-static void release(struct pool *pool, struct connection *connection)
+static void release(struct pool *pool, struct connection *connection, uint32_t principal)
 {
     pthread_mutex_lock(&pool->lock);
+    pool->of_principal[principal % PRINCIPAL_SLOTS]--;
     pool->in_flight--;
     connection->next = pool->idle;
     pool->idle = connection;
@@ -558,7 +566,7 @@ enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call
     if (count_stuck_calls(client, call->pool) >= RPC_STUCK_CALLS_MAX) {
         return RPC_STUCK;
     }
-    struct connection *connection = acquire(client, pool, call->in_flight_max);
+    struct connection *connection = acquire(client, pool, call);
 
     if (connection == NULL) {
         return RPC_POOL_FULL;
@@ -570,7 +578,7 @@ enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call
            time_steady_us() + UINT64_C(1000) * RESPONSE_MARGIN_MS < call->deadline_us) {
         usleep(ELECTION_POLL_US);
     }
-    release(pool, connection);
+    release(pool, connection, call->principal);
     atomic_store(&pool->suspect_until_us,
                  round == ROUND_DONE ? 0 : time_steady_us() + HEALTH_SUSPICION_US);
     return round == ROUND_DONE ? RPC_DONE : RPC_FAILED;

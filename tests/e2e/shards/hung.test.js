@@ -1,6 +1,7 @@
 // A shard whose nodes or disks hang, and one with a frozen member.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { fakeDisks } from '../support/disk.js';
 import { startShards } from '../support/shards.js';
@@ -64,6 +65,28 @@ test('requests for a shard whose disks hang are refused, and few wait', async (t
   await expectRefusals(home, 'home', 's2', {
     hang: () => disks.hang(s2.nodes[0]),
     recover: () => disks.recover(s2.nodes[0]),
+  });
+});
+
+test('a provider that fills the calls to a shard leaves room for another', async (t) => {
+  const site = await startShards(1, { nodes: 1, config: { http_threads: 32 } });
+  t.after(() => site.stop());
+  await site.addShard('s2', await site.startCandidate());
+  await site.addPlayer('of-s2', 's2', '1000');
+  const { home, s2 } = site.shards;
+  await home.ctlOk('provider', 'add', 'quiet');
+  const quiet = await home.addKey('quiet', 'provider');
+  await home.ok(quiet, 'POST', '/v1/bets', bet('of-s2'));
+  // On a busy machine, the shard may count as down before its 17 calls are taken.
+  await waitFor('a bet beside a full pool', async () => {
+    await balance(home, 'of-s2');
+    signal(s2.nodes, 'SIGSTOP');
+    const flood = Array.from({ length: 18 }, () => send(home, { ...bet('of-s2'), amount: '0.01' }));
+    const { text } = await Promise.race(flood);
+    const other = home.nodes[0].request(quiet, 'POST', '/v1/bets', bet('of-s2'), PATIENT);
+    const [held] = await Promise.all([other, sleep(200).then(() => signal(s2.nodes, 'SIGCONT')), ...flood]);
+    assert.match(text, /already waiting/);
+    return held.status === 200;
   });
 });
 
