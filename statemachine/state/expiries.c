@@ -80,6 +80,7 @@ static int continue_pass(struct expiries *e, const struct state *s, struct fault
     struct hold_expiry found[STEP_ROWS];
     struct slice key, value;
     struct scan scan;
+    const uint64_t began_seq = e->continues_seq;
     size_t n = 0;
     int rc = 0;
 
@@ -103,8 +104,12 @@ static int continue_pass(struct expiries *e, const struct state *s, struct fault
         n += rc == 1 && expiries_cover(e, found[n]);
     }
     scan_close(&scan);
+    if (rc < 0) {
+        e->continues_seq = began_seq; /* a paused query repeats this step, so that it ends */
+        return -1;
+    }
     insert(e, found, n);
-    return rc < 0 ? -1 : 0;
+    return 0;
 }
 
 /* Opening a scan walks the memtables, so a busy ledger gets only one pass a second. */

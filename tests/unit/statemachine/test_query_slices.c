@@ -216,6 +216,32 @@ static void confirm(struct fixture *f, const char *id)
                                  .player = slice_of("alice")});
 }
 
+/* The cache is filled in steps of 500 withdrawals. In slices too, a query ends after one step. */
+static void a_paused_step_of_expiries_ends(void **state)
+{
+    struct fixture *f = *state;
+    struct bytes payload = {0};
+
+    for (unsigned i = 0; i < 600; i++) {
+        char id[16];
+
+        snprintf(id, sizeof id, "more%u", i);
+        struct command withdrawal = money(COMMAND_WITHDRAW, "bank", id, "alice", "EUR", 1);
+
+        withdrawal.gateway = slice_of("bank");
+        withdrawal.expires_s = 60;
+        apply_ok(f, withdrawal);
+        confirm(f, id);
+    }
+    bytes_append_u8(&payload, 1 << EVENT_EXPIRY);
+    event_position_append(&payload, &(struct event_position){0});
+    const struct query q = {QUERY_EVENTS, .seq = f->time_ms - 20 * MS_PER_DAY, .limit = 100,
+                            .payload = slice_of_bytes(&payload)};
+
+    assert_true(check_query(f, &q, 100) > 1);
+    bytes_release(&payload);
+}
+
 /* The query has read the newest withdrawal, and the index before it, when both change. */
 static void a_checkpoint_between_slices_leaves_no_old_row(void **state)
 {
@@ -271,6 +297,7 @@ int main(void)
         cmocka_unit_test(a_pause_loses_no_expiry),
         cmocka_unit_test(a_checkpoint_between_slices_leaves_no_old_row),
         cmocka_unit_test(a_history_ends_despite_a_checkpoint_after_each_slice),
+        cmocka_unit_test(a_paused_step_of_expiries_ends),
     };
 
     return cmocka_run_group_tests(tests, setup_history, teardown);
