@@ -108,7 +108,9 @@ int room_look(struct node *n, struct fault *fault)
     replica_set_disk_free(n->replica, n->room.free_bytes);
     replica_set_archived(n->replica, log_server_archived_ms(n->log_server));
     judge(n);
-    replica_set_books_in_order(n->replica, n->verifier.books == BOOKS_IN_ORDER);
+    /* An empty node is about to get another's books. */
+    replica_set_books_in_order(n->replica, n->verifier.books == BOOKS_IN_ORDER &&
+                                               machine_applied_index(n->machine) > 0);
     if (n->room.checkpoint_waits && !checkpointer_busy(n->checkpointer) && room_for_checkpoint(n)) {
         checkpointer_start(n->checkpointer, n->machine);
     }

@@ -92,5 +92,7 @@ test('wrong books raise the alert, also after a restart and on a node that gets 
   assert.ok(!existsSync(join(joiner.dataDir, 'unverified')), 'a refused snapshot leaves no mark');
   rmdirSync(obstacle);
   await added;
+  await cluster.ctlOk('cluster', 'promote', joiner.id, ...PATIENT);
   await shows(joiner, 'florin_books_wrong', 1);
+  assert.ok(node.process, 'a copy of its books is no intact voter');
 });
