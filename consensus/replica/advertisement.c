@@ -3,6 +3,8 @@
 #include "consensus/transport.h"
 #include "statemachine/base/id.h"
 
+enum { BIT_BOOKS_IN_ORDER = 1, BIT_KEEPS_UP = 2 };
+
 void advertisement_encode(const struct advertisement *a, struct bytes *out)
 {
     bytes_append_u8(out, ROOM_LEVEL);
@@ -29,7 +31,8 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->probe.sent_us);
         bytes_append_u64(out, a->probe.echo_us);
         bytes_append_u64(out, a->probe.held_us);
-        bytes_append_u8(out, a->health.books_in_order);
+        bytes_append_u8(out, (a->health.books_in_order ? BIT_BOOKS_IN_ORDER : 0) |
+                                 (a->health.keeps_up ? BIT_KEEPS_UP : 0));
     }
 }
 
@@ -84,7 +87,10 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
     if (a->health.known && !optional.failed) {
         a->health.archived_ms = cursor_u64(&optional);
         a->probe = decode_probe(&optional);
-        a->health.books_in_order = cursor_u8(&optional) == 1;
+        uint8_t bits = cursor_u8(&optional);
+
+        a->health.books_in_order = (bits & BIT_BOOKS_IN_ORDER) != 0;
+        a->health.keeps_up = (bits & BIT_KEEPS_UP) != 0;
     }
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);

@@ -1,7 +1,7 @@
 /* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
  * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
- * come u8 length and its API's URL, then u64 `archived_ms`, the three u64 of a probe, and u8
- * `books_in_order`. Later releases may append fields. Pure; any thread. */
+ * come u8 length and its API's URL, then u64 `archived_ms`, the three u64 of a probe, and u8 flags
+ * (1: `books_in_order`, 2: `keeps_up`). Later releases may append fields. Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
@@ -11,6 +11,7 @@
 struct peer_health {
     bool known;          /* false if the fields are absent or malformed */
     bool books_in_order; /* see replica_set_books_in_order */
+    bool keeps_up;       /* it has applied something just now, or has nothing to apply */
     uint8_t n_lags;      /* zero unless the node is the leader */
     uint64_t disk_free_bytes;
     uint64_t archived_ms; /* see replica_set_archived */

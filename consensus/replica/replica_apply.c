@@ -210,7 +210,7 @@ static int answer_query(struct replica *r, struct work *w, struct fault *fault)
 
     if (rc == 1) {
         if (w->deadline_ms <= replica_now_ms(r)) {
-            work_finish(r, w, RESULT_UNKNOWN);
+            work_drop(r, w);
         } else {
             work_move(r, w, WORK_DUE); /* behind the others */
         }

@@ -1,6 +1,5 @@
 /* Lets any node report every member's free disk space, replication lag, round trip and books, and
- * the archive's progress. No decision in consensus/ depends on these figures. They travel in
- * advertisements (advertisement.h). */
+ * the archive's progress. They travel in advertisements (advertisement.h). */
 #include "consensus/replica/replica_private.h"
 
 static struct peer_health own_health(const struct replica *r, const struct cluster_status *s)
@@ -8,7 +7,8 @@ static struct peer_health own_health(const struct replica *r, const struct clust
     struct peer_health health = {.known = true,
                                  .disk_free_bytes = r->disk_free_bytes,
                                  .archived_ms = r->archived_ms,
-                                 .books_in_order = r->books_in_order};
+                                 .books_in_order = r->books_in_order,
+                                 .keeps_up = replica_keeps_up(r)};
 
     for (uint32_t i = 0; s->leader_id == s->node_id && i < s->n_members; i++) {
         uint64_t id = s->members[i].id, match = s->members[i].match_index;
@@ -92,7 +92,7 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
         s->archived_ms = health.archived_ms > s->archived_ms ? health.archived_ms : s->archived_ms;
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;
-        s->members[i].books_in_order = health.books_in_order;
+        s->members[i].books_in_order = health.books_in_order && s->members[i].connected;
         s->members[i].has_lag = false;
         for (uint8_t k = 0; k < leader.n_lags; k++) {
             if (leader.lags[k].id == s->members[i].id) {

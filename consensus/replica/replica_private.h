@@ -180,7 +180,8 @@ struct work *work_new(struct replica *r, enum ticket_kind kind);
 /* Ends work of which nothing is proposed here or with the leader. */
 void work_drop(struct replica *r, struct work *w);
 /* Ends work whose time is up: its worker has its answer already, a peer has given up. On a node
- * that has long lacked a leader, it also ends all work that no log can hold. */
+ * that has long lacked a leader, it also ends all work that no log can hold, except what is urgent.
+ */
 void work_sweep(struct replica *r);
 
 /* replica_lead.c */
@@ -275,6 +276,10 @@ void replica_clock_status(const struct replica *r, struct cluster_status *s);
 void replica_standing_init(struct replica *r);
 void replica_judge_standing(struct replica *r); /* once per pump, after applying */
 void replica_standing_view(const struct replica *r, struct gate_view *view);
+bool replica_keeps_up(const struct replica *r);
+/* A leader that cannot apply what it has stored hands over to a voter that keeps up. */
+int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s,
+                             struct fault *fault);
 /* True when there has been no leader for longer than an election takes. */
 bool replica_lacks_leader(const struct replica *r);
 

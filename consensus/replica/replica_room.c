@@ -211,6 +211,9 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault)
         r->no_room = false; /* the leader judges */
         return 0;
     }
+    if (replica_yield_if_stalled(r, &s, fault) != 0) {
+        return -1;
+    }
     rooms = look(r, &s);
     if (!rooms.any_short || rooms.with_room > rooms.voters / 2) {
         set_no_room(r, false);

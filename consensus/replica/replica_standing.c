@@ -11,6 +11,7 @@
 
 enum {
     STALL_MS = 2000,
+    KEEPS_UP_MS = 500, /* so that a node which stalled with the leader has said so by STALL_MS */
     PATIENCE_ELECTION_TIMEOUTS = 3, /* an election ends within two */
     MARK_EVERY_MS = 250,
     DRAIN_MS = 500,     /* to read the old messages that have waited for a frozen loop */
@@ -121,6 +122,39 @@ void replica_judge_standing(struct replica *r)
     if (has_leader) {
         log_change(r, news.commit);
     }
+}
+
+bool replica_keeps_up(const struct replica *r)
+{
+    const struct standing *s = &r->standing;
+    uint64_t now = replica_now_ms(r);
+
+    return now < s->current_until_ms && (!s->trails || now < s->progress_ms + KEEPS_UP_MS);
+}
+
+int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s, struct fault *fault)
+{
+    bool accepted = false;
+
+    /* The driver deals with a slow log. */
+    if (!r->standing.stalled || driver_applicable(r->driver) <= r->applied) {
+        return 0;
+    }
+    for (uint32_t i = 0; i < s->n_members && !accepted; i++) {
+        const struct peer_word *word = replica_word(r, s->members[i].id);
+
+        if (word != NULL && word->health.keeps_up && s->members[i].connected &&
+            driver_transfer(r->driver, replica_now_ms(r), word->peer, &accepted, fault) != 0) {
+            return -1;
+        }
+    }
+    if (accepted) {
+        report(r->options.driver.reporter, LEVEL_WARN, "consensus",
+               "this node cannot apply entries: transferring leadership",
+               "node=%llu remedy=\"check the disk and the free space of this node's store\"",
+               (unsigned long long)s->node_id);
+    }
+    return 0;
 }
 
 void replica_standing_view(const struct replica *r, struct gate_view *view)

@@ -175,7 +175,9 @@ void work_sweep(struct replica *r)
 
     for (w = r->places[WORK_WAITING].first; w != NULL; w = next) {
         next = w->next;
-        if (w->proposed == 0 && (w->deadline_ms <= now || (hopeless && !w->maybe_logged))) {
+        bool refused = hopeless && !w->maybe_logged && !w->urgent;
+
+        if (w->proposed == 0 && (w->deadline_ms <= now || refused)) {
             work_drop(r, w);
         }
     }

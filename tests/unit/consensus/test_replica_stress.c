@@ -158,6 +158,34 @@ static void test_a_transfer_to_anybody_avoids_a_follower_whose_disk_hangs(void *
     host_free(h);
 }
 
+static void advertise(struct host *h, uint64_t peer, const struct advertisement *a)
+{
+    struct bytes frame = {0};
+
+    advertisement_encode(a, &frame);
+    replica_take_room(h->replica, peer, slice_of_bytes(&frame));
+    bytes_release(&frame);
+}
+
+static void test_a_leader_that_cannot_apply_hands_over_if_another_can(void **state)
+{
+    struct host *h = leader_of_three();
+    struct advertisement a = {
+        FEATURE_LEVEL_MAX, slice_of("v"), {.known = true}, slice_of(""), {.sent_us = 1}};
+    struct fault fault;
+
+    (void)state;
+    h->is_full = true;
+    assert_int_equal(ms_until_transfer(h, (struct disks){500, 450, 450}, 4000), NEVER);
+    for (int keeps_up = 0; keeps_up <= 1; keeps_up++) {
+        a.health.keeps_up = keeps_up;
+        advertise(h, 3, &a);
+        assert_int_equal(replica_room(h->replica, false, &fault), 0);
+        assert_int_equal(driver_transferring(h->replica->driver), keeps_up);
+    }
+    host_free(h);
+}
+
 /* Node 2 leads term 2. Its log ends at `last`, and it says that `commit` is committed. */
 static void hear(struct host *h, uint64_t last, uint64_t commit, bool sends_last)
 {
@@ -291,11 +319,16 @@ static void test_an_election_is_waited_out_but_no_longer(void **state)
     h->now_ms += 2900;
     host_pump(h);
     bet = host_hand_in(h, TICKET_COMMANDS, 1, "a");
+    struct ticket *audit = host_hand_in(h, TICKET_COMMANDS, 1, "a");
+
+    audit->urgent = true;
     host_pump(h);
     assert_false(ticket_is_done(bet));
     h->now_ms += 100;
     host_pump(h);
     expect(bet, RESULT_UNAVAILABLE);
+    assert_false(ticket_is_done(audit));
+    ticket_release(audit);
     assert_int_equal(ticket_give_up(forwarded), RESULT_UNKNOWN); /* the old leader may have it */
     ticket_release(forwarded);
     host_free(h);
@@ -414,13 +447,11 @@ static void test_a_round_trip_excludes_the_time_that_the_peer_held_the_probe(voi
     struct advertisement a = {
         FEATURE_LEVEL_MAX, slice_of("v"), {.known = true}, .api_url = slice_of("")};
     struct cluster_status status;
-    struct bytes frame = {0};
 
     (void)state;
     a.probe = (struct link_probe){5, replica_probe(h->replica, NULL).sent_us, 700000};
     h->now_ms += 730;
-    advertisement_encode(&a, &frame);
-    replica_take_room(h->replica, 2, slice_of_bytes(&frame));
+    advertise(h, 2, &a);
     replica_status(h->replica, &status);
     assert_int_equal(status.members[1].round_trip_us, 30000);
     assert_int_equal(status.members[2].round_trip_us, 0);
@@ -428,7 +459,6 @@ static void test_a_round_trip_excludes_the_time_that_the_peer_held_the_probe(voi
     a.probe = replica_probe(h->replica, replica_word(h->replica, 2));
     assert_int_equal(a.probe.echo_us, 5);
     assert_int_equal(a.probe.held_us, 40000);
-    bytes_release(&frame);
     host_free(h);
 }
 
@@ -439,6 +469,7 @@ int main(void)
         cmocka_unit_test(test_one_slow_sync_is_forgiven),
         cmocka_unit_test(test_a_node_pauses_between_handovers),
         cmocka_unit_test(test_a_transfer_to_anybody_avoids_a_follower_whose_disk_hangs),
+        cmocka_unit_test(test_a_leader_that_cannot_apply_hands_over_if_another_can),
         cmocka_unit_test(test_a_follower_whose_disk_hangs_is_stalled),
         cmocka_unit_test(test_a_follower_that_progresses_too_slowly_is_behind),
         cmocka_unit_test(test_a_new_leaders_commit_index_is_not_believed),

@@ -157,8 +157,7 @@ static int end_entry(void *impl, uint64_t index, uint64_t term, struct fault *fa
 
 static bool ready(void *impl)
 {
-    (void)impl;
-    return true;
+    return !((struct host *)impl)->is_full;
 }
 
 static int query(void *impl, uint64_t time_ms, struct slice q, struct bytes *answer, bool *broken,

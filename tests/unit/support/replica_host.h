@@ -44,6 +44,7 @@ struct host {
     uint64_t asked_of_ms; /* the time that the last question was about */
     struct slice expected[HOST_EXPECTED]; /* commands that come next */
     unsigned n_expected;
+    bool is_full;        /* the state machine takes no entry */
     bool waits;          /* for its disk: it is told what comes into the log */
     unsigned coming;     /* so many commands */
     bool state_may_lead; /* the state came by a copy that is ahead of the log */
