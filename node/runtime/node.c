@@ -285,6 +285,11 @@ static struct inquirer open_inquiries(struct node *n)
     return inquiries_inquirer(n->inquiries);
 }
 
+static uint64_t sync_age_us(const void *writer)
+{
+    return writer_sync_age_us(writer);
+}
+
 static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fault)
 {
     const char *proxies[CONFIG_PROXIES_MAX];
@@ -309,6 +314,7 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
         .phase = &n->keeper.view,
         .vault = &vault,
         .log_feed = log_server_feed(n->log_server),
+        .sync_watch = {sync_age_us, n->writer},
         .sso_file = n->config.sso_file[0] != '\0' ? n->config.sso_file : NULL,
         .launch_ca_file =
             n->config.launch_authority_file[0] != '\0' ? n->config.launch_authority_file : NULL,

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import { createCluster } from './support/cluster.js';
 import { fakeDisks } from './support/disk.js';
+import { metric } from './support/log.js';
 import { waitFor } from './support/util.js';
 
 async function started(t, options) {
@@ -32,6 +33,16 @@ test('a leader whose disk hangs hands over, and books its waiting bet once', asy
   disks.recover(old);
   await old.ready();
   await cluster.ctlOk('verify', '--replicas');
+});
+
+test('the age of a hung sync is scraped even while the main loop waits for it', async (t) => {
+  const { cluster, disks } = await started(t, { nodes: 1 });
+  const [node] = cluster.nodes;
+  disks.hang(node);
+  const booked = cluster.ok('provider', 'POST', '/v1/bets', bet('b1'));
+  await waitFor('the age', async () => (await metric(node, 'florin_log_sync_age_seconds')) >= 1);
+  disks.recover(node);
+  await booked;
 });
 
 test('a node exits with code 1 when a sync outlasts disk_stall_timeout', async (t) => {
