@@ -85,12 +85,12 @@ check_chart() {
     block yaml >my.yaml
     helm lint --strict ./chart -f my.yaml
     "${render[@]}" --set shards.home=5 | kubectl create --dry-run=server --warnings-as-errors -f -
-    "${render[@]}" --set tls.issuerRef.name=ca,monitoring.enabled=true \
-        --set-file "monitoring.rules=$root/docs/monitoring/florin-alerts.yml" >rendered
+    "${render[@]}" --set tls.issuerRef.name=ca,monitoring.enabled=true >rendered
     "${render[@]}" --set tls.issuerRef.name=ca,secret=sso -s templates/nodes.yaml | kubectl create --dry-run=server -f -
     expect certificates 17 "$(grep -c '^kind: Certificate' rendered)"
     grep -F florin://florin-home/node/16 rendered
     grep 'alert: FlorinNoLeader' rendered
+    "${render[@]}" --set 'monitoring.enabled=true,monitoring.rules=groups: [own]' | grep -F 'groups: [own]'
     refused minimum "${render[@]}" --set shards.home=2
     refused bootstrap "${render[@]}" --set bootstrap=true
     refused member "${render[@]}" --set config.member=9
@@ -112,7 +112,6 @@ fill_wallet() {
 
 install() {
     local shard
-    kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted
     check_chart
     age-keygen -o archive-identity.txt
     kubectl create secret generic crm --from-literal "secret=whsec_$(openssl rand -base64 32)"
@@ -222,6 +221,125 @@ scenario_quorum() {
     expect voters 3 "$(voters)"
 }
 
+drain() { kubectl drain node1 --pod-selector cluster=florin-home --delete-emptydir-data --timeout 15s; }
+home_pods() { kubectl get pods -l cluster=florin-home -o 'jsonpath={.items[*].metadata.uid}' | tr ' ' '\n'; }
+
+scenario_drain() {
+    local old new before
+    # Pod 1 becomes a member that serves reads and cannot vote, as in the middle of a replacement.
+    old=$(node_id florin-home-1)
+    lose_volumes florin-home-1
+    wait_for "a leader" leader .node
+    new=$(leader '.highest_member_id + 1')
+    kubectl exec florin-home-1 -- bash /etc/florin/chart/node.sh join "$new"
+    ctl cluster remove "$old" --shard home
+    ctl cluster add "$new" florin-home-1.florin-nodes:7001 --shard home
+    wait_for "the new member" curl -fsSk "https://$(pod_field florin-home-1 .status.podIP):8443/readyz"
+    refused 'timed out' kubectl wait --for condition=Ready --timeout 10s pod/florin-home-1
+    refused 'disruption budget' kubectl drain node1 --delete-emptydir-data --timeout 7s \
+        --pod-selector 'statefulset.kubernetes.io/pod-name in (florin-home-0, florin-home-2)'
+    more_bets
+    kubectl uncordon node1
+    ./florin-kube.sh replace florin-home-1
+    all_ready
+
+    # The cluster's only host is cordoned, so the first pod that goes cannot come back.
+    before=$(home_pods)
+    refused 'disruption budget' drain
+    more_bets
+    expect "pods that the drain left" 2 "$(home_pods | grep -cxF "$before")"
+    kubectl uncordon node1
+}
+
+restarts() { pod_field "$1" '.status.containerStatuses[0].restartCount'; }
+has_restarted() { [ "$(restarts "$1")" -gt 0 ]; }
+failure_of() { pod_field "$1" '.status.containerStatuses[0].lastState.terminated.message' | grep "$2"; }
+
+# A ledger of its own, as Argo CD installs it: a subchart that is rendered and applied.
+scenario_unreleased() (
+    local pod old
+    local -x FLORIN_RELEASE=wallet
+    apply() { helm template a-parent-with-a-long-name parent "$@" | kubectl apply --warnings-as-errors -f -; }
+    mkdir -p parent/charts
+    cp -r chart parent/charts/florin
+    echo '{apiVersion: v2, name: parent, version: 1.0.0,
+           dependencies: [{name: florin, version: "*", condition: florin.enabled}]}' >parent/Chart.yaml
+    cat >parent/values.yaml <<END
+florin:
+  enabled: true
+  fullnameOverride: wallet
+  image: localhost/florin:1
+  antiAffinity: ""
+  resources: {requests: {cpu: 10m, memory: 10Mi}}
+  tools: {resources: {requests: {cpu: 11m}}}
+  config: {http_threads: 64, segment_bytes: 4MiB, election_timeout: 2s}
+  watchdogSeconds: 30
+  serviceAccount: {create: true}
+  podAnnotations: {team: payments}
+  priorityClassName: ledger
+  env: [{name: TEAM, value: payments}]
+END
+    kubectl create priorityclass ledger --value 1000
+    apply
+    ./florin-kube.sh found
+    ./florin-kube.sh trial
+    for pod in wallet-home-0 "$(kubectl get pods -o name | sed -n 's|pod/\(wallet-tools\)|\1|p')"; do
+        expect "the values of $pod" "wallet ledger payments payments" \
+            "$(pod_field "$pod" ".spec['serviceAccountName', 'priorityClassName']} {.metadata.annotations.team} {..env[-1].value")"
+    done
+    expect "the CPU of $pod" 11m "$(pod_field "$pod" '.spec.containers[0].resources.requests.cpu')"
+
+    echo junk >junk.bak
+    refused 'No data was changed' ./florin-kube.sh restore junk.bak --yes
+    refused 'no option --dril' ./florin-kube.sh restore junk.bak --yes --dril
+    for pod in wallet-home-{0,1,2}; do
+        expect "the state of $pod" started "$(kubectl exec "$pod" -- bash /etc/florin/chart/node.sh state)"
+    done
+
+    apply --set florin.config.http_treads=64
+    refused 'unknown key.*http_treads' ./florin-kube.sh restart
+    delete_pod wallet-home-1
+    wait_for "a visible failure" failure_of wallet-home-1 http_treads
+    apply
+    refused 'no Helm release' ./florin-kube.sh upgrade -f my.yaml
+    old=$(pod_field wallet-home-0 .metadata.uid)
+    ./florin-kube.sh restart
+    is_new wallet-home-0 "$old"
+
+    refused 'set the value shards.home to 4' ./florin-kube.sh add wallet-home-3
+    apply --set florin.shards.home=4
+    ./florin-kube.sh add wallet-home-3
+    expect voters 4 "$(voters)"
+    ./florin-kube.sh remove wallet-home-3 | grep 'shards.home to 3'
+    apply
+    expect voters 3 "$(voters)"
+
+    # Pod 0 is held, pod 1 hangs, and pod 2 has no quorum. Only pod 1 may be restarted.
+    ./florin-kube.sh hold wallet-home-0
+    # shellcheck disable=SC2016 # for the shell in the pod
+    kubectl exec wallet-home-1 -- bash -c 'for p in /proc/[0-9]*; do [ "$(<$p/comm)" != florind ] || kill -STOP ${p#/proc/}; done; true'
+    wait_for "the restart of the hung node" has_restarted wallet-home-1
+    expect "other restarts" "0 0" "$(restarts wallet-home-0) $(restarts wallet-home-2)"
+    ctl bet bet-1 alice EUR 2.50
+
+    # A restore over running nodes, which book a bet after the source was checked.
+    ./florin-kube.sh resume wallet-home-0
+    ctl backup new.bak
+    kubectl exec deploy/wallet-tools -- cat new.bak >wallet.bak
+    (
+        # shellcheck disable=SC2317 # the script calls it
+        kubectl() {
+            [[ $* != *'home-0 '*' hold' ]] || ./florin-kube.sh ctl bet late alice EUR 1 --timeout 2min
+            command kubectl "$@"
+        }
+        export -f kubectl
+        ./florin-kube.sh restore wallet.bak --yes | tee restored
+    )
+    grep -F 96.50 restored
+    ctl balance alice | grep -F 97.50
+    helm template a-parent-with-a-long-name parent | kubectl delete --wait=false -f -
+)
+
 archived_after() { # SHARD TIME
     local pod
     for pod in "florin-$1"-{0,1,2}; do metric "$pod" florin_archive_timestamp_seconds; done |
@@ -239,7 +357,7 @@ scenario_restore() {
     kubectl delete secret/florin-{keys,home-tls,eu-tls} configmap/florin-{home,eu}-founded
     refused 'another ledger' ./florin-kube.sh found
     refused 'Confirm with --yes' ./florin-kube.sh restore .
-    interrupt_at 'home-0 .* hold' restore home.bak --yes
+    interrupt_at 'rm -rf restore' restore home.bak --yes
     interrupt_at 'exec -i' found
     expect "the files of florin-home-0" "" "$(kubectl exec florin-home-0 -- ls)"
     refused 'No data was changed' ./florin-kube.sh restore home.bak --yes
@@ -283,16 +401,24 @@ scenario_certificates() {
     done
 }
 
-[ $# != 0 ] || set -- certificates restore upgrade replace resize quorum
+[ $# != 0 ] || set -- unreleased certificates restore upgrade replace resize drain quorum
 for name; do declare -F "scenario_$name" >/dev/null || die "there is no scenario $name"; done
 mkdir "${WORK:?}/operator"
 cd "$WORK/operator"
 cp -r "$root"/cluster-config/deploy/kubernetes/{chart,florin-kube.sh} .
 exec 3>&1 &>"$WORK/log/scenarios"
 trap '[ $? = 0 ] || { tail -n 30 "$WORK/log/scenarios" && kubectl get pods; } >&3' EXIT
-install
-say "installed two shards" >&3
+kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted
 for name; do
+    if [ "$name" = unreleased ]; then
+        scenario_unreleased
+        say "$name passed after $SECONDS s" >&3
+        continue
+    fi
+    if [ ! -e acknowledged ]; then
+        install
+        say "installed two shards" >&3
+    fi
     under_bets "$name"
     say "$name passed: $(wc -l <acknowledged) bets after $SECONDS s" >&3
 done

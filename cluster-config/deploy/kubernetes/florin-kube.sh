@@ -4,7 +4,8 @@
 #   found                      create the Secrets, and start each shard that has never run
 #   trial                      add a provider, and the player alice with 100 EUR
 #   ctl ARGUMENT...            run florinctl in the cluster
-#   upgrade [HELM_OPTION...]   run helm upgrade, then restart the nodes one at a time
+#   restart                    check the settings, then restart the nodes one at a time
+#   upgrade [HELM_OPTION...]   run helm upgrade, then restart
 #   replace POD [--discard]    make a pod with an empty volume a member; --discard deletes its volume first
 #   add POD, remove POD        add a shard's next pod, or remove its last one and delete the volume
 #   certificates               renew the certificates
@@ -13,8 +14,9 @@
 #   restore SOURCE --yes [OPTION...]   stop the nodes, and restore a local archive or backup with
 #                              the options of florinctl restore-plan and restore
 #
-# FLORIN_RELEASE (florin) and HELM_NAMESPACE select the release. FLORIN_SECRETS (RELEASE-secrets)
-# is the local directory of its keys and CAs. FLORIN_WAIT_S (300) limits a wait for a pod or a leader.
+# FLORIN_RELEASE (florin) and HELM_NAMESPACE select the release; with fullnameOverride, give that name.
+# FLORIN_SECRETS (RELEASE-secrets) is the local directory of its keys and CAs.
+# FLORIN_WAIT_S (300) limits a wait for a pod or a leader.
 # shellcheck disable=SC2016 # quoted variables belong to jq, or to a shell in a pod
 set -euo pipefail
 umask 077
@@ -88,10 +90,19 @@ use_shard() { endpoints=$(urls "$1" | paste -sd, -); }
 admin() { ctl "$@" --timeout 2min; }
 add_key() { credential=$1 admin key add "${@:2}" --if-missing >/dev/null; } # CREDENTIAL ARGUMENT...
 
+# Prints the Helm release that consists of this chart. Manifests that were applied have none, and
+# upgrading a parent chart's release to this chart would delete the parent's other objects.
+helm_release() {
+    kube get "configmap/$release" -o json |
+        jq -r 'select(.data.subchart != "yes").metadata.annotations["meta.helm.sh/release-name"] // empty'
+}
+
 # A values file replaces the release's values. Other options add to them.
-upgrade_release() {
+upgrade_release() { # HELM_RELEASE OPTION...
+    local name=$1
+    shift
     [[ " $*" = *" -f"* || " $*" = *" --values"* ]] || set -- --reset-then-reuse-values "$@"
-    helm upgrade "$release" "$(dirname "$0")/chart" "$@" >/dev/null
+    helm upgrade "$name" "$(dirname "$0")/chart" "$@" >/dev/null
     load_release
 }
 
@@ -184,10 +195,39 @@ command_certificates() {
     for shard in $shards; do issue_certificates "$shard"; done
 }
 
-# florinctl chooses each node and waits for it. Its pod has no right to delete pods, so that is done here.
 command_upgrade() {
-    local founded
-    upgrade_release "$@"
+    local name
+    name=$(helm_release)
+    if [ "$name" ]; then
+        upgrade_release "$name" "$@"
+    elif [ $# = 0 ]; then
+        load_release
+    else
+        die "$release has no Helm release of its own. Apply the new values as you installed them, then run restart"
+    fi
+    command_restart
+}
+
+# The tools pod has the new florind but no keys, so only an error that names a line counts.
+check_settings() {
+    local output
+    output=$({
+        field "configmap/$release" florin.conf
+        printf '%s\n' 'cluster_id = check' 'node_id = 1' 'member = 1 check:7001' peer_{certificate,key}_file=/none
+    } | kube exec -i "$tools" -- bash -c 'cat >.florin.conf && { florind --config .florin.conf --check 2>&1; rm .florin.conf; }')
+    ! grep 'florin\.conf:[0-9]' <<<"$output" >&2 ||
+        die "no node was restarted. Correct the value config now: no node can start with it"
+}
+
+# florinctl chooses each node and waits for it. Its pod has no right to delete pods, so that is done here.
+command_restart() {
+    local founded pod
+    check_settings
+    # The kubelet would leave a node that had wrong settings down for minutes.
+    for pod in $(kube get pods -l "$instance,app.kubernetes.io/component=node" -o json | jq -r '.items[] |
+        select(.status.containerStatuses[0] | .state.running == null and (.state.terminated // .lastState.terminated).exitCode == 2).metadata.name'); do
+        delete pod "$pod"
+    done
     # A pod that could not start would keep the values that stopped it.
     delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
     # An old pod's anti-affinity may have blocked a new pod, which the scheduler then leaves for minutes.
@@ -243,20 +283,32 @@ command_replace() {
     fi
 }
 
+# Without a Helm release, only the owner of the values may resize: its next sync would undo a change made here.
 command_add() {
+    local name
     [ "$(marker "$shard" complete)" ] || die "shard $shard has not been founded"
-    [ "$ordinal" -lt "$(size "$shard")" ] || upgrade_release --set "shards.$shard=$((ordinal + 1))"
+    if [ "$ordinal" -ge "$(size "$shard")" ]; then
+        name=$(helm_release)
+        [ "$name" ] || die "set the value shards.$shard to $((ordinal + 1)) and apply it as you installed $release, then repeat this"
+        upgrade_release "$name" --set "shards.$shard=$((ordinal + 1))"
+    fi
     command_replace "$1"
 }
 
 command_remove() {
+    local name
     [ "$ordinal" -ge 3 ] || die "a shard needs at least three nodes"
     [ $((ordinal + 1)) -ge "$(size "$shard")" ] || die "only a shard's last pod can be removed"
     find_member "$1"
     [ -z "$member" ] || admin cluster remove "$member" --shard "$shard"
     [ "$(marker "$shard" nodes)" -le "$ordinal" ] || mark "$shard" nodes "$ordinal"
     kube delete pvc "data-$1" --wait=false --ignore-not-found
-    upgrade_release --set "shards.$shard=$ordinal"
+    name=$(helm_release)
+    if [ "$name" ]; then
+        upgrade_release "$name" --set "shards.$shard=$ordinal"
+    elif [ "$ordinal" -lt "$(size "$shard")" ]; then
+        echo "$1 has left the shard. Now set the value shards.$shard to $ordinal, and apply it as you installed $release."
+    fi
 }
 
 # Nodes that still run could take bets, which the recovered node would then drop.
@@ -273,8 +325,23 @@ mark_restored() { # SHARD
     mark "$1" complete yes
 }
 
+send_source() { tar -C "$scratch" -chf - restore | kube exec -i "$1" -- sh -c 'rm -rf restore && tar -xm'; } # POD
+
+# Writes the plan in a pod that has the source, and fetches it. The pod's node may still run.
+plan_restore() { # POD SHARDS OPTION...
+    local planned
+    if kube exec "$1" -- florinctl restore-plan restore/source --out restore/plan --force "${@:3}"; then
+        kube exec "$1" -- cat restore/plan >"$scratch/restore/plan"
+        planned=$(jq -r '.shards[].shard' "$scratch/restore/plan" | sort | xargs)
+        [ "$planned" != "$2" ] || return 0
+        echo "The source restores the shards [$planned], not [$2]. Correct the value shards, or add --shard." >&2
+    fi
+    kube exec "$1" -- rm -rf restore
+    die "the source cannot be restored. No data was changed"
+}
+
 command_restore() {
-    local source=$1 yes='' identity='' abandoned='' chosen=$shards plan=() options=() restored=() pod wanted planned
+    local source=$1 yes='' identity='' abandoned='' chosen=$shards plan=() options=() restored=() pod wanted planner ran=''
     mkdir "$scratch/restore"
     while shift && [ $# != 0 ]; do
         case $1 in
@@ -285,29 +352,33 @@ command_restore() {
         --shard) chosen=$2; plan+=("$1" "$2"); shift ;;
         --abandon) abandoned+=" $2 "; plan+=("$1" "$2"); shift ;;
         --to-time | --to-seq | --history) plan+=("$1" "$2"); shift ;;
-        *) options+=("$1") ;;
+        --drill | --force | --closed) options+=("$1") ;;
+        *) die "restore has no option $1" ;;
         esac
     done
     [ -e "$source" ] || die "$source does not exist"
     [ "$yes" ] || die "this stops the nodes, and drops every transaction that $source lacks. Confirm with --yes"
     for shard in $chosen; do check_shard; done
     wanted=$(for shard in $chosen; do [[ $abandoned = *" $shard "* ]] || echo "$shard"; done | sort | xargs)
+    [ "$wanted" ] || die "every chosen shard is abandoned"
+    planner=$release-${wanted%% *}-0
+    [ -z "$identity" ] || plan+=(--identity "$identity")
     mark_restored home # before the Secrets exist, with which `found` would start an empty ledger
     # shellcheck disable=SC2086 # a list of names
     prepare $chosen
     ln -s "$(realpath "$source")" "$scratch/restore/source"
-    for pod in $(for shard in $chosen; do pods "$shard"; done); do node "$pod" hold; done
+    send_source "$planner"
+    plan_restore "$planner" "$wanted" ${plan[@]+"${plan[@]}"}
+    for pod in $(for shard in $chosen; do pods "$shard"; done); do
+        [ "$(node "$pod" state)" != started ] || ran=yes
+        node "$pod" hold
+    done
     echo "The nodes are held. If this fails, repeat it. Until a node is restored, you can resume each instead."
+    # A node refuses a plan that is older than its last transaction.
+    [ -z "$ran" ] || plan_restore "$planner" "$wanted" ${plan[@]+"${plan[@]}"} >/dev/null
     for shard in $wanted; do
         for pod in $(pods "$shard"); do
-            tar -C "$scratch" -chf - restore | kube exec -i "$pod" -- sh -c 'rm -rf restore && tar -xm'
-            if [ ! -e "$scratch/restore/plan" ]; then
-                kube exec "$pod" -- florinctl restore-plan restore/source --out restore/plan ${identity:+--identity $identity} ${plan[@]+"${plan[@]}"}
-                kube exec "$pod" -- cat restore/plan >"$scratch/restore/plan"
-                planned=$(jq -r '.shards[].shard' "$scratch/restore/plan" | sort | xargs)
-                [ "$planned" = "$wanted" ] ||
-                    die "$source restores the shards [$planned], not [$wanted]. No data was changed. Correct the value shards, or add --shard"
-            fi
+            [ "$pod" = "$planner" ] || send_source "$pod"
             node "$pod" restore "$(size "$shard")" restore/source --plan restore/plan ${identity:+--identity $identity} ${options[@]+"${options[@]}"}
             restored+=("$pod")
         done
@@ -323,7 +394,7 @@ check_shard() { [ "$(size "$shard")" != null ] || die "no such shard or pod; the
 
 shard=home ordinal=0 endpoints=''
 case ${1:-}/$# in
-found/1 | trial/1 | certificates/1 | upgrade/* | ctl/*) ;;
+found/1 | trial/1 | restart/1 | certificates/1 | upgrade/* | ctl/*) ;;
 restore/1 | recover/1) usage 2 >&2 ;;
 restore/*) ;;
 add/2 | remove/2 | replace/[23] | hold/2 | resume/2 | recover/*)
@@ -333,7 +404,7 @@ add/2 | remove/2 | replace/[23] | hold/2 | resume/2 | recover/*)
 help/1 | --help/1) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
-hash kubectl helm jq openssl
+hash kubectl jq openssl
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 if [ "$1" != upgrade ]; then # which must be able to correct a wrong image

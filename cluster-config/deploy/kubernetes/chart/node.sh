@@ -4,6 +4,7 @@
 # The file `founding` holds the number of founders, and keeps the pod out of the Service.
 set -euo pipefail
 umask 077
+heartbeat=/dev/shm/heartbeat # in memory, so that no disk delays the main loop
 
 write() { echo "$2" >"$1.tmp" && sync "$1.tmp" && mv "$1.tmp" "$1" && sync .; } # FILE TEXT
 state() { if [ -e hold ]; then echo held; elif [ -e id ]; then echo started; else echo empty; fi; }
@@ -23,17 +24,30 @@ END
     echo "$file"
 }
 
+# The liveness probe. florind touches the file every second, and has none while it starts or stops.
+alive() {
+    [[ ! -e $heartbeat || $heartbeat -nt $heartbeat.seen ]] || { echo "the main loop of florind hangs" >&2 && exit 1; }
+    touch $heartbeat.seen
+}
+
 # florind is restarted here, because no command could reach the volume of a pod in a crash loop.
+# A wrong configuration is not repaired in the volume, so it ends the container, where operators see it.
 run() {
-    local stopping=
+    local code stopping=
     trap 'stopping=yes' TERM
     until [ "$stopping" ]; do
-        rm -f /tmp/idle
+        rm -f /tmp/idle $heartbeat
         if [ "$(state)" = started ]; then
-            florind --config "$(configure "$(<id)")" &
+            FLORIN_HEARTBEAT_FILE=$heartbeat florind --config "$(configure "$(<id)")" &
             while [[ -e /proc/$! && ! -e hold && ! $stopping ]]; do sleep 1; done
             kill $! 2>/dev/null || true
-            wait $! || if [ $? = 3 ]; then write hold "exit code 3"; else sleep 5; fi
+            wait $! && code=0 || code=$?
+            case $code in
+            0) ;;
+            2) exit 2 ;;
+            3) write hold "exit code 3" ;;
+            *) sleep 5 ;;
+            esac
         else
             echo "this volume is $(state): waiting for florin-kube.sh; see docs/operating/kubernetes.md"
             while [[ (-e hold || ! -e id) && ! $stopping ]]; do : >/tmp/idle && sleep 1; done
@@ -44,9 +58,9 @@ run() {
 command=$1 founder=$((${HOSTNAME##*-} + 1))
 shift
 # A command continues here when kubectl is interrupted, so the next one waits for it.
-[[ $command = run || $command = state ]] || { exec 9>/tmp/lock && flock 9; }
+[[ $command =~ ^(run|state|alive)$ ]] || { exec 9>/tmp/lock && flock 9; }
 case $command in
-run | state) "$command" ;;
+run | state | alive) "$command" ;;
 hold) write hold "by the operator" && until [ -e /tmp/idle ]; do sleep 1; done ;;
 resume) rm -rf restore hold ;;
 format)

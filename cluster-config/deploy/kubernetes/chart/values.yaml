@@ -3,6 +3,8 @@
 # Required: the image of cluster-config/deploy/container/Containerfile.
 image: ""
 imagePullSecrets: []
+# The prefix of all names, in place of the release's name. Choose it before founding.
+fullnameOverride: ""
 
 # The number of nodes in each shard, usually 3 or 5. After founding, change it with florin-kube.sh.
 shards: {home: 3}
@@ -13,11 +15,23 @@ secret: ""
 # Each node's volume. An empty class selects the default. To grow a volume later, edit its claim.
 storage: {size: 100Gi, class: ""}
 resources: {requests: {cpu: 1, memory: 2Gi}}
-nodeSelector: {}
-tolerations: []
+# A node whose main loop hangs for this long is restarted. 0 removes the liveness probe.
+watchdogSeconds: 60
 # No two nodes of a shard share a value of this label. "" allows a trial on one host.
 antiAffinity: kubernetes.io/hostname
 service: {type: ClusterIP, annotations: {}}
+
+# For every pod. No pod calls the Kubernetes API, so the service account needs no role.
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+priorityClassName: ""
+serviceAccount: {create: false, name: "", annotations: {}}
+# As in a container, such as [{name: TZ, value: UTC}].
+env: []
+
+# The pod in which florin-kube.sh runs florinctl.
+tools: {resources: {requests: {cpu: 10m, memory: 32Mi}}}
 
 tls:
   # Node ids up to this one get a certificate. Each replacement uses a new id, so never lower it.
@@ -34,10 +48,10 @@ networkPolicy:
   clients: [{podSelector: {}}]
 
 # args are options of `florinctl archive`. Its secret, in /etc/florin/extra, can hold rclone.conf.
-archiver: {enabled: false, args: [], secret: "", storage: {size: 100Gi}, resources: {}}
+archiver: {enabled: false, args: [], secret: "", env: [], storage: {size: 100Gi}, resources: {}}
 # One entry for each receiver, with the same fields, and the options of `florinctl publish`:
 #   crm: {secret: crm, args: [--webhook, "https://crm.example", --secret-file, /etc/florin/extra/secret]}
 publishers: {}
 
-# For the Prometheus Operator. Pass --set-file monitoring.rules=docs/monitoring/florin-alerts.yml.
+# For the Prometheus Operator. The text of a rule file in `rules` replaces the chart's alerts.yml.
 monitoring: {enabled: false, labels: {}, rules: ""}

@@ -1,11 +1,27 @@
+{{/* The prefix of every object's name, which florin-kube.sh takes in FLORIN_RELEASE. */}}
+{{- define "florin.name" -}}
+{{- .Values.fullnameOverride | default .Release.Name }}
+{{- end }}
+
 {{- define "florin.labels" -}}
-app.kubernetes.io/name: florin, app.kubernetes.io/instance: {{ quote .Release.Name }}
+app.kubernetes.io/name: florin, app.kubernetes.io/instance: {{ include "florin.name" . | quote }}
+{{- end }}
+
+{{/* `helm upgrade --reuse-values` may leave out any value that 0.5.0 lacks. */}}
+{{- define "florin.account" -}}
+{{- with .Values.serviceAccount }}{{ .name | default (and .create (include "florin.name" $)) | default "" }}{{ end }}
 {{- end }}
 
 {{/* The fields that every pod has, and then those of every container. */}}
 {{- define "florin.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
+{{- with include "florin.account" . }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
@@ -16,7 +32,15 @@ securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGro
 {{- define "florin.container" -}}
 image: {{ required "set image to the one that you built from the Containerfile" .Values.image | quote }}
 workingDir: /var/lib/florin
+terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+{{- end }}
+
+{{/* Continues a list of environment variables. */}}
+{{- define "florin.env" -}}
+{{- range . }}
+- {{ toJson . }}
+{{- end }}
 {{- end }}
 
 {{- define "florin.claim" -}}
@@ -31,7 +55,7 @@ securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
 {{- $urls := list }}
 {{- range $shard := concat (list "home") (keys .Values.shards | sortAlpha) | uniq }}
 {{- range until (get $.Values.shards $shard | int) }}
-{{- $urls = printf "https://%s-%s-%d.%[1]s-nodes:8443" $.Release.Name $shard . | append $urls }}
+{{- $urls = printf "https://%s-%s-%d.%[1]s-nodes:8443" (include "florin.name" $) $shard . | append $urls }}
 {{- end }}
 {{- end }}
 {{- join "," $urls }}
@@ -39,5 +63,5 @@ securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
 
 {{/* The names in every HTTPS certificate, besides those of the shard's pods. */}}
 {{- define "florin.names" -}}
-{{- printf "%s %[1]s.%s %[1]s.%s.svc %[1]s.%s.svc.cluster.local" .Release.Name .Release.Namespace | append .Values.tls.names | join " " }}
+{{- printf "%s %[1]s.%s %[1]s.%s.svc %[1]s.%s.svc.cluster.local" (include "florin.name" .) .Release.Namespace | append .Values.tls.names | join " " }}
 {{- end }}

@@ -1,6 +1,7 @@
+{{- $florin := include "florin.name" . -}}
 {{- /* For each shard: the HTTPS certificate (id 0), and a peer certificate for each node id. */}}
 {{- range $shard, $_ := and .Values.tls.issuerRef .Values.shards }}
-{{- $cluster := printf "%s-%s" $.Release.Name $shard }}
+{{- $cluster := printf "%s-%s" $florin $shard }}
 {{- range $id := until (add1 $.Values.tls.nodeIds | int) }}
 {{- $name := eq $id 0 | ternary "tls" (print "node-" $id) | print $cluster "-" }}
 ---
@@ -16,7 +17,7 @@ spec:
   {{- if $id }}
   uris: ["florin://{{ $cluster }}/node/{{ $id }}"]
   {{- else }}
-  dnsNames: [{{ range until 5 }}{{ $cluster }}-{{ . }}.{{ $.Release.Name }}-nodes, {{ end }}{{ include "florin.names" $ | replace " " ", " }}]
+  dnsNames: [{{ range until 5 }}{{ $cluster }}-{{ . }}.{{ $florin }}-nodes, {{ end }}{{ include "florin.names" $ | replace " " ", " }}]
   {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- $florin := include "florin.name" . -}}
 {{- /* The archiver and the publishers. Each has its own key and volume. */}}
 {{- $clients := dict "archive-log" .Values.archiver }}
 {{- range $name, $client := .Values.publishers }}{{ $_ := set $clients (print "publish-" $name) $client }}{{ end }}
@@ -8,14 +9,14 @@
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: {{ $.Release.Name }}-{{ $name }}}
+metadata: {name: {{ $florin }}-{{ $name }}}
 spec:
-  serviceName: {{ $.Release.Name }}-{{ $name }}
+  serviceName: {{ $florin }}-{{ $name }}
   podManagementPolicy: Parallel # so that an upgrade replaces a failing pod
   selector: {matchLabels: {{ $labels }}}
   volumeClaimTemplates: {{- include "florin.claim" (.storage | default (dict "size" "1Gi")) | nindent 4 }}
   template:
-    metadata: {labels: {{ $labels }}}
+    metadata: {labels: {{ $labels }}, annotations: {{ $.Values.podAnnotations | default dict | toJson }}}
     spec:
       {{- include "florin.pod" $ | nindent 6 }}
       containers:
@@ -28,6 +29,7 @@ spec:
             - {name: FLORIN_CA, value: /etc/florin/extra/florin-ca.crt}
             - {name: RCLONE_CONFIG, value: /etc/florin/extra/rclone.conf}
             - {name: TMPDIR, value: /var/lib/florin}
+            {{- include "florin.env" (concat ($.Values.env | default list) (.env | default list)) | indent 12 }}
           resources: {{ .resources | default dict | toJson }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}, {name: extra, mountPath: /etc/florin/extra}]
       volumes:
@@ -35,8 +37,8 @@ spec:
           projected:
             defaultMode: 0440
             sources:
-              - secret: {name: {{ $.Release.Name }}-keys, items: [{key: {{ $command }}.key, path: florin.key}]}
-              - secret: {name: {{ $.Release.Name }}-home-tls, items: [{key: ca.crt, path: florin-ca.crt}]}
+              - secret: {name: {{ $florin }}-keys, items: [{key: {{ $command }}.key, path: florin.key}]}
+              - secret: {name: {{ $florin }}-home-tls, items: [{key: ca.crt, path: florin-ca.crt}]}
               {{ with .secret }}- secret: {name: {{ quote . }}}{{ end }}
 {{- end }}
 {{- end }}

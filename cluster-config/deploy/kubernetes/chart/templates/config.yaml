@@ -1,16 +1,18 @@
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,17}$" .Release.Name) }}
-{{- fail "the release name must be a DNS label of at most 18 characters, to fit in a member's address" }}
+{{- $florin := include "florin.name" . -}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,17}$" $florin) }}
+{{- fail "the release name must be a DNS label of at most 18 characters, to fit in a member's address; or set fullnameOverride" }}
 {{- end }}
 {{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
-{{- if and (eq (dig "data" "foundedBy" "" .) $.Release.Name) (lt (get $.Values.shards .data.shard | int) (int .data.nodes)) }}
+{{- if and (eq (dig "data" "foundedBy" "" .) $florin) (lt (get $.Values.shards .data.shard | int) (int .data.nodes)) }}
 {{- fail (printf "shard %s has %s nodes: correct the value shards, or use florin-kube.sh remove" .data.shard .data.nodes) }}
 {{- end }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: {{ .Release.Name }}}
+metadata: {name: {{ $florin }}}
 data:
   layout: {{ pick .Values "shards" "tls" | merge (dict "endpoints" (include "florin.endpoints" .) "names" (include "florin.names" .)) | toJson | quote }}
+  subchart: {{ contains "/charts/" .Template.BasePath | ternary "yes" "" | quote }}
   node.sh: {{ .Files.Get "node.sh" | quote }}
   florin.conf: |
     data_dir = /var/lib/florin/data

@@ -1,5 +1,6 @@
+{{- $florin := include "florin.name" . -}}
 {{- range $shard, $nodes := .Values.shards }}
-{{- $name := printf "%s-%s" $.Release.Name $shard }}
+{{- $name := printf "%s-%s" $florin $shard }}
 {{- $labels := printf "{%s, app.kubernetes.io/component: node, cluster: %s}" (include "florin.labels" $) $name }}
 ---
 apiVersion: policy/v1
@@ -12,14 +13,14 @@ kind: StatefulSet
 metadata: {name: {{ $name }}}
 spec:
   replicas: {{ $nodes }}
-  serviceName: {{ $.Release.Name }}-nodes
+  serviceName: {{ $florin }}-nodes
   podManagementPolicy: Parallel
   # RollingUpdate ignores the disruption budget, and would delete a pod while another is down.
   updateStrategy: {type: OnDelete}
   selector: {matchLabels: {{ $labels }}}
   volumeClaimTemplates: {{- include "florin.claim" $.Values.storage | nindent 4 }}
   template:
-    metadata: {labels: {{ $labels }}}
+    metadata: {labels: {{ $labels }}, annotations: {{ $.Values.podAnnotations | default dict | toJson }}}
     spec:
       {{- include "florin.pod" $ | nindent 6 }}
       terminationGracePeriodSeconds: 60
@@ -32,14 +33,21 @@ spec:
         - name: florind
           {{- include "florin.container" $ | nindent 10 }}
           command: [bash, /etc/florin/chart/node.sh, run]
-          env: [{name: SERVICE, value: {{ $.Release.Name }}-nodes}, {name: TMPDIR, value: /var/lib/florin}]
+          env:
+            - {name: SERVICE, value: {{ $florin }}-nodes}
+            - {name: TMPDIR, value: /var/lib/florin}
+            {{- include "florin.env" $.Values.env | indent 12 }}
           ports: [{name: https, containerPort: 8443}, {name: peer, containerPort: 7001}]
           resources: {{ toJson $.Values.resources }}
           # Until a new shard has joined the home shard, it is a separate ledger and must get no requests.
           startupProbe: {exec: {command: [bash, -c, "[[ -e id && ! -e founding ]]"]},
             periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2147483647}
-          # No liveness probe: it would kill a pod that waits for the operator.
-          readinessProbe: {httpGet: {path: /readyz, port: https, scheme: HTTPS}, periodSeconds: 3, timeoutSeconds: 3}
+          {{- with $.Values.watchdogSeconds }}
+          livenessProbe: {exec: {command: [bash, /etc/florin/chart/node.sh, alive]}, periodSeconds: 10, timeoutSeconds: 10,
+            failureThreshold: {{ div (add . 9) 10 }}, terminationGracePeriodSeconds: 10}
+          {{- end }}
+          # The disruption budget counts ready pods, so only a voter that has caught up is ready.
+          readinessProbe: {httpGet: {path: "/readyz?voter=true", port: https, scheme: HTTPS}, periodSeconds: 3, timeoutSeconds: 3}
           # The Service needs a moment to stop sending connections here.
           lifecycle: {preStop: {exec: {command: [sleep, "2"]}}}
           volumeMounts:
@@ -50,8 +58,8 @@ spec:
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: chart, configMap: {name: {{ $.Release.Name }}}}
-        - {name: keys, secret: {secretName: {{ $.Release.Name }}-keys, defaultMode: 0440}}
+        - {name: chart, configMap: {name: {{ $florin }}}}
+        - {name: keys, secret: {secretName: {{ $florin }}-keys, defaultMode: 0440}}
         - {name: extra, projected: {defaultMode: 0440, sources: [{{ with $.Values.secret }}{secret: {name: {{ quote . }}}}{{ end }}]}}
         - name: tls
           projected:

@@ -1,19 +1,22 @@
+{{- $florin := include "florin.name" . -}}
 {{- $labels := printf "{%s, app.kubernetes.io/component: tools}" (include "florin.labels" .) -}}
 # An idle pod without keys, in which florin-kube.sh runs florinctl.
 apiVersion: apps/v1
 kind: Deployment
-metadata: {name: {{ .Release.Name }}-tools}
+metadata: {name: {{ $florin }}-tools}
 spec:
   selector: {matchLabels: {{ $labels }}}
   template:
-    metadata: {labels: {{ $labels }}}
+    metadata: {labels: {{ $labels }}, annotations: {{ $.Values.podAnnotations | default dict | toJson }}}
     spec:
       {{- include "florin.pod" . | nindent 6 }}
       containers:
         - name: tools
           {{- include "florin.container" . | nindent 10 }}
           command: [bash, -c, "trap exit TERM; sleep infinity & wait"]
-          env: [{name: TMPDIR, value: /var/lib/florin}]
-          resources: {requests: {cpu: 10m, memory: 32Mi}}
+          env:
+            - {name: TMPDIR, value: /var/lib/florin}
+            {{- include "florin.env" .Values.env | indent 12 }}
+          resources: {{ (.Values.tools).resources | default dict | toJson }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}]
       volumes: [{name: data, emptyDir: {}}]
