@@ -85,10 +85,10 @@ groups:
 
       # A sync that hangs never enters the histogram. This rule must fire before disk_stall_timeout.
       - alert: FlorinSlowDisk
-        expr: florin_log_sync_age_seconds > 5
+        expr: florin_log_sync_age_seconds > 5 or max_over_time(florin_up[15s]) == 0
         labels: {severity: page}
         annotations:
-          summary: "A log sync of {{ $labels.instance }} has been running for {{ $value | humanizeDuration }}."
+          summary: "The disk or the main loop of {{ $labels.instance }} hangs."
           runbook: "docs/monitoring/README.md#florinslowdisk"
 
       - alert: FlorinNodeStalled
