@@ -6,7 +6,7 @@
  *
  * What is simulated: disk (sim_disk.h), store (sim_store.h), network (sim_net.h), clocks, clients
  * (sim_client.h) and misfortune (sim_fault.h). What is not: consensus/ and statemachine/ are the
- * code that runs in production. What must hold is in sim_check.h.
+ * code that runs in production. What must hold is in sim_check.h and sim_progress.h.
  *
  * One thread. Times are microseconds since the world began. */
 #ifndef FLORIN_SIM_H
@@ -71,6 +71,9 @@ enum sim_count {
     COUNT_CLOCK,
     COUNT_TRANSFER,
     COUNT_PAUSE,
+    COUNT_SICK_DISK,
+    COUNT_SLOW_DISKS,
+    COUNT_SLOW_LINKS,
     /* What came of them, and of the rest. */
     COUNT_DIED_OF_DISK, /* a process ended by an error of its disk, or for want of room */
     COUNT_CUT_MID_CALL, /* ... by a power cut in the middle of a call */
@@ -145,6 +148,7 @@ struct profile {
     uint64_t checkpoint_every_us;
     uint64_t fault_every_us;
     unsigned faults;           /* bits of enum fault_kind that may happen */
+    uint64_t sick_max_us;      /* how long disks and links stay slow or hung */
     bool chaos;                /* Raft frames are lost, doubled and reordered one by one */
     unsigned refuse_per_mille; /* a send finds its queue full */
     unsigned drift_ppm;        /* how far a clock's speed is off at most */
@@ -177,6 +181,7 @@ struct world {
     struct clients *clients;
     struct stories *stories;
     struct check *check;
+    struct progress *progress;
     uint64_t counts[SIM_COUNTS];
     bool calm; /* the second phase: no more misfortune */
 

@@ -219,7 +219,7 @@ void check_entry(struct world *w, struct node *n, uint64_t index)
 {
     struct check *c = w->check;
     struct driver *driver = (struct driver *)(uintptr_t)replica_driver(n->replica);
-    struct index_fact fact = {.outcomes = n->outcomes};
+    struct index_fact fact = {.at_us = w->now_us, .outcomes = n->outcomes};
     struct log_entry e;
     struct fault fault;
 

@@ -14,7 +14,7 @@ static uint64_t disk_delay(struct node *n)
     struct world *w = n->world;
     uint64_t delay = random_between(&w->random, 500, 40000);
 
-    return n->slow_until_us > w->now_us ? delay + random_below(&w->random, 2000000) : delay;
+    return delay + node_disk_delay_us(n, 2000000);
 }
 
 /* ---- checkpoints ---- */
@@ -220,7 +220,9 @@ static void start(void *impl, uint64_t peer, uint64_t index, struct slice manife
     memcpy(n->fetch_manifest, manifest.base, n->fetch_manifest_len);
     n->fetch_denied = node_awake(&w->nodes[peer - 1]) &&
                       !replica_copying(w->nodes[peer - 1].replica, n->id, true);
-    world_schedule(w, random_between(&w->random, 1000, w->calm ? 50000 : 1500000),
+    uint64_t delay_us = node_disk_delay_us(n, 2000000);
+
+    world_schedule(w, delay_us + random_between(&w->random, 1000, w->calm ? 50000 : 1500000),
                    (struct event){.run = copy, .node = n});
 }
 

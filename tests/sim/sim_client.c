@@ -3,6 +3,9 @@
 #include <stdlib.h>
 
 #include "tests/sim/client_private.h"
+#include "tests/sim/sim_progress.h"
+
+enum { PRINCIPALS = 3 };
 
 static void act(struct world *w, const struct event *e);
 
@@ -60,6 +63,7 @@ static void finish(struct world *w, struct client *c, enum ticket_result result)
 
     if (result == RESULT_OK && commands) {
         intents_answered(w, c);
+        progress_acknowledged(w, c->node);
     } else if (result == RESULT_OK && t->kind != TICKET_STATUS) {
         queries_answered(w, c);
     } else if (commands) {
@@ -147,6 +151,7 @@ static void fill(struct world *w, struct client *c)
 static void address(struct world *w, struct client *c, struct node *n)
 {
     c->number = ++w->clients->tickets;
+    c->ticket->principal = 1 + (uint32_t)(c - w->clients->list) % PRINCIPALS;
     c->node = n;
     c->life = n->life;
     c->acknowledged = w->check->acknowledged;

@@ -1,10 +1,12 @@
 #include "tests/sim/sim_fault.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #include "tests/sim/sim_net.h"
+#include "tests/sim/sim_progress.h"
 
-_Static_assert((int)COUNT_PAUSE + 1 == (int)FAULT_KINDS, "the same order");
+_Static_assert((int)COUNT_SLOW_LINKS + 1 == (int)FAULT_KINDS, "the same order");
 
 const char *count_name(enum sim_count c)
 {
@@ -25,6 +27,9 @@ const char *count_name(enum sim_count c)
         [COUNT_CLOCK] = "clock",
         [COUNT_TRANSFER] = "transfer",
         [COUNT_PAUSE] = "pause",
+        [COUNT_SICK_DISK] = "sick-disk",
+        [COUNT_SLOW_DISKS] = "slow-disks",
+        [COUNT_SLOW_LINKS] = "slow-links",
         [COUNT_DIED_OF_DISK] = "died-of-disk",
         [COUNT_CUT_MID_CALL] = "cut-mid-call",
         [COUNT_FRAME_LOST] = "frame-lost",
@@ -102,6 +107,20 @@ static struct node *leader(struct world *w)
 static struct node *victim(struct world *w)
 {
     return random_chance(&w->random, 500) ? leader(w) : any(w);
+}
+
+/* The end of a slowness that begins now. */
+static uint64_t sick_until_us(struct world *w)
+{
+    uint64_t until_us = w->now_us + random_between(&w->random, 100000, w->profile.sick_max_us);
+
+    return MIN(until_us, w->profile.trouble_us);
+}
+
+/* From a tenth of an election timeout to twice the timeout. */
+static uint64_t sick_delay_us(struct world *w)
+{
+    return w->profile.election_timeout_ms * random_between(&w->random, 100, 2000);
 }
 
 /* ---- processes ---- */
@@ -218,6 +237,24 @@ static void bridge(struct world *w)
     }
 }
 
+/* Frames to a node, from it, or both, are late by up to an election timeout. */
+static void slow_links(struct world *w, uint64_t id)
+{
+    uint64_t until_us = sick_until_us(w), delay_us = sick_delay_us(w) / 2;
+    uint64_t directions = random_between(&w->random, 1, 3);
+
+    world_say(w, "node %u: its links take %llu us longer until %.6f", (unsigned)id,
+              (unsigned long long)delay_us, (double)until_us / 1e6);
+    for (uint64_t other = 1; other <= w->n_nodes; other++) {
+        if (other != id && (directions & 1) != 0) {
+            net_slow(w, id, other, delay_us, until_us);
+        }
+        if (other != id && (directions & 2) != 0) {
+            net_slow(w, other, id, delay_us, until_us);
+        }
+    }
+}
+
 static void heal(struct world *w, const struct event *e)
 {
     (void)e;
@@ -231,6 +268,39 @@ static void heal_later(struct world *w)
 }
 
 /* ---- disks and clocks ---- */
+
+/* A disk that is slow already stays as it is, because its writes are scheduled. */
+static void slow_disk(struct node *n, uint64_t delay_us, uint64_t until_us)
+{
+    if (n->slow_until_us <= n->world->now_us) {
+        n->slow_us = delay_us;
+        n->slow_until_us = until_us;
+        world_say(n->world, "node %u: its writes take %llu us longer until %.6f", (unsigned)n->id,
+                  (unsigned long long)delay_us, (double)until_us / 1e6);
+    }
+}
+
+static void sick_disk(struct world *w, struct node *n)
+{
+    uint64_t until_us = sick_until_us(w);
+    bool hangs = random_chance(&w->random, 600);
+
+    slow_disk(n, hangs ? until_us - w->now_us : sick_delay_us(w), until_us);
+}
+
+static void slow_disks(struct world *w)
+{
+    uint64_t until_us = sick_until_us(w), delay_us = sick_delay_us(w);
+
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        slow_disk(&w->nodes[i], delay_us, until_us);
+    }
+}
+
+static void uneven_disk(struct world *w, struct node *n)
+{
+    slow_disk(n, 0, sick_until_us(w));
+}
 
 static void disk_error(struct world *w)
 {
@@ -309,7 +379,7 @@ static void happen(struct world *w, enum fault_kind kind)
         net_reset(w, any(w)->id, any(w)->id);
         break;
     case FAULT_SLOW_DISK:
-        any(w)->slow_until_us = w->now_us + random_between(&w->random, 100000, 5000000);
+        uneven_disk(w, any(w));
         break;
     case FAULT_DISK_ERROR:
         disk_error(w);
@@ -326,6 +396,15 @@ static void happen(struct world *w, enum fault_kind kind)
     case FAULT_PAUSE:
         pause_one(w);
         break;
+    case FAULT_SICK_DISK:
+        sick_disk(w, victim(w));
+        break;
+    case FAULT_SLOW_DISKS:
+        slow_disks(w);
+        break;
+    case FAULT_SLOW_LINKS:
+        slow_links(w, victim(w)->id);
+        break;
     case FAULT_KINDS:
         break;
     }
@@ -340,10 +419,11 @@ static void strike(struct world *w, const struct event *e)
         return;
     }
     while ((w->profile.faults >> kind & 1) == 0) {
-        kind = (enum fault_kind)(((unsigned)kind + 1) % FAULT_KINDS);
+        kind = (enum fault_kind)random_below(&w->random, FAULT_KINDS);
     }
     world_say(w, "misfortune: %s", count_name((enum sim_count)kind));
     w->counts[kind]++;
+    progress_disturbed(w);
     happen(w, kind);
     if (kind >= FAULT_ISOLATE && kind <= FAULT_BRIDGE) {
         heal_later(w);

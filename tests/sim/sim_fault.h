@@ -21,6 +21,9 @@ enum fault_kind {
     FAULT_CLOCK,
     FAULT_TRANSFER,
     FAULT_PAUSE,
+    FAULT_SICK_DISK,  /* one disk hangs, or every write to it is slow */
+    FAULT_SLOW_DISKS, /* all disks are equally slow */
+    FAULT_SLOW_LINKS,
     FAULT_KINDS,
 };
 

@@ -63,6 +63,7 @@ static const struct {
     {"certain-answer", MUTANT_CERTAIN_ANSWER},
     {"clock-back", MUTANT_CLOCK_BACK},
     {"ignore-sync", MUTANT_IGNORE_SYNC},
+    {"keep-leading", MUTANT_KEEP_LEADING},
     {"skip-dedupe", MUTANT_SKIP_DEDUPE},
     {"forget-frozen", MUTANT_FORGET_FROZEN},
     {"lose-tombstone", MUTANT_LOSE_TOMBSTONE},

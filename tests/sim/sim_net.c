@@ -21,6 +21,7 @@ struct link {
     uint64_t connection; /* frames of another one are lost */
     uint64_t block;      /* number of the last block, so that a later one is told apart */
     uint64_t last_at_us; /* no frame arrives before this */
+    uint64_t slow_us, slow_until_us;
     struct flight *held_first, **held_last;
 };
 
@@ -124,9 +125,15 @@ static void arrive_loose(struct world *w, const struct event *e)
     node_frame(to, f->from, f->kind, (struct slice){(const char *)f->bytes, f->len});
 }
 
-static uint64_t delay(struct world *w)
+static bool link_is_slow(const struct world *w, const struct link *l)
 {
-    return random_between(&w->random, w->profile.net_min_us, w->profile.net_max_us);
+    return l->slow_until_us > w->now_us;
+}
+
+static uint64_t delay(struct world *w, const struct link *l)
+{
+    return random_between(&w->random, w->profile.net_min_us, w->profile.net_max_us) +
+           (link_is_slow(w, l) ? l->slow_us : 0);
 }
 
 static void send_loose(struct world *w, const struct flight *f)
@@ -143,7 +150,7 @@ static void send_loose(struct world *w, const struct flight *f)
     while (copies-- > 0) {
         uint64_t late = random_chance(&w->random, 20) ? random_below(&w->random, 2000000) : 0;
         w->counts[COUNT_FRAME_LATE] += late > 0;
-        world_schedule(w, delay(w) + late,
+        world_schedule(w, delay(w, link_of(w, f->from, f->to)) + late,
                        (struct event){.run = arrive_loose, .data = flight_copy(f)});
     }
 }
@@ -179,7 +186,7 @@ static bool transport_send(void *impl, uint64_t peer, enum frame_kind kind, stru
         free(f);
         return true;
     }
-    at = w->now_us + delay(w);
+    at = w->now_us + delay(w, l);
     if (at < l->last_at_us) {
         at = l->last_at_us;
     }
@@ -343,6 +350,31 @@ void net_died(struct world *w, struct node *n, bool power)
                               : random_between(&w->random, 100, 20000));
         }
     }
+}
+
+/* ---- slow links ---- */
+
+void net_slow(struct world *w, uint64_t from, uint64_t to, uint64_t delay_us, uint64_t until_us)
+{
+    link_of(w, from, to)->slow_us = delay_us;
+    link_of(w, from, to)->slow_until_us = until_us;
+}
+
+bool net_is_slow(struct world *w, uint64_t id)
+{
+    for (uint64_t other = 1; other <= w->n_nodes; other++) {
+        if (link_is_slow(w, link_of(w, id, other)) || link_is_slow(w, link_of(w, other, id))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool net_sound(struct world *w, uint64_t from, uint64_t to)
+{
+    const struct link *l = link_of(w, from, to);
+
+    return l->up && !l->blocked && !link_is_slow(w, l);
 }
 
 /* ---- partitions ---- */

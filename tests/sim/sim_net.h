@@ -26,6 +26,12 @@ void net_died(struct world *w, struct node *n, bool power);
 /* Ids from 1. Blocks or opens one direction. */
 void net_block(struct world *w, uint64_t from, uint64_t to, bool blocked);
 void net_heal(struct world *w);
+/* Each frame that is sent before until_us takes delay_us longer. */
+void net_slow(struct world *w, uint64_t from, uint64_t to, uint64_t delay_us, uint64_t until_us);
+/* Whether any link to or from the node is slow. */
+bool net_is_slow(struct world *w, uint64_t id);
+/* Whether the link is up, and neither blocked nor slow. */
+bool net_sound(struct world *w, uint64_t from, uint64_t to);
 /* The connection breaks now, and is set up again. */
 void net_reset(struct world *w, uint64_t from, uint64_t to);
 

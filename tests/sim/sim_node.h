@@ -63,6 +63,7 @@ struct node {
     struct storage_write *queued, **queued_last;
     struct storage_write *writing; /* the batch under way */
     uint64_t slow_until_us;        /* the disk is slow until then */
+    uint64_t slow_us;              /* ... by so much for each write; 0: by a random time */
 
     enum checkpoint_step checkpoint;
     uint64_t checkpoint_index;
@@ -115,6 +116,9 @@ void node_fsm(struct node *n, struct fsm *fsm);
 
 /* sim_storage.c: the disk's side of a process. */
 void node_storage(struct node *n, struct storage *storage);
+/* How much longer than usual a write takes that begins now. A disk that is slow by a random time
+ * takes less than random_max_us longer. */
+uint64_t node_disk_delay_us(struct node *n, uint64_t random_max_us);
 /* Does some of what is under way, as far as it got when the process died. */
 void node_storage_end(struct node *n, enum node_death death);
 

@@ -1,6 +1,8 @@
 /* The writer as production has it: takes all that waits, does it in order, one sync for a run of
  * entries, and tells the loop when it is durable. Only the time it takes, and when it is cut short,
  * is simulated. */
+#include <sys/param.h>
+
 #include "consensus/log/log_private.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_node.h"
@@ -76,6 +78,18 @@ static void done(struct world *world, const struct event *e)
     node_wake(n);
 }
 
+uint64_t node_disk_delay_us(struct node *n, uint64_t random_max_us)
+{
+    struct world *w = n->world;
+
+    if (n->slow_until_us <= w->now_us) {
+        return 0;
+    }
+    uint64_t delay_us = n->slow_us != 0 ? n->slow_us : random_below(&w->random, random_max_us);
+
+    return MIN(delay_us, n->slow_until_us - w->now_us);
+}
+
 static void begin(struct node *n)
 {
     struct world *w = n->world;
@@ -84,9 +98,7 @@ static void begin(struct node *n)
     if (n->writing != NULL || n->queued == NULL) {
         return;
     }
-    if (n->slow_until_us > w->now_us) {
-        delay += random_below(&w->random, 500000);
-    }
+    delay += node_disk_delay_us(n, 500000);
     n->writing = n->queued;
     n->queued = NULL;
     n->queued_last = &n->queued;

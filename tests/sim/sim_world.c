@@ -12,6 +12,7 @@
 #include "tests/sim/sim_member.h"
 #include "tests/sim/sim_net.h"
 #include "tests/sim/sim_node.h"
+#include "tests/sim/sim_progress.h"
 #include "tests/sim/sim_upgrade.h"
 #include "tests/sim/stories/stories.h"
 
@@ -137,6 +138,23 @@ static void run_until(struct world *w, uint64_t until_us)
 
 /* ---- one seed ---- */
 
+/* Few faults that last long, so that a healthy majority has time to miss its bound. */
+static void draw_long_sickness(struct world *w)
+{
+    struct profile *p = &w->profile;
+
+    p->sick_max_us = 40000000;
+    p->fault_every_us = random_between(&w->random, 5000000, 15000000);
+    p->faults &= (unsigned)random_below(&w->random, 1u << FAULT_KINDS);
+    p->faults &= (unsigned)random_below(&w->random, 1u << FAULT_KINDS);
+    p->faults |=
+        1u << FAULT_SICK_DISK | 1u << random_between(&w->random, FAULT_SICK_DISK, FAULT_SLOW_LINKS);
+    if (random_chance(&w->random, 500)) {
+        p->chaos = p->members = false;
+        p->refuse_per_mille = 0;
+    }
+}
+
 static void draw_profile(struct world *w)
 {
     struct random *r = &w->random;
@@ -182,6 +200,10 @@ static void draw_profile(struct world *w)
     p->refuse_per_mille = random_chance(r, 500) ? (unsigned)random_below(r, 30) : 0;
     p->members = random_chance(r, 500);
     p->drift_ppm = drifts[random_below(r, 4)];
+    p->sick_max_us = 5000000;
+    if (random_chance(r, 250)) {
+        draw_long_sickness(w);
+    }
 }
 
 static void begin(struct world *w)
@@ -202,6 +224,7 @@ static void begin(struct world *w)
         node_start(&w->nodes[i]);
     }
     w->stories = stories_new();
+    progress_start(w);
     clients_new(w);
     faults_start(w);
     operator_start(w);
@@ -281,6 +304,7 @@ void world_release(struct world *w)
         free(e.data);
     }
     clients_free(w->clients);
+    progress_free(w);
     operator_free(w);
     upgrade_free(w);
     stories_free(w->stories);

@@ -1,0 +1,313 @@
+#include "tests/sim/sim_progress.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "consensus/replica/replica_private.h"
+#include "tests/sim/sim_check.h"
+#include "tests/sim/sim_net.h"
+
+enum {
+    LOOK_EVERY_US = 50000,
+    PROBE_AFTER_US = 300000, /* without an acknowledgement */
+    PROBE_PRINCIPAL = 1000,
+    BOUND_US = 2000000, /* plus BOUND_TIMEOUTS election timeouts */
+    BOUND_TIMEOUTS = 20,
+    PATIENCE_MIN_US = 2000000, /* as in replica_standing.c */
+    PATIENCE_TIMEOUTS = 3,
+    FRAME_LATE_MAX_US = 5000000, /* on a link that is slow and then blocked */
+};
+
+struct probe {
+    struct ticket *ticket; /* NULL: none open */
+    uint64_t life, give_up_us;
+};
+
+struct progress {
+    unsigned healthy;        /* bit i: nodes[i]; 0: no majority is healthy */
+    uint64_t waits_since_us; /* for an acknowledgement by one of these nodes */
+    uint64_t n_indexes;      /* committed at the previous look */
+    struct probe probes[SIM_NODES_MAX];
+
+    uint64_t steady_since_us;
+    uint64_t steady_term; /* which must last; 0: none */
+};
+
+static uint64_t timeout_us(const struct world *w)
+{
+    return w->profile.election_timeout_ms * UINT64_C(1000);
+}
+
+static uint64_t bound_us(const struct world *w)
+{
+    return BOUND_US + BOUND_TIMEOUTS * timeout_us(w);
+}
+
+static bool has(unsigned nodes, uint64_t id)
+{
+    return (nodes >> (id - 1) & 1) != 0;
+}
+
+/* ---- who is healthy ---- */
+
+/* A transfer of state fails by chance, so it has no bound. */
+static bool needs_snapshot(const struct world *w, const struct node *n)
+{
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        if (w->nodes[i].up && log_first_index(w->nodes[i].log) > n->applied + 1) {
+            return true;
+        }
+    }
+    return n->fetching;
+}
+
+/* The speed of the disk is judged apart. */
+static bool runs_well(const struct world *w, const struct node *n)
+{
+    return node_awake(n) && !n->stopping && n->short_until_us <= w->now_us &&
+           check_is_member(w->check, n->id) && !needs_snapshot(w, n);
+}
+
+static bool connected(struct world *w, unsigned nodes)
+{
+    for (uint64_t from = 1; from <= w->n_nodes; from++) {
+        for (uint64_t to = 1; to <= w->n_nodes; to++) {
+            if (from != to && has(nodes, from) && has(nodes, to) && !net_sound(w, from, to)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* During a change of members, nodes disagree about the voters. `voters` has each node's opinion. */
+static bool is_majority(const struct world *w, unsigned nodes, const unsigned *voters)
+{
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        if (2 * __builtin_popcount(nodes & voters[i]) <= __builtin_popcount(voters[i]) &&
+            voters[i] != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static unsigned voters_of(const struct node *n)
+{
+    struct cluster_status s = {0};
+    unsigned voters = 0;
+
+    driver_status(replica_driver(n->replica), &s);
+    for (uint32_t i = 0; i < s.n_members; i++) {
+        voters |= (unsigned)(s.members[i].role == MEMBER_VOTER) << (s.members[i].id - 1);
+    }
+    return voters;
+}
+
+/* The largest set of healthy nodes that is a majority, or 0. */
+static unsigned healthy_majority(struct world *w)
+{
+    unsigned voters[SIM_NODES_MAX] = {0};
+    unsigned sound = 0, best = 0;
+
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        const struct node *n = &w->nodes[i];
+
+        voters[i] = n->up && check_is_member(w->check, n->id) ? voters_of(n) : 0;
+        sound |= (unsigned)(runs_well(w, n) && n->slow_until_us <= w->now_us) << i;
+    }
+    for (unsigned nodes = sound; nodes != 0; nodes = (nodes - 1) & sound) {
+        if (__builtin_popcount(nodes) > __builtin_popcount(best) && is_majority(w, nodes, voters) &&
+            connected(w, nodes)) {
+            best = nodes;
+        }
+    }
+    return best;
+}
+
+/* ---- commands commit ---- */
+
+void progress_acknowledged(struct world *w, const struct node *n)
+{
+    struct progress *p = w->progress;
+
+    if (has(p->healthy, n->id)) {
+        p->waits_since_us = w->now_us;
+    }
+}
+
+/* The command is valid at every feature level and moves no money. */
+static void send_probe(struct world *w, struct node *n, struct probe *probe)
+{
+    const struct command c = {COMMAND_CURRENCY_CREATE, .origin = random_next(&w->random),
+                              .name = slice_of("XTS")};
+    const unsigned timeout_ms = 4 * w->profile.election_timeout_ms;
+    struct ticket *t = ticket_new(TICKET_COMMANDS);
+    struct bytes encoded = {0};
+
+    command_encode(&c, &encoded);
+    frame_append(&t->in, encoded.base, encoded.len);
+    bytes_release(&encoded);
+    t->n_commands = 1;
+    t->principal = PROBE_PRINCIPAL;
+    t->urgent = t->exempt = true;
+    if (gate_hand_in(n->gate, t, timeout_ms) == RESULT_OK) {
+        *probe = (struct probe){t, n->life, w->now_us + timeout_ms * UINT64_C(1000)};
+    } else {
+        ticket_release(t);
+    }
+}
+
+static void tend_probe(struct world *w, struct node *n)
+{
+    struct progress *p = w->progress;
+    struct probe *probe = &p->probes[n->id - 1];
+
+    if (probe->ticket != NULL && (probe->life != n->life || ticket_is_done(probe->ticket) ||
+                                  w->now_us >= probe->give_up_us)) {
+        if (probe->life == n->life && ticket_give_up(probe->ticket) == RESULT_OK) {
+            progress_acknowledged(w, n);
+        }
+        ticket_release(probe->ticket);
+        probe->ticket = NULL;
+    }
+    if (probe->ticket == NULL && has(p->healthy, n->id) &&
+        w->now_us - p->waits_since_us > PROBE_AFTER_US) {
+        send_probe(w, n, probe);
+    }
+}
+
+static const struct node *newest_leader(const struct world *w)
+{
+    const struct node *leader = NULL;
+    uint64_t term = 0;
+
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        const struct driver *d = w->nodes[i].up ? replica_driver(w->nodes[i].replica) : NULL;
+
+        if (d != NULL && driver_is_leader(d) && driver_term(d) > term) {
+            leader = &w->nodes[i];
+            term = driver_term(d);
+        }
+    }
+    return leader;
+}
+
+static void check_commits(struct world *w)
+{
+    struct progress *p = w->progress;
+    const unsigned healthy = healthy_majority(w);
+    const struct node *leader = newest_leader(w);
+    /* A leader behind slow links keeps its term. It must commit, but its answers may come late. */
+    const bool commits_slowly =
+        leader != NULL && net_is_slow(w, leader->id) && w->check->n_indexes > p->n_indexes;
+
+    if (healthy == 0 || healthy != p->healthy || commits_slowly) {
+        p->waits_since_us = w->now_us;
+    }
+    p->healthy = healthy;
+    p->n_indexes = w->check->n_indexes;
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        tend_probe(w, &w->nodes[i]);
+    }
+    if (w->now_us - p->waits_since_us > bound_us(w)) {
+        world_fail(w, "no progress: a healthy majority (mask %#x) acknowledges nothing for %.1f s",
+                   healthy, (double)bound_us(w) / 1e6);
+    }
+}
+
+/* ---- the leader stays ---- */
+
+void progress_disturbed(struct world *w)
+{
+    w->progress->steady_since_us = w->now_us;
+    w->progress->steady_term = 0;
+}
+
+static bool is_steady(struct world *w)
+{
+    const struct profile *profile = &w->profile;
+    const struct node *first = &w->nodes[0];
+
+    if (profile->chaos || profile->members || profile->refuse_per_mille > 0) {
+        return false;
+    }
+    for (const struct node *n = first; n < w->nodes + w->n_nodes; n++) {
+        const bool slow = n->slow_until_us > w->now_us || first->slow_until_us > w->now_us;
+
+        if (!runs_well(w, n) || (slow && n->slow_until_us != first->slow_until_us)) {
+            return false;
+        }
+    }
+    return connected(w, (1u << w->n_nodes) - 1);
+}
+
+static void check_leader_stays(struct world *w)
+{
+    struct progress *p = w->progress;
+    const struct node *leader = newest_leader(w);
+    const uint64_t term = leader == NULL ? 0 : driver_term(replica_driver(leader->replica));
+
+    if (!is_steady(w) || (leader == NULL && p->steady_term == 0)) {
+        progress_disturbed(w);
+    } else if (p->steady_term != 0 && term != p->steady_term) {
+        world_fail(w, "the leader of term %llu is lost, although no node is worse than the others",
+                   (unsigned long long)p->steady_term);
+    } else if (w->now_us - p->steady_since_us > BOUND_US + 4 * timeout_us(w)) {
+        p->steady_term = term;
+    }
+}
+
+/* ---- a node knows that it is behind ---- */
+
+/* A node cannot tell the age of a frame. It trusts late frames, and those that waited for the end
+ * of its pause, for its patience. The factor of two covers drifting clocks and deposed leaders. */
+static void check_fresh(struct world *w, const struct node *n)
+{
+    const uint64_t trust_us = 2 * MAX(PATIENCE_MIN_US, PATIENCE_TIMEOUTS * timeout_us(w));
+
+    if (!n->up || n->applied >= w->check->n_indexes || gate_is_behind(n->gate, 0) ||
+        w->now_us < n->paused_until_us + trust_us) {
+        return;
+    }
+    const uint64_t age_us = w->now_us - w->check->indexes[n->applied].at_us;
+
+    if (age_us > trust_us + FRAME_LATE_MAX_US) {
+        world_fail(w, "node %u is not behind, but lacks entry %llu, committed %.1f s ago",
+                   (unsigned)n->id, (unsigned long long)n->applied + 1, (double)age_us / 1e6);
+    }
+}
+
+/* ---- all three ---- */
+
+static void look(struct world *w, const struct event *e)
+{
+    if (w->calm) {
+        return;
+    }
+    check_commits(w);
+    check_leader_stays(w);
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        check_fresh(w, &w->nodes[i]);
+    }
+    world_schedule(w, LOOK_EVERY_US, *e);
+}
+
+void progress_start(struct world *w)
+{
+    w->progress = calloc(1, sizeof *w->progress);
+    if (w->progress == NULL) {
+        abort();
+    }
+    world_schedule(w, LOOK_EVERY_US, (struct event){.run = look});
+}
+
+void progress_free(struct world *w)
+{
+    for (unsigned i = 0; i < SIM_NODES_MAX; i++) {
+        if (w->progress->probes[i].ticket != NULL) {
+            ticket_release(w->progress->probes[i].ticket);
+        }
+    }
+    free(w->progress);
+}
