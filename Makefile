@@ -453,7 +453,7 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 
 # A short one for `make check-slow`; where it can't run, it says so.
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
-	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
+	@BUILD=$(BUILD) TIME=45 SEED=2 SHORT=yes jepsen/run.sh
 
 tsan: export G_SLICE := always-malloc
 tsan: export TSAN_OPTIONS += suppressions=$(CURDIR)/tests/tsan.supp
