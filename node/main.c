@@ -55,12 +55,15 @@ static void usage(void)
           "      Inspect a surviving node after the loss of a quorum. With --yes, make it the\n"
           "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
           "      --verify-later copies nothing, and leaves the verification to the running node.\n"
-          "      --archive DIR [--identity FILE] stops it if that archive has more.\n"
+          "      --archive DIR [--identity FILE] appends the entries that only that archive has.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "      --overrule-leader continues from a node that differs from its faulty leader.\n"
-          "      --lead keeps the nodes in --other as voters. Each of them then runs:\n"
+          "      --lead keeps the nodes in --other as voters. It refuses while a majority of the\n"
+          "      old voters runs, unless you add --force. Each of the others then runs:\n"
           "  florind --recover --config FILE --follow DIR --yes [--verify-later]\n"
           "      Keep this node's state, and join the lead. DIR is its before-recovery/lead.\n"
+          "  florind --recover --config FILE --undo --yes [--verify-later]\n"
+          "      Take back this node's part of a recovery whose generation has not committed.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -163,7 +166,7 @@ static int take_option(struct arguments *a, int option)
         a->plan = optarg;
         return 0;
     case 'F':
-        a->force = true;
+        a->force = a->recovery.force = true;
         return 0;
     case 'A':
         a->recovery.archive = optarg;
@@ -196,6 +199,9 @@ static int take_option(struct arguments *a, int option)
     case 'l':
         a->recovery.lead = true;
         return 0;
+    case 'u':
+        a->recovery.undo = true;
+        return 0;
     case 'w':
         a->recovery.follow = optarg;
         return 0;
@@ -217,8 +223,8 @@ static const char *source_misfit(const struct arguments *a)
     if (a->plan != NULL && (a->restore == NULL || a->n_configs > 1)) {
         return "--plan goes with --restore and one --config";
     }
-    if (a->force && a->plan == NULL) {
-        return "--force goes with --plan";
+    if (a->force && a->plan == NULL && !a->recovery.lead) {
+        return "--force goes with --plan or --lead";
     }
     if (a->plan != NULL || a->recovery.archive != NULL) {
         point.identity = NULL;
@@ -234,18 +240,23 @@ static const char *source_misfit(const struct arguments *a)
                : "--shard, " ARCHIVE_OPTIONS_MISPLACED;
 }
 
-/* What is wrong with --lead or --follow, or NULL. */
+/* What is wrong with --lead, --follow or --undo, or NULL. */
 static const char *follow_misfit(const struct arguments *a)
 {
     const struct recover_options *r = &a->recovery;
 
     if (!a->recover || r->cluster_id != NULL || r->skips.n > 0 || r->overrule_leader) {
-        return "--lead and --follow go with --recover, without --cluster-id, --skip or "
+        return "--lead, --follow and --undo go with --recover, without --cluster-id, --skip or "
                "--overrule-leader";
     }
-    if (r->follow != NULL && (!r->yes || r->lead || r->closed || r->archive != NULL ||
-                              r->n_others + a->n_other_configs > 0)) {
+    bool plain = r->yes && !r->lead && !r->closed && r->archive == NULL &&
+                 r->n_others + a->n_other_configs == 0;
+
+    if (r->follow != NULL && !plain) {
         return "--follow needs --yes, and takes only --verify-later: the lead decides the rest";
+    }
+    if (r->undo && (!plain || r->follow != NULL)) {
+        return "--undo needs --yes, and takes only --verify-later";
     }
     return source_misfit(a);
 }
@@ -290,7 +301,7 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
     }
-    return r->lead || r->follow != NULL ? follow_misfit(a) : source_misfit(a);
+    return r->lead || r->follow != NULL || r->undo ? follow_misfit(a) : source_misfit(a);
 }
 
 static int parse_arguments(int argc, char **argv, struct arguments *a)
@@ -319,6 +330,7 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"skip", required_argument, NULL, 'K'},
         {"overrule-leader", no_argument, NULL, 'L'},
         {"lead", no_argument, NULL, 'l'},
+        {"undo", no_argument, NULL, 'u'},
         {"follow", required_argument, NULL, 'w'},
         {"other-config", required_argument, NULL, 'O'},
         {"help", no_argument, NULL, 'h'},

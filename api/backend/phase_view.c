@@ -10,6 +10,11 @@ enum cluster_phase phase_view_now(const struct phase_view *view)
     return view->closed_locally ? CLUSTER_CLOSED : view->applied;
 }
 
+bool phase_view_is_tentative(const struct phase_view *view)
+{
+    return view != NULL && view->tentative;
+}
+
 void phase_view_write_metrics(const struct phase_view *view, struct bytes *out)
 {
     metrics_one(out, "florin_cluster_phase", "gauge",

@@ -14,13 +14,15 @@ struct phase_view {
     const char *cluster_id;
     _Atomic(enum cluster_phase) applied;
     atomic_bool closed_locally;
+    atomic_bool tentative; /* this node does not know that its generation has committed an entry */
 
     /* Clears closed_locally, durably. May block. 0, or -1 with the fault. */
     int (*open_locally)(struct phase_view *view, struct fault *fault);
 };
 
-/* A server without a view is open: both take NULL. */
+/* A server without a view is open: all take NULL. */
 enum cluster_phase phase_view_now(const struct phase_view *view);
+bool phase_view_is_tentative(const struct phase_view *view);
 void phase_view_write_metrics(const struct phase_view *view, struct bytes *out);
 
 #endif

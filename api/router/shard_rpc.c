@@ -333,6 +333,9 @@ static void serve(struct exchange *x, struct rpc *r)
         send_tagged(r, RPC_DECLINED, slice_of(reason));
     } else if (h->method == RPC_TICKET) {
         serve_ticket(r, &call);
+    } else if (h->method == RPC_IDENTIFY && phase_view_is_tentative(x->api->phase)) {
+        /* The name of a later generation could fence the caller. */
+        send_tagged(r, RPC_NO_LEADER, slice_of("its generation has not committed yet"));
     } else if (h->method == RPC_IDENTIFY) {
         send_tagged(r, RPC_OK, slice_of(""));
         send_frame(r, slice_of(call.shards->cluster_id));

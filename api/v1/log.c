@@ -59,6 +59,11 @@ int handle_log(struct exchange *x)
     if (x->api->log_feed.read == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
+    if (phase_view_is_tentative(x->api->phase)) { /* an archiver would leave the old generation */
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                           "This node was restored or recovered, and its generation has not "
+                           "committed yet. Start a majority of its voters.");
+    }
     trace_hourly(x);
     x->content_type = "application/octet-stream";
     return read_page(x, &request);

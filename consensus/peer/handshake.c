@@ -29,6 +29,8 @@ const char *handshake_result_text(enum handshake_result result)
         [HANDSHAKE_SURPLUS] = "it sent unexpected data",
         [HANDSHAKE_OTHER_GENERATION] =
             "it is of another generation: one of the two was restored or recovered",
+        [HANDSHAKE_WITHHELD] =
+            "it is of an earlier generation, and this node's generation has not committed yet",
     };
 
     return (unsigned)result < HANDSHAKE_RESULTS ? text[result] : "unknown result";
@@ -52,9 +54,9 @@ static uint8_t *put_le(uint8_t *at, uint64_t v, size_t len)
 
 static void end_first_message(struct handshake *h, uint8_t *at)
 {
-    if (h->self->generation != 0) {
+    if (h->generation != 0) {
         h->out[PREFIX_BYTES] = HAS_GENERATION;
-        at = put_le(at, h->self->generation, HANDSHAKE_GENERATION_BYTES);
+        at = put_le(at, h->generation, HANDSHAKE_GENERATION_BYTES);
     }
     h->out_len = (size_t)(at - h->out);
 }
@@ -93,7 +95,7 @@ static void proof_of(const struct handshake *h, enum handshake_role role,
 {
     uint64_t dialler = h->role == HANDSHAKE_DIALLER ? h->self->id : h->peer;
     uint64_t acceptor = h->role == HANDSHAKE_DIALLER ? h->peer : h->self->id;
-    uint64_t own = h->self->generation, other = h->peer_generation;
+    uint64_t own = h->generation, other = h->peer_generation;
     uint8_t said[sizeof proof_domain + 1 + HANDSHAKE_CLUSTER_MAX + 8 + 8 +
                  2 * (HANDSHAKE_NONCE_BYTES + HANDSHAKE_GENERATION_BYTES)];
     uint8_t *at = put(said, proof_domain, sizeof proof_domain);
@@ -144,6 +146,11 @@ static enum handshake_result prefix_check(const struct handshake *h, const char 
     return HANDSHAKE_MORE;
 }
 
+static bool must_spare_peer(const struct handshake *h)
+{
+    return h->self->standing != HANDSHAKE_COMMITTED && h->peer_generation < h->generation;
+}
+
 static enum handshake_result take_hello(struct handshake *h)
 {
     struct cursor c = cursor_of(h->in, h->in_len);
@@ -172,6 +179,10 @@ static enum handshake_result take_hello(struct handshake *h)
     if (!h->self->is_peer(h->self->context, h->peer)) {
         return HANDSHAKE_NO_MEMBER;
     }
+    if (must_spare_peer(h) ||
+        (h->self->standing == HANDSHAKE_EMPTY && h->peer_generation > h->generation)) {
+        h->generation |= HANDSHAKE_NO_CLAIM;
+    }
     memcpy(h->nonce_dialler, nonce, HANDSHAKE_NONCE_BYTES);
     send_challenge(h);
     return HANDSHAKE_MORE;
@@ -189,6 +200,9 @@ static enum handshake_result take_challenge(struct handshake *h)
     if (reserved != (h->peer_generation != 0)) {
         return HANDSHAKE_NOT_A_PEER;
     }
+    if (must_spare_peer(h)) {
+        return HANDSHAKE_WITHHELD;
+    }
     send_proof(h);
     return HANDSHAKE_MORE;
 }
@@ -201,7 +215,7 @@ static enum handshake_result take_proof(struct handshake *h)
     if (h->role == HANDSHAKE_ACCEPTOR) {
         send_proof(h);
     }
-    return h->peer_generation == h->self->generation ? HANDSHAKE_DONE : HANDSHAKE_OTHER_GENERATION;
+    return h->peer_generation == h->generation ? HANDSHAKE_DONE : HANDSHAKE_OTHER_GENERATION;
 }
 
 /* Of the message that is coming in, as far as its beginning tells. */
@@ -224,6 +238,7 @@ void handshake_begin(struct handshake *h, enum handshake_role role,
     h->self = self;
     h->role = role;
     h->peer = peer;
+    h->generation = self->generation;
     if (role == HANDSHAKE_DIALLER) {
         send_hello(h);
     }

@@ -16,6 +16,10 @@
  * first message with the generation, a u64. The proofs then cover both generations, and if they
  * differ, both ends get HANDSHAKE_OTHER_GENERATION in place of HANDSHAKE_DONE.
  *
+ * A node that is proved a later generation stops for good, in every release. So a tentative node
+ * proves its generation to no earlier one: as dialler it hangs up, and as acceptor it adds
+ * HANDSHAKE_NO_CLAIM. An empty acceptor adds that bit for a later dialler, which then goes on.
+ *
  * It proves who opened the stream, not each byte after it: without TLS links are for loopback.
  *
  * Pure but for the random nonce: bytes in, bytes out, no I/O, no allocation. One thread at a time.
@@ -39,6 +43,15 @@ enum {
     HANDSHAKE_VERSION = 1,
 };
 
+/* Above every real generation, so that the other end draws no conclusion from it. */
+#define HANDSHAKE_NO_CLAIM (UINT64_C(1) << 62)
+
+enum handshake_standing {
+    HANDSHAKE_COMMITTED,
+    HANDSHAKE_TENTATIVE, /* it does not know that its generation has committed an entry */
+    HANDSHAKE_EMPTY,     /* tentative, and ready to take any later generation */
+};
+
 enum handshake_role { HANDSHAKE_DIALLER = 1, HANDSHAKE_ACCEPTOR = 2 };
 
 enum handshake_result {
@@ -53,6 +66,7 @@ enum handshake_result {
     HANDSHAKE_WRONG_PROOF,
     HANDSHAKE_SURPLUS, /* bytes that the other end could not yet have had a reason to send */
     HANDSHAKE_OTHER_GENERATION, /* h->peer_generation is proven; send h->out first */
+    HANDSHAKE_WITHHELD,         /* a tentative dialler has reached an earlier generation */
     HANDSHAKE_RESULTS,
 };
 
@@ -60,6 +74,7 @@ enum handshake_result {
 struct handshake_self {
     uint64_t id;
     uint64_t generation;
+    enum handshake_standing standing;    /* may change during a handshake */
     char cluster[HANDSHAKE_CLUSTER_MAX]; /* padded with zeros */
     uint8_t secret[HANDSHAKE_SECRET_BYTES];
     /* Acceptor: is this id a peer that may connect? */
@@ -71,8 +86,8 @@ struct handshake {
     const struct handshake_self *self;
     enum handshake_role role;
     uint64_t peer; /* acceptor: 0 until the HELLO came; only claimed until HANDSHAKE_DONE */
-    uint64_t peer_generation;
-    unsigned step; /* messages of the other end that were read */
+    uint64_t generation, peer_generation; /* as each end shows it */
+    unsigned step;                        /* messages of the other end that were read */
     uint8_t nonce_dialler[HANDSHAKE_NONCE_BYTES];
     uint8_t nonce_acceptor[HANDSHAKE_NONCE_BYTES];
     uint8_t in[HANDSHAKE_MESSAGE_MAX]; /* the message that is coming in */

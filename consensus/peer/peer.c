@@ -42,8 +42,9 @@ static const char *remedy_for(unsigned reason)
     case HANDSHAKE_NO_MEMBER:
         return "compare node_id and peer_listen on both nodes with the member addresses";
     case HANDSHAKE_OTHER_GENERATION:
-        return "the earlier one exits: restore it from the same plan, or replace it. A drill needs "
-               "addresses of its own";
+    case HANDSHAKE_WITHHELD:
+        return "the earlier one exits once the later one has committed: finish or undo the restore "
+               "or recovery. A drill needs addresses of its own";
     case HANDSHAKE_OTHER_VERSION:
         return "upgrade florind on the older node";
     case HANDSHAKE_NOT_A_PEER:
@@ -278,6 +279,11 @@ int peer_links_reload(struct peer_links *links, const struct tls_files *files, s
 int64_t peer_links_end_s(const struct peer_links *links)
 {
     return links->tls == NULL ? 0 : tls_end_s(links->tls);
+}
+
+void peer_links_set_standing(struct peer_links *links, enum handshake_standing standing)
+{
+    links->self.standing = standing;
 }
 
 uint16_t peer_links_port(const struct peer_links *links)

@@ -76,6 +76,9 @@ int64_t peer_links_end_s(const struct peer_links *links);
 /* Whether the peer has a connection to this node. The transport's `connected` is the other way. */
 bool peer_links_has_inbound(const struct peer_links *links, uint64_t peer);
 
+/* For the handshakes from now on. Links open as HANDSHAKE_COMMITTED. */
+void peer_links_set_standing(struct peer_links *links, enum handshake_standing standing);
+
 /* The port that it listens on. */
 uint16_t peer_links_port(const struct peer_links *links);
 

@@ -11,7 +11,10 @@
 
 #include "node/datadir/follow.h"
 #include "node/datadir/format.h"
+#include "node/datadir/old_voters.h"
+#include "node/datadir/recover_archive.h"
 #include "node/datadir/recover_choice.h"
+#include "node/datadir/recover_undo.h"
 #include "node/datadir/restored.h"
 #include "node/datadir/seed.h"
 #include "node/datadir/unverified.h"
@@ -187,6 +190,11 @@ static int clear_the_way(const struct survivor *s, struct fault *fault)
     if (folder_remove(folder, fault) != 0 || folder_is_empty(kept, &empty, fault) != 0) {
         return -1;
     }
+    if (!empty && recovery_is_pending(s)) {
+        return fault_set(fault, "this node is part of another recovery, which has not committed; "
+                                "nothing was done. Go on with that one's lead, or undo it; see "
+                                "docs/operating/warm-failover.md");
+    }
     if (!empty && (unused_generation(made) <= s->lineage.generation || rename(kept, folder) != 0)) {
         return fault_set(fault, "%s holds what was kept by an earlier recovery: move it away",
                          kept);
@@ -305,25 +313,25 @@ static int check_asked(const struct survivor *s, const struct recover_options *o
                          "be recovered after all, leave it out of --other",
                          best->name);
     }
-    return 0;
+    return o->lead && !o->force ? old_voters_check_stopped(s, fault) : 0;
 }
 
 static int choose_and_recover(struct survivor *s, const struct recover_options *asked,
-                              struct fault *fault)
+                              const char *scratch, struct disk *copy, struct fault *fault)
 {
     struct recover_options options = *asked;
     const struct recover_options *o = &options;
 
     choice_print_survivor(s);
+    if (o->archive != NULL && recover_append_archive(s, o, scratch, copy, fault) != 0) {
+        return -1;
+    }
     options.skips.overruled = s->tried.divergence; /* check_asked demands the operator's consent */
     int rv = trial_prove_skips(&o->skips, s->machine, s->log, s->last_index, fault);
 
     if (rv == 0) {
         choice_print(s, o);
         say_plan(s, o);
-    }
-    if (rv == 0 && o->archive != NULL) {
-        rv = choice_compare_archive(s, o, fault);
     }
     if (rv == 0 && o->yes) {
         rv = check_asked(s, o, fault);
@@ -338,23 +346,59 @@ static int choose_and_recover(struct survivor *s, const struct recover_options *
     return rv;
 }
 
-int node_recover(const struct recover_options *o, struct fault *fault)
+static int act(struct survivor *s, const struct recover_options *o, const char *scratch,
+               struct disk *copy, struct fault *fault)
 {
-    struct survivor s;
-    int rv;
-
-    if (survivor_open(&s, o->config, o->verify_later, fault) != 0) {
+    if (o->undo) {
+        return recovery_undo(s, fault);
+    }
+    if (!is_repeat(s, o)) {
+        return o->follow != NULL ? do_it(s, o, fault)
+                                 : choose_and_recover(s, o, scratch, copy, fault);
+    }
+    if (o->lead && check_repeated_lead(s, o, fault) != 0) {
         return -1;
     }
-    if (!is_repeat(&s, o)) {
-        rv = o->follow != NULL ? do_it(&s, o, fault) : choose_and_recover(&s, o, fault);
-    } else if (o->lead && check_repeated_lead(&s, o, fault) != 0) {
-        rv = -1;
-    } else {
-        puts("This node was recovered already, and stays as it is.");
-        say_done(&s, o);
-        rv = folder_sync(o->config->data_dir, fault);
+    puts("This node was recovered already, and stays as it is.");
+    say_done(s, o);
+    return folder_sync(o->config->data_dir, fault);
+}
+
+/* The new logs of a lead and its followers end alike, so only their old logs name the same lead
+ * again. */
+static int open_survivor(struct survivor *s, const struct recover_options *o, struct fault *fault)
+{
+    if (survivor_open(s, o->config, "raft", o->verify_later, fault) != 0) {
+        return -1;
     }
+    if (o->yes || o->lead || !recovery_is_pending(s)) {
+        return 0;
+    }
+    printf("This node was recovered into generation %" PRIu64 ", which has not committed here.\n",
+           s->lineage.generation);
+    choice_print_voters(s, "  new voters");
+    puts("Before that recovery it was:");
+    survivor_close(s);
+    return survivor_open(s, o->config, KEPT_LOG, o->verify_later, fault);
+}
+
+int node_recover(const struct recover_options *o, struct fault *fault)
+{
+    char scratch[PATH_BYTES];
+    struct disk copy = {0};
+    struct fault ignored; /* the next recovery removes it */
+    struct survivor s;
+
+    if (open_survivor(&s, o, fault) != 0) {
+        return -1;
+    }
+    path_in(&s, "recovering-archive", scratch);
+    int rv = folder_remove(scratch, fault) != 0 ? -1 : act(&s, o, scratch, &copy, fault);
+
     survivor_close(&s);
+    if (copy.impl != NULL) {
+        copy.release(copy.impl);
+    }
+    (void)folder_remove(scratch, &ignored);
     return rv;
 }

@@ -28,10 +28,12 @@ struct recover_other {
 struct recover_options {
     const struct florin_config *config;
     const char *cluster_id; /* of the new cluster; NULL: the same, with a new generation */
-    const char *archive;    /* a directory to compare with, or NULL */
+    const char *archive;    /* a directory whose newer entries are appended, or NULL */
     const char *identity;   /* the path of its private keys, or NULL */
     const char *follow;     /* a copy of the lead log (follow.h), or NULL */
     bool lead;              /* the others stay members, and will follow */
+    bool force;             /* lead although a majority of the old voters answers */
+    bool undo;              /* take back a recovery whose generation has not committed */
     bool yes;
     bool verify_later; /* the state is not read whole, nor copied: the running node verifies it */
     bool closed;       /* start closed, until `florinctl cluster open` */

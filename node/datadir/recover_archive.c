@@ -1,20 +1,82 @@
 #include "node/datadir/recover_archive.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "cluster-config/archive/packed.h"
 #include "cluster-config/archive/segment.h"
-#include "statemachine/base/generation.h"
+#include "node/os/folders.h"
 
 struct search {
-    const char *identity, *cluster;
-    struct archive_end *end;
+    struct survivor *survivor;
+    const char *identity, *folder, *shard_dir;
+    struct disk *copy;
+    struct log *longer; /* the copy; NULL until an entry is appended */
+    uint64_t agreed;    /* up to this entry, the log is known to be the committed one */
+    uint64_t end;       /* the archive's last entry */
     bool is_related;
 };
 
-static int read_last_term(const struct search *s, const char *shard_dir,
-                          const struct archive_file *segment, struct fault *fault)
+static int copy_log(struct search *s, struct fault *fault)
 {
+    const struct seed seed = survivor_seed(s->survivor);
+
+    if (folder_copy(s->survivor->disk.where(s->survivor->disk.impl), s->folder, fault) != 0) {
+        return -1;
+    }
+    if (disk_posix_open(s->copy, s->folder) != 0) {
+        return fault_set(fault, "can't open the folder %s", s->folder);
+    }
+    return log_open(&s->longer, s->copy, &seed.identity, NULL, NULL, fault);
+}
+
+/* An archive has no membership changes, which a recovery would replace by barriers anyway. */
+static int append(struct search *s, const struct log_page_entry *archived, struct fault *fault)
+{
+    static const uint8_t nothing[8] = {0};
+    struct log_entry entry = {archived->index, archived->term, LOG_BARRIER, nothing,
+                              sizeof nothing};
+
+    if (archived->payload.len > 0) {
+        entry.type = LOG_COMMAND;
+        entry.data = (const uint8_t *)archived->payload.base;
+        entry.len = archived->payload.len;
+    }
+    if ((s->longer == NULL && copy_log(s, fault) != 0) ||
+        (entry.term > log_term(s->longer) && log_set_vote(s->longer, entry.term, 0, fault) != 0)) {
+        return -1;
+    }
+    s->agreed = entry.index;
+    return log_append(s->longer, &entry, 1, fault);
+}
+
+/* Raft logs that have one entry in common are equal up to it. An archived entry was committed, so
+ * it replaces the survivor's other entry of that index, and all that follow. */
+static int take_entry(struct search *s, const struct log_page_entry *entry, struct fault *fault)
+{
+    struct survivor *own = s->survivor;
+    uint64_t term = 0;
+
+    s->end = MAX(s->end, entry->index);
+    if (entry->index <= s->agreed || own->log_lags) {
+        return 0;
+    }
+    if (s->longer == NULL && entry->index <= own->last_index &&
+        log_term_at(own->log, entry->index, &term, fault) != 0) {
+        return -1;
+    }
+    if (term == entry->term) {
+        s->agreed = entry->index;
+        return 0;
+    }
+    return entry->index == s->agreed + 1 ? append(s, entry, fault) : 0;
+}
+
+static int read_segment(void *context, const struct archive_file *segment, struct fault *fault)
+{
+    struct search *s = context;
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
     struct segment_reader reader;
     struct log_page_entry entry;
@@ -23,37 +85,31 @@ static int read_last_term(const struct search *s, const char *shard_dir,
     if (segment->encrypted && s->identity == NULL) {
         return fault_set(fault, "the archive is encrypted; pass the private key with --identity");
     }
-    archive_path(path, "%s/%s", shard_dir, archive_file_name(segment, name));
+    archive_path(path, "%s/%s", s->shard_dir, archive_file_name(segment, name));
     int rc = packed_read(path, segment->encrypted ? s->identity : NULL,
                          (struct packed_content){-1, &data, SEGMENT_BYTES_MAX}, fault) != 0
                  ? -1
                  : segment_open(&reader, slice_of_bytes(&data), segment, fault);
 
     while (rc == 0 && segment_next(&reader, &entry)) {
-        *s->end = (struct archive_end){entry.index, entry.term};
+        rc = take_entry(s, &entry, fault);
     }
     bytes_release(&data);
     return rc;
 }
 
-static int read_history(const struct search *s, const char *shard_dir, const char *history,
-                        struct fault *fault)
+static int read_history(struct search *s, const char *history, struct fault *fault)
 {
-    struct archive_file segment = {0};
     struct archive_bases bases;
-    size_t n_segments = 0;
-    int rc = archive_list_bases(shard_dir, history, &bases, fault);
+    int rc = archive_list_bases(s->shard_dir, history, &bases, fault);
 
-    if (bases.n > 0 && bases.files[bases.n - 1].last > s->end->index) {
-        *s->end = (struct archive_end){.index = bases.files[bases.n - 1].last};
+    /* A base names no term, so a log that reaches its index is taken to have it. */
+    if (bases.n > 0 && bases.files[bases.n - 1].last > s->survivor->last_index) {
+        s->end = MAX(s->end, bases.files[bases.n - 1].last);
     }
     free(bases.files);
-    if (rc != 0 || archive_last_segment(shard_dir, history, &segment, &n_segments, fault) != 0) {
-        return -1;
-    }
-    return n_segments > 0 && segment.last >= s->end->index
-               ? read_last_term(s, shard_dir, &segment, fault)
-               : 0;
+    return rc != 0 ? -1
+                   : archive_each_segment(s->shard_dir, history, s->agreed, read_segment, s, fault);
 }
 
 static int read_shard(struct search *s, const char *shard_dir, struct fault *fault)
@@ -61,39 +117,72 @@ static int read_shard(struct search *s, const char *shard_dir, struct fault *fau
     struct archive_listing histories;
     int rc = archive_list_histories(shard_dir, &histories, fault);
 
-    for (size_t i = histories.n; rc == 0 && i-- > 0;) {
+    s->shard_dir = shard_dir;
+    for (size_t i = 0; rc == 0 && i < histories.n; i++) {
         const char *history = histories.entries[i]->d_name;
         struct slice cluster = slice_of(archive_history_cluster(history));
 
-        s->is_related |= generation_same_cluster(cluster, slice_of(s->cluster));
-        if (generation_is_later(cluster, slice_of(s->cluster))) {
+        s->is_related |= generation_same_cluster(cluster, slice_of(s->survivor->cluster_name));
+        if (generation_is_later(cluster, slice_of(s->survivor->cluster_name))) {
             rc = fault_set(fault,
                            "the archive has a later generation of this cluster, in history %s; "
                            "recover a node of that one, or restore the archive. To give that one "
                            "up, leave out --archive; see docs/operating/giving-up-a-restore.md",
                            history);
-        } else if (slice_is(cluster, s->cluster)) {
-            rc = read_history(s, shard_dir, history, fault);
+        } else if (slice_is(cluster, s->survivor->cluster_name)) {
+            rc = read_history(s, history, fault);
         }
     }
     archive_listing_release(&histories);
     return rc;
 }
 
-int recover_read_archive(const char *dir, const char *identity, const char *cluster,
-                         struct archive_end *end, struct fault *fault)
+static int read_archive(struct search *s, const char *dir, struct fault *fault)
 {
-    struct search s = {.identity = identity, .cluster = cluster, .end = end};
     char path[ARCHIVE_PATH_MAX];
     struct archive_listing shards;
     int rc = archive_list_shards(dir, &shards, fault);
 
-    *end = (struct archive_end){0};
     for (size_t i = 0; rc == 0 && i < shards.n; i++) {
-        rc = read_shard(&s, archive_path(path, "%s/%s", dir, shards.entries[i]->d_name), fault);
+        rc = read_shard(s, archive_path(path, "%s/%s", dir, shards.entries[i]->d_name), fault);
     }
+    s->shard_dir = NULL;
     archive_listing_release(&shards);
-    return rc != 0 || s.is_related
-               ? rc
-               : fault_set(fault, "%s is no archive of cluster %s", dir, cluster);
+    if (rc == 0 && !s->is_related) {
+        return fault_set(fault, "%s is no archive of cluster %s", dir, s->survivor->cluster_name);
+    }
+    if (rc == 0 && s->agreed < s->end) {
+        return fault_set(fault,
+                         "the archive has entries that this node lacks, up to entry %" PRIu64
+                         ", but cannot continue its log after entry %" PRIu64
+                         "; nothing was done. Recover a survivor that has them, or restore the "
+                         "archive: florinctl restore-plan %s --out PLAN",
+                         s->end, s->agreed, dir);
+    }
+    return rc;
+}
+
+int recover_append_archive(struct survivor *survivor, const struct recover_options *o,
+                           const char *folder, struct disk *copy, struct fault *fault)
+{
+    struct search s = {survivor, o->identity, folder, .copy = copy,
+                       .agreed = survivor->applied_index};
+    uint64_t own_end = survivor->last_index;
+    char time[ARCHIVE_TIME_BYTES];
+
+    if (read_archive(&s, o->archive, fault) != 0 ||
+        (s.longer != NULL && log_sync(s.longer, fault) != 0)) {
+        log_close(s.longer);
+        return -1;
+    }
+    if (s.longer == NULL) {
+        puts("\nThe archive has no entry that this node lacks.");
+        return 0;
+    }
+    if (survivor_adopt_log(survivor, s.longer, fault) != 0) {
+        return -1;
+    }
+    printf("\nThe archive continues this log from entry %" PRIu64 " to entry %" PRIu64 ", at %s.\n",
+           own_end, survivor->last_index, archive_time(survivor->tried.clock_ms, time));
+    return 0;
 }

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cluster-config/archive/layout.h"
 #include "cluster-config/config/value.h"
-#include "node/datadir/recover_archive.h"
 
 enum { PLACE_BYTES = 48 };
 
@@ -141,12 +141,24 @@ const struct recover_other *choice_best(const struct survivor *s, const struct r
     return best;
 }
 
+void choice_print_voters(const struct survivor *s, const char *label)
+{
+    struct configuration_member voters[CONFIG_MEMBERS_MAX];
+    size_t n = survivor_voters(s, voters);
+
+    fputs(label, stdout);
+    for (size_t i = 0; i < n; i++) {
+        printf(" %" PRIu64 "=%s", voters[i].id, voters[i].address);
+    }
+    putchar('\n');
+}
+
 void choice_print_survivor(const struct survivor *s)
 {
     const struct divergence *d = &s->tried.divergence;
     uint8_t check[MACHINE_CHECK_BYTES];
     char hex[2 * HASH_BYTES + 1];
-    char place[PLACE_BYTES];
+    char place[PLACE_BYTES], time[ARCHIVE_TIME_BYTES];
 
     machine_head(s->machine, check);
     sodium_bin2hex(hex, sizeof hex, check + MACHINE_CHECK_BYTES - HASH_BYTES, HASH_BYTES);
@@ -165,6 +177,8 @@ void choice_print_survivor(const struct survivor *s)
            log_term(s->log), log_first_index(s->log), log_last_index(s->log),
            log_snapshot(s->log)->index);
     printf("  to apply  %" PRIu64 " entries behind the state\n", s->last_index - s->applied_index);
+    printf("  last      entry at %s\n", archive_time(s->tried.clock_ms, time));
+    choice_print_voters(s, "  voters   ");
     if (d->index != 0) {
         printf("  differs   from its leader before entry %" PRIu64 ", at its own seq %" PRIu64
                " with hash %s\n  agrees    with its leader at least up to seq %" PRIu64 "\n",
@@ -258,30 +272,4 @@ void choice_print(const struct survivor *s, const struct recover_options *o)
     if (best != NULL) {
         printf("Node %s has what this one lacks: recover that one.\n", best->name);
     }
-}
-
-/* The archive has only committed entries, so a log that differs at its end lacks some. */
-int choice_compare_archive(struct survivor *s, const struct recover_options *o, struct fault *fault)
-{
-    struct archive_end end;
-
-    if (recover_read_archive(o->archive, o->identity, s->cluster_name, &end, fault) != 0) {
-        return -1;
-    }
-    uint64_t term = end.term;
-
-    if (end.term != 0 && end.index > s->applied_index && end.index <= s->last_index &&
-        log_term_at(s->log, end.index, &term, fault) != 0) {
-        return -1;
-    }
-    if (end.index <= s->last_index && term == end.term) {
-        printf("\nThe archive ends at entry %" PRIu64 ", and this node has all of it.\n",
-               end.index);
-        return 0;
-    }
-    return fault_set(fault,
-                     "the archive has entries that this node lacks, up to entry %" PRIu64
-                     "; nothing was done. Recover a survivor that has them, or restore the "
-                     "archive: florinctl restore-plan %s --out PLAN",
-                     end.index, o->archive);
 }

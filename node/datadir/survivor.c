@@ -13,7 +13,7 @@
 #include "node/os/logfmt.h"
 
 static int open_survivor_log(struct survivor *s, const struct florin_config *config,
-                             bool verify_later, struct fault *fault)
+                             const char *folder, bool verify_later, struct fault *fault)
 {
     struct log_identity identity = {.node_id = config->node_id};
     char path[SURVIVOR_PATH_BYTES];
@@ -22,7 +22,7 @@ static int open_survivor_log(struct survivor *s, const struct florin_config *con
     *s = (struct survivor){.config = config, .verify_later = verify_later};
     logfmt_init(&s->reporter, LEVEL_WARN);
     snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", config->cluster_id);
-    node_folder(config, "raft", path, sizeof path);
+    node_folder(config, folder, path, sizeof path);
     rv = disk_posix_open(&s->disk, path);
     if (rv != 0) {
         return fault_set(fault, "can't open the folder %s: %s%s", path, strerror(-rv),
@@ -72,6 +72,25 @@ bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEM
         }
     }
     return configuration_address(slice_of_bytes(&s->members), id, address);
+}
+
+/* A version byte and a u64 count precede the members: a u64 id, an address with its NUL, a role. */
+size_t survivor_voters(const struct survivor *s,
+                       struct configuration_member voters[static CONFIG_MEMBERS_MAX])
+{
+    struct cursor in = cursor_of(s->members.base, s->members.len);
+    size_t n = 0;
+
+    cursor_u8(&in);
+    for (uint64_t left = cursor_u64(&in); left > 0 && !in.failed && n < CONFIG_MEMBERS_MAX;
+         left--) {
+        voters[n] = (struct configuration_member){.id = cursor_u64(&in), .role = MEMBER_VOTER};
+        voters[n].address = (const char *)in.at;
+        while (cursor_u8(&in) != 0) {
+        }
+        n += cursor_u8(&in) == MEMBER_VOTER;
+    }
+    return n;
 }
 
 static int find_address(struct survivor *s, struct fault *fault)
@@ -172,10 +191,19 @@ int survivor_examine(struct survivor *s, struct fault *fault)
     return trial_examine(s->machine, s->log, s->last_index, &s->tried, fault);
 }
 
-int survivor_open(struct survivor *s, const struct florin_config *config, bool verify_later,
-                  struct fault *fault)
+int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault)
 {
-    if (open_survivor_log(s, config, verify_later, fault) != 0) {
+    log_close(s->log);
+    s->log = log;
+    return find_last(s, fault) != 0
+               ? -1
+               : trial_examine(s->machine, s->log, s->last_index, &s->tried, fault);
+}
+
+int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
+                  bool verify_later, struct fault *fault)
+{
+    if (open_survivor_log(s, config, log_folder, verify_later, fault) != 0) {
         return -1;
     }
     if (open_state(s, fault) != 0 || survivor_examine(s, fault) != 0) {
@@ -213,7 +241,7 @@ int recover_read_other(const struct florin_config *config, bool verify_later,
     struct survivor s;
     int rv;
 
-    if (open_survivor_log(&s, config, verify_later, fault) != 0) {
+    if (open_survivor_log(&s, config, "raft", verify_later, fault) != 0) {
         return -1;
     }
     rv = find_last(&s, fault);

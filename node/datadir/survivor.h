@@ -30,14 +30,21 @@ struct survivor {
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
-/* Also tries the log, and verifies the state unless `verify_later`. After a failure there is
- * nothing to close. */
-int survivor_open(struct survivor *s, const struct florin_config *config, bool verify_later,
-                  struct fault *fault);
+/* Also tries the log, and verifies the state unless `verify_later`. `log_folder` is within the
+ * data directory. After a failure there is nothing to close. */
+int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
+                  bool verify_later, struct fault *fault);
 void survivor_close(struct survivor *s);
 
 /* The part of survivor_open that follows the opening of the log and the machine. */
 int survivor_examine(struct survivor *s, struct fault *fault);
+
+/* Closes s->log, and examines in its place this one, which has the same entries up to the state. */
+int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault);
+
+/* The voters of s->members, whose addresses borrow from it. Returns their number. */
+size_t survivor_voters(const struct survivor *s,
+                       struct configuration_member voters[static CONFIG_MEMBERS_MAX]);
 
 /* False, and `address` is untouched, if neither the log nor the config names that member. */
 bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX]);

@@ -52,6 +52,7 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
     struct bytes data = {0};
 
     setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+    t->found.clock_ms = machine_clock_ms(m);
     for (t->at.index = machine_applied_index(m) + 1; t->at.index <= last_index; t->at.index++) {
         alarm(ENTRY_TIMEOUT_S);
         if (log_read(log, t->at.index, &entry, &data, &t->fault) != 0 ||
@@ -61,6 +62,7 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
             _exit(1);
         }
         t->found.feature_level = machine_feature_level(m);
+        t->found.clock_ms = machine_clock_ms(m);
     }
     machine_head(m, t->found.head);
     t->found.applies = true;

@@ -11,6 +11,7 @@
 struct trial_findings {
     struct divergence divergence; /* from the leader's chain */
     unsigned feature_level;       /* 0 if no entry was applied */
+    uint64_t clock_ms;            /* ledger time at the last entry that was applied */
     bool applies;                 /* to its end, with this chain head: */
     uint8_t head[MACHINE_CHECK_BYTES];
 };

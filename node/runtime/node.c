@@ -168,6 +168,7 @@ static int open_links(struct node *n, struct fault *fault)
         return rv;
     }
     n->empty = last_index(n) == 0;
+    succession_observe(n);
     peer_links_transport(n->links, &transport);
     if (births_open(&n->births, &n->disk, transport, last_index(n), n->reporter, fault) != 0) {
         return -1;

@@ -401,6 +401,7 @@ static void pump(struct node *n)
     log_server_publish(n->log_server, driver_applicable(replica_driver(n->replica)),
                        driver_leader_commit(replica_driver(n->replica)));
     phase_keeper_observe(&n->keeper, n->machine);
+    succession_observe(n);
     read_model_observe(n->reports, n->machine);
     begin_checkpoint(n);
     vault_look(n->vault);

@@ -24,6 +24,25 @@ uint64_t succession_shown(const struct node *n)
                                                           : generation;
 }
 
+void succession_observe(struct node *n)
+{
+    struct fault fault;
+
+    if (lineage_observe(&n->disk, &n->lineage, machine_reopening(n->machine)->cluster, &fault) !=
+        0) {
+        report(n->reporter, LEVEL_WARN, "node",
+               "cannot record that the generation has committed; the next start tries again",
+               "why=\"%s\" remedy=\"check the space and permissions of data_dir\"", fault.text);
+    }
+    atomic_store_explicit(&n->keeper.view.tentative, !n->lineage.committed, memory_order_release);
+    /* What a drill copy shows stops nobody. */
+    bool withholds = !n->lineage.committed && !n->keeper.restoration.drill;
+
+    peer_links_set_standing(n->links, n->empty    ? HANDSHAKE_EMPTY
+                                      : withholds ? HANDSHAKE_TENTATIVE
+                                                  : HANDSHAKE_COMMITTED);
+}
+
 bool succession_may_serve(const struct node *n)
 {
     if (n->lineage.successor != 0) {

@@ -214,14 +214,17 @@ const struct ctl_command ctl_backup_commands[] = {
     {"recover",
      "--config NODE.conf [--other NODE:TERM/INDEX] [--archive DIR [--identity FILE]] "
      "[--skip INDEX:POSITION] [--overrule-leader] [--verify-later] [--closed] [--cluster-id NAME] "
-     "[--lead | --follow DIR] [--yes]",
+     "[--lead [--force] | --follow DIR | --undo] [--yes]",
      0, 0, CTL_NOBODY, NULL,
      "Inspect a surviving node after the loss of a quorum. With --yes, make it the first node of a "
-     "new cluster, which below feature level 4 needs a new --cluster-id. --archive stops it if the "
-     "archive has more. --closed is as for `restore`. --skip leaves out a command that stops every "
+     "new cluster, which below feature level 4 needs a new --cluster-id. --archive appends what "
+     "only "
+     "the archive has. --closed is as for `restore`. --skip leaves out a command that stops every "
      "node. --overrule-leader continues from a node that differs from its faulty leader. "
      "--verify-later copies nothing, and leaves the verification to the running node. --lead keeps "
-     "the nodes in --other as voters. Each of them keeps its state with --follow, where DIR is a "
-     "copy of the lead's before-recovery/lead. Runs offline."},
+     "the nodes in --other as voters, and needs --force while a majority of the old voters runs. "
+     "Each of the others keeps its state with --follow, where DIR is a "
+     "copy of the lead's before-recovery/lead. --undo takes back a recovery that has not "
+     "committed. Runs offline."},
     {0},
 };

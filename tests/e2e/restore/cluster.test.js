@@ -58,7 +58,7 @@ test('the old majority stops when it meets the recovered node, and the archiver 
   assert.equal(await generation(joiner), await generation(survivor));
 });
 
-test('a survivor that lacks what the archive has is not recovered, and a plan restores it', async () => {
+test('a survivor whose log the archive cannot continue is not recovered, and a plan restores it', async () => {
   const cluster = await threeNodes();
   const [first, second, third] = cluster.nodes;
   const archive = cluster.path('archive');
@@ -82,12 +82,13 @@ test('a survivor that lacks what the archive has is not recovered, and a plan re
 
   assert.equal((await restoreNode(first, thePlan)).code, 0);
   first.start();
-  assert.deepEqual(await Promise.all([second.exited, third.exited]), [REPLACED, REPLACED]);
+  await second.stop();
   assert.match((await restoreNode(second, thePlan, '--force')).stdout, /old data is kept in .*before-restore/);
   const aside = readdirSync(second.dataDir).find((name) => name.startsWith('before-restore'));
   assert.deepEqual(readdirSync(`${second.dataDir}/${aside}`).sort(), ['raft', 'reports', 'state']);
   await assertFails(restoreNode(second, thePlan), /already restored from this plan/);
   await second.start().ready();
+  assert.equal(await third.exited, REPLACED);
 
   rmSync(third.dataDir, { recursive: true });
   await third.format();

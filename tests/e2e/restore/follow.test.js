@@ -1,4 +1,4 @@
-// docs/operating/warm-failover.md, on a shard whose standbys stopped at different entries.
+// `recover --lead` and `--follow`, on a shard whose standbys stopped at different entries.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
@@ -122,13 +122,18 @@ test('an incomplete copy is refused', async () => {
 test('the lead needs a majority, and a survivor that was started too early still follows', async () => {
   const before = inodes();
   best.start();
-  assert.equal(await behind.start().exited, 3);
+  behind.start();
+  await waitFor('the two to meet', () => /another generation/.test(behind.log() + best.log()));
+  assert.equal(await behind.stop(), 0, 'a generation that has not committed stops nobody');
   assert.equal((await waitFor('the lead to listen', () => best.request(null, 'GET', '/readyz'))).status, 503);
-  await assertRefused(behind, eu.path('given-up'), /has replaced that lead/);
   await best.stop();
   await assertFails(lead(best, ...(await otherOf(behind))), /run since.*Let the others follow/);
   best.start();
-  for (const node of [behind, killed]) {
+  for (const node of [killed, behind]) {
+    if (node === behind) {
+      assert.equal(await behind.start().exited, 3);
+      await assertRefused(behind, eu.path('given-up'), /has replaced that lead/);
+    }
     await succeeds(follow(node));
     await node.start().ready();
     assert.equal(await phaseOf(node), 'closed');

@@ -7,7 +7,7 @@ import { verify } from '../archive/support.js';
 import { balance, CONFIG, payment } from '../reopening/support.js';
 import { startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
-import { run } from '../support/util.js';
+import { run, waitFor } from '../support/util.js';
 import { assertFails, PATIENT, plan, restoreAll, restoreNode } from './support.js';
 
 const RUNBOOK = /docs\/operating\/giving-up-a-restore\.md/;
@@ -74,7 +74,7 @@ test('a plan asks for the history if the newest one never opened', async (t) => 
   assert.equal(await balance(cluster, 'ann'), 1500);
 });
 
-test('a majority that a forgotten restore has stopped refuses the plan, and is recovered', async (t) => {
+test('one restored node stops nobody, and a node that a restored majority has stopped is recovered', async (t) => {
   const { cluster } = await started(t, 3);
   const [forgotten, second, third] = cluster.nodes;
   await cluster.ctlOk('backup', 'backup');
@@ -84,13 +84,17 @@ test('a majority that a forgotten restore has stopped refuses the plan, and is r
   await deposit(cluster, 'later', '500');
 
   forgotten.start();
-  await Promise.all([second.exited, third.exited]);
-  await forgotten.stop();
-  assert.match(second.log(), /has replaced this node's cluster.*florinctl recover.*giving-up-a-restore/);
+  await waitFor('the restored node to meet the others', () => /another generation/.test(forgotten.log()));
+  await Promise.all([second.ready(), third.ready()]);
+  await Promise.all([second.stop(), third.stop()]);
   for (const node of [second, third]) {
     assert.match(await assertFails(restoreNode(node, stale), /has a later transaction.*florinctl recover.*--force/), RUNBOOK);
   }
   assert.equal((await restoreNode(third, stale, '--force')).code, 0);
+  await third.start().ready();
+  assert.equal(await second.start().exited, 3);
+  assert.match(second.log(), /has replaced this node's cluster.*florinctl recover.*giving-up-a-restore/);
+  await Promise.all([forgotten.stop(), third.stop()]);
 
   assert.equal((await recover(second)).code, 0);
   await second.start().ready();

@@ -280,6 +280,52 @@ static void test_generations(void **state)
     }
 }
 
+static void test_a_generation_that_has_not_committed(void **state)
+{
+    static const struct {
+        uint64_t generations[2];
+        enum handshake_standing standings[2];
+        enum handshake_result result; /* the dialler's */
+        uint64_t learned[2];
+    } cases[] = {
+        {{9, 9}, {HANDSHAKE_TENTATIVE, HANDSHAKE_EMPTY}, HANDSHAKE_DONE, {9, 9}},
+        {{9, 0}, {HANDSHAKE_TENTATIVE, HANDSHAKE_COMMITTED}, HANDSHAKE_WITHHELD, {0}},
+        {{9, 8}, {HANDSHAKE_TENTATIVE, HANDSHAKE_TENTATIVE}, HANDSHAKE_WITHHELD, {0}},
+        {{0, 9},
+         {HANDSHAKE_COMMITTED, HANDSHAKE_TENTATIVE},
+         HANDSHAKE_OTHER_GENERATION,
+         {9 | HANDSHAKE_NO_CLAIM, 0}},
+        {{9, 0},
+         {HANDSHAKE_TENTATIVE, HANDSHAKE_EMPTY},
+         HANDSHAKE_OTHER_GENERATION,
+         {HANDSHAKE_NO_CLAIM, 9}},
+        {{8, 9}, {HANDSHAKE_TENTATIVE, HANDSHAKE_COMMITTED}, HANDSHAKE_OTHER_GENERATION, {9, 8}},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct handshake_self selves[] = {self_of(1, "c", 7), self_of(2, "c", 7)};
+        struct handshake d, a;
+
+        for (int end = 0; end < 2; end++) {
+            selves[end].generation = cases[i].generations[end];
+            selves[end].standing = cases[i].standings[end];
+        }
+        handshake_begin(&d, HANDSHAKE_DIALLER, &selves[0], 2);
+        handshake_begin(&a, HANDSHAKE_ACCEPTOR, &selves[1], 0);
+        assert_int_equal(pass(&d, &a, 5), HANDSHAKE_MORE);
+        if (pass(&a, &d, 5) == HANDSHAKE_WITHHELD) {
+            assert_int_equal(cases[i].result, HANDSHAKE_WITHHELD);
+            assert_int_equal(d.out_len, 0);
+            continue;
+        }
+        assert_int_equal(pass(&d, &a, 5), cases[i].result);
+        assert_int_equal(pass(&a, &d, 5), cases[i].result);
+        assert_int_equal(d.peer_generation, cases[i].learned[0]);
+        assert_int_equal(a.peer_generation, cases[i].learned[1]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -290,6 +336,7 @@ int main(void)
         cmocka_unit_test(test_every_bit_counts),
         cmocka_unit_test(test_garbage),
         cmocka_unit_test(test_generations),
+        cmocka_unit_test(test_a_generation_that_has_not_committed),
     };
 
     return cmocka_run_group_tests(tests, start_sodium, NULL);
