@@ -39,7 +39,7 @@ static int walk(struct shard_call *call, struct repair_cursor *c, struct activat
         *c = (struct repair_cursor){STAGE_CHECK_IDS, .at = {.shard = SHARD_HOME}};
     }
     if (c->stage == STAGE_CHECK_IDS &&
-        conflicts_walk(call, shards_all(call->topology), &c->at, note_conflict, result) != 0) {
+        conflicts_walk(call, shards_all(call->topology), 0, &c->at, note_conflict, result) != 0) {
         return -1;
     }
     if (result->blocked == NULL && c->at.shard <= count) {

@@ -74,14 +74,33 @@ static void move_to(struct position *at, const struct sweep *next)
     }
 }
 
-int conflicts_walk(struct shard_call *call, uint64_t set, struct position *at, conflict_fn *visit,
-                   void *context)
+/* The walk is among the records of a shard. */
+static int skip_older(struct shard_call *call, uint64_t since_ms, struct position *at)
+{
+    struct ticket *held;
+    struct answer a;
+    int rc = shard_ask(call, at->shard, TICKET_STALE_QUERY,
+                       &(struct query){QUERY_HEAD, .seq = since_ms}, &held, &a);
+
+    at->number = rc == 0 && a.seq > at->number ? a.seq : at->number;
+    ticket_release(held);
+    return rc;
+}
+
+int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms, struct position *at,
+                   conflict_fn *visit, void *context)
 {
     unsigned reserve_ms = shard_call_left_ms(call) / 2;
+    unsigned skipped = SHARD_NONE;
     struct bytes reply = {0};
     int rc = 0;
 
     while (rc == 0 && at->shard <= call->topology->map.count) {
+        if (since_ms != 0 && at->number > 0 && at->shard != skipped) {
+            skipped = at->shard;
+            rc = skip_older(call, since_ms, at);
+            continue;
+        }
         const struct query q = {QUERY_SWEEP, slice_of(at->principal), slice_of(at->after),
                                 .seq = at->number, .limit = SWEEP_ALL_UNALLOCATED};
 
@@ -161,7 +180,7 @@ int handle_conflict_list(struct exchange *x)
     writer_open_list(&x->w);
     if (call.topology != NULL &&
         (shards_refresh(&call, SHARD_HOME) != 0 ||
-         conflicts_walk(&call, shards_all(call.topology), &at, write_conflict, &x->w) != 0)) {
+         conflicts_walk(&call, shards_all(call.topology), 0, &at, write_conflict, &x->w) != 0)) {
         return -1;
     }
     writer_close_list(&x->w);

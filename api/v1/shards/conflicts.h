@@ -19,8 +19,9 @@ struct conflict {
 typedef int conflict_fn(struct shard_call *call, const struct conflict *conflict, void *context);
 
 /* Reads the grants and ledgers of a set of shards from *at on, for up to half of the call's time. A
- * conflict can be visited several times. There are none while a node runs release 0.2.0. */
-int conflicts_walk(struct shard_call *call, uint64_t set, struct position *at, conflict_fn *visit,
-                   void *context);
+ * conflict can be visited several times. There are none while a node runs release 0.2.0. It
+ * skips the records that are older than `since_ms`, a Unix time or 0. */
+int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms, struct position *at,
+                   conflict_fn *visit, void *context);
 
 #endif

@@ -149,7 +149,8 @@ static int check_ids(struct repair *r)
 {
     struct shard_call call = r->edit.call;
 
-    if (conflicts_walk(&call, r->restored, &r->cursor.at, visit_conflict, r) != 0) {
+    if (conflicts_walk(&call, r->restored, repair_since_ms(r), &r->cursor.at, visit_conflict, r) !=
+        0) {
         return -1;
     }
     if (r->cursor.at.shard <= r->edit.draft.map.count) {

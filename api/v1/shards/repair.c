@@ -7,6 +7,7 @@
 
 #include <sodium.h>
 
+#include "api/codec/time.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/shard/directory.h"
@@ -18,6 +19,39 @@
 #include "api/v1/shards/rivals.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
+
+/* How far before the repair's start the tail begins. It allows for clocks that differ. */
+enum { TAIL_MS = 15 * 60 * 1000 };
+
+/* Flips a bit of the fingerprint, so that a node of an earlier release starts over, and reads all.
+ */
+static void mark_tail(uint8_t fingerprint[static FINGERPRINT_BYTES])
+{
+    fingerprint[0] ^= 1;
+}
+
+void repair_limit_to_tail(struct repair *r, const struct shard_levels *levels)
+{
+    bool tail_only = r->restored != 0;
+
+    for (unsigned shard = SHARD_HOME; shard <= r->edit.draft.map.count; shard++) {
+        tail_only &= r->status[shard].epoch == r->status[SHARD_HOME].epoch &&
+                     levels[shard].active >= FEATURE_LEVEL_4;
+    }
+    if (tail_only != r->tail_only) {
+        mark_tail(r->cursor.fingerprint);
+    }
+    r->tail_only = tail_only;
+}
+
+/* A repair's epoch is its Unix time in seconds. */
+uint64_t repair_since_ms(const struct repair *r)
+{
+    uint64_t now_ms = time_now_ms(), epoch_ms = UINT64_C(1000) * r->cursor.epoch;
+
+    return !r->tail_only ? 0
+                         : (epoch_ms > TAIL_MS && epoch_ms < now_ms ? epoch_ms : now_ms) - TAIL_MS;
+}
 
 static int inspect_shard(struct shard_call *call, unsigned shard, void *context)
 {
@@ -40,6 +74,12 @@ static int inspect(struct repair *r)
     }
     crypto_generichash(fingerprint, sizeof fingerprint, ids.base, ids.len, NULL, 0);
     bytes_release(&ids);
+    mark_tail(fingerprint);
+    r->tail_only = map->epoch >= r->cursor.epoch &&
+                   memcmp(fingerprint, r->cursor.fingerprint, sizeof fingerprint) == 0;
+    if (!r->tail_only) {
+        mark_tail(fingerprint);
+    }
     if (map->epoch < r->cursor.epoch ||
         memcmp(fingerprint, r->cursor.fingerprint, sizeof fingerprint) != 0) {
         r->cursor.stage = STAGE_CATALOGUE;
@@ -155,7 +195,8 @@ static int freeze_holders(struct shard_call *call, const struct conflict *c, voi
 static int contain_conflicts(struct repair *r)
 {
     struct shard_call call = r->edit.call;
-    int rc = conflicts_walk(&call, shards_all(call.topology), &r->cursor.at, freeze_holders, r);
+    int rc = conflicts_walk(&call, shards_all(call.topology), repair_since_ms(r), &r->cursor.at,
+                            freeze_holders, r);
 
     conclude_walk(r);
     return rc;
@@ -165,6 +206,7 @@ static int admit(struct repair *r)
 {
     struct shard_map *map = &r->edit.draft.map;
     struct shard_call part = shard_call_part(&r->edit.call, 2);
+    uint32_t began = r->cursor.epoch;
     int reachable =
         rivals_check(&part, SHARD_HOME, map->shards[SHARD_HOME].endpoints, &r->status[SHARD_HOME]);
 
@@ -174,6 +216,7 @@ static int admit(struct repair *r)
     if (reachable < 0 || repair_begin_epoch(r) != 0) {
         return -1;
     }
+    r->cursor.epoch = r->tail_only ? began : r->cursor.epoch; /* for repair_since_ms */
     r->cursor.home_unreachable = reachable == 0;
     r->cursor.stage = STAGE_CONFLICTS;
     r->cursor.at = (struct position){.shard = SHARD_HOME};

@@ -181,6 +181,7 @@ int repair_catalogue(struct repair *r)
     int level = read_levels(r, levels);
 
     if (level >= FEATURE_LEVEL_4 && r->cursor.stage != STAGE_CHECKED) {
+        repair_limit_to_tail(r, levels);
         return begin_check(r);
     }
     if ((rc = level < 0 ? -1 : raise_levels(r, levels, (unsigned)level)) != 0) {
