@@ -1,5 +1,5 @@
-/* Who belongs to the cluster: the calls that change it one by one, and `replace`, which makes all
- * of them in their order.
+/* Who belongs to the cluster: the calls that change it one by one, and `replace` and `switchover`,
+ * which make several of them in their order.
  *
  * Each call asks for a state of things, not for a step: what is so already is answered as done. So
  * every command here can be given again, after a time-out as after Ctrl-C, and goes on where the
@@ -10,6 +10,7 @@
 #include <string.h>
 
 enum { LOOK_EVERY_MS = 300, ASK_EVERY_MS = 10000, PATH_BYTES = 96, TEXT_MAX = 160 };
+enum { MEMBERS_MAX = 16 };
 
 static int add(struct ctl *ctl, json_int_t id, const char *address, struct ctl_reply *reply)
 {
@@ -292,6 +293,128 @@ static int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
     return rc == CTL_OK ? ctl_members_show(ctl) : rc;
 }
 
+/* --- switchover --- */
+
+static bool is_named(const json_int_t *ids, int n, json_int_t id)
+{
+    while (n > 0 && ids[n - 1] != id) {
+        n--;
+    }
+    return n > 0;
+}
+
+/* The first of these that is not a connected member, or 0. */
+static json_int_t find_absent(const struct ctl_view *v, const json_int_t *ids, int n)
+{
+    for (int i = 0; i < n; i++) {
+        const json_t *member = ctl_view_member(v, ids[i]);
+
+        if (member == NULL || json_is_false(json_object_get(member, "connected"))) {
+            return ids[i];
+        }
+    }
+    return 0;
+}
+
+/* A node that is down would stop the switchover halfway, with voters at both sites. One that has
+ * just been added gets --timeout to connect. */
+static int await_targets(struct ctl *ctl, struct ctl_view *v, const json_int_t *ids, int n)
+{
+    uint64_t deadline = ctl_now_ms() + ctl->options.timeout_ms;
+    json_int_t absent;
+
+    await_view(ctl, v);
+    while (v->best != NULL && (absent = find_absent(v, ids, n)) != 0) {
+        bool is_member = ctl_view_member(v, absent) != NULL;
+
+        if (!is_member || ctl_now_ms() >= deadline) {
+            return ctl_fail(CTL_REFUSED, "node %" JSON_INTEGER_FORMAT " is %s; nothing was changed",
+                            absent, is_member ? "not connected" : "not a member");
+        }
+        ctl_view_release(v);
+        ctl_pause_ms(LOOK_EVERY_MS);
+        await_view(ctl, v);
+    }
+    if (v->best == NULL) {
+        return v->denied ? ctl_fail(CTL_CREDENTIALS, "the key may not see the cluster")
+                         : ctl_fail(CTL_UNAVAILABLE, "no endpoint answered");
+    }
+    return CTL_OK;
+}
+
+static int demote_unless_named(struct ctl *ctl, const json_t *member, const json_int_t *ids, int n)
+{
+    json_int_t id = json_integer_value(json_object_get(member, "id"));
+    struct ctl_reply reply = {0};
+    char path[PATH_BYTES];
+
+    if (is_named(ids, n, id) || !role_is(member, "voter")) {
+        return CTL_OK;
+    }
+    ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": making it a standby", id);
+    member_path(path, id, "/demote");
+    int rc = ctl_send(ctl, "POST", path, NULL, &reply);
+
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+/* The endpoints may all be standbys by now, which learn of a change after the voters. */
+static void await_shown(struct ctl *ctl, struct ctl_view *v, size_t n_voters)
+{
+    uint64_t deadline = ctl_now_ms() + ctl->options.timeout_ms;
+
+    for (size_t shown = 0, i; shown != n_voters && ctl_now_ms() < deadline;) {
+        const json_t *member;
+
+        ctl_pause_ms(LOOK_EVERY_MS);
+        ctl_view_release(v);
+        ctl_view_take(ctl, v);
+        shown = 0;
+        json_array_foreach(json_object_get(v->best, "members"), i, member)
+        {
+            shown += role_is(member, "voter");
+        }
+    }
+}
+
+/* The leader is demoted last, so that leadership moves once, and to a node that keeps its vote. */
+static int ctl_cluster_switchover(struct ctl *ctl, char **args, int n_args)
+{
+    json_int_t ids[MEMBERS_MAX];
+    const json_t *member;
+    struct ctl_view v;
+    int rc = CTL_OK;
+    size_t i;
+
+    for (int n = 0; rc == CTL_OK && n < n_args; n++) {
+        rc = ctl_node_id(args[n], &ids[n]);
+        if (rc == CTL_OK && is_named(ids, n, ids[n])) {
+            rc = ctl_fail(CTL_USAGE, "node %s is named twice", args[n]);
+        }
+    }
+    if (rc != CTL_OK) {
+        return rc;
+    }
+    rc = await_targets(ctl, &v, ids, n_args);
+    for (int n = 0; rc == CTL_OK && n < n_args; n++) {
+        rc = raise_new(ctl, &(struct replacement){.new = ids[n]});
+    }
+    const json_t *leader =
+        ctl_view_member(&v, json_integer_value(json_object_get(v.best, "leader")));
+
+    json_array_foreach(json_object_get(v.best, "members"), i, member)
+    {
+        rc = rc == CTL_OK && member != leader ? demote_unless_named(ctl, member, ids, n_args) : rc;
+    }
+    rc = rc == CTL_OK ? demote_unless_named(ctl, leader, ids, n_args) : rc;
+    if (rc == CTL_OK) {
+        await_shown(ctl, &v, (size_t)n_args);
+    }
+    ctl_view_release(&v);
+    return rc == CTL_OK ? ctl_members_show(ctl) : rc;
+}
+
 const struct ctl_command ctl_member_commands[] = {
     {"cluster add", "NODE_ID ADDRESS", 2, 2, CTL_OPERATOR, ctl_cluster_add,
      "Add a non-voting node. ADDRESS is the host:port at which its peers reach it."},
@@ -306,5 +429,9 @@ const struct ctl_command ctl_member_commands[] = {
      "Add the new node, promote it and remove the old one. If ADDRESS is the old node's, that must "
      "be stopped, and is removed first. Repeat the command to resume after an "
      "interruption."},
+    {"cluster switchover", "NODE_ID... [--wait TIME]", 1, MEMBERS_MAX, CTL_OPERATOR,
+     ctl_cluster_switchover,
+     "Make these members the voters and all others standbys, while bets go on. Repeat the command "
+     "to resume after an interruption."},
     {0},
 };
