@@ -281,18 +281,21 @@ clean: ## stop the nodes, then remove build/ and run/ with all data
 PREFIX     ?= /usr/local
 DESTDIR    ?=
 SYSCONFDIR ?= $(if $(filter /usr,$(PREFIX)),/etc,$(PREFIX)/etc)
-MAN        := $(BUILD)/florind.8 $(BUILD)/florinctl.1 $(BUILD)/florin.conf.5
+MAN        := $(BUILD)/florind.8 $(BUILD)/florinctl.1 $(BUILD)/florin-site.1 $(BUILD)/florin.conf.5
 
 $(BUILD)/florind.8 $(BUILD)/florinctl.1: $(BUILD)/%: $(BINARIES) docs/man/page.sh
 	@docs/man/page.sh $(basename $*) $(VERSION) $(BUILD)/$(basename $*) >$@
+$(BUILD)/florin-site.1: cluster-config/site/florin-site.sh docs/man/page.sh
+	@docs/man/page.sh florin-site $(VERSION) $< >$@
 $(BUILD)/florin.conf.5: cluster-config/florin.conf.example docs/man/page.sh
 	@docs/man/page.sh florin.conf $(VERSION) >$@
 
 install: $(BINARIES) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
 	install -D -m 755 $(BUILD)/florind $(DESTDIR)$(PREFIX)/sbin/florind
 	install -D -m 755 $(BUILD)/florinctl $(DESTDIR)$(PREFIX)/bin/florinctl
+	install -D -m 755 cluster-config/site/florin-site.sh $(DESTDIR)$(PREFIX)/bin/florin-site
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man8 $(BUILD)/florind.8
-	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 $(BUILD)/florinctl.1
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 $(BUILD)/florinctl.1 $(BUILD)/florin-site.1
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man5 $(BUILD)/florin.conf.5
 	install -D -m 644 cluster-config/ctl/florinctl.bash \
 	    $(DESTDIR)$(PREFIX)/share/bash-completion/completions/florinctl

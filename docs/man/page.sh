@@ -2,7 +2,7 @@
 # Writes a man page on standard output, from what the programs and the sample config say themselves:
 # one text, no page that lags behind.
 #
-#   docs/man/page.sh florind|florinctl|florin.conf VERSION [PROGRAM]
+#   docs/man/page.sh florind|florinctl|florin-site|florin.conf VERSION [PROGRAM]
 set -euo pipefail
 here=$(dirname "$0")
 page=$1 version=$2 program=${3:-}
@@ -60,6 +60,13 @@ florinctl)
     printf '.SH SYNOPSIS\n.B florinctl\n[\\fIOPTIONS\\fR] \\fICOMMAND\\fR\n'
     "$program" --help | from_help
     printf '.SH SEE ALSO\n.BR florind (8),\n.BR florin.conf (5)\n'
+    ;;
+florin-site)
+    printf '.TH FLORIN-SITE 1 "%s" "florin %s" "User commands"\n' "$when" "$version"
+    printf '.SH NAME\nflorin\\-site \\- fail every shard of a Florin deployment over to its warm standby\n'
+    printf '.SH SYNOPSIS\n.B florin\\-site\n\\fICOMMAND\\fR [\\fIHOST\\fR...] [\\fIOPTIONS\\fR]\n.SH COMMANDS\n'
+    "$program" --help | from_help
+    printf '.SH SEE ALSO\n.BR florinctl (1),\n.BR florind (8)\n'
     ;;
 florin.conf)
     printf '.TH FLORIN.CONF 5 "%s" "florin %s" "File formats"\n' "$when" "$version"

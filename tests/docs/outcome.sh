@@ -30,6 +30,10 @@ reports_bets() { # EUROS, beside the 50 cents of the install guide's bet
 resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts once
     local id
     while read -r id; do florinctl bet "$id" "$1" EUR 1 --round "$id" --game roulette; done <"$1.sent"
+    has_paid "$1"
+}
+
+has_paid() { # PLAYER: 1 for each id that was sent
     get "/v1/players/$1/balances" ".balances[0].balance == \"$((10000 - $(wc -l <"$1.sent"))).00000\""
 }
 
@@ -46,7 +50,7 @@ giving-up-a-restore) # only a restored log has a generation
 esac
 [ "$1" != differing-replicas ] || FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS#*,} # node 1 is gone
 eventually get /v1/players/alice/balances '.balances[0].balance == "97.50000"'
-[ -e eu ] || [ -e lead ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'
+[ -e eu ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'
 
 case $1 in
 tls)
@@ -84,25 +88,40 @@ warm-standby)
     ;;
 warm-failover)
     get /v1/cluster '.phase == "closed" and [.members[] | select(.role == "voter").id] == [4, 5, 6]'
-    for n in 1 2 3; do HOST=$n systemctl start florind; done
-    for host in ../host[123]; do
+    get /v1/shards '[.shards[] | .status, .phase] == ["up", "closed", "up", "closed"]'
+    for n in 1 2 3 11 12 13; do HOST=$n systemctl start florind; done
+    for host in ../host{,1}[123]; do
         eventually grep "has replaced this node's cluster: it exits" "$host/florind.log"
         eventually test ! -e "/proc/$(cat "$host/florind.pid")/exe"
         rm "$host/florind.pid"
     done
     florinctl cluster open --resend
     resend ann
+    resend bob
     florinctl cluster open
     for url in ${FLORIN_ENDPOINTS//,/ }; do
-        FLORIN_ENDPOINTS=$url eventually reports_bets $((2 + $(wc -l <ann.sent)))
+        FLORIN_ENDPOINTS=$url eventually reports_bets $((2 + $(cat {ann,bob}.sent | wc -l)))
     done
-    for host in ../host2[456]; do
+    for host in ../host[23][456]; do
         if grep -E 'fetching the state|rebuil' "$host/florind.log"; then exit 1; fi
         for file in state/data.mdb reports/reports.db; do
             test "$host/${file#*/}" -ef "$host/var/lib/florin/$file"
         done
     done
     florinctl verify
+    ;;
+switchover)
+    touch switched
+    for player in ann bob; do
+        eventually test ! -e "/proc/$(cat $player.pid)/exe"
+        rm $player.pid
+        has_paid $player
+    done
+    cat failed
+    test ! -s failed
+    for shard in home eu; do
+        eventually get "/v1/cluster?shard=$shard" '[.members[] | select(.role == "voter").id] == [7, 8, 9]'
+    done
     ;;
 archive)
     eventually get /v1/cluster '.phase == "closed"'

@@ -6,7 +6,8 @@
 # FIRST is the directory of the binaries that are installed at the start; `apt-get install` switches
 # a machine to those in NEW. A host is a directory with its own /etc and /var/lib, and both its
 # address and its 127.0.0.1 become one loopback address. Host N is 10.0.0.N, host 1N is 10.0.1.N (a
-# second shard), and host 2N is 10.1.0.N (a standby). A PAGE is found in docs/operating, in
+# second shard), host 2N is 10.1.0.N (a standby), and host 3N is 10.1.1.N (the second shard's).
+# A PAGE is found in docs/operating, in
 # docs/reference/older-levels, or among the preparations in tests/docs/scenes. SHOW=1 prints the commands' output.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -35,7 +36,7 @@ finish() {
 trap finish EXIT
 
 localize() { # HOST <TEXT; host 0 is the workstation
-    local addresses="s|10\.0\.0\.|$net.|g; s|10\.0\.1\.|$net.1|g; s|10\.1\.0\.|$net.2|g"
+    local addresses="s|10\.0\.0\.|$net.|g; s|10\.0\.1\.|$net.1|g; s|10\.1\.0\.|$net.2|g; s|10\.1\.1\.|$net.3|g"
     if [ "$1" = 0 ]; then
         sed "$addresses"
     else
@@ -48,7 +49,8 @@ mkdir "$work/bin"
 for name in florind florinctl apt-get systemctl ssh scp runuser chown; do
     ln -s "$tests/stand_in.sh" "$work/bin/$name"
 done
-for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26; do
+ln -s "$PWD/cluster-config/site/florin-site.sh" "$work/bin/florin-site"
+for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26 34 35 36; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"
     localize $n <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
@@ -78,6 +80,7 @@ translate() { # PAGE
         all) hosts="1 2 3 11 12 13" ;;
         standby) hosts="21 22 23" ;;
         warm) hosts="24 25 26" ;;
+        warm-shard) hosts="34 35 36" ;;
         esac
         [ -n "$hosts" ] || localize 0 <"$block"
         for n in ${hosts#host=}; do
@@ -98,7 +101,7 @@ done
 
 cd "$work/host0"
 unset "${!FLORIN_@}"
-if ! HOST=0 no_proxy='*' PATH="$work/bin:$PATH" bash -euo pipefail "$work/all.sh" >"$work/out" 2>&1; then
+if ! HOST=0 XDG_STATE_HOME=$work no_proxy='*' PATH="$work/bin:$PATH" bash -euo pipefail "$work/all.sh" >"$work/out" 2>&1; then
     tail -n 30 "$work/out" >&2
     echo "FAILED at PAGE.LINE $(grep '^--- ' "$work/out" | tail -n 1)" >&2
     exit 1

@@ -7,13 +7,14 @@ last=${!#}
 stop() { # UNIT
     local pid
     pid=$(cat "$host/$1.pid" 2>/dev/null) || return 0
-    kill "$pid"
+    [ ! -e "/proc/$pid/exe" ] || kill "$pid"
     while [ -e "/proc/$pid/exe" ]; do sleep 0.05; done
     rm "$host/$1.pid"
 }
 
 start() { # UNIT
     local command=(florind --config "$host/etc/florin/florin.conf")
+    [ ! -e "$host/$1.pid" ] || [ ! -e "/proc/$(cat "$host/$1.pid")/exe" ] || return 0
     if [ "$1" = haproxy ]; then
         # The test has no haproxy user and no syslog.
         sed -i '/^ *\(user\|group\|log\) /d' "$host/etc/haproxy/haproxy.cfg"
@@ -42,8 +43,11 @@ florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
     ;;
 "systemctl reload") kill -HUP "$(cat "$host/$last.pid")" ;;
 ssh*)
+    while [[ $1 = -o* ]]; do shift; done
     HOST=${1##*.}
     shift
+    [ ! -e "$work/host$HOST/unplugged" ] || { echo "ssh: no route to host" >&2 && exit 255; }
+    set -- "${@/#"$work/host$HOST"/}"
     exec "${@/#\//$work/host$HOST/}"
     ;;
 scp*)
