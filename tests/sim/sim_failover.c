@@ -134,6 +134,7 @@ static void meet_old_voter(struct world *w, const struct event *e)
             continue;
         }
         const char *owner = machine_reopening(n->machine)->cluster;
+        bool knew = lineage.committed;
 
         if (lineage_observe(&n->files, &lineage, owner, &fault) != 0) {
             continue; /* a planted disk error */
@@ -147,7 +148,7 @@ static void meet_old_voter(struct world *w, const struct event *e)
             (generation_of(slice_of(owner)) == lineage.generation || (fenced >> n->id & 1))) {
             world_fail(w, "node %u lets a replaced voter run", (unsigned)n->id);
         }
-        fenced |= (uint64_t)does << n->id;
+        fenced |= (uint64_t)(does && !knew) << n->id; /* a failed write may be visible too */
     }
     if (e->a > 0) {
         world_schedule(w, MEET_EVERY_US,
