@@ -132,6 +132,25 @@ static bool above_level_2(const struct ticket *t)
     return needs.level > FEATURE_LEVEL_2 || needs.activates > FEATURE_LEVEL_2;
 }
 
+/* True if the ledger has rejected a command without a record, so that another copy of the command
+ * could still be applied. The caller answers VERDICT_UNCLAIMED by sending the command again. */
+static bool leaves_id_open(const struct ticket *t)
+{
+    struct cursor frames = cursor_of(t->out.base, t->out.len);
+    struct slice frame;
+
+    while (t->kind == TICKET_COMMANDS && frame_next(&frames, &frame)) {
+        struct cursor outcome = cursor_of(frame.base, frame.len);
+        enum verdict v = cursor_u16(&outcome);
+
+        if (verdict_known(v) && verdict_status(v) >= 400 && !verdict_is_recorded(v) &&
+            v != VERDICT_UNCLAIMED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int submit_locally(const struct shard_call *call, struct ticket *t)
 {
     if (call->authoritative && check_not_restored(call) != 0) {
@@ -179,8 +198,9 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     if (t->result == RESULT_MALFORMED && (rpc.header.flags & RPC_ABOVE_LEVEL_2)) {
         t->result = RESULT_UPGRADE_REQUIRED;
     }
-    return ask_result(t, t->result != RESULT_OK && rpc.uncertain ? RESULT_UNKNOWN : t->result,
-                      call->problem);
+    bool unknown = rpc.uncertain && (t->result != RESULT_OK || leaves_id_open(t));
+
+    return ask_result(t, unknown ? RESULT_UNKNOWN : t->result, call->problem);
 }
 
 static int take_payload(enum verdict verdict, struct slice payload, struct bytes *out,

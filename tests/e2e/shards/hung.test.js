@@ -103,6 +103,24 @@ test('no bet fails while a voter is frozen, and an election is waited out', asyn
   }
 });
 
+test('no rejection is final while a frozen node holds a copy of the command', async (t) => {
+  const { home, s2 } = await start(t, { nodes: 3 });
+  const payment = { player: 'of-s2', currency: 'EUR', amount: '5', gateway: 'bank' };
+  const post = (path, body) => home.nodes[0].request('platform', 'POST', path, body, PATIENT);
+  let turn = 0;
+  // Only a call that tries the frozen node first leaves a copy there.
+  await waitFor('a call that was moved', async () => {
+    const node = s2.nodes[turn++ % 3];
+    const [id, original] = [`back-${turn}`, `paid-${turn}`];
+    signal([node], 'SIGSTOP');
+    const { status } = await post('/v1/chargebacks', { ...payment, id, original });
+    await post('/v1/deposits', { ...payment, id: original });
+    signal([node], 'SIGCONT');
+    await node.ready();
+    return status === 504;
+  });
+});
+
 test('bets go to voters, and not to a standby', async (t) => {
   const { home, s2 } = await start(t);
   const standby = s2.newNode();
