@@ -16,7 +16,7 @@ enum {
 
 static const char *const remedies[RPC_CAUSES] = {
     [CAUSE_UNREACHABLE] = "start its nodes, and check their disks, the network and its endpoints",
-    [CAUSE_NO_LEADER] = "reconnect the node, or start a majority of its shard's voters",
+    [CAUSE_NO_LEADER] = "check the node's disk and links, or start a majority of the voters",
     [CAUSE_WRONG_CLUSTER] = "correct the address with florinctl shard endpoints",
     [CAUSE_RESTORED] = "run florinctl shard repair",
     [CAUSE_CLOCK_SKEW] = "synchronize the clocks of both hosts; see docs/operating/clocks.md",
