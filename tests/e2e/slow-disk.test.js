@@ -61,3 +61,29 @@ test('a node exits with code 1 when a sync outlasts disk_stall_timeout', async (
   await node.start().ready();
   assert.equal((await cluster.ok('provider', 'POST', '/v1/bets', bet('b1'))).balance, '99.00000');
 });
+
+test('florinctl moves leadership off a hung disk before the leader would hand over', async (t) => {
+  const { cluster, disks } = await started(t, { config: { request_timeout: '30s' } });
+  // Only the leader's own election_timeout delays its handover.
+  const [old] = cluster.nodes;
+  await old.stop();
+  old.config.election_timeout = '60s';
+  await old.start().ready();
+  await waitFor('its leadership', async () => (await cluster.ctl('cluster', 'transfer', old.id)).code === 0);
+  disks.slow(old, 1000);
+  await cluster.ok('provider', 'POST', '/v1/bets', bet('slow'));
+  disks.hang(old);
+  const booked = cluster.ok('provider', 'POST', '/v1/bets', bet('hung'));
+  await waitFor('the stall', async () => (await metric(old, 'florin_stalled')) === 1);
+
+  await cluster.ctlOk('cluster', 'transfer');
+  assert.equal((await booked).balance, '98.00000');
+  assert.equal(await metric(old, 'florin_slow_handovers_total'), 0);
+  await waitFor('the audit event', async () => {
+    const { actions } = await cluster.ok('auditor', 'GET', '/v1/audit?call=transfer');
+    return actions.some(({ subject }) => !subject);
+  });
+  disks.recover(old);
+  await old.ready();
+  await cluster.ctlOk('verify', '--replicas');
+});
