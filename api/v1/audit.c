@@ -63,6 +63,7 @@ static int submit_copy(const struct exchange *x, const struct ticket *event, uns
 
 int audit_begin(struct exchange *x, const char *call, struct slice subject, struct ticket **event)
 {
+    struct problem problem = {0};
     struct command c;
 
     command_init(&c);
@@ -72,7 +73,13 @@ int audit_begin(struct exchange *x, const char *call, struct slice subject, stru
     if (commands_ask(x, &c, event) != 0) {
         return -1;
     }
-    (void)submit_copy(x, *event, BEGIN_MS, &(struct problem){0});
+    /* The ledger knows of a disabled key even if this node is behind. */
+    if (submit_copy(x, *event, BEGIN_MS, &problem) != 0 &&
+        problem.verdict == VERDICT_KEY_DISABLED) {
+        ticket_release(*event);
+        x->problem = problem;
+        return -1;
+    }
     return 0;
 }
 

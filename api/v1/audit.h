@@ -20,7 +20,8 @@ int audit_record(struct exchange *x, const char *call, struct slice subject, str
 void audit_record_later(struct exchange *x, const char *call);
 
 /* For a call that must work while the leader's disk hangs: tries for a moment to record it. 0 and
- * *event, recorded or not, which must go to audit_confirm after the call. Or -1 and the problem. */
+ * *event, recorded or not, which must go to audit_confirm after the call. Or -1 and the problem,
+ * also if the ledger finds the caller's key disabled. */
 int audit_begin(struct exchange *x, const char *call, struct slice subject, struct ticket **event);
 
 /* Waits up to a second for the leader to confirm the event, and releases it. Otherwise it logs a

@@ -75,6 +75,19 @@ test('a stalled follower is unready, ends its streams and honours no disabled ke
   for (const [other, response] of streams) if (other !== node) await response.body.cancel();
 });
 
+test('a disabled key cannot transfer leadership through a stalled follower', async () => {
+  const key = await cluster.addKey('former', 'operator');
+  for (const node of cluster.nodes) {
+    await waitFor('the key', async () => (await node.request(key, 'GET', '/v1/whoami')).status === 200);
+  }
+  const path = `/v1/keys/${key.split('.')[0]}`;
+  const node = await stallFollower((leader) => leader.request('operator', 'PATCH', path, { disabled: true }));
+  const to = (await cluster.leader()).id;
+  // A transfer goes ahead if the leader is slow to answer, so a busy machine may need several.
+  await waitFor('the refusal', async () => (await node.request(key, 'POST', '/v1/cluster/transfer', { to })).status === 403);
+  await recover(node);
+});
+
 test('each dialect retries a win that a stalled node refuses, which counts as unpaid', async () => {
   const plays = await Promise.all(Object.values(ALL_GAMES).map(async (game) => {
     const client = await new game.Client(cluster).create();
