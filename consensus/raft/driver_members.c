@@ -197,7 +197,7 @@ void driver_status(const struct driver *d, struct cluster_status *status)
     status->commit_index = d->commit;
     status->leader_changes = d->leader_changes;
     status->elections_won = d->elections_won;
-    status->slow_handovers = d->own_disk.handovers;
+    status->slow_handovers += d->own_disk.handovers;
     for (i = 0; i < c->n && i < STATUS_MEMBERS_MAX; i++) {
         raft_index match = 0;
         status->members[i].id = c->servers[i].id;

@@ -143,12 +143,14 @@ int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s, 
     for (uint32_t i = 0; i < s->n_members && !accepted; i++) {
         const struct peer_word *word = replica_word(r, s->members[i].id);
 
-        if (word != NULL && word->health.keeps_up && s->members[i].connected &&
+        if (word != NULL && word->health.keeps_up &&
+            replica_now_us(r) < word->probe_came_us + STALL_MS * UINT64_C(1000) &&
             driver_transfer(r->driver, replica_now_ms(r), word->peer, &accepted, fault) != 0) {
             return -1;
         }
     }
     if (accepted) {
+        r->counters.slow_handovers++;
         report(r->options.driver.reporter, LEVEL_WARN, "consensus",
                "this node cannot apply entries: transferring leadership",
                "node=%llu remedy=\"check the disk and the free space of this node's store\"",

@@ -176,12 +176,15 @@ static void test_a_leader_that_cannot_apply_hands_over_if_another_can(void **sta
 
     (void)state;
     h->is_full = true;
+    a.health.keeps_up = true;
+    advertise(h, 2, &a); /* and then it freezes */
     assert_int_equal(ms_until_transfer(h, (struct disks){500, 450, 450}, 4000), NEVER);
     for (int keeps_up = 0; keeps_up <= 1; keeps_up++) {
         a.health.keeps_up = keeps_up;
         advertise(h, 3, &a);
         assert_int_equal(replica_room(h->replica, false, &fault), 0);
         assert_int_equal(driver_transferring(h->replica->driver), keeps_up);
+        assert_int_equal(h->replica->counters.slow_handovers, keeps_up);
     }
     host_free(h);
 }
