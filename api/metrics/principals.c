@@ -127,7 +127,7 @@ static void write_requests(const struct row *rows, unsigned n, struct bytes *out
     series_header(out, "florin_provider_request_seconds", "histogram",
                   "Time from a provider's or gateway's request until its response is ready.");
     for (const struct row *row = rows; row < rows + n; row++) {
-        snprintf(label, sizeof label, "provider=\"%s\",", row->name);
+        snprintf(label, sizeof label, "provider=\"%.*s\",", (int)sizeof row->name - 1, row->name);
         durations_write(&row->durations, "florin_provider_request_seconds", label, out);
     }
 }
