@@ -36,7 +36,8 @@ static int64_t amount_of(const struct story *s)
 /* The key in the slot KEY is the clerk's, and that in LOCK the officer's. */
 static struct actor holder_of(const struct story *s, unsigned slot)
 {
-    const struct slice who = slice_of(slot == KEY ? s->name : s->ids[slot]);
+    const char *name = slot == KEY ? s->name : s->ids[slot];
+    const struct slice who = {name, strlen(name)}; /* slice_of's test for NULL misleads GCC */
 
     return (struct actor){who, slice_of(s->ids[slot]), who, who, .role = ROLE_PLATFORM};
 }
