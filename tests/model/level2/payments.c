@@ -84,10 +84,10 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
                                     bool any_reporter)
 {
     bool ends_hold = c->type == COMMAND_WITHDRAW_CONFIRM || c->type == COMMAND_WITHDRAW_CANCEL;
+    bool needs_player = c->type == COMMAND_WITHDRAW_RETURN || c->type == COMMAND_BONUS_GRANT;
 
     return find_payment(m, c, id, any_reporter || c->staff,
-                        (c->staff && ends_hold) ||
-                            (any_reporter && c->type == COMMAND_WITHDRAW_RETURN));
+                        (c->staff && ends_hold) || (any_reporter && needs_player));
 }
 
 const struct m_transaction *model_rebooked(struct model *m, const struct command *c,

@@ -54,8 +54,8 @@ const struct record *model_grant_deposit(struct model *m, const struct command *
                                          const struct bonus_terms *terms)
 {
     const struct slice player = grant->player;
-    const struct command asker = {COMMAND_REFUND, .principal = grant->principal, .player = player,
-                                  .gateway = terms->deposit_gateway};
+    const struct command asker = {COMMAND_BONUS_GRANT, .principal = grant->principal,
+                                  .player = player, .gateway = terms->deposit_gateway};
     const struct table_key key = table_key2(terms->deposit_gateway, terms->deposit_id);
 
     if (terms->deposit_id.len == 0) {
