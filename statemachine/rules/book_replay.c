@@ -98,6 +98,18 @@ static bool same_expiry(const struct money *m, const struct entry_ref *first)
     return hold.is_kept || hold.expires_at_ms == hold_expiry_ms(m->command, r->at_ms);
 }
 
+/* The fields that the first command took from the transaction that it names. */
+static unsigned inherited_fields(const struct command *c, const struct entry_ref *first)
+{
+    if (!first->transaction.inherited) {
+        return 0;
+    }
+    if (first->record.type == COMMAND_ROLLBACK) {
+        return CONFLICT_ROUND | CONFLICT_GAME;
+    }
+    return c->round.len == 0 ? CONFLICT_ROUND : 0;
+}
+
 /* The fields in which the command differs from the first one under its id. */
 static unsigned compare(const struct money *m, const struct entry_ref *first)
 {
@@ -116,11 +128,7 @@ static unsigned compare(const struct money *m, const struct entry_ref *first)
     if (c->type == COMMAND_BONUS_GRANT && r->type == c->type && !same_terms(c, r)) {
         bits |= CONFLICT_TERMS;
     }
-    if (first->transaction.inherited && r->type == COMMAND_ROLLBACK) {
-        bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME);
-    } else if (first->transaction.inherited && c->round.len == 0) {
-        bits &= ~(unsigned)CONFLICT_ROUND;
-    }
+    bits &= ~inherited_fields(c, first);
     return c->type != COMMAND_WITHDRAW || same_expiry(m, first) ? bits : bits | CONFLICT_EXPIRES_S;
 }
 
