@@ -178,13 +178,14 @@ static enum verdict bet(struct turn *t, unsigned slot)
     const struct position *p = &t->position;
     const struct bonus_terms terms = terms_of(s);
     int64_t amount = amount_of(s, slot), lacking = MAX(amount - position_available(p), 0);
-    bool qualifies = s->bonus == BONUS_ACTIVE && p->net_minor >= 0;
+    int64_t funds = t->bonus_is_due ? 0 : p->bonus_minor;
+    bool qualifies = s->bonus == BONUS_ACTIVE && !t->bonus_is_due && p->net_minor >= 0;
 
-    if (lacking > (qualifies ? p->bonus_minor : 0)) {
-        return lacking > p->bonus_minor ? VERDICT_INSUFFICIENT_FUNDS : VERDICT_BONUS_RESTRICTED;
+    if (lacking > (qualifies ? funds : 0)) {
+        return lacking > funds ? VERDICT_INSUFFICIENT_FUNDS : VERDICT_BONUS_RESTRICTED;
     }
     if (qualifies) {
-        own->bonus_minor = terms.bonus_first ? MIN(amount, p->bonus_minor) : lacking;
+        own->bonus_minor = terms.bonus_first ? MIN(amount, funds) : lacking;
         own->wagered_minor = terms.counts_all ? amount : own->bonus_minor;
         if (own->wagered_minor + (stands(other) ? other->wagered_minor : 0) >=
             amount_of(s, BONUS) + (s->linked ? s->slots[WIN].bonus_minor : 0)) {

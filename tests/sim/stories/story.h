@@ -67,8 +67,8 @@ struct turn {
     const struct command *command;
     const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
     /* The bonus is past its expiry but still active, for example because the cluster was closed
-     * when the log entry began. It shows no funds and cannot be forfeited. Never set in the resend
-     * phase, where a resent command may precede the expiry. */
+     * when the log entry began. It shows no funds, takes no part in a bet and cannot be forfeited.
+     * Never set in the resend phase, where a resent command may precede the expiry. */
     bool bonus_is_due;
 };
 
