@@ -124,7 +124,7 @@ static bool can_fail(const struct law *law, struct plan plan, uint64_t trials)
     return detected;
 #else
     const unsigned since = law->properties[0].level;
-    char what[32];
+    char what[48];
 
     plan.is_too_old = true;
     plan.level = since >= FEATURE_LEVEL_6 ? since - 1 : FEATURE_LEVEL_2;
