@@ -1,5 +1,6 @@
 #!/bin/bash
 # Runs the `sh run` blocks of runbooks in docs/operating against real nodes, and checks the result.
+# A block must print each line of the `text output` block after it, in which `...` is any text.
 #
 #   tests/docs/run.sh NEW FIRST PAGE...
 #
@@ -64,11 +65,13 @@ translate() { # PAGE
         [ ! -e "$page" ] || break
     done
     awk -v out="$work/$1" '
-        /^```sh run/ { file = sprintf("%s.%03d.sh", out, NR); print "#", $3 > file; next }
+        /^```sh run/ { file = sprintf("%s.%03d.sh", out, NR); print "#", $3 > file; last = file; next }
+        /^```text output/ && last { file = last ".expected"; last = ""; next }
+        /^```./ { last = "" }
         /^```/ { file = "" }
         file { print > file }' "$page"
     for block in "$work/$1".*.sh; do
-        echo "echo '--- ${block##*/}'"
+        echo "echo; echo '--- ${block##*/}'"
         # Release 0.1.0 has no policy profiles, so its first bet needs no session either.
         if [ "$1" = install ] && [ "$first" != "$new" ]; then
             sed -i 's/ --profile strict//; /^florinctl session open/d' "$block"
@@ -107,4 +110,15 @@ if ! HOST=0 XDG_STATE_HOME=$work no_proxy='*' PATH="$work/bin:$PATH" bash -euo p
     exit 1
 fi
 [ -z "${SHOW:-}" ] || cat "$work/out"
+
+shopt -s nullglob
+for expected in "$work"/*.expected; do
+    block=$(basename "$expected" .expected)
+    printed=$(awk -v start="--- $block" '/^--- / { on = $0 == start } on' "$work/out" | tr -s ' ')
+    while read -r line; do
+        [[ $printed = *${line//.../*}* ]] && continue
+        printf '%s\nFAILED: the output lacks: %s\n' "$printed" "$line" >&2
+        exit 1
+    done < <(tr -s ' ' <"$expected")
+done
 echo "docs: $*: ran $(grep -c '^--- ' "$work/out") blocks"

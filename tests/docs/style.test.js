@@ -10,7 +10,7 @@ test(`no procedure has more than ${MAX_WORDS} words of prose`, () => {
   const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
   assert.ok(procedures.length > 0);
   const long = procedures
-    .map((page) => ({ page, words: prose(page).match(/\S+/g).length }))
+    .map((page) => ({ page, words: prose(page).match(/\S*\w\S*/g).length }))
     .filter(({ words }) => words > MAX_WORDS);
   assert.deepEqual(long, [], 'move cases and figures to docs/reference');
 });
