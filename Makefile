@@ -369,7 +369,7 @@ check-untimed:
 	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count $(CHECK_UNTIMED)
 
 check-slow-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint
+	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint site
 
 check-timed:
 	@$(MAKE) --no-print-directory $(ASAN) unit

@@ -47,8 +47,10 @@ want_group() {
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
             ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy xlsx2csv zstd)
+        want_group site
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
+    site) wanted+=(mkdocs python3-pymdownx) ;;
     npm) wanted+=(nodejs npm) ;; # for make client and make play
     node) wanted+=(nodejs) ;;    # for make demo
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
