@@ -5,7 +5,7 @@ site_dir: ../../build/site
 use_directory_urls: false
 hooks: [hooks.py]
 theme:
-  name: readthedocs
+  name: mkdocs # bookworm's readthedocs theme lacks two of its scripts
   highlightjs: false # it would come from another host
   navigation_depth: 3
 extra_css: [site/site.css]
