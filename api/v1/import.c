@@ -1,7 +1,9 @@
-/* POST /v1/imports/players: a batch of players from another wallet, submitted as one ticket.
+/* POST /v1/imports/players: a batch of players from another wallet.
  *
  * A row becomes up to three commands: create the player, restrict the player, credit the opening
- * balance. Each is safe to repeat, and restrictions precede the money. */
+ * balance. Each is safe to repeat, and restrictions precede the money. The players are created
+ * first, and the rest of a row is sent only if its player was accepted: the same id in another
+ * segment is another person. */
 #include <stdio.h>
 
 #include "api/request/fields.h"
@@ -17,6 +19,14 @@ struct row {
     struct command update; /* first, as FIELD_LIMITS requires */
     struct slice currency, segment;
     struct decimal balance;
+};
+
+struct import {
+    struct ticket *players; /* each row's first command */
+    struct bytes planned;   /* the frames of all further commands */
+    struct ticket *changes; /* those of them that are sent */
+    unsigned n_rows;
+    uint8_t steps[IMPORT_ROWS_MAX];
 };
 
 /* The sums of a request's balances, in the order of rights->allowances. */
@@ -86,18 +96,17 @@ static int read_row(const struct value *value, struct row *row, struct problem *
     return 0;
 }
 
-static int append(struct exchange *x, struct ticket *t, struct command *c)
+static int append(struct exchange *x, struct bytes *frames, struct command *c)
 {
     c->origin = ask_origin(x->api->origins);
     if (command_is_recorded_action(c->type)) {
         c->by[0] = audit_actor(x);
         c->n_by = 1;
     }
-    t->n_commands++;
-    return commands_append(c, &t->in, &x->problem);
+    return commands_append(c, frames, &x->problem);
 }
 
-static int append_credit(struct exchange *x, struct ticket *t, const struct row *row)
+static int append_credit(struct exchange *x, struct bytes *frames, const struct row *row)
 {
     char prefix[16 + ID_MAX], id[ID_MAX + 1];
     struct command c;
@@ -112,11 +121,11 @@ static int append_credit(struct exchange *x, struct ticket *t, const struct row 
     c.id = foreign_id_derive(slice_of(prefix), c.player, id);
     c.currency = row->currency;
     c.amount = row->balance;
-    return append(x, t, &c);
+    return append(x, frames, &c);
 }
 
-static int append_row(struct exchange *x, struct ticket *t, const struct value *value,
-                      struct budget *budget, uint8_t *steps)
+static int append_row(struct exchange *x, struct import *im, const struct value *value,
+                      struct budget *budget)
 {
     struct command create;
     struct row row;
@@ -131,23 +140,86 @@ static int append_row(struct exchange *x, struct ticket *t, const struct value *
     bool restricts = row.update.status != PLAYER_ACTIVE || row.update.n_limits > 0 ||
                      row.update.rule_set.len > 0;
     bool credits = row.balance.digits > 0;
-    *steps = STEP_CREATE | (restricts ? STEP_RESTRICT : 0) | (credits ? STEP_CREDIT : 0);
+    im->steps[im->n_rows] =
+        STEP_CREATE | (restricts ? STEP_RESTRICT : 0) | (credits ? STEP_CREDIT : 0);
     command_init(&create);
     create.type = COMMAND_PLAYER_CREATE;
     create.player = row.update.player;
     create.segment = row.segment;
-    if (append(x, t, &create) != 0 || (restricts && append(x, t, &row.update) != 0)) {
+    if (append(x, &im->players->in, &create) != 0 ||
+        (restricts && append(x, &im->planned, &row.update) != 0)) {
         return -1;
     }
-    return credits ? append_credit(x, t, &row) : 0;
+    return credits ? append_credit(x, &im->planned, &row) : 0;
 }
 
-static int write_result(struct exchange *x, struct cursor *frames, unsigned steps)
+static int next_outcome(struct exchange *x, struct cursor *frames, struct outcome *o)
 {
     struct fault fault = {"An outcome is missing."};
-    struct problem rejection = {0};
+    struct slice frame;
+
+    if (!frame_next(frames, &frame) || outcome_decode(frame.base, frame.len, o, &fault) != 0) {
+        return problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
+    }
+    if (o->verdict == VERDICT_WRONG_SHARD || o->verdict == VERDICT_SHARD_UNAVAILABLE ||
+        o->verdict == VERDICT_SHARD_TIMEOUT) {
+        return problem_set(&x->problem, PROBLEM_OUTCOME_UNKNOWN, "%s", verdict_title(o->verdict));
+    }
+    return 0;
+}
+
+/* Fills im->changes, and takes the further steps from each row whose player was rejected. */
+static int select_changes(struct exchange *x, struct import *im)
+{
+    struct cursor outcomes = cursor_of(im->players->out.base, im->players->out.len);
+    struct cursor planned = cursor_of(im->planned.base, im->planned.len);
     struct outcome o;
     struct slice frame;
+
+    for (unsigned i = 0; i < im->n_rows; i++) {
+        if (next_outcome(x, &outcomes, &o) != 0) {
+            return -1;
+        }
+        bool accepted = verdict_is_success(o.verdict) || o.verdict == VERDICT_ALREADY_EXISTS;
+
+        for (unsigned step = STEP_RESTRICT; step <= STEP_CREDIT; step <<= 1) {
+            if ((im->steps[i] & step) != 0 && frame_next(&planned, &frame) && accepted) {
+                frame_append(&im->changes->in, frame.base, frame.len);
+                im->changes->n_commands++;
+            }
+        }
+        im->steps[i] = accepted ? im->steps[i] : STEP_CREATE;
+    }
+    return 0;
+}
+
+static int submit(struct exchange *x, struct import *im)
+{
+    im->players->n_commands = im->n_rows;
+    if (routing_submit_many(x, im->players, true) != 0 || select_changes(x, im) != 0) {
+        return -1;
+    }
+    uint64_t shards = x->shards_used;
+
+    if (im->changes->n_commands > 0 && routing_submit_many(x, im->changes, false) != 0) {
+        const struct problem cause = x->problem;
+
+        /* A 503 would say that nothing was applied. */
+        return cause.status != 503 ? -1
+                                   : problem_set(&x->problem, PROBLEM_OUTCOME_UNKNOWN,
+                                                 "Only the players were created; repeat the "
+                                                 "request. %s",
+                                                 cause.detail);
+    }
+    x->shards_used |= shards;
+    return 0;
+}
+
+static int write_result(struct exchange *x, struct cursor *players, struct cursor *changes,
+                        unsigned steps)
+{
+    struct problem rejection = {0};
+    struct outcome o;
     bool conflict = false;
 
     writer_open_map(&x->w);
@@ -155,12 +227,8 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
         if ((steps & step) == 0) {
             continue;
         }
-        if (!frame_next(frames, &frame) || outcome_decode(frame.base, frame.len, &o, &fault) != 0) {
-            return problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
-        }
-        if (o.verdict == VERDICT_WRONG_SHARD) {
-            return problem_set(&x->problem, PROBLEM_OUTCOME_UNKNOWN, "%s",
-                               verdict_title(o.verdict));
+        if (next_outcome(x, step == STEP_CREATE ? players : changes, &o) != 0) {
+            return -1;
         }
         bool applied = verdict_is_success(o.verdict);
         if (step == STEP_CREATE) {
@@ -220,16 +288,14 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
     return 0;
 }
 
-static int import(struct exchange *x, struct ticket *t, const struct value *list)
+static int import(struct exchange *x, struct import *im, const struct value *list)
 {
     struct budget budget = {.rights = &x->who.rights};
-    uint8_t steps[IMPORT_ROWS_MAX];
-    unsigned n = 0;
 
-    for (const struct value *row = list->first; row != NULL; row = row->next, n++) {
-        if (append_row(x, t, row, &budget, &steps[n]) != 0) {
+    for (const struct value *row = list->first; row != NULL; row = row->next, im->n_rows++) {
+        if (append_row(x, im, row, &budget) != 0) {
             x->problem.has_item = true;
-            x->problem.item = n;
+            x->problem.item = im->n_rows;
             return -1;
         }
     }
@@ -237,15 +303,17 @@ static int import(struct exchange *x, struct ticket *t, const struct value *list
         return -1;
     }
     exchange_drop_body(x);
-    if (n > 0 && routing_submit_many(x, t, true) != 0) {
+    if (im->n_rows > 0 && submit(x, im) != 0) {
         return -1;
     }
-    struct cursor frames = cursor_of(t->out.base, t->out.len);
+    struct cursor players = cursor_of(im->players->out.base, im->players->out.len);
+    struct cursor changes = cursor_of(im->changes->out.base, im->changes->out.len);
+
     writer_open_map(&x->w);
     writer_key(&x->w, "results");
     writer_open_list(&x->w);
-    for (unsigned i = 0; i < n; i++) {
-        if (write_result(x, &frames, steps[i]) != 0) {
+    for (unsigned i = 0; i < im->n_rows; i++) {
+        if (write_result(x, &players, &changes, im->steps[i]) != 0) {
             return -1;
         }
     }
@@ -267,9 +335,14 @@ int handle_import_players(struct exchange *x)
                            "players has %u rows; send at most %d in one request.", list->n,
                            IMPORT_ROWS_MAX);
     }
-    struct ticket *t = ticket_new(TICKET_COMMANDS);
-    ticket_name(t, x->request_id);
-    int rc = import(x, t, list);
-    ticket_release(t);
+    struct import im = {ticket_new(TICKET_COMMANDS), .changes = ticket_new(TICKET_COMMANDS)};
+
+    ticket_name(im.players, x->request_id);
+    ticket_name(im.changes, x->request_id);
+    int rc = import(x, &im, list);
+
+    ticket_release(im.players);
+    ticket_release(im.changes);
+    bytes_release(&im.planned);
     return rc;
 }

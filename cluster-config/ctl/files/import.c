@@ -34,6 +34,7 @@ struct import {
     struct ctl_progress progress;
     struct fault fault;
     uint64_t errors, rows, players, self_excluded, blocked, ended, limits, sent, created;
+    uint64_t other_segments; /* errors that the ledger causes, and not the file */
     struct totals totals;
     struct batch batch;
 };
@@ -125,14 +126,16 @@ static int check_rows(struct import *im, struct sorter *keys)
     return rc;
 }
 
-/* Two brands may each have a player 1001, so a file with segments is compared with the cluster. */
+/* Two brands may each have a player 1001, and the server rejects the second one's row. A dry run
+ * sends no row, so it compares the file's segments with those of all players. */
 static int add_existing(struct import *im, struct sorter *keys)
 {
     struct ctl_pager p = {"/v1/players?limit=1000", "after", .member = "players"};
     struct bytes key = {0};
     int rc = 0;
 
-    if (im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN || im->file.request_error != CTL_OK) {
+    if (!ctl_flag(im->ctl, "dry-run") || im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN ||
+        im->file.request_error != CTL_OK) {
         return 0;
     }
     while (rc == 0 && ctl_pager_next(im->ctl, &p)) {
@@ -174,6 +177,7 @@ static int check_duplicates(struct import *im, struct sorter *keys)
                       line, player, segment[0] != '\0' ? "in the segment " : "without a segment",
                       segment);
             report_error(im);
+            im->other_segments++;
             continue;
         }
         same_player &= first_line != 0;
@@ -263,7 +267,8 @@ static int validate(struct import *im, const struct input *input)
         return im->file.request_error;
     }
     if (im->errors > 0) {
-        return ctl_fail(CTL_USAGE, "%" PRIu64 " error%s; nothing was imported", im->errors,
+        return ctl_fail(im->errors == im->other_segments ? CTL_REFUSED : CTL_USAGE,
+                        "%" PRIu64 " error%s; nothing was imported", im->errors,
                         im->errors == 1 ? "" : "s");
     }
     return im->rows > 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s has no rows below its header", im->path);

@@ -85,11 +85,11 @@ test('a player of another segment gets nothing', async () => {
   assert.equal((await run(...file('1001,USD,0,red', '1002,USD,0,', '1003,USD,0,red'))).code, 0);
   for (const flags of [['--dry-run'], []]) {
     const { code, stderr } = await run(...file('1001,USD,500,blue', '1002,USD,5,blue', '1003,USD,5,red'), ...flags);
-    assert.equal(code, 2);
-    assert.match(stderr, /line 2: segment_fixed.* red,.*\n.*line 3: segment_fixed.*without a segment.*\n.*2 errors/);
+    assert.equal(code, 1);
+    assert.deepEqual(stderr.match(/line \d: \w+/g), ['line 2: segment_fixed', 'line 3: segment_fixed']);
   }
-  assert.deepEqual(await balances(1001), []);
-  const { stdout } = await run(...file('1001,USD,500,red', '1001,JPY,1,red', '1003,USD,7,', '1004,USD,9,blue'));
+  assert.deepEqual(await Promise.all([1001, 1002, 1003].map(balances)), [[], [], ['5.00']]);
+  const { stdout } = await run(...file('1001,USD,500,red', '1001,JPY,1,red', '1003,USD,5,', '1004,USD,9,blue'));
   assert.deepEqual([JSON.parse(stdout).players, JSON.parse(stdout).created], [3, 1]);
 });
 

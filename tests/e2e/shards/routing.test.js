@@ -71,6 +71,22 @@ test('an import and a batch are split by shard and answered in order', async () 
   );
 });
 
+test('an imported row whose player is rejected changes nothing', async () => {
+  const load = async (players) => (await s2.ok('platform', 'POST', '/v1/imports/players', { players })).results;
+  const ids = Array.from({ length: 30 }, (_, i) => `brand-${i}`);
+  const taken = (i) => i % 3 === 0;
+  await load(ids.filter((_, i) => taken(i)).map((id) => ({ id, segment: 'red' })));
+  const row = (id, i) => ({ id, segment: 'blue', currency: 'EUR', balance: String(i + 1), ...(i % 2 && { status: 'blocked' }) });
+  const results = await load([...ids.map(row), { ...row(ids[1], 1), segment: 'red', status: 'self_excluded' }]);
+  assert.equal(results.at(-1).code, 'segment_fixed');
+  for (const [i, id] of ids.entries()) {
+    const { status } = await home.ok('platform', 'GET', `/v1/players/${id}`);
+    const { balances } = await home.ok('platform', 'GET', `/v1/players/${id}/balances`);
+    assert.deepEqual([results[i].code, status, balances.map((b) => Number(b.balance))],
+      taken(i) ? ['segment_fixed', 'active', []] : [undefined, i % 2 ? 'blocked' : 'active', [i + 1]]);
+  }
+});
+
 test('tokens and session ids lead to their shard', async () => {
   for (const shard of ['home', 's2']) {
     const player = await newPlayer(shard);
