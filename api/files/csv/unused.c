@@ -16,6 +16,7 @@ struct suspect {
     enum csv_role role;
     int column;
     bool named;   /* its header suggests the role, so that any value fits */
+    bool certain; /* its header states the role, so that one differing value is enough */
     bool cleared; /* it cannot have the role */
     bool has_digit;
     unsigned n_values, n_fitting, n_keys;
@@ -119,6 +120,9 @@ static enum fit fit_player(const struct csv_table *t, const struct csv_assumptio
     if (slice_equal(value, csv_text(t, a->player_column))) {
         return AGREES;
     }
+    if (!s->named && (slice_is(value, "0") || slice_is(value, "1"))) {
+        return NO_EVIDENCE; /* a flag */
+    }
     return value.len > 0 && (s->named || is_id(value)) ? DIFFERS : NO_FIT;
 }
 
@@ -156,12 +160,10 @@ static enum fit fit_currency(const struct csv_table *t, const struct csv_assumpt
                : NO_FIT;
 }
 
-static enum fit fit_unit(const struct csv_table *t, const struct csv_assumptions *a,
-                         const struct suspect *s, struct slice value)
+static enum fit fit_unit(const struct csv_assumptions *a, struct slice value)
 {
     int places = implied_places(value);
 
-    (void)t, (void)s;
     if (places == NO_UNIT) {
         return csv_name_in(value, "minor|minor unit|minor units") && a->places == 0 ? DIFFERS
                                                                                     : NO_FIT;
@@ -180,20 +182,27 @@ static bool name_has(struct slice name, const char *const *words)
 /* A header decides only what values cannot: 10115 may be a postcode, and 2 the id of a brand. */
 static struct suspect suspect_of(enum csv_role role, int column, struct slice name, bool of_rates)
 {
-    static const char *const personal[] = {"phone", "mobile", "zip",     "post",  "date",
-                                           "time",  "_at",    "created", "birth", NULL};
+    static const char *const personal[] = {"phone",   "mobile", "zip",   "post",  "date",
+                                           "time",    "_at",    "birth", "first", "last",
+                                           "surname", "level",  NULL};
+    static const char personal_names[] =
+        "tel|telefon|msisdn|dob|age|created|registered|plz|house no|house number|ip|iban";
     static const char *const currency[] = {"currency", "ccy", NULL};
     static const char *const precision[] = {"decimals", "places", "precision", NULL};
     bool of_ids = name.len > 1 && strcasecmp(name.base + name.len - 2, "id") == 0;
+    bool is_personal = name_has(name, personal) || csv_name_in(name, personal_names);
     struct suspect s = {role, .column = column};
 
     if (role == CSV_PLAYER) {
         s.named = of_ids || csv_name_in(name, "user");
-        s.cleared = name.len == 0 || (!of_ids && name_has(name, personal));
+        s.certain =
+            csv_name_in(name, "user|customer_id|member_id|client_id|account_id|owner_id|holder_id");
+        s.cleared = name.len == 0 || (!of_ids && is_personal);
     } else if (role == CSV_CURRENCY) {
         s.named = !of_rates && name_has(name, currency);
     } else {
-        s.cleared = of_ids || (of_rates && name_has(name, precision));
+        s.certain = csv_name_in(name, "unit|units|scale|decimals|decimal places|exponent|divisor");
+        s.cleared = of_ids || is_personal || (of_rates && name_has(name, precision));
     }
     return s;
 }
@@ -221,7 +230,7 @@ static void sample(struct suspect *s, struct slice currency, struct slice value)
         s->keys[s->n_keys++] = key;
         s->places[i] = (int8_t)places;
     }
-    s->cleared |= s->role == CSV_UNIT && s->places[i] != places;
+    s->cleared |= s->role == CSV_UNIT && !s->certain && s->places[i] != places;
     s->has_digit |= strpbrk(value.base, "0123456789") != NULL;
     s->n_fitting++;
 }
@@ -231,8 +240,10 @@ static bool could_have_role(const struct suspect *s)
 {
     unsigned repeats_max = s->has_digit || s->named ? WALLETS_MAX : 1;
 
-    return !s->cleared && 2 * s->n_fitting > s->n_values &&
-           (s->role != CSV_PLAYER || s->n_keys * repeats_max >= s->n_fitting);
+    bool fits = 2 * s->n_fitting > s->n_values &&
+                (s->role != CSV_PLAYER || s->n_keys * repeats_max >= s->n_fitting);
+
+    return !s->cleared && (s->certain || fits);
 }
 
 /* 35.50, but not 3550.0. Three digits may be a group of thousands, unless the unit has three. */
@@ -250,13 +261,23 @@ static bool has_fraction(const struct csv_table *t, int column, struct slice uni
     return false;
 }
 
+static bool is_row_number(const struct csv_table *t, const struct suspect *s, struct slice value)
+{
+    struct slice name = t->header.cells[s->column];
+    uint64_t n;
+
+    return slice_number(value, &n) == 0 && n == s->n_values + 1 &&
+           (slice_is(name, "#") ||
+            csv_name_in(name, "no|nr|row|row no|row number|rownum|line|index"));
+}
+
 static void examine(const struct csv_table *t, const struct csv_assumptions *a, struct suspect *s)
 {
-    static enum fit (*const fits[CSV_ROLES])(const struct csv_table *,
-                                             const struct csv_assumptions *, const struct suspect *,
-                                             struct slice) = {fit_player, fit_currency, fit_unit};
     struct slice value = csv_text(t, s->column);
-    enum fit fit = fits[s->role](t, a, s, value);
+    enum fit fit = is_row_number(t, s, value) ? NO_FIT
+                   : s->role == CSV_PLAYER    ? fit_player(t, a, s, value)
+                   : s->role == CSV_CURRENCY  ? fit_currency(t, a, s, value)
+                                              : fit_unit(a, value);
 
     if (fit == DIFFERS && s->line == 0) {
         s->line = t->row.line;
@@ -268,7 +289,7 @@ static void examine(const struct csv_table *t, const struct csv_assumptions *a, 
         }
         s->cleared |= ++s->n_values == SAMPLE_MAX && !could_have_role(s);
     }
-    s->cleared |= s->role == CSV_UNIT && !a->of_rates &&
+    s->cleared |= s->role == CSV_UNIT && !a->of_rates && implied_places(value) > 0 &&
                   (has_fraction(t, a->amount_columns[0], value) ||
                    has_fraction(t, a->amount_columns[1], value));
 }

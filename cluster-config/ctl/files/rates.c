@@ -210,8 +210,7 @@ const struct ctl_command ctl_rate_commands[] = {
      "currency, rate and perhaps base, units or exponent. --map names another column, and "
      "--map USD=NAME what the file calls a currency. --date dates a file without dates.\n"
      "A rate is the price of one unit of the base, which is EUR by default. With --invert, it is "
-     "the "
-     "price of the currency in the base. Currencies that the ledger lacks are left out, as are "
+     "the price of the currency in the base. Currencies that the ledger lacks are left out, as are "
      "rates before --from. --dry-run shows the rates and stores none. Importing a file again is "
      "safe. See docs/reference/files.md."},
     {"rates list", "[--month YYYY-MM] [--from DATE] [--to DATE] [--currency CODE]", 0, 0,

@@ -239,9 +239,8 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "FIELD is id, type, player, currency, amount, debit, credit, time, zone, round, bet or win; "
      "columns with these names need no --map. --map unit=COLUMN reads a column that says with 2 or "
      "100 that amounts are in cents. The built-in profiles are stripe, adyen and pragmatic. "
-     "--preview shows "
-     "how the "
-     "file is read. --save keeps the result in the cluster. --output writes all differences as CSV "
+     "--preview shows how the file is read. --save keeps the result in the cluster. --output "
+     "writes all differences as CSV "
      "or xlsx. See "
      "docs/integrating/reconciliation.md."},
     {0},

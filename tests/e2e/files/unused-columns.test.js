@@ -34,6 +34,8 @@ test('beside id, a column that could be the player is refused', async () => {
   const header = 'id,holder,currency,balance';
   await refused([header, ...times(1500, (i) => `${i},${i < 1200 ? i : i + 1},USD,5`)], 'line 1202', 'player');
   await refused([header, ...times(40, (i) => `${i},${500 + (i >> 1)},USD,5`)], 'line 2', 'player');
+  await refused(['id,customer_id,currency,balance', ...times(8, (i) => `${i},${500 + (i >> 2)},USD,5`)], 'line 2', 'player');
+  await refused(['id,Nr,currency,balance', '1,501,USD,5'], 'line 2', 'player');
   const wallet = [header, '1,501,USD,50'];
   assert.deepEqual(await totals(wallet, '--ignore', 'holder'), ['50.00']);
   assert.deepEqual(await totals(wallet, '--map', 'player=id'), ['50.00']);
@@ -49,6 +51,9 @@ test('names, addresses, dates and categories stay warnings', async () => {
   const more = (i) => `,2,${1 + (i % 5)},${18 + (i % 60)},${['gold', 'silver'][i % 2]},${i % 9 ? '' : 7000 + i},EUR`;
   const many = [`${header},brand_id,vip_level,age,tier,referrer_id,display_currency`, ...times(1200, (i) => person(i) + more(i))];
   assert.deepEqual(await totals(many), ['6000.00']);
+  const numbered = ['#,No.,id,first_name,tel,dob,registered,kyc_level,verified,currency,balance',
+    '1,1,71,ann,0035679100001,19700101,1700000000,2,1,USD,5', '2,2,72,kim,0035679100002,19810203,1700000977,2,0,JPY,7'];
+  assert.deepEqual(await totals(numbered), ['5.00', '7']);
   assert.deepEqual(await totals(['player_id,wallet_id,first_name,balance', '501,1,Bob,5'], ...usd), ['5.00']);
 });
 
@@ -75,6 +80,9 @@ test('beside whole balances, a column that could be the unit is refused', async 
   const mixed = ['player,currency,balance,scale', 'a,JPY,500,0', 'a,USD,3550,2', 'Total,USD,3550,'];
   await refused(mixed, 'line 3', 'unit');
   assert.deepEqual(await totals(mixed, '--map', 'unit=scale'), ['500', '35.50']);
+  for (const [column, row] of [['exp', 'b,GC,0.5,0'], ['scale', 'b,JPY,5,'], ['scale', 'b,USD,35500,3']]) {
+    await refused([`player,currency,balance,${column}`, 'a,USD,3550,2', row], 'line 2', 'unit');
+  }
   const major = ['player,currency,balance,scale', 'a,USD,35,2', 'b,USD,0.50,2'];
   assert.deepEqual(await totals(major), ['35.50']);
   assert.match((await run(major, '--map', 'unit=scale')).stderr, /line 3.*not in minor units/);
