@@ -173,7 +173,7 @@ static int select_changes(struct exchange *x, struct import *im)
 {
     struct cursor outcomes = cursor_of(im->players->out.base, im->players->out.len);
     struct cursor planned = cursor_of(im->planned.base, im->planned.len);
-    struct outcome o;
+    struct outcome o = {0};
     struct slice frame;
 
     for (unsigned i = 0; i < im->n_rows; i++) {
@@ -219,7 +219,7 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
                         unsigned steps)
 {
     struct problem rejection = {0};
-    struct outcome o;
+    struct outcome o = {0};
     bool conflict = false;
 
     writer_open_map(&x->w);
