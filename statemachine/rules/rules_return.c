@@ -61,8 +61,9 @@ static enum verdict give_back(struct money *m, struct id_space ids, const struct
 
 void rules_return(struct state *s, const struct command *c, struct decision *d)
 {
-    const struct payment_name name = {c->principal, c->original,          c->gateway,
-                                      c->player,    .any_reporter = true, .same_player = true};
+    const struct payment_name name = {c->principal,      c->original,          c->gateway,
+                                      c->player,         .any_reporter = true, .same_player = true,
+                                      .one_player = true};
     struct command as_gateway = *c;
     struct entry_ref withdrawal;
     struct money m;

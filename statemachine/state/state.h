@@ -300,6 +300,7 @@ struct payment_name {
     struct slice player;  /* needed where the gateway's ids are unique per player */
     bool any_reporter;    /* look among the other side's ids even without shared_ids */
     bool same_player;     /* ... but only for a payment of `player` */
+    bool one_player;      /* ... and for none if the id fits payments of two players */
 };
 
 /* Finds a payment that staff have booked under the ids of `name->gateway`. */

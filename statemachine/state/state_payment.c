@@ -107,7 +107,9 @@ static int reported_by_any(struct state *s, const struct payment_name *name, str
         if (rc < 0) {
             return -1;
         }
-        if (rc == 1 && any && !slice_equal(other.record.gateway, found->record.gateway)) {
+        if (rc == 1 && any &&
+            (!slice_equal(other.record.gateway, found->record.gateway) ||
+             (name->one_player && !slice_equal(other.record.player, found->record.player)))) {
             return 0;
         }
         /* The earliest report, so that a retry finds the same payment. */

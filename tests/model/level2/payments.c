@@ -40,6 +40,15 @@ static bool is_players(const struct command *c, const struct record *r)
     return c->player.len == 0 || slice_equal(c->player, r->player);
 }
 
+/* Whether the command does not say which of two payments with one id it means. */
+static bool is_ambiguous(const struct command *c, bool same_player, const struct record *a,
+                         const struct record *b)
+{
+    return !slice_equal(a->gateway, b->gateway) ||
+           (c->type == COMMAND_WITHDRAW_RETURN && same_player &&
+            !slice_equal(a->player, b->player));
+}
+
 static struct m_transaction *find_payment(struct model *m, const struct command *c, struct slice id,
                                           bool any_reporter, bool same_player)
 {
@@ -70,7 +79,7 @@ static struct m_transaction *find_payment(struct model *m, const struct command 
             (same_player && !is_players(c, r))) {
             continue;
         }
-        if (found != NULL && !slice_equal(model_evidence(m, found)->gateway, r->gateway)) {
+        if (found != NULL && is_ambiguous(c, same_player, model_evidence(m, found), r)) {
             return NULL;
         }
         if (found == NULL || r->seq < model_evidence(m, found)->seq) {
