@@ -57,6 +57,7 @@ struct share {
     struct stakes standing; /* the leg's stakes before it that stand */
     struct stakes fallback; /* what splits it if none stands; all_minor is above zero */
     bool is_free_spin;
+    bool is_fixed; /* level 6: it has taken a settle's split, and the stakes no longer change it */
 };
 
 /* A stake that leaves or rejoins its leg. */

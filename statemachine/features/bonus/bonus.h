@@ -21,6 +21,8 @@ uint64_t bonus_leg_of_round(const struct money *m, const struct round *round);
 /* Whether a new win may follow a settle. It may not if its leg or free spins began after the
  * settle, or if the two belong to different bonuses. */
 bool bonus_may_follow(struct money *m, uint64_t settle_seq);
+/* Staff say that the held win, of which nothing is paid yet, is the money of the settle. */
+void bonus_split_as_settle(struct state *s, uint64_t win_seq, uint64_t settle_seq);
 
 /* QUERY_BONUSES, QUERY_WEIGHTS and QUERY_FREE_ROUNDS. The payload is appended to `out`. 0, or -1 if
  * the replica is broken. */

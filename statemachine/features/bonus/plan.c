@@ -155,6 +155,9 @@ wide_sum bonus_split_again(struct money *m, bool writes)
     }
     for (unsigned n = 0; n < SPLIT_AGAIN_MAX && share.previous > restake->seq; n++) {
         NEED(state_share, m->state, share.previous, &share);
+        if (share.is_fixed) {
+            continue;
+        }
         won_minor -= share_part(&share, share.paid_minor);
         share.standing.all_minor += restake->change.all_minor;
         share.standing.bonus_minor += restake->change.bonus_minor;

@@ -272,6 +272,25 @@ void bonus_win(struct money *m, enum verdict *verdict)
 
 /* ---- Releases and reversals ---- */
 
+void bonus_split_as_settle(struct state *s, uint64_t win_seq, uint64_t settle_seq)
+{
+    struct share win, settle;
+    const bool win_has_share = TRY(state_share, s, win_seq, &win);
+    const bool settle_has_share = TRY(state_share, s, settle_seq, &settle);
+
+    assert(!win_has_share || win.paid_minor == 0);
+    if (!win_has_share && !settle_has_share) {
+        return;
+    }
+    state_put_share(s, &(struct share){.seq = win_seq,
+                                       .bonus_seq = (settle_has_share ? settle : win).bonus_seq,
+                                       .previous = win_has_share ? win.previous : 0,
+                                       .fallback = settle_has_share ? share_stakes(&settle)
+                                                                    : (struct stakes){1, 0},
+                                       .is_free_spin = settle_has_share && settle.is_free_spin,
+                                       .is_fixed = true});
+}
+
 void bonus_release(struct money *m, enum verdict *verdict)
 {
     struct bonus_change change = {0};

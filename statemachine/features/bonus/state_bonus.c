@@ -406,6 +406,8 @@ void state_put_leg_of_bet(struct state *s, uint64_t seq, uint64_t first_bet, boo
 
 /* ---- Shares ---- */
 
+enum { SHARE_FREE_SPIN = 1, SHARE_FIXED = 2 };
+
 int state_share(const struct state *s, uint64_t seq, struct share *share, struct fault *fault)
 {
     char key[NUMBER_KEY_BYTES];
@@ -418,7 +420,10 @@ int state_share(const struct state *s, uint64_t seq, struct share *share, struct
     share->paid_minor = (int64_t)cursor_u64(&in);
     share->standing = take_stakes(&in);
     share->fallback = take_stakes(&in);
-    share->is_free_spin = cursor_u8(&in) != 0;
+    const unsigned flags = cursor_u8(&in);
+
+    share->is_free_spin = (flags & SHARE_FREE_SPIN) != 0;
+    share->is_fixed = (flags & SHARE_FIXED) != 0;
     in.failed |= share->fallback.all_minor <= 0;
     return finish(rc, &in, "share", fault);
 }
@@ -433,7 +438,8 @@ void state_put_share(struct state *s, const struct share *share)
     bytes_append_u64(&s->value, (uint64_t)share->paid_minor);
     append_stakes(&s->value, share->standing);
     append_stakes(&s->value, share->fallback);
-    bytes_append_u8(&s->value, share->is_free_spin);
+    bytes_append_u8(&s->value, (share->is_free_spin ? SHARE_FREE_SPIN : 0) |
+                                   (share->is_fixed ? SHARE_FIXED : 0));
     state_put(s, TABLE_BONUS, number_key('s', share->seq, key));
 }
 

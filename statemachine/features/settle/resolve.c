@@ -5,6 +5,7 @@
  * Another win: it is released, and reports list the release by its category. */
 #include "statemachine/features/settle/settle.h"
 
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/settlement.h"
 
@@ -33,21 +34,24 @@ static bool find_settle(const struct state *s, const struct entry_ref *win, stru
            settle_of_round(s, r, r->round, settle);
 }
 
-static void void_and_release(struct state *s, struct command *release, struct slice settle_id,
-                             struct decision *d)
+static void void_and_release(struct state *s, struct command *release, uint64_t win_seq,
+                             const struct record *settle, struct decision *d)
 {
     struct command undo = *release;
     struct decision undone = {.verdict = VERDICT_APPLIED};
     struct draft draft;
 
     undo.type = COMMAND_VOID;
-    undo.original = settle_id;
+    undo.original = settle->id;
     undo.missing_win = false;
     undo.if_seq = 0;
     undo.reason = undo.reason.len > 0 ? undo.reason : slice_of("The missing win has arrived.");
     undo.options = &(struct step_options){.may_overdraw = true};
     release->category = slice_of(CATEGORY_MISSING_WIN);
     draft_begin(s, &draft);
+    if (win_seq != 0) {
+        bonus_split_as_settle(s, win_seq, settle->seq);
+    }
     rules_void(s, &undo, &undone);
     d->verdict = undone.verdict;
     if (d->verdict == VERDICT_APPLIED) {
@@ -82,6 +86,8 @@ void rules_resolve_win(struct state *s, const struct command *c, struct decision
     }
     round_guard_check(s, c, &d->verdict);
     if (d->verdict == VERDICT_APPLIED) {
-        void_and_release(s, &release, settle.entry.record.id, d);
+        /* A win that has replaced a part keeps the split with which it did. */
+        void_and_release(s, &release, win.transaction.prepaid_minor == 0 ? win.record.seq : 0,
+                         &settle.entry.record, d);
     }
 }

@@ -34,7 +34,9 @@ uint64_t model_spins_taking(struct model *m, const struct deed *d);
 bool model_may_follow(struct model *m, const struct deed *win, const struct record *settle);
 /* For a win or settle, once it is known what it replaces and whether it is held. */
 void model_split_win(struct model *m, struct deed *d);
-void model_split_release(struct model *m, struct deed *d, const struct record *win);
+/* `settle` is the one that stood for the missing win, or NULL. */
+void model_split_release(struct model *m, struct deed *d, const struct record *win,
+                         const struct record *settle);
 /* For the reversal of a bet, win or settle, or the reinstatement of a bet. */
 void model_split_undo(struct model *m, struct deed *d, const struct record *original);
 

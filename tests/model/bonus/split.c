@@ -167,9 +167,19 @@ static int64_t part_of(int64_t minor, struct m_ratio ratio)
     return ratio.whole == 0 ? 0 : (int64_t)((wide_sum)minor * ratio.part / ratio.whole);
 }
 
+/* A win that was released as the missing win has the basis of that release. */
+static const struct m_basis *basis_of(struct model *m, const struct record *win)
+{
+    const uint64_t seq =
+        win->type == COMMAND_WIN ? model_end(m, win, "release")->transaction.seq : 0;
+    const bool was_missing = seq != 0 && slice_is(m->records[seq - 1].category, "missing_win");
+
+    return &note_of(m, was_missing ? &m->records[seq - 1] : win)->basis;
+}
+
 static struct m_ratio ratio_now(struct model *m, const struct record *win)
 {
-    return ratio_of(m, win, &note_of(m, win)->basis, NULL);
+    return ratio_of(m, win, basis_of(m, win), NULL);
 }
 
 /* What a standing win or settle has made available. */
@@ -340,9 +350,15 @@ void model_split_win(struct model *m, struct deed *d)
     d->bonus.from_debt = due - smaller(due, cash);
 }
 
-void model_split_release(struct model *m, struct deed *d, const struct record *win)
+void model_split_release(struct model *m, struct deed *d, const struct record *win,
+                         const struct record *settle)
 {
-    if (m->bonuses.n > 0 && win->type != COMMAND_ADJUST) {
+    if (m->bonuses.n > 0 && settle != NULL && note_of(m, win)->prepaid_minor == 0) {
+        d->basis = (struct m_basis){.fixed = ratio_now(m, settle),
+                                    .is_spin = note_of(m, settle)->basis.is_spin};
+        count(m, d, d->basis.fixed, 0, d->asked);
+        d->bonus.part = d->bonus.won;
+    } else if (m->bonuses.n > 0 && win->type != COMMAND_ADJUST) {
         int64_t before = available_of(m, win);
 
         d->basis = note_of(m, win)->basis;
@@ -361,7 +377,7 @@ static void turn_stake(struct model *m, struct deed *d, const struct record *bet
     d->bonus = (struct m_shift){stake->seq, .part = stake->part, .staked = sign * stake->part,
                                 .wagered = sign * stake->wagered};
     for (const struct record *r = newest_of(m, bet->player); r != bet; r = older_than(m, r)) {
-        const struct m_basis *basis = &note_of(m, r)->basis;
+        const struct m_basis *basis = basis_of(m, r);
 
         if ((r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) && basis->leg != 0 &&
             basis->leg == note_of(m, bet)->basis.leg && model_stands(m, r)) {
@@ -388,7 +404,7 @@ void model_split_undo(struct model *m, struct deed *d, const struct record *orig
     struct m_ratio ratio = ratio_now(m, original);
     bool voids = original->type == COMMAND_SETTLE;
 
-    d->basis = note_of(m, original)->basis;
+    d->basis = *basis_of(m, original);
     count(m, d, ratio, available_of(m, original), 0);
     d->bonus.part =
         part_of(voids ? model_unreplaced(m, original, NULL) : original->amount_minor, ratio);

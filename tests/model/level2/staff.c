@@ -93,6 +93,7 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
     const struct record *win = &m->records[seq - 1], *settle = model_settle_beside(m, win);
     const struct m_transaction *own = &model_end(m, win, "release")->transaction;
     const bool is_another = settle != NULL && m->notes[seq - 1].settle_seq != settle->seq;
+    const uint64_t voided = c->missing_win && settle != NULL ? settle->seq : 0;
     struct command full;
 
     if (own->seq != 0 && c->missing_win &&
@@ -114,7 +115,7 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
         d.subject_seq = win->seq;
         d.asked = model_under_review(m, win);
         d.review_minor = -d.asked;
-        model_split_release(m, &d, win);
+        model_split_release(m, &d, win, voided != 0 ? &m->records[voided - 1] : NULL);
         model_write_down(m, &d, VERDICT_APPLIED, o);
     }
 }
