@@ -38,16 +38,23 @@ out:
     return rv;
 }
 
-bool configuration_address(struct slice encoded, uint64_t id, char address[MEMBER_ADDRESS_MAX])
+/* After a failure there is nothing to close. */
+static bool decode(struct slice encoded, struct raft_configuration *c)
 {
     struct raft_buffer buffer = {(void *)(uintptr_t)encoded.base, encoded.len};
+
+    raft_configuration_init(c);
+    return message_configuration_valid(encoded.base, encoded.len) &&
+           raft_configuration_decode(&buffer, c) == 0;
+}
+
+bool configuration_address(struct slice encoded, uint64_t id, char address[MEMBER_ADDRESS_MAX])
+{
     struct raft_configuration c;
     bool found = false;
     unsigned i;
 
-    raft_configuration_init(&c);
-    if (!message_configuration_valid(encoded.base, encoded.len) ||
-        raft_configuration_decode(&buffer, &c) != 0) {
+    if (!decode(encoded, &c)) {
         return false;
     }
     for (i = 0; i < c.n && !found; i++) {
@@ -58,4 +65,23 @@ bool configuration_address(struct slice encoded, uint64_t id, char address[MEMBE
     }
     raft_configuration_close(&c);
     return found;
+}
+
+size_t configuration_voters(struct slice encoded,
+                            struct configuration_voter voters[static STATUS_MEMBERS_MAX])
+{
+    struct raft_configuration c;
+    size_t n = 0;
+
+    if (!decode(encoded, &c)) {
+        return 0;
+    }
+    for (unsigned i = 0; i < c.n && n < STATUS_MEMBERS_MAX; i++) {
+        if (c.servers[i].role == RAFT_VOTER) {
+            voters[n].id = c.servers[i].id;
+            snprintf(voters[n++].address, MEMBER_ADDRESS_MAX, "%s", c.servers[i].address);
+        }
+    }
+    raft_configuration_close(&c);
+    return n;
 }

@@ -19,4 +19,13 @@ int configuration_encode(const struct configuration_member *members, size_t n, s
  * can't be read. */
 bool configuration_address(struct slice encoded, uint64_t id, char address[MEMBER_ADDRESS_MAX]);
 
+struct configuration_voter {
+    uint64_t id;
+    char address[MEMBER_ADDRESS_MAX];
+};
+
+/* Returns the number of voters in a configuration from the log, or 0 if it can't be read. */
+size_t configuration_voters(struct slice encoded,
+                            struct configuration_voter voters[static STATUS_MEMBERS_MAX]);
+
 #endif

@@ -45,9 +45,9 @@ static bool connects(int fd, uint64_t deadline_us)
 
 int old_voters_check_stopped(const struct survivor *s, struct fault *fault)
 {
-    struct configuration_member voters[CONFIG_MEMBERS_MAX];
-    int sockets[CONFIG_MEMBERS_MAX];
-    size_t n = survivor_voters(s, voters), running = 0;
+    struct configuration_voter voters[STATUS_MEMBERS_MAX];
+    int sockets[STATUS_MEMBERS_MAX];
+    size_t n = configuration_voters(slice_of_bytes(&s->members), voters), running = 0;
 
     for (size_t i = 0; i < n; i++) {
         sockets[i] = dial(voters[i].address);

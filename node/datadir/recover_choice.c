@@ -143,8 +143,8 @@ const struct recover_other *choice_best(const struct survivor *s, const struct r
 
 void choice_print_voters(const struct survivor *s, const char *label)
 {
-    struct configuration_member voters[CONFIG_MEMBERS_MAX];
-    size_t n = survivor_voters(s, voters);
+    struct configuration_voter voters[STATUS_MEMBERS_MAX];
+    size_t n = configuration_voters(slice_of_bytes(&s->members), voters);
 
     fputs(label, stdout);
     for (size_t i = 0; i < n; i++) {

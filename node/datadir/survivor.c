@@ -74,25 +74,6 @@ bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEM
     return configuration_address(slice_of_bytes(&s->members), id, address);
 }
 
-/* A version byte and a u64 count precede the members: a u64 id, an address with its NUL, a role. */
-size_t survivor_voters(const struct survivor *s,
-                       struct configuration_member voters[static CONFIG_MEMBERS_MAX])
-{
-    struct cursor in = cursor_of(s->members.base, s->members.len);
-    size_t n = 0;
-
-    cursor_u8(&in);
-    for (uint64_t left = cursor_u64(&in); left > 0 && !in.failed && n < CONFIG_MEMBERS_MAX;
-         left--) {
-        voters[n] = (struct configuration_member){.id = cursor_u64(&in), .role = MEMBER_VOTER};
-        voters[n].address = (const char *)in.at;
-        while (cursor_u8(&in) != 0) {
-        }
-        n += cursor_u8(&in) == MEMBER_VOTER;
-    }
-    return n;
-}
-
 static int find_address(struct survivor *s, struct fault *fault)
 {
     const struct log_snapshot *snapshot = log_snapshot(s->log);

@@ -42,10 +42,6 @@ int survivor_examine(struct survivor *s, struct fault *fault);
 /* Closes s->log, and examines in its place this one, which has the same entries up to the state. */
 int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault);
 
-/* The voters of s->members, whose addresses borrow from it. Returns their number. */
-size_t survivor_voters(const struct survivor *s,
-                       struct configuration_member voters[static CONFIG_MEMBERS_MAX]);
-
 /* False, and `address` is untouched, if neither the log nor the config names that member. */
 bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX]);
 
