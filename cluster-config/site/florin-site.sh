@@ -141,6 +141,11 @@ survey() {
         [ -n "$(absent "$host" "${fact[$host.id]}=")" ] || fail "$host names a node a second time" 2
         site[${fact[$host.cluster]}]+=" $host"
     done
+    # One standby cannot fail over, nor prove to an undo that the others have not.
+    for host in $(those is_standby "${hosts[*]}"); do
+        [ "${site[${fact[$host.cluster]}]}" != " $host" ] ||
+            fail "$command needs two standbys of ${fact[$host.cluster]}"
+    done
 }
 
 absent() { # HOST 'ID=ADDRESS...': prints those members of its cluster that are not among the hosts
@@ -185,7 +190,6 @@ show_plan() {
             echo "  $host: node ${fact[$host.id]}, $(is_standby "$host" && echo standby || echo recovered), last entry at ${fact[$host.time]}"
         done
         for host in $standbys; do
-            [ "${site[$cluster]}" != " $host" ] || fail "a failover needs two standbys of $cluster"
             ((${fact[$host.level]:-4} >= 4)) || fail "a failover needs feature level 4 on $cluster"
             for file in "${archive_files[@]}"; do
                 as_florin "$host" test -r "$file" </dev/null || fail "florin cannot read $host:$file"
@@ -214,7 +218,7 @@ fence() {
         [ "${answer%$'\r'}" = yes ] || fail "nothing was done"
     fi
     mkdir -p "${record%/*}"
-    declare -p hosts archivers via config | sed 's/^declare/declare -g/' >"$record"
+    declare -p hosts archivers archive_files via config | sed 's/^declare/declare -g/' >"$record"
     # shellcheck disable=SC2317 # `those` calls it
     answers() { [[ "$unreachable " != *" $1 "* ]]; }
     each "disabling the old voters" "$(those answers "$old")" control disable --now florind
@@ -292,6 +296,8 @@ failover() {
         echo "These hosts already serve as the voters. Nothing was done."
         return
     }
+    [ -z "${archive_files:-}" ] || [ -z "$(those is_recovered "${hosts[*]}")" ] || grep -qs 'archive_files=(.*"' "$record" ||
+        fail "it is too late for --archive, unless this failover began with it. Undo and repeat, or leave it out"
     show_plan
     fence
     [ -z "$dry_run" ] || {
@@ -323,7 +329,7 @@ undo() {
         fail "the new generation has committed, so it cannot be undone. Repeat the failover to finish it"
     running=$(those is_running "$recovered")
     each "stopping the recovered nodes" "$recovered" control stop florind
-    inspect "$running"
+    inspect "$recovered"
     for host in $recovered; do
         [ -n "${fact[$host.pending]}" ] || why="$host may have committed in the new generation"
         [ -z "$(absent "$host" "${fact[$host.pending]}")" ] || why="$host has a fellow voter that was not named"
@@ -338,8 +344,11 @@ undo() {
     each "undoing the leads" "$leads" take_back
     each "starting the standbys" "${hosts[*]}" control start florind
     old=$(old_voters)
-    each "enabling the old voters" "$old" control enable --now florind
+    echo "enabling the old voters: $old"
+    try_each "$old" control enable --now florind # one that is dead must not hold up the archiver
+    old=$failed
     each "enabling the archiver" "${archivers[*]}" control enable --now florin-archive
+    [ -z "$old" ] || fail "all else is undone. Enable florind on$old, or replace those nodes"
     rm -f "$record"
     echo "The failover is undone."
 }

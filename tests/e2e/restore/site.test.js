@@ -55,6 +55,7 @@ test('a dry run, a refusal and a question without an answer change nothing', asy
   await assertFails(site('failover', ...hosts, hosts[0], '--yes'), /a second time/);
   await assertFails(site('failover', 'a;b'), /is no host/);
   await assertFails(site('undo'), /no failover is under way/);
+  await assertFails(site('undo', hosts[0]), /needs two standbys/);
   assert.deepEqual(made, []);
   allows = () => true;
 });
@@ -71,12 +72,18 @@ test('a lead that was forced and has no majority stops nobody, and is chosen aga
   await succeeds(recover(follower, '--follow', join(lead.dataDir, 'before-recovery/lead'), '--yes'));
   assert.deepEqual(await Promise.all(standbys.map(otherOf)), others);
   await assertFails(recover(follower, '--other', '2:1/1', '--lead', '--yes', '--force'), /part of another recovery/);
+  await assertFails(site('failover', ...hosts, '--yes', '--archive', archive), /too late for --archive/);
 
   lead.start();
   await waitFor('the lead to meet the old voter', () => /another generation/.test(lead.log()));
   const archiving = cluster.ctl('archive', archive, '--endpoints', lead.url, '--timeout', '1s');
   await assertFails(archiving, /has not committed yet/);
   await bet();
+  const enabled = [];
+  allows = (host, words) => (words[1] !== 'enable' || enabled.push(words[3])) && host !== '127.0.0.1';
+  await assertFails(site('undo', ...hosts, '--archiver', hosts[0]), /all else is undone. Enable florind on 127/);
+  assert.deepEqual(enabled, ['florind', 'florin-archive']);
+  allows = () => true;
   await succeeds(site('undo', ...hosts));
   await assertFirstSiteServes();
 });
