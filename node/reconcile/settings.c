@@ -49,7 +49,8 @@ static const struct reconcile_options profiles[] = {
         .currency_column = "Gross Currency",
         .types = "Settled:deposit,Refunded:refund,RefundedReversed:reversal,SecondChargeback:"
                  "chargeback,ChargebackReversed:reversal,CaptureFailed:refund,"
-                 "PaidOut:withdrawal,Fee:skip,PaymentCost:skip,MerchantPayout:skip",
+                 "PaidOut:withdrawal,PaidOutReversed:reversal,Fee:skip,PaymentCost:skip,"
+                 "MerchantPayout:skip",
         .reversal_ids = "original",
     },
     {

@@ -252,10 +252,17 @@ static bool is_count_row(const struct statement *s)
            item_type_parse(row->cells[0], s->settings.counterparty) == ITEM_UNTYPED;
 }
 
+/* The reversal of a refund or chargeback is listed under its payment instead. */
+static bool concerns_payout(const struct statement *s, const struct item *item)
+{
+    return item->type == ITEM_WITHDRAWAL ||
+           (item->type == ITEM_REVERSAL && csv_name_in(text(s, COLUMN_TYPE), "PaidOutReversed"));
+}
+
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
 {
     struct csv_table *t = &s->table;
-    bool is_payout = item->type == ITEM_WITHDRAWAL && csv_text(t, s->payout_column).len > 0;
+    bool is_payout = csv_text(t, s->payout_column).len > 0 && concerns_payout(s, item);
     int id_column =
         is_payout ? s->payout_column : s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID];
     char folded[ID_MAX + 1];

@@ -157,3 +157,14 @@ test("Adyen's PaidOut matches its withdrawal", async () => {
   }
   assert.deepEqual(brief(await compare([ADYEN, SETTLED, '8815,w1,PaidOut,EUR,21.00,'])), ['mismatched w1']);
 });
+
+test("Adyen's PaidOutReversed matches the return of its withdrawal", async () => {
+  const rows = (references) => [ADYEN, SETTLED, `${references},PaidOut,EUR,20.00,`, `${references},PaidOutReversed,EUR,,20.00`];
+  const unbooked = await compare(rows('8815,w1'));
+  assert.deepEqual([brief(unbooked), unbooked.currencies[0].net_effect], [['missing_in_ledger w1'], '20.00000']);
+  await cluster.ok('platform', 'POST', '/v1/withdrawals/w1/return', { id: '8816', amount: '20' });
+  for (const references of ['8815,w1', 'w1,']) {
+    const result = await compare(rows(references));
+    assert.deepEqual([result.differences, result.summary.matched], [[], 3]);
+  }
+});
