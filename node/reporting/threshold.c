@@ -219,8 +219,7 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
     const struct range range = range_of(scan);
     struct series series = *at_end;
     wide_sum amount_minor = minor_units(threshold->amount, series.key.scale);
-    bool only_rises =
-        threshold->measure == THRESHOLD_DEPOSITS || threshold->measure == THRESHOLD_WITHDRAWALS;
+    bool only_rises = threshold->measure == THRESHOLD_DEPOSITS;
     struct bytes changes = {0};
 
     if (only_rises && measured(threshold->measure, &series.totals) < amount_minor) {

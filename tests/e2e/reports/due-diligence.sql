@@ -13,10 +13,10 @@ WHERE e.player IS NOT NULL GROUP BY e.shard, e.seq;
 CREATE TABLE measured AS
 SELECT player, currency, quarter, measure, sum(value) AS value
 FROM moves,
-    LATERAL (SELECT type IN ('deposit', 'withdrawal_confirm', 'refund', 'chargeback', 'reversal')) AS k (is_payment),
+    LATERAL (SELECT type IN ('deposit', 'withdrawal_confirm', 'withdrawal_return', 'refund', 'chargeback', 'reversal')) AS k (is_payment),
     LATERAL (VALUES
         ('deposits', net, type = 'deposit'),
-        ('withdrawals', -net, type = 'withdrawal_confirm'),
+        ('withdrawals', -net, type IN ('withdrawal_confirm', 'withdrawal_return')),
         ('net_deposits', net, is_payment),
         ('loss', -net, NOT is_payment AND type NOT IN ('correction', 'opening_balance'))
     ) AS m (measure, value, counts)

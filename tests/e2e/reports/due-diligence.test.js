@@ -71,6 +71,8 @@ await home.request('provider', 'POST', '/v1/bets', money('refused', '9999'));
 for (let n = 0; n < 6; n++) await post('platform', 'corrections', money('gifted', '1', { reason: 'goodwill' }));
 await pay('deposits', 'yen', '500', { currency: 'JPY' });
 await pay('withdrawals', 'leaver', '10');
+await post('platform', 'withdrawals/out/return', { id: 'back', amount: '49000' });
+await post('platform', 'corrections', money('through', '-49000', { reason: 'paid by cheque' }));
 await goTo('07-25T08:01');
 
 const sessions = await site.list('/v1/sessions?limit=1000', 'sessions');
