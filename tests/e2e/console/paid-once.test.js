@@ -39,6 +39,17 @@ test('staff say whether a held win is the missing one', async () => {
   assert.equal(await available('ann'), 297);
 });
 
+test('a held win that has replaced its settle is released without that question', async () => {
+  await cluster.addPlayer('cy', '100');
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  await send('provider', 'bets', money('b3', 'cy', '10', { round: 'r' }));
+  await send('platform', 'rounds/r/settle', money('s2', 'cy', '200', { provider: 'demo', reason: 'lost' }));
+  await send('provider', 'wins', money('huge', 'cy', '5000', { round: 'r' }));
+  await tab.open('attention', { queue: 'held-wins' });
+  await tab.perform('Release', { Reason }, row('huge'));
+  assert.equal(await available('cy'), 5090);
+});
+
 test('a payout is booked after its cancellation, and a part of it returns', async () => {
   await cluster.addPlayer('bo', '1000');
   const lock = (withdrawals_locked) => cluster.ok('platform', 'PATCH', '/v1/players/bo', { withdrawals_locked, reason: 'check' });

@@ -104,7 +104,7 @@ const releaseEffect = (win) => (isZero(win.bonus_amount) ? 'The player can then 
 async function settledRound(win) {
   /** @param {unknown} error */
   const unlessUnknown = (error) => (error instanceof ApiError && error.status === 404 ? undefined : unlessTooLarge(error));
-  if (win.type === 'settle') return undefined;
+  if (win.type === 'settle' || !isZero(win.replaces)) return undefined; // the ledger has matched it
   /** @type {Entry | undefined} */
   const bet = win.bet ? await get(path`/transactions/${win.bet}`, owner(win)).catch(unlessUnknown) : undefined;
   for (const name of new Set([bet?.round, win.round])) {
