@@ -166,8 +166,9 @@ static void write_related(struct listing *l, const struct listed *listed)
     bool settles = r->type == COMMAND_WIN || r->type == COMMAND_WIN_RELEASE ||
                    r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL;
     bool reversed = listed->item.name.len > 0;
+    bool decides = lookup->settled_by[0] == '\0' || record_is(r, CATEGORY_PAID_AFTER_CANCEL);
 
-    if (settles && !reversed && r->verdict == VERDICT_APPLIED && lookup->settled_by[0] == '\0') {
+    if (settles && !reversed && r->verdict == VERDICT_APPLIED && decides) {
         copy_text(lookup->settled_by, sizeof lookup->settled_by, r->id);
     }
     listing_write_entry(l, listed);

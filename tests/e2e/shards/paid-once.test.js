@@ -104,7 +104,8 @@ onEachShard('a cancellation after a refused confirmation is listed until the pay
   await play('bets', player, '200');
   await send('platform', `withdrawals/${id}/confirm`, { paid: true });
   assert.deepEqual([await funds(player), await exceptions(player)], [[0, 200], [['debt', 200], ['withdrawal_forced', 500]]]);
-  assert.equal((await read(`transactions/${id}`)).state, 'confirmed');
+  const { state, settled_by } = await read(`transactions/${id}`);
+  assert.deepEqual([state, settled_by], ['confirmed', `${id}:confirm`]);
   const { rows } = await read(`reports/exceptions?player=${player}&kind=win_with_settle,withdrawal_forced`);
   assert.deepEqual(rows.map(({ original }) => original), [id]);
 });
