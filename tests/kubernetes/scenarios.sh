@@ -91,6 +91,9 @@ check_chart() {
     grep -F florin://florin-home/node/16 rendered
     grep 'alert: FlorinNoLeader' rendered
     "${render[@]}" --set 'monitoring.enabled=true,monitoring.rules=groups: [own]' | grep -F 'groups: [own]'
+    # A rollback replaces node.sh in running pods, so only their command may depend on it.
+    expect "uses of node.sh" 1 "$("${render[@]}" -s templates/nodes.yaml | grep -c /node.sh)"
+    "${render[@]}" --set tools=null -s templates/tools.yaml | grep 'memory: 32Mi'
     refused minimum "${render[@]}" --set shards.home=2
     refused bootstrap "${render[@]}" --set bootstrap=true
     refused member "${render[@]}" --set config.member=9

@@ -4,7 +4,7 @@
 # The file `founding` holds the number of founders, and keeps the pod out of the Service.
 set -euo pipefail
 umask 077
-heartbeat=/dev/shm/heartbeat # in memory, so that no disk delays the main loop
+heartbeat=/dev/shm/heartbeat # for the liveness probe; in memory, so that no disk delays the main loop
 
 write() { echo "$2" >"$1.tmp" && sync "$1.tmp" && mv "$1.tmp" "$1" && sync .; } # FILE TEXT
 state() { if [ -e hold ]; then echo held; elif [ -e id ]; then echo started; else echo empty; fi; }
@@ -22,12 +22,6 @@ END
     [ $# = 2 ] || echo "member = $1 $HOSTNAME.$SERVICE:7001" >>"$file"
     for ((n = 0; n < ${2:-0}; n++)); do echo "member = $((n + 1)) ${HOSTNAME%-*}-$n.$SERVICE:7001"; done >>"$file"
     echo "$file"
-}
-
-# The liveness probe. florind touches the file every second, and has none while it starts or stops.
-alive() {
-    [[ ! -e $heartbeat || $heartbeat -nt $heartbeat.seen ]] || { echo "the main loop of florind hangs" >&2 && exit 1; }
-    touch $heartbeat.seen
 }
 
 # florind is restarted here, because no command could reach the volume of a pod in a crash loop.
@@ -58,9 +52,9 @@ run() {
 command=$1 founder=$((${HOSTNAME##*-} + 1))
 shift
 # A command continues here when kubectl is interrupted, so the next one waits for it.
-[[ $command =~ ^(run|state|alive)$ ]] || { exec 9>/tmp/lock && flock 9; }
+[[ $command = run || $command = state ]] || { exec 9>/tmp/lock && flock 9; }
 case $command in
-run | state | alive) "$command" ;;
+run | state) "$command" ;;
 hold) write hold "by the operator" && until [ -e /tmp/idle ]; do sleep 1; done ;;
 resume) rm -rf restore hold ;;
 format)

@@ -43,8 +43,21 @@ spec:
           startupProbe: {exec: {command: [bash, -c, "[[ -e id && ! -e founding ]]"]},
             periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2147483647}
           {{- with $.Values.watchdogSeconds }}
-          livenessProbe: {exec: {command: [bash, /etc/florin/chart/node.sh, alive]}, periodSeconds: 10, timeoutSeconds: 10,
-            failureThreshold: {{ div (add . 9) 10 }}, terminationGracePeriodSeconds: 10}
+          # florind touches the file every second, and has none while it starts or stops.
+          # The probe is not in node.sh, because a rollback replaces that file in running pods.
+          livenessProbe:
+            exec:
+              command:
+                - bash
+                - -c
+                - |
+                  beat=/dev/shm/heartbeat
+                  [[ ! -e $beat || $beat -nt $beat.seen ]] || { echo "the main loop of florind hangs" >&2 && exit 1; }
+                  touch $beat.seen
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: {{ div (add . 9) 10 }}
+            terminationGracePeriodSeconds: 10
           {{- end }}
           # The disruption budget counts ready pods, so only a voter that has caught up is ready.
           readinessProbe: {httpGet: {path: "/readyz?voter=true", port: https, scheme: HTTPS}, periodSeconds: 3, timeoutSeconds: 3}

@@ -17,6 +17,7 @@ spec:
           env:
             - {name: TMPDIR, value: /var/lib/florin}
             {{- include "florin.env" .Values.env | indent 12 }}
-          resources: {{ (.Values.tools).resources | default dict | toJson }}
+          # `helm upgrade --reuse-values` from 0.5.0 has no value `tools`.
+          resources: {{ with .Values.tools }}{{ .resources | default dict | toJson }}{{ else }}{requests: {cpu: 10m, memory: 32Mi}}{{ end }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}]
       volumes: [{name: data, emptyDir: {}}]
