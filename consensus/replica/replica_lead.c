@@ -86,7 +86,7 @@ static bool begin(struct replica *r, struct work *w, uint64_t now_ms)
 static bool add_command(struct replica *r, struct group *g, struct work *w, uint32_t count)
 {
     struct cursor ahead = w->rest;
-    struct slice frame;
+    struct slice frame = {0};
 
     frame_next(&ahead, &frame);
     if (count > 0 &&
