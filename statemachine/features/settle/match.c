@@ -173,11 +173,11 @@ static bool awaits_review(const struct money *m)
            TRY(state_settles, m->state, &m->record, SETTLES_ALL, &settles) && settles.n_open > 0;
 }
 
-static bool is_unreplaced(const struct money *m, struct slice round, struct settle *settle)
+/* A replaced settle counts too, because the rollback of its win brings it back. */
+static bool is_beside(const struct money *m, struct slice round, struct settle *settle)
 {
     return settle_of_round(m->state, &m->record, round, settle) &&
-           settle->provisional.seq != m->transaction.settle_seq &&
-           provisional_left(settle->provisional) > 0;
+           settle->provisional.seq != m->transaction.settle_seq;
 }
 
 /* Whether the credit may be the money of a settle that it has not replaced. */
@@ -191,11 +191,11 @@ static bool may_pay_twice(const struct money *m)
         MUTANT(m->state, MUTANT_PASS_SETTLE)) {
         return false;
     }
-    if (m->has_bet && is_unreplaced(m, m->original.record.round, &settle) &&
+    if (m->has_bet && is_beside(m, m->original.record.round, &settle) &&
         (is_prize || is_for(m, &settle))) {
         return true;
     }
-    return (is_prize || !names_known_bet(m)) && is_unreplaced(m, credit->round, &settle);
+    return (is_prize || !names_known_bet(m)) && is_beside(m, credit->round, &settle);
 }
 
 bool hook_win_planned(struct money *m, enum verdict *verdict)

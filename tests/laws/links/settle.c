@@ -98,7 +98,7 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
                                   : expand(t, "bet b%u {round r%u|round r{0|1}|}", stake, round);
     const unsigned replaced = replaces ? MIN(amount, unreplaced(r)) : 0;
     bool in_review =
-        is_recent && !replaces && unreplaced(r) > 0 && (is_settled || is_promo || is_unclear);
+        is_recent && !replaces && r->settle != 0 && (is_settled || is_promo || is_unclear);
 
     for (unsigned i = 0; i < ROUNDS; i++) {
         in_review |= c->is_reviewed && is_open(&c->rounds[i]);

@@ -22,7 +22,7 @@ enum naming {
 
 /* Bet N is bN, and credit N is wN. Amounts are in whole units. */
 struct provider {
-    enum naming naming;
+    enum naming naming; /* of most credits */
     struct play {
         unsigned round, won;
         unsigned n_standing; /* credits for it that are not rolled back */
@@ -30,6 +30,7 @@ struct provider {
     struct credit {
         unsigned play;
         bool stands;
+        bool is_adjustment; /* which cannot be rolled back */
     } credits[CREDITS_MAX];
     unsigned n_plays, n_credits;
     unsigned last_play[ROUNDS];
@@ -95,21 +96,28 @@ static void place_bet(struct trial *t, struct provider *p)
     }
 }
 
-static struct text credit_line(struct trial *t, const struct provider *p, unsigned number)
+/* Any provider may send money by hand, as a prize or an adjustment. */
+static enum naming any_naming(struct trial *t, const struct provider *p)
+{
+    return !one_in(t, 3) ? p->naming : one_in(t, 2) ? AS_PRIZE : AS_ADJUSTMENT;
+}
+
+static struct text credit_line(struct trial *t, const struct provider *p, unsigned number,
+                               enum naming naming)
 {
     const struct play *play = &p->plays[number];
     const struct text id = expand(t, "w%u", p->n_credits),
                       round = expand(t, "round r%u", play->round);
-    const struct text options = p->naming == BY_BET           ? expand(t, "bet b%u", number)
-                                : p->naming == BY_UNKNOWN_BET ? expand(t, "bet lost%u", number)
-                                : p->naming == AS_PRIZE       ? expand(t, "kind promo")
-                                                              : expand(t, "{kind jackpot||}");
+    const struct text options = naming == BY_BET           ? expand(t, "bet b%u", number)
+                                : naming == BY_UNKNOWN_BET ? expand(t, "bet lost%u", number)
+                                : naming == AS_PRIZE       ? expand(t, "kind promo")
+                                                           : expand(t, "{kind jackpot||}");
 
-    if (p->naming == GAME_WISE) {
+    if (naming == GAME_WISE) {
         return expand(t, "play game ann @ %s settles_round : win %s %u bet b%u", round.chars,
                       id.chars, play->won, one_in(t, 2) ? number : p->last_play[play->round]);
     }
-    if (p->naming == AS_ADJUSTMENT) {
+    if (naming == AS_ADJUSTMENT) {
         return expand(t, "together game ann @ %s : adjust %s %u", round.chars, id.chars, play->won);
     }
     return one_in(t, 2) ? expand(t, "win %s game ann @ %u %s %s", id.chars, play->won,
@@ -121,7 +129,8 @@ static struct text credit_line(struct trial *t, const struct provider *p, unsign
 static void send_credit(struct trial *t, struct provider *p, unsigned number)
 {
     struct play *play = &p->plays[number];
-    const struct text line = credit_line(t, p, number);
+    const enum naming naming = any_naming(t, p);
+    const struct text line = credit_line(t, p, number, naming);
     const int64_t held_minor = rise(t, &p->before, HELD_WINS);
     const bool is_settled = settled_play(t, play->round) == number;
 
@@ -134,8 +143,10 @@ static void send_credit(struct trial *t, struct provider *p, unsigned number)
     sometimes(t, is_settled && rise(t, &p->before, HELD_WINS) > held_minor,
               "a settled win is held");
     sometimes(t, is_settled && play->n_standing > 0, "a resent win overtakes its rollback");
-    p->credits[p->n_credits++] = (struct credit){number, true};
-    p->adjusted += p->naming == AS_ADJUSTMENT ? play->won : 0;
+    sometimes(t, is_settled && play->n_standing > 0 && naming != p->naming,
+              "a win is resent as a prize or an adjustment");
+    p->credits[p->n_credits++] = (struct credit){number, true, naming == AS_ADJUSTMENT};
+    p->adjusted += naming == AS_ADJUSTMENT ? play->won : 0;
     play->n_standing++;
 }
 
@@ -144,7 +155,7 @@ static void roll_back(struct trial *t, struct provider *p, unsigned number)
 {
     struct credit *credit = &p->credits[number];
 
-    if (!credit->stands || p->naming == AS_ADJUSTMENT) {
+    if (!credit->stands || credit->is_adjustment) {
         return;
     }
     if (one_in(t, 2)) {

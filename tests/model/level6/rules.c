@@ -22,7 +22,7 @@ bool model_is_beside_settle(struct model *m, const struct command *credit, uint6
          r = older_than(m, r)) {
         if (r->type != COMMAND_SETTLE || r->seq == follows_seq ||
             !slice_equal(r->principal, credit->principal) ||
-            !slice_equal(r->currency, credit->currency) || model_unreplaced(m, r, NULL) == 0) {
+            !slice_equal(r->currency, credit->currency) || !model_stands(m, r)) {
             continue;
         }
         const bool in_round = slice_equal(r->round, credit->round);
