@@ -3680,7 +3680,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
-        paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
+        paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. With another amount than an earlier confirmation it gets 409 `idempotency_conflict`, and reconciliation shows the difference. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     WithdrawalReturn:

@@ -4,6 +4,7 @@
 
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/held_wins.h"
 #include "cluster-config/ctl/commands/refusals.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -59,9 +60,6 @@ static const char *const withdrawal_columns[] = {"at",
                                                  "?confirmation_approval",
                                                  "?confirmation_refused",
                                                  NULL};
-static const char *const win_columns[] = {"at",     "id",          "player", "provider",
-                                          "amount", "currency",    "state",  "round",
-                                          "type",   "held_amount", NULL};
 
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
@@ -330,6 +328,23 @@ static int whoami(struct ctl *ctl, char **args, int n_args)
     return show_object(ctl, "/v1/whoami", none);
 }
 
+static int list_wins(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_reply reply = {0};
+    int rc = fetch_page(ctl, "/v1/held-wins", "wins", &reply);
+
+    (void)args;
+    (void)n_args;
+    if (rc == CTL_OK && ctl->options.json) {
+        rc = ctl_show_json(reply.body);
+    } else if (rc == CTL_OK) {
+        rc = ctl_show_held_wins(ctl, json_object_get(reply.body, "wins"));
+        print_next(reply.body, "before");
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
 #define LIST_COMMAND(member, path, columns)                                                        \
     static int list_##member(struct ctl *ctl, char **args, int n_args)                             \
     {                                                                                              \
@@ -346,7 +361,6 @@ LIST_COMMAND(game_weights, "/v1/game-weights", weights_columns)
 LIST_COMMAND(rule_sets, "/v1/rule-sets", rule_set_columns)
 LIST_COMMAND(sessions, "/v1/sessions", session_columns)
 LIST_COMMAND(withdrawals, "/v1/withdrawals", withdrawal_columns)
-LIST_COMMAND(wins, "/v1/held-wins", win_columns)
 LIST_COMMAND(rounds, "/v1/rounds", open_round_columns)
 
 #define PAGED "[--limit N] [--after NEXT] [--stale]"
@@ -394,8 +408,8 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List withdrawals, newest first. STATUS is pending, confirmed, cancelled or expired."},
     {"held-win list", "[--player PLAYER] [--provider ID] [--status STATUS] " PAGED, 0, 0,
      CTL_PLATFORM, list_wins,
-     "List wins above max_win, newest first. STATUS is held (the default), released, voided or "
-     "all."},
+     "List wins that are held for review, newest first. The table shows the settle that stands in "
+     "a held win's round. STATUS is held (the default), released, voided or all."},
     {"provider list", "[--prefix TEXT] [--status STATUS] " PAGED, 0, 0, CTL_OPERATOR,
      list_providers, "List providers. STATUS is active or disabled."},
     {"gateway list", "[--prefix TEXT] [--status STATUS] " PAGED, 0, 0, CTL_OPERATOR, list_gateways,

@@ -66,6 +66,23 @@ onEachShard('a win after a further bet is held, and released as the missing win'
   assert.equal(Number(wins), 200);
 });
 
+onEachShard('a promo beside a replaced settle is held, and listed with that settle', '100', async (player) => {
+  const bet = await play('bets', player, '10');
+  await settle(player);
+  const first = await play('wins', player, '200');
+  const promo = await play('wins', player, '200', { kind: 'promo' });
+  const byBet = await play('wins', player, '1', { kind: 'promo', bet: bet.id, round: 'other' });
+  const { stdout, stderr } = await home.ctl('held-win', 'list', '--player', player);
+  assert.match(stdout, new RegExp(`${promo.id} .* win +200.0+ +200.0+ `));
+  assert.match(stdout, new RegExp(`${byBet.id} .* win +1.0+ +200.0+ `));
+  assert.match(stderr, /--missing-win/);
+  await send('provider', 'rollbacks', { id: unique('t'), player, currency: 'EUR', original: first.id });
+  assert.deepEqual(await funds(player), [290, 0]);
+  await ctl('held-win', 'release', promo.id, '--provider', 'demo', '--missing-win');
+  assert.deepEqual(await funds(player), [290, 0]);
+  assert.doesNotMatch(await home.ctlOk('held-win', 'list', '--player', player), /settle/i);
+});
+
 onEachShard('the missing win waits for an approval above the allowance', '100', async (player) => {
   const [agent, boss] = [await hire(home, '199'), await hire(home, '1000')];
   const [, win] = await heldWin(player, true);

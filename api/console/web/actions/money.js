@@ -115,6 +115,16 @@ async function settledRound(win) {
 }
 
 /**
+ * @param {string} held
+ * @param {string} advance What no win has replaced.
+ */
+function missingWinWarnings(held, advance) {
+  if (isZero(advance)) return ['An earlier win has replaced the advance. The player has both wins until the provider rolls one back.'];
+  return toUnits(held) < toUnits(advance)
+    ? ['This win is smaller than the advance. If the rest is still owed, pay it as a missing win again.'] : [];
+}
+
+/**
  * @param {Entry} win
  * @param {Round} round It has a settle.
  */
@@ -147,8 +157,7 @@ function resolveWin(win, round) {
           ['Change for the player', formatMoney(missing ? sum([held, negate(advance)]) : held, currency)],
           ['Reason', reason],
         ],
-        warnings: missing && toUnits(held) < toUnits(advance)
-          ? ['This win is smaller than the advance. If the rest is still owed, pay it as a missing win again.'] : [],
+        warnings: missing ? missingWinWarnings(held, advance) : [],
       };
     },
   });

@@ -1,0 +1,109 @@
+#include "cluster-config/ctl/commands/held_wins.h"
+
+#include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/client/client.h"
+
+enum { HTTP_OK = 200, HTTP_NOT_FOUND = 404 };
+
+static const char *text_of(const json_t *object, const char *member)
+{
+    const char *text = json_string_value(json_object_get(object, member));
+
+    return text != NULL ? text : "";
+}
+
+/* Reads a bet or round of the win's provider and player, a round with `limit` of its entries. The
+ * reply stays empty if there is none. */
+static int look_up(struct ctl *ctl, const json_t *win, const char *collection, const char *id,
+                   const char *limit, struct ctl_reply *reply)
+{
+    char path[CTL_PATH_MAX];
+
+    if (id[0] == '\0') {
+        return CTL_OK;
+    }
+    snprintf(path, sizeof path, "%s", collection);
+    ctl_path_escape(path, sizeof path, id);
+    ctl_path_add(path, sizeof path, "provider", text_of(win, "provider"));
+    ctl_path_add(path, sizeof path, "player", text_of(win, "player"));
+    ctl_path_add(path, sizeof path, "limit", limit);
+    ctl_path_add_consistency(ctl, path, sizeof path);
+    int rc = ctl_look(ctl, path, reply);
+
+    if (rc == CTL_OK && reply->status != HTTP_OK && reply->status != HTTP_NOT_FOUND) {
+        /* The list is still of use, but must not say that there is no settle. */
+        ctl_fail(CTL_OK, "cannot tell whether a settle stands beside %s (HTTP %d)",
+                 text_of(win, "id"), reply->status);
+    }
+    if (rc != CTL_OK || reply->status != HTTP_OK) {
+        ctl_reply_release(reply);
+        *reply = (struct ctl_reply){0};
+    }
+    return rc;
+}
+
+static bool has_settle(const json_t *win)
+{
+    return json_object_get(win, "settle") != NULL;
+}
+
+static int add_settle_of_round(struct ctl *ctl, json_t *win, const char *name)
+{
+    struct ctl_reply round = {0};
+    int rc = look_up(ctl, win, "/v1/rounds/", name, "1", &round);
+    json_t *amount = json_object_get(round.body, "settle_amount");
+
+    if (amount != NULL && strcmp(text_of(round.body, "currency"), text_of(win, "currency")) == 0) {
+        json_object_set(win, "settle", amount);
+    }
+    ctl_reply_release(&round);
+    return rc;
+}
+
+/* As a release does, this takes the round of the win's bet, or else its own. */
+static int add_settle(struct ctl *ctl, json_t *win)
+{
+    struct ctl_reply bet = {0};
+    int rc = look_up(ctl, win, "/v1/transactions/", text_of(win, "bet"), NULL, &bet);
+    const char *of_bet = text_of(bet.body, "round"), *own = text_of(win, "round");
+
+    if (rc == CTL_OK) {
+        rc = add_settle_of_round(ctl, win, of_bet);
+    }
+    if (rc == CTL_OK && !has_settle(win) && strcmp(of_bet, own) != 0) {
+        rc = add_settle_of_round(ctl, win, own);
+    }
+    ctl_reply_release(&bet);
+    return rc;
+}
+
+/* A win that has replaced the settle is already matched with it. */
+static bool may_repeat_settle(const json_t *win)
+{
+    return strcmp(text_of(win, "state"), "held") == 0 &&
+           strcmp(text_of(win, "type"), "settle") != 0 && json_object_get(win, "replaces") == NULL;
+}
+
+int ctl_show_held_wins(struct ctl *ctl, const json_t *wins)
+{
+    static const char *const columns[] = {"at",     "id",          "player",  "provider",
+                                          "amount", "currency",    "state",   "round",
+                                          "type",   "held_amount", "?settle", NULL};
+    bool found = false;
+    int rc = CTL_OK;
+
+    for (size_t i = 0; i < json_array_size(wins) && rc == CTL_OK; i++) {
+        json_t *win = json_array_get(wins, i);
+
+        rc = may_repeat_settle(win) ? add_settle(ctl, win) : CTL_OK;
+        found |= has_settle(win);
+    }
+    if (rc == CTL_OK) {
+        rc = ctl_show_rows(wins, columns);
+    }
+    if (rc == CTL_OK && found) {
+        ctl_fail(CTL_OK, "a win with a settle may be the same money. If it is, release it with "
+                         "--missing-win; a plain release pays both");
+    }
+    return rc;
+}
