@@ -102,6 +102,20 @@ static bool add_command(struct replica *r, struct group *g, struct work *w, uint
     return true;
 }
 
+/* An entry is applied in one go, so a principal that filled it would make the others wait. */
+static uint32_t quota_max(struct replica *r, uint64_t now_ms)
+{
+    enum { SHARED_QUOTA_MAX = 256, SHARED_FOR_MS = 1000 };
+
+    for (const struct work *w = r->places[WORK_WAITING].first; w != NULL; w = w->next) {
+        if (w->principal != 0 && w->principal != r->last_principal) {
+            r->shared_until_ms = r->last_principal == 0 ? 0 : now_ms + SHARED_FOR_MS;
+            r->last_principal = w->principal;
+        }
+    }
+    return now_ms < r->shared_until_ms ? SHARED_QUOTA_MAX : ENTRY_COMMANDS_MAX;
+}
+
 /* Moves waiting commands into r->entry until it is full; returns how many.
  *
  * Principals take turns: each pass over the waiting work fills every principal up to a quota, which
@@ -111,9 +125,10 @@ static uint32_t fill(struct replica *r, struct group *g)
     uint32_t taken[SHARE_SLOTS] = {0};
     uint64_t now_ms = replica_now_ms(r);
     uint32_t count = 0;
+    const uint32_t most = quota_max(r, now_ms);
     bool more = true;
 
-    for (uint32_t quota = 1; more; quota *= 2) {
+    for (uint32_t quota = 1; more && quota <= most; quota *= 2) {
         struct work *next;
 
         more = false;

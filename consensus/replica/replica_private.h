@@ -104,10 +104,12 @@ struct replica {
     struct work_list places[WORK_PLACES];
     struct group *group_first, **group_last;
     unsigned groups_open;
-    uint64_t barrier_index; /* the last barrier proposed */
-    struct bytes entry;     /* being built */
-    struct work *transfer;  /* waits for leadership to go */
-    struct work *change;    /* of members: proposed, waits to be committed */
+    uint64_t barrier_index;   /* the last barrier proposed */
+    struct bytes entry;       /* being built */
+    uint32_t last_principal;  /* of the waiting work, other than 0 */
+    uint64_t shared_until_ms; /* several principals count as active until then */
+    struct work *transfer;    /* waits for leadership to go */
+    struct work *change;      /* of members: proposed, waits to be committed */
 
     uint64_t sent_to; /* the leader that WORK_SENT is with */
     uint64_t next_request;

@@ -382,6 +382,36 @@ static void test_principals_take_turns_in_each_entry(void **state)
     host_free(h);
 }
 
+/* How many entries a batch of 1,024 commands takes. */
+static uint64_t entries_of_batch(struct host *h)
+{
+    uint64_t before = h->applied;
+    struct ticket *batch = hand_in(h, 1, 1024, HOST_TIMEOUT_MS);
+
+    host_pump(h);
+    host_write_all(h);
+    expect(batch, RESULT_OK);
+    return h->applied - before;
+}
+
+static void test_entries_are_small_only_while_principals_share_the_log(void **state)
+{
+    struct host *h = host_new(1);
+
+    (void)state;
+    h->replica->options.group_bytes = 6000;
+    host_pump(h);
+    host_write_all(h);
+    assert_int_equal(entries_of_batch(h), 1);
+    ticket_release(hand_in(h, 2, 1, HOST_TIMEOUT_MS));
+    host_pump(h);
+    host_write_all(h);
+    assert_int_equal(entries_of_batch(h), 4);
+    h->now_ms += 1000;
+    assert_int_equal(entries_of_batch(h), 1);
+    host_free(h);
+}
+
 static void test_a_forwarded_ticket_keeps_its_principal(void **state)
 {
     struct host *follower = current_follower(), *leader = leader_of_three();
@@ -480,6 +510,7 @@ int main(void)
         cmocka_unit_test(test_a_thawed_node_does_not_believe_the_heartbeats_that_waited),
         cmocka_unit_test(test_an_election_is_waited_out_but_no_longer),
         cmocka_unit_test(test_principals_take_turns_in_each_entry),
+        cmocka_unit_test(test_entries_are_small_only_while_principals_share_the_log),
         cmocka_unit_test(test_a_forwarded_ticket_keeps_its_principal),
         cmocka_unit_test(test_a_bet_whose_time_is_up_is_not_logged),
         cmocka_unit_test(test_queries_are_answered_in_slices),
