@@ -345,9 +345,9 @@ static void write_stalls(const struct cluster_status *s, struct bytes *out)
                 "Times this node gave up leadership because its log trailed its followers'.",
                 s->slow_handovers);
     series_header(out, "florin_peer_round_trip_seconds", "gauge",
-                  "Round-trip time of the last probe of this member.");
+                  "Round-trip time of the last probe of this member, or 0 if none was answered.");
     for (uint32_t i = 0; i < s->n_members; i++) {
-        if (s->members[i].round_trip_us != 0) {
+        if (s->members[i].id != s->node_id) {
             series_line(out, "florin_peer_round_trip_seconds{peer=\"%llu\"} %s",
                         (unsigned long long)s->members[i].id,
                         seconds_of(s->members[i].round_trip_us).text);
