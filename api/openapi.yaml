@@ -42,6 +42,7 @@ info:
     | `traceparent` | request | A W3C trace context. Its trace id is logged beside the request id. An invalid one is ignored. |
     | `Florin-Node` | response | The id of the responding node. |
     | `Florin-Leader` | response | The id of the leader, or `none`. |
+    | `Florin-Shard-Down` | response | `true` on a 503 because another shard does not serve. Retry later rather than at once on another node. |
     | `Florin-Applied` | response | The last ledger sequence number that the node has applied. |
 servers:
   - {url: /, description: The node that served this document.}

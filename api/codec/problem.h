@@ -76,7 +76,8 @@ struct problem {
     bool has_item; /* of a list in the request, one is what this is about */
     unsigned item; /* ... this one, from 0 */
     bool dry_run;
-    bool has_funds; /* a money command's: the player's money when it was rejected */
+    bool shard_down; /* another shard does not serve, so this shard's other nodes would fail too */
+    bool has_funds;  /* a money command's: the player's money when it was rejected */
     uint8_t scale;
     int64_t balance_minor, available_minor, debt_minor;
     struct reached_limit limit;

@@ -283,6 +283,9 @@ void exchange_fail(struct exchange *x)
     bytes_clear(&x->added_headers);
     x->status = x->problem.status;
     x->content_type = x->cache_control = NULL;
+    if (x->problem.shard_down && x->status == 503) {
+        exchange_add_header(x, "Florin-Shard-Down", "true");
+    }
     if (x->mount != NULL && x->mount->fail != NULL) {
         x->mount->fail(x);
         return;

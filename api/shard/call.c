@@ -88,20 +88,22 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
                            rpc->in_flight_max, (int)name.len, name.base);
     case RPC_STUCK:
         note_cause(call, CAUSE_UNREACHABLE);
-        return problem_set(call->problem, PROBLEM_OVERLOADED,
-                           "Shard %.*s does not answer, and %d requests at this node are already "
-                           "waiting.",
-                           (int)name.len, name.base, RPC_STUCK_CALLS_MAX);
+        problem_set(call->problem, PROBLEM_OVERLOADED,
+                    "Shard %.*s does not answer, and %d requests at this node are already "
+                    "waiting.",
+                    (int)name.len, name.base, RPC_STUCK_CALLS_MAX);
+        break;
     default:
         note_cause(call, rpc->cause == CAUSE_NONE ? CAUSE_UNREACHABLE : rpc->cause);
         if (call->probed.len > 0) {
             return problem_set(call->problem, PROBLEM_UNAVAILABLE, "%s", rpc->error);
         }
-        return problem_set(call->problem,
-                           mutates && rpc->uncertain ? PROBLEM_OUTCOME_UNKNOWN
-                                                     : PROBLEM_UNAVAILABLE,
-                           "Shard %.*s is unavailable: %s", (int)name.len, name.base, rpc->error);
+        problem_set(call->problem,
+                    mutates && rpc->uncertain ? PROBLEM_OUTCOME_UNKNOWN : PROBLEM_UNAVAILABLE,
+                    "Shard %.*s is unavailable: %s", (int)name.len, name.base, rpc->error);
     }
+    call->problem->shard_down = true;
+    return -1;
 }
 
 static bool receive_result(void *context, struct slice data)

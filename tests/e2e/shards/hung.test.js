@@ -37,8 +37,9 @@ async function expectRefusals(entry, healthy, shard, { hang, recover }) {
     await waitFor('the log', () => line.test(entry.nodes[0].log()));
     await waitFor('the metric', async () => (await metric(entry.nodes[0], `florin_shard_up{remote_shard="${shard}"}`)) === 0);
     assert.equal((await send(entry, bet(`of-${healthy}`))).status, 200);
-    const { status, text } = await send(entry, refused);
+    const { status, text, headers } = await send(entry, refused);
     assert.equal(status, 503, text);
+    assert.equal(headers['florin-shard-down'], 'true');
     assert.match(text, new RegExp(`Shard ${shard} `));
   } finally {
     recover();
