@@ -182,7 +182,7 @@ static void reverse_win(struct trial *t, struct game *g)
     struct record r;
 
     g->win_id = book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;
-    sometimes(t, one_in(t, 2) && book(t, release(t, held.chars), &r) && r.bonus.amount_minor > 0,
+    sometimes(t, !one_in(t, 4) && book(t, release(t, held.chars), &r) && r.bonus.amount_minor > 0,
               "a settle that a rollback has left held pays bonus funds");
     deliver(t, staff_void(t, held.chars));
 }
