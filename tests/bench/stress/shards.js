@@ -1,5 +1,4 @@
 // Cases in which another shard, or a shard's second site, is frozen.
-import { waitFor } from '../../e2e/support/util.js';
 import { openLoop } from './client.js';
 import { startBehindProxies } from './haproxy.js';
 import { asBeforeMs, total } from './trial.js';
@@ -43,10 +42,7 @@ async function frozenStandbys(trial) {
     await shard.ctlOk('cluster', 'add', node.id, node.peerAddress, '--shard', 's2');
     await node.ready();
   }
-  await waitFor('the standbys to be endpoints', async () => {
-    const { shards } = await home.ok('operator', 'GET', '/v1/shards');
-    return shards.find(({ id }) => id === 's2').endpoints.length === shard.nodes.length;
-  });
+  await home.ctlOk('shard', 'endpoints', 's2', shard.nodes.map(({ url }) => url).join(','));
   const load = { ...trial.load(home.nodes), players: REMOTE_PLAYERS };
   await openLoop(load, 3); // the home shard's probes learn the new members' roles
   const before = await total(standbys, 'florin_forwarded_total');

@@ -42,7 +42,7 @@ const DELAYED = { status: 200, delayed: true };
 
 async function answered(client) {
   const { text } = await node.request('auditor', 'GET', '/metrics');
-  const rows = text.split('\n').filter((row) => row.includes(`{provider="${client.id}"`));
+  const rows = text.split('\n').filter((row) => row.startsWith(`florin_provider_requests_total{provider="${client.id}"`));
   return rows.reduce((sum, row) => sum + Number(row.split(' ').at(-1)), 0);
 }
 

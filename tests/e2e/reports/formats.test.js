@@ -112,7 +112,7 @@ test('bad input names the value and the rule', async () => {
     ['players --after alice', /the `next` of the previous page/],
     ['players --limit 10001', /1 to 10000/],
     ['players --limit 5 --format csv', /holds every row/],
-    ['exceptions --kind odd', /'odd'; expected correction/],
+    ['exceptions --kind odd', /'odd'; expected a kind of exception/],
     ['ggr --output ggr.pdf', /json, csv or xlsx/],
   ]) {
     const { code, stderr } = await report(line);

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fakeDisks } from '../support/disk.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
-import { balance, bet, listed, metric } from './support.js';
+import { balance, bet, metric } from './support.js';
 
 const STUCK_CALLS_MAX = 48;
 const PATIENT = { 'florin-timeout-ms': 30000, connection: 'close' };
@@ -128,7 +128,9 @@ test('bets go to voters, and not to a standby', async (t) => {
   await standby.format('--join');
   standby.start();
   await s2.ctlOk('cluster', 'add', standby.id, standby.peerAddress, '--shard', 's2', '--timeout', '90s');
-  await waitFor('its endpoint', async () => (await listed(home, 's2')).endpoints.length === 2);
+  await standby.ready();
+  // A shard that has only just joined may not list a new member by itself.
+  await home.ctlOk('shard', 'endpoints', 's2', s2.nodes.map(({ url }) => url).join(','));
   const failing = () => metric(home.nodes[0], 'florin_shard_endpoints_failing{remote_shard="s2",cause="unreachable"}');
 
   // A whole pass of probes shows that the home shard has heard from the standby.

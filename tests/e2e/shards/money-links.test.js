@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
-import { reconcile } from '../files/support.js';
 import { hire, outcome, payment, unique } from '../staff/desk.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { Evolution } from '../support/providers/evolution.js';
