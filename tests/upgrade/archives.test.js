@@ -27,7 +27,7 @@ for (const [version, binary, level] of [['0.3.0', V3, 3], ['0.4.0', V4, 4], ['0.
     } else {
       await oldCtl(cluster, 'restore-plan', dir, '--identity', identity, '--out', 'plan');
       const options = ['--identity', identity, '--plan', 'plan', '--config', node.writeConfig()];
-      assert.match(await cluster.ctlOk('restore', dir, ...options), /it verifies/);
+      assert.match(await cluster.ctlOk('restore', dir, ...options), level < 5 ? /it verifies/ : /the plan has verified it/);
       await node.start().ready();
     }
     assert.equal((await statusOf(node)).feature_level, level);

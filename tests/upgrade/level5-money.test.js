@@ -67,7 +67,12 @@ const CASES = {
   async 'a waiting confirmation is rejected'(player) {
     const id = await hold(player);
     const approval = await agent.ask(`withdrawals/${id}/confirm`, { gateway: 'bank' });
-    return [async () => assert.deepEqual([outcome(await boss.reject(approval)), await cancel(id)], [200, 200]), 100];
+    return [async () => {
+      assert.equal(outcome(await boss.reject(approval)), 200);
+      // Level 4 did not record who had tried to confirm, so the gateway may have tried too.
+      assert.equal(await cancel(id), 'confirmation_waiting');
+      assert.equal(await cancel(id, { not_paid: true, reason: 'rejected' }), 200);
+    }, 100];
   },
   async 'a waiting withdrawal forfeits its bonus'(player) {
     await send('platform', 'bonuses', money(player, '20', { wagering: 10, expires_s: 3600 }));
