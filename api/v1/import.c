@@ -10,6 +10,7 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/level.h"
 
 enum { IMPORT_ROWS_MAX = 2048, RULE_SETS_MAX = 64 };
 
@@ -288,6 +289,32 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
     return 0;
 }
 
+/* Level 1 would create the players, and then reject their balances. This node may lag behind an
+ * upgrade, so the leader decides, by a query that needs level 2. */
+static int check_level(struct exchange *x, const struct import *im)
+{
+    struct request_needs needs = {0};
+    struct cursor planned = cursor_of(im->planned.base, im->planned.len);
+    struct gate_view view;
+    struct slice frame;
+    struct ticket *held;
+    struct answer a;
+
+    gate_view(x->api->gate, &view);
+    while (view.feature_level == FEATURE_LEVEL_1 && frame_next(&planned, &frame)) {
+        command_needs(frame, &needs);
+    }
+    if (needs.level <= FEATURE_LEVEL_1) {
+        return 0;
+    }
+    if (routing_query(x, TICKET_QUERY, &(struct query){.type = QUERY_SHARD}, false, &held, &a) !=
+        0) {
+        return -1;
+    }
+    ticket_release(held);
+    return 0;
+}
+
 static int import(struct exchange *x, struct import *im, const struct value *list)
 {
     struct budget budget = {.rights = &x->who.rights};
@@ -299,7 +326,7 @@ static int import(struct exchange *x, struct import *im, const struct value *lis
             return -1;
         }
     }
-    if (check_rule_sets(x, list) != 0) {
+    if (check_level(x, im) != 0 || check_rule_sets(x, list) != 0) {
         return -1;
     }
     exchange_drop_body(x);
