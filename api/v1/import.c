@@ -289,8 +289,9 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
     return 0;
 }
 
-/* Level 1 would create the players, and then reject their balances. This node may lag behind an
- * upgrade, so the leader decides, by a query that needs level 2. */
+/* An older level would create the players, and then reject their balances (level 2) or limits
+ * (level 3). This node may lag behind an upgrade, so the leader decides, by a query that needs the
+ * same level. */
 static int check_level(struct exchange *x, const struct import *im)
 {
     struct request_needs needs = {0};
@@ -301,14 +302,17 @@ static int check_level(struct exchange *x, const struct import *im)
     struct answer a;
 
     gate_view(x->api->gate, &view);
-    while (view.feature_level == FEATURE_LEVEL_1 && frame_next(&planned, &frame)) {
+    while (view.feature_level < FEATURE_LEVEL_3 && frame_next(&planned, &frame)) {
         command_needs(frame, &needs);
     }
-    if (needs.level <= FEATURE_LEVEL_1) {
+    if (needs.level <= view.feature_level) {
         return 0;
     }
-    if (routing_query(x, TICKET_QUERY, &(struct query){.type = QUERY_SHARD}, false, &held, &a) !=
-        0) {
+    const struct query q = needs.level == FEATURE_LEVEL_2
+                               ? (struct query){.type = QUERY_SHARD}
+                               : (struct query){QUERY_RULE_SET, .name = slice_of("any")};
+
+    if (routing_query(x, TICKET_QUERY, &q, false, &held, &a) != 0) {
         return -1;
     }
     ticket_release(held);
