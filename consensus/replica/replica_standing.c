@@ -143,7 +143,7 @@ int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s, 
     for (uint32_t i = 0; i < s->n_members && !accepted; i++) {
         const struct peer_word *word = replica_word(r, s->members[i].id);
 
-        if (word != NULL && word->health.keeps_up &&
+        if (word != NULL && word->health.keeps_up && s->members[i].connected &&
             replica_now_us(r) < word->probe_came_us + STALL_MS * UINT64_C(1000) &&
             driver_transfer(r->driver, replica_now_ms(r), word->peer, &accepted, fault) != 0) {
             return -1;
