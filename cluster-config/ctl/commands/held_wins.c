@@ -103,7 +103,9 @@ int ctl_show_held_wins(struct ctl *ctl, const json_t *wins)
     }
     if (rc == CTL_OK && found) {
         ctl_fail(CTL_OK, "a win with a settle may be the same money. If it is, release it with "
-                         "--missing-win; a plain release pays both");
+                         "--missing-win; a plain release pays both. If another win has "
+                         "replaced that settle, either release pays in full: ask the provider "
+                         "which of the two wins it rolls back");
     }
     return rc;
 }
