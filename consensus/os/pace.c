@@ -21,12 +21,12 @@ bool pressure_is_on(const struct pressure *p, uint64_t now_us)
     return p != NULL && now_us < p->until_us;
 }
 
-struct pace pace_begin(const struct pressure *pressure)
+struct work_pace pace_begin(const struct pressure *pressure)
 {
-    return (struct pace){pressure, monotonic_us()};
+    return (struct work_pace){pressure, monotonic_us()};
 }
 
-uint64_t pace_rest_us(struct pace *pace, uint64_t now_us)
+uint64_t pace_rest_us(struct work_pace *pace, uint64_t now_us)
 {
     if (now_us < pace->began_us + PACE_STEP_US) {
         return 0;
@@ -39,7 +39,7 @@ uint64_t pace_rest_us(struct pace *pace, uint64_t now_us)
     return rest_us;
 }
 
-void pace_yield(struct pace *pace)
+void pace_yield(struct work_pace *pace)
 {
     uint64_t rest_us = pace_rest_us(pace, monotonic_us());
 

@@ -7,8 +7,8 @@
  * runs at full speed, so that a large machine does not pay for a small one. Priorities alone are
  * not enough: they do not apply to the disk, and a worker that wakes up does not preempt a running
  * thread. */
-#ifndef FLORIN_PACE_H
-#define FLORIN_PACE_H
+#ifndef FLORIN_WORK_PACE_H
+#define FLORIN_WORK_PACE_H
 
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -34,18 +34,18 @@ void pressure_note(struct pressure *p, uint64_t took_us, uint64_t now_us);
 bool pressure_is_on(const struct pressure *p, uint64_t now_us);
 
 /* One job's, on one thread at a time. */
-struct pace {
+struct work_pace {
     const struct pressure *pressure; /* borrowed */
     uint64_t began_us;               /* when the work since the last rest began */
 };
 
 /* The work starts, or continues after it has waited for something else. */
-struct pace pace_begin(const struct pressure *pressure);
+struct work_pace pace_begin(const struct pressure *pressure);
 
 /* How long to rest now, for a caller who sleeps by itself. The next step begins after that. */
-uint64_t pace_rest_us(struct pace *pace, uint64_t now_us);
+uint64_t pace_rest_us(struct work_pace *pace, uint64_t now_us);
 
 /* Sleeps if a rest is due. It costs one clock read otherwise. Hold no lock that bets need. */
-void pace_yield(struct pace *pace);
+void pace_yield(struct work_pace *pace);
 
 #endif

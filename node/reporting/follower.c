@@ -50,7 +50,7 @@ struct follower {
     struct rollup *rollup;
     struct bytes buffer;
     struct fault fault;
-    struct pace pace;
+    struct work_pace pace;
     unsigned n_steps;
     unsigned retry_ms; /* 0 until an attempt has failed */
     uint64_t batch_due_us, progress_due_us, copy_due_us;

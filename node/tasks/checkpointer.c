@@ -55,7 +55,7 @@ static void pause_fold(struct checkpointer *c, uint64_t rest_ms)
 /* All that an earlier write left to be done. */
 static int fold_all(struct checkpointer *c, struct machine *machine, struct fault *fault)
 {
-    struct pace pace = pace_begin(c->pressure);
+    struct work_pace pace = pace_begin(c->pressure);
     int rv;
 
     while ((rv = machine_checkpoint_fold(machine, FOLD_PAGES, fault)) > 0) {

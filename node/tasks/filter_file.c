@@ -40,7 +40,7 @@ bool filter_file_read(void *data_dir, uint64_t offset, void *data, size_t len)
 struct output {
     int fd, error;
     uint64_t bytes;
-    struct pace pace;
+    struct work_pace pace;
     const atomic_bool *stop;
 };
 

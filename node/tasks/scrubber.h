@@ -44,7 +44,7 @@ struct scrubber {
     struct errand part; /* while it runs, what follows is its own */
     struct store_scrub_position position;
     uint64_t part_bytes;
-    struct pace pace;
+    struct work_pace pace;
 };
 
 /* Begins or continues with the machine whose store is in `folder`. Borrows it until closed. */

@@ -210,7 +210,7 @@ static void set_audit_percent(struct node_vault *v, unsigned percent)
 
 struct audit_pace {
     struct node_vault *vault;
-    struct pace pace;
+    struct work_pace pace;
 };
 
 static bool audit_may_go_on(void *context, unsigned percent)

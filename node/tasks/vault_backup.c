@@ -115,7 +115,7 @@ static int begin_known_copy(struct vault_backup *b, struct fault *fault)
 }
 
 struct scrub_pace {
-    struct pace pace;
+    struct work_pace pace;
     const atomic_bool *stop;
 };
 

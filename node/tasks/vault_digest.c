@@ -7,7 +7,7 @@
 struct catch_up {
     struct machine *view;
     struct node_vault *vault;
-    struct pace pace;
+    struct work_pace pace;
     struct fault *fault;
     bool failed;
 };

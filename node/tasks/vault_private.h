@@ -17,7 +17,7 @@ struct vault_backup {
     int fds[2];
     int write_rv;
     struct fault write_fault;
-    struct pace pace; /* of the reader, which the copying thread waits for */
+    struct work_pace pace; /* of the reader, which the copying thread waits for */
     uint64_t read_ended_us;
     struct backup_digest digest;
     struct backup_seal seal;

@@ -31,7 +31,7 @@ struct verifier {
     uint64_t free_bytes; /* when the running or cancelled attempt began; otherwise 0 */
     atomic_uint percent; /* 0 unless an attempt runs */
     struct errand attempt;
-    struct pace pace; /* the attempt's own */
+    struct work_pace pace; /* the attempt's own */
 };
 
 void verifier_open(struct verifier *v, const struct verifier_options *options);

@@ -14,7 +14,7 @@ enum { SECOND_US = 1000000 };
 static uint64_t duration_us(struct pressure *p, bool bets, uint64_t work_us, uint64_t step_us)
 {
     uint64_t now_us = SECOND_US;
-    struct pace pace = {p, now_us};
+    struct work_pace pace = {p, now_us};
 
     for (uint64_t done_us = 0; done_us < work_us; done_us += step_us) {
         now_us += step_us;

@@ -15,9 +15,9 @@ static atomic_uint_fast64_t last_seq; /* 0 while offers do not count */
 static atomic_uint offers_reading, offers_writing;
 
 /* The linker calls this in place of pace_yield. */
-void count_offer(struct pace *pace) __asm__("__wrap_pace_yield");
+void count_offer(struct work_pace *pace) __asm__("__wrap_pace_yield");
 
-void count_offer(struct pace *pace)
+void count_offer(struct work_pace *pace)
 {
     if (last_seq == 0 || pace->pressure != &pressure) {
         return;
