@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# What `make release-check` runs, in this order. check.sh reads this file.
+#
+#   piece PART[/PIECE] LIMIT 'NEED...' COMMAND...
+#
+# A limit is several times what two cores take, including a first build.
+
+has_root() { [ "$(id -u)" = 0 ]; }
+has_namespaces() { unshare --net --mount --pid --fork --mount-proc true; }
+has_loop_devices() { [ -e /dev/loop-control ]; }
+has_git_history() { [ "$(git rev-parse --is-shallow-repository)" = false ]; }
+has_rabbitmq() { has_root || dpkg -s rabbitmq-server; } # root installs it
+has_clang() { has_root || command -v clang; }
+has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/installed" ]; }
+
+# Options of the calling make, or of the shell, must not narrow a suite.
+unset MAKEFLAGS MFLAGS MAKELEVEL ONLY DIR DEV SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
+make=(make --no-print-directory "-j$(nproc)")
+
+piece upgrade-test 60m git_history "${make[@]}" upgrade-test GIT_HISTORY=yes
+
+for first in $(seq 1 250 3000); do
+    seeds=$first..$((first + 249))
+    piece "sim/$seeds" 20m '' "${make[@]}" sim "SEEDS=$seeds"
+done
+
+piece sim-mutants 60m '' "${make[@]}" sim-mutants
+piece laws-mutants 60m '' "${make[@]}" laws-mutants
+piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=${results:?}/jepsen-nodes"
+piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
+piece publish-test 30m rabbitmq "${make[@]}" publish-test
+piece tsan 120m '' "${make[@]}" tsan
+
+while read -r targets; do
+    piece "fuzz/${targets// /+}" 30m clang "${make[@]}" fuzz TIME=60 "ONLY=$targets"
+done < <(basename -s .c tests/fuzz/fuzz_*.c | sed 's/^fuzz_//' | xargs -n 4)
+
+piece deb-test 60m 'root namespaces' "${make[@]}" deb-test
+piece container-test 60m 'root namespaces' "${make[@]}" container-test
+piece kubernetes-test 90m 'root namespaces micromamba' "${make[@]}" kubernetes-test
