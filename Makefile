@@ -501,7 +501,7 @@ fuzz-regress: $(FUZZ_TARGETS:=.replay) ## replay the saved fuzz corpora
 
 # TLS=1: with TLS between the nodes
 bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three and five local nodes
-	@set -e; for b in $(sort $(filter-out %/bench_etcd %/bench_search_fill %/bench_send,$(BENCHES))); do \
+	@set -e; for b in $(sort $(filter-out %/bench_delay %/bench_etcd %/bench_search_fill %/bench_send,$(BENCHES))); do \
 	    echo "== $${b##*/}"; \
 	    case $$b in *bench_http*) $$b $(BUILD)/florind 5 1000 "" $(if $(TLS),tls); \
 	        $$b $(BUILD)/florind 5 1000 "bets, 1 connection|64 connections|1,024, JSON" five $(if $(TLS),tls);; \

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 enum {
-    LOAD_PORTS_MAX = 8,
+    LOAD_PORTS_MAX = 32,
     LOAD_CONNECTIONS_MAX = 4096,
     LATENCY_STEPS = 64, /* buckets for each power of two: 1.6 % */
     LATENCY_BUCKETS = 40 * LATENCY_STEPS,

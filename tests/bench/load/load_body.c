@@ -223,8 +223,9 @@ static void put_key(struct bytes *out, const char *text, size_t len)
  * are written. The client knows the balance, so that etcd is spared the reading of it. */
 static void make_etcd_txn(struct load_body *b, struct bytes *out, unsigned player)
 {
-    char id[2 * ID_DIGITS], name[16];
-    size_t len = (size_t)snprintf(name, sizeof name, "p%u", player);
+    char id[2 * ID_DIGITS], name[24];
+    /* Each load has its own wallets, because it does not know the revisions of earlier loads. */
+    size_t len = (size_t)snprintf(name, sizeof name, "p%u-%x", player, (unsigned)b->run);
 
     load_body_id(b, id);
     put(out, "{\"compare\":[{\"target\":\"CREATE\",\"create_revision\":\"0\",");
