@@ -10,6 +10,7 @@
 #include "api/router/request_log.h"
 #include "api/router/routes.h"
 #include "api/codec/time.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     BODY_MAX = 1024 * 1024,      /* of a buffered body */
@@ -50,11 +51,8 @@ struct request {
 
 struct worker *worker_new(const struct worker_shared *shared)
 {
-    struct worker *w = calloc(1, sizeof *w);
+    struct worker *w = xcalloc(1, sizeof *w);
 
-    if (w == NULL) {
-        abort(); /* while the server starts, with nothing to lose */
-    }
     w->shared = *shared;
     w->seat = seats_assign(shared->seats);
     return w;

@@ -13,6 +13,8 @@
 
 #include "api/http/descriptors.h"
 #include "api/codec/time.h"
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     CUT_MAX = 64,             /* at one look */
@@ -278,13 +280,9 @@ static void cut_overdue(struct seats *s)
 /* Releases the lock meanwhile. */
 static void pause_ms(struct seats *s, long ms, bool interruptible)
 {
-    struct timespec until;
+    const struct timespec until = monotonic_in_ms((uint64_t)ms);
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_nsec += ms * 1000000L;
-    until.tv_sec += until.tv_nsec / 1000000000L;
-    until.tv_nsec %= 1000000000L;
-    while (pthread_cond_timedwait(&s->full, &s->lock, &until) == 0 && !interruptible) {
+    while (monotonic_wait(&s->full, &s->lock, until) && !interruptible) {
     }
 }
 
@@ -315,23 +313,16 @@ static void *watch(void *context)
 struct seats *seats_new(unsigned n, unsigned body_timeout_ms, struct metrics *metrics,
                         struct reporter *reporter)
 {
-    struct seats *s = calloc(1, sizeof *s + n * sizeof s->seats[0]);
-    pthread_condattr_t attributes;
+    struct seats *s = xcalloc(1, sizeof *s + n * sizeof s->seats[0]);
 
-    if (s == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     s->n = n;
     s->body_timeout_us = (uint64_t)body_timeout_ms * 1000;
     s->metrics = metrics;
     s->reporter = reporter;
     pthread_mutex_init(&s->lock, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&s->full, &attributes);
-    pthread_condattr_destroy(&attributes);
+    pthread_cond_init(&s->full, NULL);
     if (pthread_create(&s->thread, NULL, watch, s) != 0) {
-        abort();
+        abort_with("cannot start a thread");
     }
     return s;
 }
@@ -373,7 +364,7 @@ unsigned seats_assign(struct seats *s)
         seat++;
     }
     if (seat == s->n) {
-        abort(); /* CivetWeb never runs more workers than it was told */
+        abort_with("CivetWeb runs more workers than it was told");
     }
     s->seats[seat].assigned = true;
     pthread_mutex_unlock(&s->lock);

@@ -9,6 +9,7 @@
 #include "api/backend/ask.h"
 #include "api/auth/access.h"
 #include "api/codec/time.h"
+#include "statemachine/base/alloc.h"
 
 /* Slots are found by hash and simply overwritten: only keys that exist get in, so nobody can push
  * others out on purpose, and a lost slot costs one look-up. */
@@ -44,11 +45,8 @@ enum { SECOND_NS = 1000000000, READ_COST_NS = SECOND_NS / UNKNOWN_KEYS_PER_SECON
 struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
                                     const struct keyring *keyring)
 {
-    struct credentials *c = calloc(1, sizeof *c);
+    struct credentials *c = xcalloc(1, sizeof *c);
 
-    if (c == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     c->gate = gate;
     c->limiter = limiter;
     if (keyring != NULL) {

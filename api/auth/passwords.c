@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "api/throttle/turns.h"
+#include "statemachine/base/alloc.h"
 
 enum { AT_ONCE = 4 };
 
@@ -20,15 +21,12 @@ struct passwords {
 
 struct passwords *passwords_new(void)
 {
-    struct passwords *p = calloc(1, sizeof *p);
+    struct passwords *p = xcalloc(1, sizeof *p);
 
-    if (p == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     /* One that can't be read, or costs less, would tell by the time who does not exist. */
     if (crypto_pwhash_str_needs_rehash(dummy, crypto_pwhash_OPSLIMIT_INTERACTIVE,
                                        crypto_pwhash_MEMLIMIT_INTERACTIVE) != 0) {
-        abort();
+        abort_with("the dummy password hash does not have the cost of a real one");
     }
     turns_init(&p->turns, AT_ONCE);
     return p;

@@ -2,23 +2,15 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { SLACK_ROWS = 1024 }; /* keeps sorting rare when the limit is small */
-
-static void *allocate(size_t size)
-{
-    void *memory = malloc(size);
-
-    if (memory == NULL) {
-        abort(); /* as in bytes_reserve; the size is bounded by the page limit */
-    }
-    return memory;
-}
 
 void report_table_init(struct report_table *table, struct slice after, size_t limit)
 {
     *table =
         (struct report_table){.after = after, .limit = limit, .capacity = 2 * limit + SLACK_ROWS};
-    table->rows = allocate(table->capacity * sizeof(struct report_row *));
+    table->rows = xmalloc(table->capacity * sizeof(struct report_row *));
 }
 
 void report_table_init_spilling(struct report_table *table,
@@ -131,7 +123,7 @@ struct report_row *report_row_new(const struct slice keys[REPORT_KEYS], uint8_t 
     for (int k = 0; k < REPORT_KEYS; k++) {
         size += keys[k].len + 1;
     }
-    struct report_row *row = allocate(size);
+    struct report_row *row = xmalloc(size);
     size_t len = 0;
 
     for (int k = 0; k < REPORT_KEYS; k++) {

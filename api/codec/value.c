@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/utf8.h"
 
 enum {
@@ -34,18 +35,6 @@ void tree_release(struct tree *t)
     tree_init(t);
 }
 
-/* Like struct bytes: without memory there is no going on, and a body's size bounds what it asks. */
-static void *take_memory(size_t size)
-{
-    void *memory = malloc(size);
-
-    if (memory == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory\" bytes=%zu\n", size);
-        abort();
-    }
-    return memory;
-}
-
 static void add_block(struct tree *t, size_t least)
 {
     size_t size = t->blocks == NULL ? BLOCK_MIN : t->blocks->size * 2;
@@ -53,7 +42,7 @@ static void add_block(struct tree *t, size_t least)
 
     size = size < BLOCK_MAX ? size : BLOCK_MAX;
     size = size < least ? least : size;
-    block = take_memory(sizeof *block + size);
+    block = xmalloc(sizeof *block + size);
     block->next = t->blocks;
     block->size = size;
     t->blocks = block;
@@ -297,7 +286,7 @@ static int compare_keys(const void *a, const void *b)
  */
 static bool large_has_twice(const struct value *map)
 {
-    const struct value **members = take_memory(map->n * sizeof *members);
+    const struct value **members = xmalloc(map->n * sizeof *members);
     const struct value *v;
     bool twice = false;
     size_t i = 0;

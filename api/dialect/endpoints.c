@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "api/request/submit.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/texts.h"
 
 struct endpoints {
@@ -15,11 +16,8 @@ struct endpoints {
 
 struct endpoints *endpoints_new(const struct dialect *const *dialects)
 {
-    struct endpoints *endpoints = calloc(1, sizeof *endpoints);
+    struct endpoints *endpoints = xcalloc(1, sizeof *endpoints);
 
-    if (endpoints == NULL) {
-        abort();
-    }
     endpoints->dialects = dialects;
     pthread_rwlock_init(&endpoints->lock, NULL);
     return endpoints;

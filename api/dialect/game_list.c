@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "consensus/submit.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/id.h"
 #include "statemachine/base/utf8.h"
 
@@ -156,12 +157,9 @@ static int compare_games(const void *left, const void *right)
 void game_list_finish(struct game_list *list)
 {
     struct cursor in = cursor_of(list->rendered.base, list->rendered.len);
-    struct listed_game *games = calloc(list->count + 1, sizeof *games);
+    struct listed_game *games = xcalloc(list->count + 1, sizeof *games);
     size_t unique = 0;
 
-    if (games == NULL) {
-        abort();
-    }
     for (size_t i = 0; i < list->count; i++) {
         frame_next(&in, &games[i].id);
         for (int form = 0; form < FORMS; form++) {

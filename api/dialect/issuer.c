@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/texts.h"
 
 static const char prefix[] = "fr-";
@@ -57,10 +58,7 @@ void offers_add(struct offers *offers, struct offer offer, const struct value *k
         return;
     }
     if (offers->count % OFFERS_STEP == 0) {
-        offers->items = realloc(offers->items, (offers->count + OFFERS_STEP) * sizeof offer);
-        if (offers->items == NULL) {
-            abort();
-        }
+        offers->items = xreallocarray(offers->items, offers->count + OFFERS_STEP, sizeof offer);
     }
     offer.bet.after_point = offers->scale;
     offers->items[offers->count++] = offer;

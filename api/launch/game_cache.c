@@ -11,6 +11,8 @@
 #include "api/dialect/launch_setup.h"
 #include "api/launch/game_fetch.h"
 #include "api/metrics/series.h"
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     RETRY_S = 30,          /* after a failed fetch */
@@ -48,18 +50,11 @@ struct game_caches {
 
 struct game_caches *game_caches_new(const struct api *api)
 {
-    struct game_caches *caches = calloc(1, sizeof *caches);
-    pthread_condattr_t attributes;
+    struct game_caches *caches = xcalloc(1, sizeof *caches);
 
-    if (caches == NULL) {
-        abort();
-    }
     caches->api = api;
     pthread_mutex_init(&caches->lock, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&caches->changed, &attributes);
-    pthread_condattr_destroy(&attributes);
+    pthread_cond_init(&caches->changed, NULL);
     return caches;
 }
 
@@ -110,13 +105,11 @@ void game_caches_free(struct game_caches *caches)
 /* Waits until the cache's fetch has ended, the node stops, or the time is up. Needs the lock. */
 static void await_fetch(struct game_cache *cache, unsigned ms)
 {
-    uint64_t until_us = time_steady_us() + UINT64_C(1000) * ms;
-    const struct timespec until = {(time_t)(until_us / 1000000), (long)(until_us % 1000000) * 1000};
-    int rc = 0;
+    const struct timespec until = monotonic_in_ms(ms);
 
     cache->n_waiting++;
-    while (cache->fetching && !cache->all->stopping && rc == 0) {
-        rc = pthread_cond_timedwait(&cache->all->changed, &cache->all->lock, &until);
+    while (cache->fetching && !cache->all->stopping &&
+           monotonic_wait(&cache->all->changed, &cache->all->lock, until)) {
     }
     cache->n_waiting--;
 }
@@ -233,10 +226,7 @@ static struct game_cache *cache_of(struct game_caches *caches, struct uplink *up
         return NULL;
     }
     if (cache == NULL) {
-        cache = malloc(sizeof *cache);
-        if (cache == NULL) {
-            abort();
-        }
+        cache = xmalloc(sizeof *cache);
         *cache = (struct game_cache){caches, caches->first, .uplink = uplink, .topic = *topic};
         caches->first = cache;
     }

@@ -9,6 +9,7 @@
 #include "api/dialect/launch_setup.h"
 #include "api/http/outbound.h"
 #include "api/metrics/series.h"
+#include "statemachine/base/alloc.h"
 
 enum { IDLE_MAX = 4, GRACE_US = 1000000, LOGIN_VALUES_MAX = 4096 };
 enum result { OK, FAILED, LIMITED, RESULTS };
@@ -64,11 +65,8 @@ struct uplinks {
 struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
                             struct resolver *resolver)
 {
-    struct uplinks *uplinks = calloc(1, sizeof *uplinks);
+    struct uplinks *uplinks = xcalloc(1, sizeof *uplinks);
 
-    if (uplinks == NULL) {
-        abort();
-    }
     uplinks->keyring = keyring;
     uplinks->ca_file = ca_file;
     uplinks->resolver = resolver;
@@ -122,10 +120,7 @@ struct uplink *uplink_of(struct uplinks *uplinks, const struct endpoint *endpoin
         uplink = uplink->next;
     }
     if (uplink == NULL) {
-        uplink = malloc(sizeof *uplink);
-        if (uplink == NULL) {
-            abort();
-        }
+        uplink = xmalloc(sizeof *uplink);
         *uplink = (struct uplink){uplinks, .next = uplinks->first};
         memcpy(uplink->name, endpoint->name, sizeof uplink->name);
         uplinks->first = uplink;

@@ -1,6 +1,7 @@
 #include "api/metrics/metrics.h"
 #include "api/metrics/metrics_private.h"
 #include "api/metrics/series.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/feature_level.h"
 
 #include <stdatomic.h>
@@ -29,11 +30,9 @@ struct metrics {
 
 struct metrics *metrics_new(int n_routes)
 {
-    struct metrics *m = calloc(1, sizeof *m + ((size_t)n_routes + 1) * sizeof(struct route_counts));
+    struct metrics *m =
+        xcalloc(1, sizeof *m + ((size_t)n_routes + 1) * sizeof(struct route_counts));
 
-    if (m == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     m->n_routes = n_routes;
     m->process_start_s = metrics_process_start_s();
     return m;

@@ -7,6 +7,7 @@
 
 #include "api/metrics/metrics_private.h"
 #include "api/metrics/series.h"
+#include "statemachine/base/alloc.h"
 
 enum result { OK, REJECTED, INVALID, DENIED, THROTTLED, FAILED, RESULTS };
 
@@ -29,11 +30,8 @@ struct principal_metrics {
 
 struct principal_metrics *principal_metrics_new(void)
 {
-    struct principal_metrics *m = calloc(1, sizeof *m);
+    struct principal_metrics *m = xcalloc(1, sizeof *m);
 
-    if (m == NULL) {
-        abort();
-    }
     pthread_mutex_init(&m->append_lock, NULL);
     return m;
 }

@@ -7,6 +7,7 @@
 #include "api/http/network.h"
 #include "api/metrics/principals.h"
 #include "consensus/submit.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/texts.h"
 
 enum { VALUE_BYTES_MAX = 200, FIELDS_BYTES_MAX = 2048, RESPONSE_RESERVE_BYTES = 256 };
@@ -35,19 +36,9 @@ struct refusal_log {
     struct row *rows[PRINCIPAL_METRICS_MAX];
 };
 
-static void *allocate(size_t size)
-{
-    void *memory = calloc(1, size);
-
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 struct refusal_log *refusal_log_new(void)
 {
-    struct refusal_log *log = allocate(sizeof *log);
+    struct refusal_log *log = xcalloc(1, sizeof *log);
 
     pthread_mutex_init(&log->lock, NULL);
     return log;
@@ -132,7 +123,7 @@ static struct row *row_of(struct refusal_log *log, struct slice principal)
     if (log->n_rows == PRINCIPAL_METRICS_MAX) {
         return NULL;
     }
-    struct row *row = log->rows[log->n_rows++] = allocate(sizeof *row);
+    struct row *row = log->rows[log->n_rows++] = xcalloc(1, sizeof *row);
 
     snprintf(row->principal, sizeof row->principal, "%.*s", (int)principal.len, principal.base);
     return row;
@@ -154,7 +145,7 @@ static struct entry *entry_of(struct row *row, enum refusal_class class, struct 
         oldest = (*slot)->order < (*oldest)->order ? slot : oldest;
     }
     free(*oldest);
-    *oldest = allocate(sizeof **oldest + facts.len);
+    *oldest = xcalloc(1, sizeof **oldest + facts.len);
     (*oldest)->len = facts.len;
     memcpy((*oldest)->facts, facts.base, facts.len);
     return *oldest;

@@ -6,6 +6,7 @@
 #include "api/codec/time.h"
 #include "api/shard/fence.h"
 #include "api/shard/health.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/split.h"
 
 enum {
@@ -49,11 +50,8 @@ struct links {
 
 struct links *links_new(struct reporter *reporter)
 {
-    struct links *links = calloc(1, sizeof *links);
+    struct links *links = xcalloc(1, sizeof *links);
 
-    if (links == NULL) {
-        abort();
-    }
     links->reporter = reporter;
     pthread_mutex_init(&links->lock, NULL);
     return links;

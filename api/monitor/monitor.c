@@ -13,6 +13,7 @@
 #include "api/monitor/secrets.h"
 #include "api/monitor/watch.h"
 #include "api/shard/fence.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/dialect/kept.h"
 
 enum {
@@ -197,11 +198,8 @@ static void *run_monitor(void *context)
 
 struct monitor *monitor_start(const struct api *api, const struct listeners *listeners)
 {
-    struct monitor *m = calloc(1, sizeof *m);
+    struct monitor *m = xcalloc(1, sizeof *m);
 
-    if (m == NULL) {
-        abort();
-    }
     m->api = api;
     m->follower.reporter = api->reporter;
     m->links = links_new(api->reporter);
@@ -209,7 +207,7 @@ struct monitor *monitor_start(const struct api *api, const struct listeners *lis
     self_report_init(&m->self, listeners, api->keyring);
     m->stop_fd = eventfd(0, EFD_CLOEXEC);
     if (m->stop_fd < 0 || pthread_create(&m->thread, NULL, run_monitor, m) != 0) {
-        abort();
+        abort_with("cannot start a thread, or open its file descriptor");
     }
     return m;
 }

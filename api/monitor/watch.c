@@ -8,6 +8,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/health.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     TICK_MS = 100,
@@ -101,17 +102,14 @@ static void *run_watch(void *context)
 
 struct watch *watch_start(struct shards *shards)
 {
-    struct watch *watch = calloc(1, sizeof *watch);
+    struct watch *watch = xcalloc(1, sizeof *watch);
 
-    if (watch == NULL) {
-        abort();
-    }
     watch->shards = shards;
     watch->stop_fd = eventfd(0, EFD_CLOEXEC);
     pthread_attr_init(&watch->probe_attributes);
     pthread_attr_setstacksize(&watch->probe_attributes, PROBE_STACK_BYTES);
     if (watch->stop_fd < 0 || pthread_create(&watch->thread, NULL, run_watch, watch) != 0) {
-        abort();
+        abort_with("cannot start a thread, or open its file descriptor");
     }
     return watch;
 }

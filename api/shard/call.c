@@ -4,6 +4,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/fence.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/generation.h"
 #include "statemachine/types/level.h"
 
@@ -340,14 +341,11 @@ static void *run_branch(void *context)
 uint64_t shards_fan_out(const struct shard_call *call, uint64_t set, shard_work_fn *work,
                         void *context)
 {
-    struct branch *branches = calloc((size_t)__builtin_popcountll(set) + 1, sizeof *branches);
+    struct branch *branches = xcalloc((size_t)__builtin_popcountll(set) + 1, sizeof *branches);
     struct branch *end = branches;
     pthread_attr_t attributes;
     uint64_t failed = 0;
 
-    if (branches == NULL) {
-        abort();
-    }
     pthread_attr_init(&attributes);
     pthread_attr_setstacksize(&attributes, FAN_OUT_STACK_BYTES);
     for (; set != 0; end++) {

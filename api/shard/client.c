@@ -9,6 +9,7 @@
 #include "api/codec/time.h"
 #include "api/shard/envelope.h"
 #include "api/shard/health.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/split.h"
 
 enum {
@@ -67,10 +68,10 @@ struct attempt {
 struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate,
                                   struct resolver *resolver)
 {
-    struct rpc_client *client = calloc(1, sizeof *client);
+    struct rpc_client *client = xcalloc(1, sizeof *client);
 
-    if (client == NULL || curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
-        abort();
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
+        abort_with("cannot initialize libcurl");
     }
     client->keys = keys;
     client->gate = gate;
@@ -280,14 +281,11 @@ static CURLcode perform(struct attempt *a)
 
 static struct connection *connection_new(const struct rpc_client *client, unsigned number)
 {
-    struct connection *connection = calloc(1, sizeof *connection);
-    CURL *curl = curl_easy_init();
-    CURLM *multi = curl_multi_init();
+    struct connection *connection = xcalloc(1, sizeof *connection);
+    CURL *curl = xcheck(curl_easy_init());
+    CURLM *multi = xcheck(curl_multi_init());
     struct gate_view view;
 
-    if (connection == NULL || curl == NULL || multi == NULL) {
-        abort();
-    }
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(curl, CURLOPT_PROXY, "");

@@ -4,6 +4,8 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { WAYS = 4, SETS = 1 << 19 };
 
 struct slot {
@@ -19,11 +21,8 @@ struct placement_cache {
 
 struct placement_cache *placement_cache_new(void)
 {
-    struct placement_cache *cache = calloc(1, sizeof *cache);
+    struct placement_cache *cache = xcalloc(1, sizeof *cache);
 
-    if (cache == NULL) {
-        abort();
-    }
     randombytes_buf(cache->key, sizeof cache->key);
     pthread_mutex_init(&cache->lock, NULL);
     return cache;

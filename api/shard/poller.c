@@ -11,6 +11,7 @@
 #include "api/shard/claims.h"
 #include "api/shard/handovers.h"
 #include "api/shard/kept.h"
+#include "statemachine/base/alloc.h"
 
 enum { POLL_INTERVAL_MS = 500, POLL_TIMEOUT_US = 2000000 };
 
@@ -111,14 +112,11 @@ static void *run_poller(void *context)
 
 struct shard_poller *shard_poller_start(struct shards *shards, struct reporter *reporter)
 {
-    struct shard_poller *poller = malloc(sizeof *poller);
+    struct shard_poller *poller = xmalloc(sizeof *poller);
 
-    if (poller == NULL) {
-        abort();
-    }
     *poller = (struct shard_poller){shards, reporter, .stop_fd = eventfd(0, EFD_CLOEXEC)};
     if (poller->stop_fd < 0 || pthread_create(&poller->thread, NULL, run_poller, poller) != 0) {
-        abort();
+        abort_with("cannot start a thread, or open its file descriptor");
     }
     return poller;
 }

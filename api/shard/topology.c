@@ -5,16 +5,14 @@
 
 #include "api/shard/fence.h"
 #include "api/shard/placement_cache.h"
+#include "statemachine/base/alloc.h"
 
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
                           const struct keyring *keyring, struct resolver *resolver,
                           unsigned workers)
 {
-    struct shards *shards = calloc(1, sizeof *shards);
+    struct shards *shards = xcalloc(1, sizeof *shards);
 
-    if (shards == NULL) {
-        abort();
-    }
     shards->gate = gate;
     shards->origins = origins;
     shards->workers = workers;

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "api/codec/time.h"
+#include "statemachine/base/alloc.h"
 
 struct entry {
     struct entry *next;
@@ -67,18 +68,15 @@ static void *run(void *context)
 
 struct delays *delays_new(unsigned max)
 {
-    struct delays *d = calloc(1, sizeof *d);
+    struct delays *d = xcalloc(1, sizeof *d);
 
-    if (d == NULL) {
-        abort();
-    }
     d->max = max;
     d->end = &d->first;
     d->stand_in = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     pthread_mutex_init(&d->lock, NULL);
     pthread_cond_init(&d->changed, NULL);
     if (d->stand_in < 0 || pthread_create(&d->thread, NULL, run, d) != 0) {
-        abort();
+        abort_with("cannot start a thread, or open its file descriptor");
     }
     return d;
 }

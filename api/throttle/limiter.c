@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { SHARDS = 64, SETS = 32, WAYS = 8 };
 
 static const int64_t SECOND = 1000000000;
@@ -26,12 +28,9 @@ struct limiter {
 
 struct limiter *limiter_new(void)
 {
-    struct limiter *l = calloc(1, sizeof *l);
+    struct limiter *l = xcalloc(1, sizeof *l);
     size_t i;
 
-    if (l == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     randombytes_buf(l->key, sizeof l->key);
     for (i = 0; i < SHARDS; i++) {
         pthread_mutex_init(&l->shards[i].lock, NULL);

@@ -3,6 +3,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 struct streams {
     unsigned most;
     atomic_uint under_way;
@@ -11,11 +13,8 @@ struct streams {
 
 struct streams *streams_new(unsigned most)
 {
-    struct streams *s = calloc(1, sizeof *s);
+    struct streams *s = xcalloc(1, sizeof *s);
 
-    if (s == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     s->most = most;
     return s;
 }

@@ -4,18 +4,15 @@
 
 #include <time.h>
 
+#include "consensus/os/monotonic.h"
+
 void under_way_init(struct under_way *u)
 {
-    pthread_condattr_t attributes;
-
     atomic_init(&u->requests, 0);
     atomic_init(&u->stopping, false);
     pthread_mutex_init(&u->lock, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&u->idle, &attributes);
-    pthread_cond_init(&u->rested, &attributes);
-    pthread_condattr_destroy(&attributes);
+    pthread_cond_init(&u->idle, NULL);
+    pthread_cond_init(&u->rested, NULL);
 }
 
 void under_way_release(struct under_way *u)
@@ -42,30 +39,22 @@ void under_way_leave(struct under_way *u)
 
 void under_way_rest(struct under_way *u, uint64_t us)
 {
-    struct timespec until;
+    const struct timespec until = monotonic_at_us(monotonic_us() + us);
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_nsec += (long)(us % 1000000) * 1000;
-    until.tv_sec += (time_t)(us / 1000000) + until.tv_nsec / 1000000000;
-    until.tv_nsec %= 1000000000;
     pthread_mutex_lock(&u->lock);
-    while (!atomic_load(&u->stopping) &&
-           pthread_cond_timedwait(&u->rested, &u->lock, &until) == 0) {
+    while (!atomic_load(&u->stopping) && monotonic_wait(&u->rested, &u->lock, until)) {
     }
     pthread_mutex_unlock(&u->lock);
 }
 
 void under_way_stop(struct under_way *u, unsigned max_s)
 {
-    struct timespec until;
+    const struct timespec until = monotonic_in_ms(UINT64_C(1000) * max_s);
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += max_s;
     pthread_mutex_lock(&u->lock);
     atomic_store(&u->stopping, true);
     pthread_cond_broadcast(&u->rested);
-    while (atomic_load(&u->requests) > 0 &&
-           pthread_cond_timedwait(&u->idle, &u->lock, &until) == 0) {
+    while (atomic_load(&u->requests) > 0 && monotonic_wait(&u->idle, &u->lock, until)) {
     }
     pthread_mutex_unlock(&u->lock);
 }

@@ -13,6 +13,7 @@
 #include "api/http/descriptors.h"
 #include "api/tls/https_private.h"
 #include "api/tls/https_tls.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     BACKLOG = 1024,
@@ -268,7 +269,7 @@ static int start_loop(struct https *h, struct fault *fault)
         (uv_async_init(&h->loop, &h->wake, on_wake) != 0 ||
          uv_timer_init(&h->loop, &h->tick) != 0 || uv_idle_init(&h->loop, &h->slice) != 0 ||
          uv_poll_init(&h->loop, &h->listener, h->listen_fd) != 0)) {
-        abort(); /* at start, with nothing to lose */
+        abort_with("cannot start the event loop of the TLS relay");
     }
     if (rv != 0) {
         return fault_set(fault,

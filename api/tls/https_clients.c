@@ -4,6 +4,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { PORTS = 1 << 16 };
 
 struct client {
@@ -19,11 +21,8 @@ struct https_clients {
 
 struct https_clients *https_clients_new(void)
 {
-    struct https_clients *c = calloc(1, sizeof *c);
+    struct https_clients *c = xcalloc(1, sizeof *c);
 
-    if (c == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     pthread_mutex_init(&c->lock, NULL);
     return c;
 }

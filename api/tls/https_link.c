@@ -10,6 +10,7 @@
 
 #include "api/tls/https_private.h"
 #include "api/tls/https_tls.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     PIECES = 4,       /* each way in one turn: then others have theirs */
@@ -34,10 +35,7 @@ static void enter(struct link *l, enum link_stage stage, uint64_t for_ms)
 
 static void rest_keep(struct link_rest *r, const char *data, size_t len)
 {
-    r->base = malloc(len);
-    if (r->base == NULL) {
-        abort();
-    }
+    r->base = xmalloc(len);
     memcpy(r->base, data, len);
     r->at = 0;
     r->len = len;
@@ -85,7 +83,7 @@ static void end_open(struct link *l, struct link_end *e, int fd)
 
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
     if (uv_poll_init(&l->https->loop, &e->poll, fd) != 0) {
-        abort(); /* a new socket can't be watched already */
+        abort_with("cannot watch a new socket");
     }
     e->poll.data = l;
     e->fd = fd;
@@ -497,11 +495,8 @@ static void link_turn(struct link *l, bool client, bool server)
 
 void link_begin(struct https *h, int fd, const struct sockaddr *from)
 {
-    struct link *l = calloc(1, sizeof *l);
+    struct link *l = xcalloc(1, sizeof *l);
 
-    if (l == NULL) {
-        abort();
-    }
     l->https = h;
     l->client.fd = l->server.fd = -1;
     address_of_socket(from, l->address);
@@ -512,7 +507,7 @@ void link_begin(struct https *h, int fd, const struct sockaddr *from)
         l->ssl = SSL_new(h->context);
         pthread_mutex_unlock(&h->lock);
         if (l->ssl == NULL || SSL_set_fd(l->ssl, fd) != 1) {
-            abort(); /* only memory can fail it */
+            abort_with("out of memory");
         }
         enter(l, LINK_SHAKING, h->options.handshake_timeout_ms);
     }

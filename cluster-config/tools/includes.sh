@@ -26,7 +26,7 @@ imports="
 statemachine/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet consensus/submit.h consensus/os/resolver.h
+api/                $wallet consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
 api/files/          statemachine/base/
 cluster-config/     $wallet api/files/ api/http/resolve.h
 cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/

@@ -117,6 +117,15 @@ while IFS= read -r line; do
 done < <(without_comments $(below '*.[ch]' $rooms) |
     grep -E '\<(strcpy|strcat|sprintf|vsprintf|gets)[[:space:]]*\(')
 
+# --- a program never aborts without a log line, and a timed wait is not built by hand.
+product=$(below '*.[ch]' ${rooms% jepsen} | grep -vx statemachine/base/alloc.c)
+while IFS= read -r line; do
+    found "$line: use xmalloc, xcheck or abort_with of statemachine/base/alloc.h"
+done < <(without_comments $product | grep -E '\<abort[[:space:]]*\(')
+while IFS= read -r line; do
+    found "$line: use monotonic_wait of consensus/os/monotonic.h"
+done < <(without_comments $product | grep -E '\<pthread_cond_timedwait\>')
+
 # --- no file-level mutable state in the rooms: `static` at the margin without const or (.
 while IFS= read -r line; do
     found "$line: mutable state at file level"

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/misstated.h"
 #include "statemachine/types/money.h"
 
@@ -44,18 +45,9 @@ struct ledger_verifier {
     struct fault *warning; /* NULL: a misstated record is an error */
 };
 
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fputs("out of memory while verifying\n", stderr);
-        abort();
-    }
-    return memory;
-}
-
 struct ledger_verifier *ledger_verifier_new(void)
 {
-    struct ledger_verifier *v = must(calloc(1, sizeof *v));
+    struct ledger_verifier *v = xcalloc(1, sizeof *v);
 
     bytes_init(&v->seen);
     bytes_init(&v->scratch);
@@ -116,11 +108,11 @@ static int compare_nodes(const void *a, const void *b)
 /* The node under `key`, made when it is new. */
 static struct node *node_of(struct ledger_verifier *v, const char *key, bool *made)
 {
-    struct node *fresh = must(calloc(1, sizeof *fresh + strlen(key) + 1));
+    struct node *fresh = xcalloc(1, sizeof *fresh + strlen(key) + 1);
     struct node **slot;
 
     memcpy(fresh->key, key, strlen(key) + 1);
-    slot = must(tsearch(fresh, &v->nodes, compare_nodes));
+    slot = xcheck(tsearch(fresh, &v->nodes, compare_nodes));
     *made = *slot == fresh;
     if (!*made) {
         free(fresh);
@@ -136,7 +128,7 @@ static void ids_key(struct slice principal, char key[static NODE_KEY_MAX])
 /* NULL if there is none. */
 static const struct node *find(const struct ledger_verifier *v, const char *key)
 {
-    struct node *wanted = must(calloc(1, sizeof *wanted + NODE_KEY_MAX));
+    struct node *wanted = xcalloc(1, sizeof *wanted + NODE_KEY_MAX);
     struct node *const *slot;
 
     snprintf(wanted->key, NODE_KEY_MAX, "%s", key);
@@ -177,7 +169,7 @@ static size_t total_of(struct ledger_verifier *v, const struct record *r)
         i++;
     }
     if (i == v->n_totals) {
-        v->totals = must(reallocarray(v->totals, i + 1, sizeof *t));
+        v->totals = xreallocarray(v->totals, i + 1, sizeof *t);
         t = &v->totals[v->n_totals++];
         memset(t, 0, sizeof *t);
         memcpy(t->currency, r->currency.base, r->currency.len);
@@ -466,7 +458,7 @@ static void add_to_sums(const void *place, VISIT which, void *context)
 
 static int check_sums(struct ledger_verifier *v, struct fault *fault)
 {
-    struct sums *all = must(calloc(v->n_totals + 1, sizeof *all));
+    struct sums *all = xcalloc(v->n_totals + 1, sizeof *all);
     int rc = 0;
 
     twalk_r(v->nodes, add_to_sums, all);

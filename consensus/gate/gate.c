@@ -16,6 +16,7 @@
 #include "consensus/gate/shares.h"
 #include "consensus/gate/ticket.h"
 #include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 struct gate {
     struct gate_options options;
@@ -55,13 +56,10 @@ enum { OUT_BYTES = 512 };
 
 struct ticket *ticket_new(enum ticket_kind kind)
 {
-    struct whole_ticket *whole = malloc(sizeof *whole);
+    struct whole_ticket *whole = xmalloc(sizeof *whole);
     struct ticket *t;
     struct ticket_private *p;
 
-    if (whole == NULL) {
-        abort(); /* a process that can't have 200 bytes is gone already */
-    }
     memset(whole, 0, sizeof *whole);
     t = &whole->ticket;
     p = &whole->private;
@@ -98,11 +96,8 @@ void ticket_release(struct ticket *t)
 
 struct gate *gate_new(const struct gate_options *options)
 {
-    struct gate *g = calloc(1, sizeof *g);
+    struct gate *g = xcalloc(1, sizeof *g);
 
-    if (g == NULL) {
-        abort();
-    }
     g->options = *options;
     g->last = &g->first;
     pthread_mutex_init(&g->lock, NULL);

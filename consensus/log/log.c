@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "consensus/os/disk_io.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 
 enum {
@@ -31,16 +32,12 @@ struct log_segment *log_newest(const struct log *log)
 
 struct log_segment *log_segment_add(struct log *log, uint64_t number, int handle)
 {
-    struct log_segment *s = calloc(1, sizeof *s);
+    struct log_segment *s = xcalloc(1, sizeof *s);
 
     pthread_mutex_lock(&log->lock);
     if (log->n_segments == log->cap_segments) {
         log->cap_segments = log->cap_segments == 0 ? 16 : log->cap_segments * 2;
-        log->segments = reallocarray(log->segments, log->cap_segments, sizeof log->segments[0]);
-    }
-    if (s == NULL || log->segments == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory\" segments=%zu\n", log->n_segments);
-        abort();
+        log->segments = xreallocarray(log->segments, log->cap_segments, sizeof log->segments[0]);
     }
     s->number = number;
     s->handle = handle;

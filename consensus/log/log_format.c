@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "consensus/os/disk_io.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 
 enum { SEGMENTS_MAX = 1 << 20 };
@@ -25,11 +26,7 @@ static void numbers_note(void *context, const char *name)
     numbers->others = numbers->others || number != 1;
     if (numbers->n == numbers->cap) {
         numbers->cap = numbers->cap == 0 ? 64 : numbers->cap * 2;
-        base = reallocarray(numbers->base, numbers->cap, sizeof base[0]);
-        if (base == NULL) {
-            fprintf(stderr, "level=fatal msg=\"out of memory\" segments=%zu\n", numbers->n);
-            abort();
-        }
+        base = xreallocarray(numbers->base, numbers->cap, sizeof base[0]);
         numbers->base = base;
     }
     numbers->base[numbers->n++] = number;

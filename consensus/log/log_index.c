@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "statemachine/base/alloc.h"
+
 void log_index_init(struct log_index *x)
 {
     *x = (struct log_index){NULL, 0, 0};
@@ -33,11 +35,7 @@ static void *grown(void *base, size_t n, size_t *cap, size_t item)
         return base;
     }
     *cap = *cap == 0 ? 8 : *cap * 2;
-    base = reallocarray(base, *cap, item);
-    if (base == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory\" items=%zu\n", *cap);
-        abort();
-    }
+    base = xreallocarray(base, *cap, item);
     return base;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "consensus/log/sealed.h"
+#include "statemachine/base/alloc.h"
 
 /* The frames: u8 ROOM_BIRTH, u64 the sender's birth, u64 the receiver's as the sender knows it (0:
  * not yet); and u8 ROOM_AGE, u64 how far the sender's data goes, u64 how far the receiver's went
@@ -100,14 +101,11 @@ static int read_body(struct births *b, const struct bytes *body, struct fault *f
 int births_open(struct births **births, struct disk *disk, struct transport transport,
                 uint64_t last, struct reporter *reporter, struct fault *fault)
 {
-    struct births *b = calloc(1, sizeof *b);
+    struct births *b = xcalloc(1, sizeof *b);
     struct bytes body;
     bool found;
     int rv;
 
-    if (b == NULL) {
-        abort();
-    }
     b->disk = disk;
     b->links = transport;
     b->reporter = reporter;

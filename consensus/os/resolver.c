@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* pthread_cond_clockwait, pthread_attr_setsigmask_np */
+#define _GNU_SOURCE /* pthread_attr_setsigmask_np */
 #include "consensus/os/resolver.h"
 
 #include <netdb.h>
@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     HOST_MAX = 254,
@@ -49,11 +50,8 @@ static uint64_t now_ms(void)
 
 struct resolver *resolver_new(uint32_t refresh_ms, struct reporter *reporter)
 {
-    struct resolver *r = calloc(1, sizeof *r);
+    struct resolver *r = xcalloc(1, sizeof *r);
 
-    if (r == NULL) {
-        abort();
-    }
     r->refresh_ms = refresh_ms;
     r->reporter = reporter;
     r->holders = 1;
@@ -232,14 +230,12 @@ enum resolver_result resolver_get(struct resolver *resolver, const char *host, u
     while ((name = find_or_add(resolver, host)) != NULL) {
         start_if_due(resolver, name);
         uint64_t until_ms = awaited_until_ms(name) < limit_ms ? awaited_until_ms(name) : limit_ms;
-        const struct timespec until = {(time_t)(until_ms / 1000),
-                                       (long)(until_ms % 1000) * 1000000};
 
         if (now_ms() >= until_ms) {
             result = result_of(name, found, fault);
             break;
         }
-        pthread_cond_clockwait(&resolver->ended, &resolver->lock, CLOCK_MONOTONIC, &until);
+        monotonic_wait(&resolver->ended, &resolver->lock, monotonic_at_us(until_ms * 1000));
     }
     pthread_mutex_unlock(&resolver->lock);
     if (name == NULL) {

@@ -18,17 +18,7 @@
 #include <string.h>
 
 #include "consensus/os/peer_address.h"
-
-void *peer_allocate(size_t size)
-{
-    void *memory = calloc(1, size);
-
-    if (memory == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory\" bytes=%zu\n", size);
-        abort();
-    }
-    return memory;
-}
+#include "statemachine/base/alloc.h"
 
 static const char *remedy_for(unsigned reason)
 {
@@ -362,7 +352,7 @@ static bool is_peer(void *context, uint64_t id)
 
 static struct peer_links *links_new(const struct peer_options *o)
 {
-    struct peer_links *links = peer_allocate(sizeof *links);
+    struct peer_links *links = xcalloc(1, sizeof *links);
     struct peer_options *kept = &links->options;
 
     *kept = *o;

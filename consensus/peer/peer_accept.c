@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "consensus/os/peer_address.h"
+#include "statemachine/base/alloc.h"
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -242,7 +243,7 @@ void peer_links_on_connection(uv_stream_t *listener, int status)
     if (links->n_unproven == PEER_UNPROVEN_MAX) {
         drop_oldest_unproven(links);
     }
-    in = peer_allocate(sizeof *in);
+    in = xcalloc(1, sizeof *in);
     in->links = links;
     in->tcp.data = in;
     in->deadline_ms = uv_now(links->options.loop) + links->options.handshake_timeout_ms;

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "consensus/os/peer_address.h"
+#include "statemachine/base/alloc.h"
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -276,7 +277,7 @@ void peer_link_dial(struct peer_link *link)
         link->redial_at_ms = uv_now(links->options.loop) + PEER_DNS_POLL_MS;
         return;
     }
-    struct peer_outbound *out = peer_allocate(sizeof *out);
+    struct peer_outbound *out = xcalloc(1, sizeof *out);
 
     uv_tcp_init(links->options.loop, &out->tcp);
     out->tcp.data = out;

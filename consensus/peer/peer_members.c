@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "statemachine/base/alloc.h"
+
 struct peer_link *peer_links_find(struct peer_links *links, uint64_t id)
 {
     struct peer_link *link;
@@ -17,12 +19,12 @@ static char *address_copy(const char *address)
 {
     size_t size = strlen(address) + 1;
 
-    return memcpy(peer_allocate(size), address, size);
+    return memcpy(xcalloc(1, size), address, size);
 }
 
 static void link_add(struct peer_links *links, uint64_t id, const char *address)
 {
-    struct peer_link *link = peer_allocate(sizeof *link);
+    struct peer_link *link = xcalloc(1, sizeof *link);
 
     link->links = links;
     link->id = id;

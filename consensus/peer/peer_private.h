@@ -137,7 +137,6 @@ bool peer_write_now(uv_tcp_t *tcp, struct tls_session *tls, const uint8_t *data,
  */
 int peer_shake_tls(uv_tcp_t *tcp, struct tls_session *tls, const char *data, size_t len,
                    struct fault *fault);
-void *peer_allocate(size_t size); /* zeroed; ends the process when memory is out */
 
 /* peer_members.c */
 struct peer_link *peer_links_find(struct peer_links *links, uint64_t id); /* NULL: no peer */

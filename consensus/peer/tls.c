@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/node_uri.h"
 #include "statemachine/base/private_file.h"
 
@@ -193,12 +194,9 @@ static bool configure(SSL_CTX *context)
 static int open_files(struct tls **tls, const struct tls_files *files, const char *cluster_id,
                       uint64_t node_id, bool at_any_time, struct fault *fault)
 {
-    struct tls *t = calloc(1, sizeof *t);
+    struct tls *t = xcalloc(1, sizeof *t);
 
     *tls = NULL;
-    if (t == NULL) {
-        abort();
-    }
     snprintf(t->cluster_id, sizeof t->cluster_id, "%s", cluster_id);
     t->context = SSL_CTX_new(TLS_method());
     if (t->context == NULL || !configure(t->context)) {
@@ -249,12 +247,11 @@ int64_t tls_end_s(const struct tls *tls)
 
 struct tls_session *tls_session_new(const struct tls *tls, bool dials)
 {
-    struct tls_session *s = calloc(1, sizeof *s);
+    struct tls_session *s = xcalloc(1, sizeof *s);
 
-    if (s == NULL || (s->ssl = SSL_new(tls->context)) == NULL ||
-        (s->in = BIO_new(BIO_s_mem())) == NULL || (s->out = BIO_new(BIO_s_mem())) == NULL) {
-        abort(); /* only memory can fail it */
-    }
+    s->ssl = xcheck(SSL_new(tls->context));
+    s->in = xcheck(BIO_new(BIO_s_mem()));
+    s->out = xcheck(BIO_new(BIO_s_mem()));
     BIO_set_mem_eof_return(s->in, -1); /* empty means: not yet */
     SSL_set_bio(s->ssl, s->in, s->out);
     memcpy(s->cluster_id, tls->cluster_id, sizeof s->cluster_id);

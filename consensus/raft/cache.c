@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 struct cache {
     struct cache_entry *ring; /* capacity is a power of two */
     size_t capacity;
@@ -13,11 +15,8 @@ struct cache {
 
 struct blob *blob_new(const void *data, size_t len)
 {
-    struct blob *b = malloc(sizeof *b + len);
+    struct blob *b = xmalloc(sizeof *b + len);
 
-    if (b == NULL) {
-        abort();
-    }
     b->references = 1;
     b->len = len;
     memcpy(b->data, data, len);
@@ -44,16 +43,10 @@ static struct cache_entry *slot(const struct cache *c, uint64_t index)
 
 struct cache *cache_new(uint64_t next, size_t bytes_max)
 {
-    struct cache *c = calloc(1, sizeof *c);
+    struct cache *c = xcalloc(1, sizeof *c);
 
-    if (c == NULL) {
-        abort();
-    }
     c->capacity = 256;
-    c->ring = calloc(c->capacity, sizeof *c->ring);
-    if (c->ring == NULL) {
-        abort();
-    }
+    c->ring = xcalloc(c->capacity, sizeof *c->ring);
     c->first = c->next = next;
     c->bytes_max = bytes_max;
     return c;
@@ -78,12 +71,9 @@ void cache_free(struct cache *c)
 static void grow(struct cache *c)
 {
     size_t capacity = c->capacity * 2;
-    struct cache_entry *ring = calloc(capacity, sizeof *ring);
+    struct cache_entry *ring = xcalloc(capacity, sizeof *ring);
     uint64_t i;
 
-    if (ring == NULL) {
-        abort();
-    }
     for (i = c->first; i < c->next; i++) {
         ring[i & (capacity - 1)] = *slot(c, i);
     }

@@ -7,14 +7,12 @@
 #include <sys/param.h>
 
 #include "consensus/raft/message.h"
+#include "statemachine/base/alloc.h"
 
 struct storage_write *driver_new_write(enum storage_kind kind)
 {
-    struct storage_write *w = calloc(1, sizeof *w);
+    struct storage_write *w = xcalloc(1, sizeof *w);
 
-    if (w == NULL) {
-        abort();
-    }
     w->kind = kind;
     bytes_init(&w->snapshot.configuration);
     bytes_init(&w->snapshot.manifest);
@@ -45,16 +43,13 @@ void driver_take_vote(struct driver *d)
 static int take_entries(struct driver *d, struct raft_update *update, struct fault *fault)
 {
     struct storage_write *w = driver_new_write(STORAGE_ENTRIES);
-    struct pending_entries *pending = calloc(1, sizeof *pending);
+    struct pending_entries *pending = xcalloc(1, sizeof *pending);
     uint64_t index = update->entries.index;
     unsigned n = update->entries.n;
     unsigned i;
 
-    w->entries = calloc(n, sizeof *w->entries);
-    if (pending == NULL || w->entries == NULL ||
-        (pending->blobs = calloc(n, sizeof *pending->blobs)) == NULL) {
-        abort();
-    }
+    w->entries = xcalloc(n, sizeof *w->entries);
+    pending->blobs = xcalloc(n, sizeof *pending->blobs);
     if (index <= cache_last(d->cache)) {
         cache_cut(d->cache, index);
     }
@@ -230,12 +225,9 @@ static void configure(struct driver *d)
 int driver_open(struct driver **driver, const struct driver_options *options, struct log *log,
                 uint64_t now_ms, struct fault *fault)
 {
-    struct driver *d = calloc(1, sizeof *d);
+    struct driver *d = xcalloc(1, sizeof *d);
 
     *driver = NULL;
-    if (d == NULL) {
-        abort();
-    }
     d->options = *options;
     snprintf(d->address, sizeof d->address, "%s", options->address);
     d->options.address = d->address;
@@ -247,7 +239,7 @@ int driver_open(struct driver **driver, const struct driver_options *options, st
     d->first_index = log_first_index(log);
     d->cache = cache_new(log_last_index(log) + 1, options->cache_bytes);
     if (raft_init(&d->raft, NULL, NULL, options->id, d->address) != 0) {
-        abort(); /* only memory can fail it */
+        abort_with("out of memory");
     }
     configure(d);
     if (driver_start(d, log, fault) != 0) {
@@ -466,10 +458,7 @@ int driver_propose(struct driver *d, uint64_t now_ms, enum log_entry_type type, 
     }
     entry.term = raft_current_term(&d->raft);
     entry.buf.len = data.len;
-    entry.buf.base = raft_malloc(data.len);
-    if (entry.buf.base == NULL) {
-        abort();
-    }
+    entry.buf.base = xcheck(raft_malloc(data.len));
     memcpy(entry.buf.base, data.base, data.len);
     entry.batch = entry.buf.base;
     event.submit.entries = &entry;

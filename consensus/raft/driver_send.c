@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "consensus/raft/message.h"
+#include "statemachine/base/alloc.h"
 
 /* An append entries frame is cut here; one entry always fits (LOG_ENTRY_MAX). */
 enum { APPEND_BYTES = 2 << 20 };
@@ -24,10 +25,7 @@ static void post(struct driver *d, uint64_t peer, const struct bytes *frame)
         return;
     }
     d->n_out++;
-    o = calloc(1, sizeof *o);
-    if (o == NULL) {
-        abort();
-    }
+    o = xcalloc(1, sizeof *o);
     o->peer = peer;
     o->need = d->vote_write;
     bytes_append(&o->frame, frame->base, frame->len);

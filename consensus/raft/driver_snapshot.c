@@ -2,10 +2,10 @@
  * states that came from another node. Never both at a time. */
 #include "consensus/raft/driver_private.h"
 
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "consensus/raft/message.h"
+#include "statemachine/base/alloc.h"
 
 /* The driver's part of a manifest: a magic of six bytes, u16 format, u64 the highest id that any
  * member had up to there. A manifest of before has only the state machine's part. */
@@ -73,7 +73,7 @@ static void encode_configuration(const struct raft_configuration *from, struct b
 
     bytes_clear(to);
     if (raft_configuration_encode(from, &buffer) != 0) {
-        abort(); /* only memory can fail it */
+        abort_with("out of memory");
     }
     bytes_append(to, buffer.base, buffer.len);
     raft_free(buffer.base);

@@ -1,9 +1,8 @@
 /* The core's beginning: what the log and its snapshot hold becomes one RAFT_START event. */
 #include "consensus/raft/driver_private.h"
 
-#include <stdlib.h>
-
 #include "consensus/raft/message.h"
+#include "statemachine/base/alloc.h"
 
 /* The log's entries for RAFT_START: the core wants terms, and payloads of configurations only. */
 struct start_entries {
@@ -24,10 +23,7 @@ static void collect_entry(void *context, const struct log_entry *e)
     }
     if (s->n == s->cap) {
         s->cap = s->cap == 0 ? 1024 : s->cap * 2;
-        s->entries = raft_realloc(s->entries, s->cap * sizeof *s->entries);
-        if (s->entries == NULL) {
-            abort();
-        }
+        s->entries = xcheck(raft_realloc(s->entries, s->cap * sizeof *s->entries));
     }
     to = &s->entries[s->n++];
     to->term = e->term;
@@ -35,11 +31,8 @@ static void collect_entry(void *context, const struct log_entry *e)
     to->buf.base = s->nothing;
     to->buf.len = 8;
     if (e->type == LOG_CHANGE) {
-        to->buf.base = raft_malloc(e->len);
+        to->buf.base = xcheck(raft_malloc(e->len));
         to->buf.len = e->len;
-        if (to->buf.base == NULL) {
-            abort();
-        }
         memcpy(to->buf.base, e->data, e->len);
         s->last_change = s->n;
     }
@@ -124,13 +117,10 @@ int driver_start(struct driver *d, struct log *log, struct fault *fault)
 {
     struct raft_event event = {.type = RAFT_START};
     struct raft_snapshot_metadata metadata;
-    struct start_entries s = {.nothing = raft_calloc(1, 8)};
+    struct start_entries s = {.nothing = xcheck(raft_calloc(1, 8))};
     int rv = -1;
 
     memset(&metadata, 0, sizeof metadata);
-    if (s.nothing == NULL) {
-        abort();
-    }
     if (log_walk(log, collect_entry, &s, fault) != 0 || note_changes(d, &s, fault) != 0) {
         goto out;
     }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "consensus/replica/entry.h"
+#include "statemachine/base/alloc.h"
 
 /* An entry always has room for one command, whatever group_bytes says. */
 enum { COMMAND_FRAME_MAX = LOG_ENTRY_MAX / 2 };
@@ -49,14 +50,11 @@ static void start_install(void *impl, uint64_t peer, uint64_t index, struct slic
 int replica_open(struct replica **replica, const struct replica_options *options, struct log *log,
                  struct fault *fault)
 {
-    struct replica *r = calloc(1, sizeof *r);
+    struct replica *r = xcalloc(1, sizeof *r);
     struct driver_options driver = options->driver;
     uint64_t last = log_last_index(log);
 
     *replica = NULL;
-    if (r == NULL) {
-        abort();
-    }
     if (last < log_snapshot(log)->index) {
         last = log_snapshot(log)->index;
     }

@@ -6,6 +6,7 @@
 
 #include "consensus/gate/shares.h"
 #include "consensus/replica/entry.h"
+#include "statemachine/base/alloc.h"
 
 void group_free(struct group *g)
 {
@@ -21,10 +22,7 @@ static void group_add(struct group *g, struct work *w)
     }
     if (g->n_parts == g->cap_parts) {
         g->cap_parts = g->cap_parts == 0 ? 16 : g->cap_parts * 2;
-        g->parts = realloc(g->parts, g->cap_parts * sizeof *g->parts);
-        if (g->parts == NULL) {
-            abort();
-        }
+        g->parts = xreallocarray(g->parts, g->cap_parts, sizeof *g->parts);
     }
     g->parts[g->n_parts++] = (struct group_part){w, 1};
 }
@@ -157,13 +155,10 @@ static int propose_group(struct replica *r, uint64_t *index, uint64_t *sent, str
 {
     const struct fsm *fsm = &r->options.fsm;
     struct entry_header header = {.has_check = true};
-    struct group *g = calloc(1, sizeof *g);
+    struct group *g = xcalloc(1, sizeof *g);
     uint32_t count;
 
     *index = 0;
-    if (g == NULL) {
-        abort();
-    }
     fsm->head(fsm->impl, header.check);
     entry_begin(&r->entry, &header);
     count = fill(r, g);

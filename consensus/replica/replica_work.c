@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { SWEEP_EVERY_MS = 100 };
 
 static void list_remove(struct work_list *list, struct work *w)
@@ -64,11 +66,8 @@ const char *work_name(const struct work *w)
 
 struct work *work_new(struct replica *r, enum ticket_kind kind)
 {
-    struct work *w = calloc(1, sizeof *w);
+    struct work *w = xcalloc(1, sizeof *w);
 
-    if (w == NULL) {
-        abort();
-    }
     w->kind = kind;
     w->place = WORK_WAITING;
     list_append(&r->places[WORK_WAITING], w);

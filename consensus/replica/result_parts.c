@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
+
 /* A peer's queue that has no space for another part still has some for Raft's messages. */
 enum { PART_BYTES = 4 << 20 };
 
@@ -34,11 +36,8 @@ static void frame_next_part(struct large_result *l)
 void result_parts_add(struct result_parts *queue, uint64_t peer, uint64_t request,
                       struct bytes *result, uint64_t deadline_ms)
 {
-    struct large_result *l = malloc(sizeof *l), **end = &queue->first;
+    struct large_result *l = xmalloc(sizeof *l), **end = &queue->first;
 
-    if (l == NULL) {
-        abort();
-    }
     *l = (struct large_result){
         .peer = peer, .request = request, .deadline_ms = deadline_ms, .data = *result};
     bytes_init(result);

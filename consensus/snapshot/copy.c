@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 uint64_t copy_now_ms(void)
 {
     return uv_hrtime() / 1000000;
@@ -15,11 +17,8 @@ bool copy_quiet(const struct copy *c, uint64_t moved_ms)
 
 struct copy *copy_new(const struct copy_options *options)
 {
-    struct copy *c = calloc(1, sizeof *c);
+    struct copy *c = xcalloc(1, sizeof *c);
 
-    if (c == NULL) {
-        abort();
-    }
     c->options = *options;
     c->options.quiet_ms = options->quiet_ms == 0 ? COPY_QUIET_MS : options->quiet_ms;
     snprintf(c->path, sizeof c->path, "%s/%s", options->folder, options->file);

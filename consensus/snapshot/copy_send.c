@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "consensus/os/background.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 
 enum { CATCH_UP_US = 10000 };
@@ -231,10 +232,7 @@ void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_s
     s->write_rv = 0;
     s->moved_ms = s->began_ms = copy_now_ms();
     s->total = c->options.state_bytes(c->options.context);
-    s->chunk = malloc(COPY_CHUNK);
-    if (s->chunk == NULL) {
-        abort();
-    }
+    s->chunk = xmalloc(COPY_CHUNK);
     copy_sum_begin(&s->sum, sum);
     uv_pipe_init(c->options.loop, &s->pipe, 0);
     uv_pipe_open(&s->pipe, fds[0]);

@@ -8,6 +8,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "statemachine/base/alloc.h"
+
 enum {
     /* The log writer, its watch, the checkpointer, the cache loader and libuv's four. */
     EARLY_THREADS = 8,
@@ -51,14 +53,11 @@ static void wait_until_released(const struct probe *probe)
 /* How many more threads can run at once, up to `wanted`. */
 static unsigned threads_available(unsigned wanted)
 {
-    struct probe *probes = calloc(wanted, sizeof *probes);
+    struct probe *probes = xcalloc(wanted, sizeof *probes);
     pthread_rwlock_t barrier = PTHREAD_RWLOCK_INITIALIZER;
     pthread_attr_t worker;
     unsigned started;
 
-    if (probes == NULL) {
-        abort();
-    }
     pthread_attr_init(&worker);
     pthread_attr_setstacksize(&worker, WORKER_STACK_BYTES);
     pthread_rwlock_wrlock(&barrier);

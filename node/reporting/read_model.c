@@ -8,6 +8,7 @@
 #include "node/reporting/read_model_private.h"
 #include "node/reporting/rows.h"
 #include "node/reporting/rows_players.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/fold.h"
 
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
@@ -88,11 +89,8 @@ static enum reports_result open_snapshot(void *impl, uint64_t *seq, unsigned tim
     if (result != REPORTS_OK) {
         return result;
     }
-    struct report_snapshot *snapshot = malloc(sizeof *snapshot);
+    struct report_snapshot *snapshot = xmalloc(sizeof *snapshot);
 
-    if (snapshot == NULL) {
-        abort();
-    }
     *snapshot =
         (struct report_snapshot){model, .db = database_open(model->directory, DATABASE_READ)};
     if (database_position(snapshot->db)->seq < *seq) {
@@ -247,12 +245,8 @@ static struct reports_status read_status(void *impl)
 
 struct read_model *read_model_start(const struct read_model_options *options)
 {
-    struct read_model *model = calloc(1, sizeof *model);
-    pthread_condattr_t monotonic;
+    struct read_model *model = xcalloc(1, sizeof *model);
 
-    if (model == NULL) {
-        abort();
-    }
     snprintf(model->directory, sizeof model->directory, "%s", options->directory);
     model->reporter = options->reporter;
     model->pressure = options->pressure;
@@ -281,12 +275,9 @@ struct read_model *read_model_start(const struct read_model_options *options)
     read_model_observe(model, options->machine);
     pthread_mutex_init(&model->lock, NULL);
     pthread_mutex_init(&model->api_lock, NULL);
-    pthread_condattr_init(&monotonic);
-    pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-    pthread_cond_init(&model->changed, &monotonic);
-    pthread_condattr_destroy(&monotonic);
+    pthread_cond_init(&model->changed, NULL);
     if (pthread_create(&model->thread, NULL, follower_run, model) != 0) {
-        abort();
+        abort_with("cannot start a thread");
     }
     return model;
 }

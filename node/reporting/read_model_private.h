@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <time.h>
 
+#include "consensus/os/monotonic.h"
 #include "node/reporting/feed_source.h"
 #include "node/reporting/read_model.h"
 
@@ -44,10 +45,7 @@ int read_model_download(struct read_model *model, const char *directory, struct 
 /* With the lock held: waits for a change. False once the deadline (time_steady_us) has passed. */
 static inline bool read_model_wait(struct read_model *model, uint64_t deadline_us)
 {
-    const struct timespec deadline = {(time_t)(deadline_us / 1000000),
-                                      (long)(deadline_us % 1000000 * 1000)};
-
-    return pthread_cond_timedwait(&model->changed, &model->lock, &deadline) == 0;
+    return monotonic_wait(&model->changed, &model->lock, monotonic_at_us(deadline_us));
 }
 
 static inline void read_model_unlock_changed(struct read_model *model)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
 
 enum { PENDING_MAX = 1 << 18, SLOTS = 2 * PENDING_MAX, EVENTS_MAX = 1 << 16 };
@@ -52,11 +53,8 @@ struct rollup {
 
 struct rollup *rollup_new(struct database *db)
 {
-    struct rollup *rollup = calloc(1, sizeof *rollup);
+    struct rollup *rollup = xcalloc(1, sizeof *rollup);
 
-    if (rollup == NULL) {
-        abort();
-    }
     huge_advise(rollup->slots, sizeof rollup->slots);
     huge_advise(rollup->arena, sizeof rollup->arena);
     rollup->db = db;

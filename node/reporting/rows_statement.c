@@ -9,6 +9,7 @@
 #include "api/codec/time.h"
 #include "node/reporting/rows.h"
 #include "node/reporting/statement_lines.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/types/query.h"
 
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
@@ -258,10 +259,7 @@ int rows_of_statement(struct database *db, struct feed_source *source,
     int rc = rows_of_totals(db, source, query, &ends, fault);
 
     report_table_finish(&ends);
-    s.wallets = calloc(ends.n_rows + 1, sizeof *s.wallets);
-    if (s.wallets == NULL) {
-        abort();
-    }
+    s.wallets = xcalloc(ends.n_rows + 1, sizeof *s.wallets);
     for (size_t i = 0; i < ends.n_rows; i++) {
         const struct report_row *row = ends.rows[i];
 

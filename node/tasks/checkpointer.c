@@ -8,6 +8,8 @@
 #include <uv.h>
 
 #include "consensus/os/background.h"
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 
 enum {
@@ -38,16 +40,15 @@ struct checkpointer {
 static void pause_fold(struct checkpointer *c, uint64_t rest_ms)
 {
     struct timespec now, until;
-    uint64_t wait_ms, end_ms;
+    uint64_t wait_ms;
 
     clock_gettime(CLOCK_REALTIME, &now);
     wait_ms = rest_ms + checkpointer_turn_ms(c->node_id, FOLD_CYCLE_MS,
                                              rest_ms + (uint64_t)now.tv_sec * 1000 +
                                                  (uint64_t)now.tv_nsec / 1000000);
-    end_ms = uv_hrtime() / 1000000 + wait_ms + 1; /* both clocks are cut to milliseconds */
-    until = (struct timespec){(time_t)(end_ms / 1000), (long)(end_ms % 1000 * 1000000)};
+    until = monotonic_in_ms(wait_ms + 1); /* the real time above is cut to milliseconds */
     pthread_mutex_lock(&c->lock);
-    while (!c->hurried && pthread_cond_timedwait(&c->changed, &c->lock, &until) == 0) {
+    while (!c->hurried && monotonic_wait(&c->changed, &c->lock, until)) {
     }
     pthread_mutex_unlock(&c->lock);
 }
@@ -135,23 +136,16 @@ static void *run(void *argument)
 struct checkpointer *checkpointer_new(uint64_t node_id, const struct pressure *pressure,
                                       void (*wake)(void *context), void *context)
 {
-    struct checkpointer *c = calloc(1, sizeof *c);
-    pthread_condattr_t clock;
+    struct checkpointer *c = xcalloc(1, sizeof *c);
 
-    if (c == NULL) {
-        abort();
-    }
     c->node_id = node_id;
     c->pressure = pressure;
     c->wake = wake;
     c->context = context;
     pthread_mutex_init(&c->lock, NULL);
-    pthread_condattr_init(&clock);
-    pthread_condattr_setclock(&clock, CLOCK_MONOTONIC); /* uv_hrtime's */
-    pthread_cond_init(&c->changed, &clock);
-    pthread_condattr_destroy(&clock);
+    pthread_cond_init(&c->changed, NULL);
     if (pthread_create(&c->thread, NULL, run, c) != 0) {
-        abort(); /* at start: no thread to be had */
+        abort_with("cannot start a thread");
     }
     return c;
 }

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 /* On its worker's stack, and listed while that waits. */
 struct inquiry {
@@ -28,19 +29,12 @@ struct inquiries {
 
 struct inquiries *inquiries_new(const struct inquiries_options *options)
 {
-    struct inquiries *all = calloc(1, sizeof *all);
-    pthread_condattr_t attributes;
+    struct inquiries *all = xcalloc(1, sizeof *all);
 
-    if (all == NULL) {
-        abort();
-    }
     all->options = *options;
     all->number = options->first_number;
     pthread_mutex_init(&all->lock, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&all->changed, &attributes);
-    pthread_condattr_destroy(&attributes);
+    pthread_cond_init(&all->changed, NULL);
     return all;
 }
 
@@ -55,8 +49,7 @@ static void ask(void *impl, struct slice question, struct member_reply *replies,
                 unsigned timeout_ms)
 {
     struct inquiries *all = impl;
-    uint64_t until_us = monotonic_us() + UINT64_C(1000) * timeout_ms;
-    const struct timespec until = {(time_t)(until_us / 1000000), (long)(until_us % 1000000) * 1000};
+    const struct timespec until = monotonic_in_ms(timeout_ms);
 
     pthread_mutex_lock(&all->lock);
     struct inquiry own = {all->number++, question, replies, n, n, .next = all->first};
@@ -65,7 +58,7 @@ static void ask(void *impl, struct slice question, struct member_reply *replies,
     all->first = &own;
     atomic_store(&all->has_unsent, true);
     all->options.wake(all->options.context);
-    while (own.awaited > 0 && pthread_cond_timedwait(&all->changed, &all->lock, &until) == 0) {
+    while (own.awaited > 0 && monotonic_wait(&all->changed, &all->lock, until)) {
     }
     while (*link != &own) {
         link = &(*link)->next;

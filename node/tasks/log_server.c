@@ -9,6 +9,7 @@
 #include "node/os/clocks.h"
 #include "node/tasks/archive_progress.h"
 #include "node/tasks/log_retention.h"
+#include "statemachine/base/alloc.h"
 
 static_assert((int)LOG_ENTRY_MAX <= (int)LOG_PAGE_PAYLOAD_MAX, "every entry fits into a page");
 
@@ -36,11 +37,8 @@ static uint64_t age_ms(uint64_t unix_ms)
 
 struct log_server *log_server_new(const struct log_server_options *options)
 {
-    struct log_server *s = calloc(1, sizeof *s);
+    struct log_server *s = xcalloc(1, sizeof *s);
 
-    if (s == NULL) {
-        abort();
-    }
     s->options = *options;
     time_mark_load(&s->backup, options->data_dir, "last-backup");
     archive_progress_init(&s->archive, options->log, options->data_dir);

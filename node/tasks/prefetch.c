@@ -11,6 +11,7 @@
 #include <sys/resource.h>
 
 #include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     THREADS = 8,       /* so many reads at once: what a disk does in the time of one */
@@ -58,11 +59,8 @@ static long waits_of_thread(void)
 
 struct prefetch *prefetch_new(long (*waits)(void))
 {
-    struct prefetch *p = calloc(1, sizeof *p);
+    struct prefetch *p = xcalloc(1, sizeof *p);
 
-    if (p == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     p->waits = waits != NULL ? waits : waits_of_thread;
     sem_init(&p->come, 0, 0);
     return p;
@@ -92,11 +90,9 @@ static void give_back(struct look *look)
  * can't use its old pages again before. */
 static void await(struct prefetch *p, struct look *look)
 {
-    struct timespec until;
+    const struct timespec until = monotonic_in_ms(UINT64_C(1000) * IDLE_S);
     int rc;
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += IDLE_S;
     do {
         rc = look->view != NULL ? sem_clockwait(&p->come, CLOCK_MONOTONIC, &until)
                                 : sem_wait(&p->come);

@@ -5,25 +5,21 @@
 #include <sys/socket.h>
 #include <time.h>
 
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
+
 enum { CHECKPOINT_WAIT_S = 60 };
 
 struct node_vault *vault_new(const struct vault_options *options)
 {
-    struct node_vault *v = calloc(1, sizeof *v);
-    pthread_condattr_t attributes;
+    struct node_vault *v = xcalloc(1, sizeof *v);
 
-    if (v == NULL) {
-        abort(); /* at start, with nothing to lose */
-    }
     v->options = *options;
     v->fd = -1;
     v->options.patience_ms = options->patience_ms == 0 ? VAULT_PATIENCE_MS : options->patience_ms;
     v->options.beat_ms = options->beat_ms == 0 ? VAULT_BEAT_MS : options->beat_ms;
     pthread_mutex_init(&v->lock, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&v->changed, &attributes);
-    pthread_condattr_destroy(&attributes);
+    pthread_cond_init(&v->changed, NULL);
     return v;
 }
 
@@ -176,11 +172,9 @@ bool vault_asked_to_leave(struct node_vault *v)
 enum vault_result vault_have_checkpoint(struct node_vault *v, bool *outdated, struct fault *fault)
 {
     enum vault_result result = VAULT_OK;
-    struct timespec until;
+    const struct timespec until = monotonic_in_ms(UINT64_C(1000) * CHECKPOINT_WAIT_S);
     uint64_t wish;
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += CHECKPOINT_WAIT_S;
     pthread_mutex_lock(&v->lock);
     wish = ++v->wished;
     pthread_mutex_unlock(&v->lock);
@@ -189,7 +183,7 @@ enum vault_result vault_have_checkpoint(struct node_vault *v, bool *outdated, st
     while (result == VAULT_OK && v->granted < wish && !v->space.checkpoints_blocked) {
         if (v->closing) {
             result = VAULT_AWAY;
-        } else if (pthread_cond_timedwait(&v->changed, &v->lock, &until) == ETIMEDOUT) {
+        } else if (!monotonic_wait(&v->changed, &v->lock, until)) {
             fault_set(fault, "no checkpoint was written within %d s", CHECKPOINT_WAIT_S);
             result = VAULT_BROKEN;
         }

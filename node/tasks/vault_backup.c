@@ -8,6 +8,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
+
 enum { TRIES = 50, PIPE_BYTES = 1 << 20, EMPTY_BYTES = 4096 };
 
 static void *write_copy(void *argument)
@@ -204,10 +207,7 @@ enum vault_result vault_begin_backup(void *impl, struct vault_backup **backup, s
     if (result != VAULT_OK) {
         return result;
     }
-    b = calloc(1, sizeof *b);
-    if (b == NULL) {
-        abort(); /* as bytes_reserve does: what is small and can't be had */
-    }
+    b = xcalloc(1, sizeof *b);
     b->vault = v;
     b->machine = machine;
     b->fds[0] = b->fds[1] = -1;
@@ -261,20 +261,13 @@ static int end_copy(struct vault_backup *b, struct fault *fault)
 static bool scrub_has_ended(struct vault_backup *b)
 {
     struct node_vault *v = b->vault;
-    struct timespec until;
+    const struct timespec until = monotonic_in_ms(v->options.beat_ms);
     bool ended;
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += v->options.beat_ms / 1000;
-    until.tv_nsec += v->options.beat_ms % 1000 * 1000000L;
-    if (until.tv_nsec >= 1000000000L) {
-        until.tv_sec++;
-        until.tv_nsec -= 1000000000L;
-    }
     pthread_mutex_lock(&v->lock);
     do {
         ended = !b->scrub.busy || errand_done(&b->scrub);
-    } while (!ended && pthread_cond_timedwait(&v->changed, &v->lock, &until) != ETIMEDOUT);
+    } while (!ended && monotonic_wait(&v->changed, &v->lock, until));
     pthread_mutex_unlock(&v->lock);
     return ended;
 }

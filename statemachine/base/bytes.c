@@ -1,7 +1,8 @@
 #include "statemachine/base/bytes.h"
 
-#include <stdio.h>
 #include <stdlib.h>
+
+#include "statemachine/base/alloc.h"
 
 void bytes_init(struct bytes *b)
 {
@@ -18,12 +19,9 @@ void bytes_reserve(struct bytes *b, size_t extra)
 {
     size_t need;
     size_t cap = b->cap == 0 ? 256 : b->cap;
-    uint8_t *base;
 
     if (__builtin_add_overflow(b->len, extra, &need) || need > SIZE_MAX / 4) {
-        fprintf(stderr, "level=fatal msg=\"a buffer of %zu bytes can't grow by %zu\"\n", b->len,
-                extra);
-        abort();
+        abort_with("out of memory: a buffer would exceed the address space");
     }
     if (need <= b->cap) {
         return;
@@ -31,12 +29,7 @@ void bytes_reserve(struct bytes *b, size_t extra)
     while (cap < need) {
         cap *= 2;
     }
-    base = realloc(b->base, cap);
-    if (base == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory\" bytes=%zu\n", cap);
-        abort();
-    }
-    b->base = base;
+    b->base = xreallocarray(b->base, cap, 1);
     b->cap = cap;
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/state_dialect.h"
 
@@ -198,10 +199,7 @@ int feed_window_load(struct feed_window *w, const struct state *s, const struct 
     struct changes *rounds = changes_new();
     int rc = 0;
 
-    w->slots = calloc(n, sizeof *w->slots);
-    if (w->slots == NULL) {
-        abort();
-    }
+    w->slots = xcalloc(n, sizeof *w->slots);
     while (rc == 0 && w->n_slots < n && feed_scan_proceeds(scan)) {
         rc = add_slot(w, rounds, fault);
     }

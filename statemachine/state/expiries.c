@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/state/index.h"
 #include "statemachine/store/scan.h"
 
@@ -60,10 +61,7 @@ static void insert(struct expiries *e, struct hold_expiry *found, size_t n)
     size_t old = e->n;
 
     e->n += n;
-    e->list = reallocarray(e->list, e->n + 1, sizeof *e->list);
-    if (e->list == NULL) {
-        abort();
-    }
+    e->list = xreallocarray(e->list, e->n + 1, sizeof *e->list);
     qsort(found, n, sizeof *found, compare);
     while (n > 0) {
         struct hold_expiry *last = &e->list[old + n - 1];

@@ -1,8 +1,8 @@
 #include "statemachine/state/state_private.h"
 
 #include <assert.h>
-#include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/scan.h"
 
 int state_damaged(struct fault *fault, const char *what, struct slice name)
@@ -47,10 +47,7 @@ static void currency_insert(struct state *s, size_t place, const struct currency
 {
     if (s->n_currencies == s->room_currencies) {
         s->room_currencies = s->room_currencies == 0 ? 16 : 2 * s->room_currencies;
-        s->currencies = realloc(s->currencies, s->room_currencies * sizeof *s->currencies);
-        if (s->currencies == NULL) {
-            abort();
-        }
+        s->currencies = xreallocarray(s->currencies, s->room_currencies, sizeof *s->currencies);
     }
     memmove(&s->currencies[place + 1], &s->currencies[place],
             (s->n_currencies - place) * sizeof *s->currencies);

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { INSERTION_MAX = 24, BUCKETS = 256, PREFETCH_AHEAD = 8 };
 
 struct item {
@@ -115,11 +117,8 @@ void change_sort(struct change *const *entries, size_t n, struct store_write *ou
         }
         return;
     }
-    struct item *items = malloc(2 * n * sizeof *items);
+    struct item *items = xmalloc(2 * n * sizeof *items);
 
-    if (items == NULL) {
-        abort();
-    }
     for (size_t i = 0; i < n; i++) {
         items[i] = (struct item){0, entries[i]};
     }

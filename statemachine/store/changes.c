@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
 #include "statemachine/store/change_sort.h"
 
@@ -49,20 +50,11 @@ struct changes {
     size_t block_used;
 };
 
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory for the set of changes\"\n");
-        abort();
-    }
-    return memory;
-}
-
 /* Touched at once: calloc's pages would first be mapped for the look-up that finds them empty, and
  * then again for the write. */
 static struct slot *new_slots(size_t n)
 {
-    struct slot *slots = must(huge_alloc(n * sizeof *slots));
+    struct slot *slots = xcheck(huge_alloc(n * sizeof *slots));
 
     memset(slots, 0, n * sizeof *slots);
     return slots;
@@ -70,7 +62,7 @@ static struct slot *new_slots(size_t n)
 
 struct changes *changes_new(void)
 {
-    struct changes *s = must(calloc(1, sizeof *s));
+    struct changes *s = xcalloc(1, sizeof *s);
 
     s->n_slots = SLOTS_FIRST;
     s->slots = new_slots(s->n_slots);
@@ -130,7 +122,7 @@ static struct block *new_block(const struct changes *s, size_t len)
 {
     size_t bytes = MAX(sizeof(struct block) + len,
                        s->size < SMALL_BLOCK_BYTES ? SMALL_BLOCK_BYTES : LARGE_BLOCK_BYTES);
-    struct block *b = must(huge_alloc(bytes));
+    struct block *b = xcheck(huge_alloc(bytes));
 
     b->size = bytes - sizeof *b;
     return b;
@@ -284,7 +276,7 @@ static void list_add(struct list *l, struct change *c)
 {
     if (l->n == l->room) {
         l->room = l->room == 0 ? 1024 : 2 * l->room;
-        l->items = must(realloc(l->items, l->room * sizeof(struct change *)));
+        l->items = xreallocarray(l->items, l->room, sizeof(struct change *));
     }
     l->items[l->n++] = c;
 }
@@ -394,7 +386,7 @@ struct store_write *changes_sorted(const struct changes *s, size_t *n)
     if (s->count == 0) {
         return NULL;
     }
-    at = all = must(malloc(s->count * sizeof *all));
+    at = all = xmalloc(s->count * sizeof *all);
     for (t = 0; t < TABLE_COUNT; t++) {
         change_sort(s->lists[t].items, s->lists[t].n, at);
         at += s->lists[t].n;

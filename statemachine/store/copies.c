@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
+
 /* The first is small enough for malloc's fastest path, and holds what most commands read. */
 enum { FIRST_CHUNK_BYTES = 1000, CHUNK_BYTES = 32 << 10 };
 
@@ -18,11 +20,8 @@ struct slice copies_add(struct copies *c, struct slice bytes)
     }
     if (bytes.len > c->room - c->used) {
         size_t room = MAX(bytes.len, c->newest == NULL ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
-        struct copies_chunk *chunk = malloc(sizeof *chunk + room);
+        struct copies_chunk *chunk = xmalloc(sizeof *chunk + room);
 
-        if (chunk == NULL) {
-            abort();
-        }
         chunk->older = c->newest;
         *c = (struct copies){chunk, 0, room};
     }

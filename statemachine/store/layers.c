@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
+
 enum { CARRIED_AT_LEAST = 64 }; /* with each entry: some 30 us */
 enum { CARRY_GROUP = 32 };
 
@@ -17,12 +19,9 @@ int layers_open(struct layers *l, struct store store,
     for (unsigned i = 0; i < DRAFTS_MAX; i++) {
         l->drafts[i] = changes_new();
     }
-    l->memos = calloc((size_t)2 * TABLE_COUNT, sizeof *l->memos);
-    l->copies = calloc(1, sizeof *l->copies);
-    l->slow = calloc(1, sizeof *l->slow);
-    if (l->memos == NULL || l->copies == NULL || l->slow == NULL) {
-        abort(); /* as everywhere: no state can be vouched for without memory */
-    }
+    l->memos = xcalloc((size_t)2 * TABLE_COUNT, sizeof *l->memos);
+    l->copies = xcalloc(1, sizeof *l->copies);
+    l->slow = xcalloc(1, sizeof *l->slow);
     seen_init(&l->seen, &store, filter_bytes);
     if (resident_bytes > 0 && store.commit != NULL) {
         l->resident = resident_new(resident_bytes);

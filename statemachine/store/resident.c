@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
 
 enum {
@@ -39,24 +40,15 @@ struct resident {
     uint64_t misses;
 };
 
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory for players and balances\"\n");
-        abort();
-    }
-    return memory;
-}
-
 struct resident *resident_new(size_t bytes)
 {
-    struct resident *r = must(calloc(1, sizeof *r));
+    struct resident *r = xcalloc(1, sizeof *r);
 
     assert(bytes >= RESIDENT_LEAST && bytes / UNIT <= UINT32_MAX);
     r->n_lines = bytes / SHARE / (WAYS * sizeof *r->places);
-    r->places = must(calloc(r->n_lines, WAYS * sizeof *r->places));
+    r->places = xcalloc(r->n_lines, WAYS * sizeof *r->places);
     r->size = (bytes - bytes / SHARE) / UNIT * UNIT;
-    r->ring = must(malloc(r->size));
+    r->ring = xmalloc(r->size);
     huge_advise(r->ring, r->size);
     r->head = r->tail = UNIT;
     return r;

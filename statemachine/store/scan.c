@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 static int compare_changes(const void *a, const void *b)
 {
     struct change *const *x = a, *const *y = b;
@@ -20,10 +22,7 @@ static void sort_list(struct scan *scan, int i, const struct changes *set,
     if (total == 0) {
         return;
     }
-    scan->lists[i] = malloc(total * sizeof(struct change *));
-    if (scan->lists[i] == NULL) {
-        abort();
-    }
+    scan->lists[i] = xmalloc(total * sizeof(struct change *));
     for (size_t at = 0; at < total; at++) {
         if (filter.keeps == NULL || filter.keeps(filter.context, change_key(list[at]))) {
             scan->lists[i][scan->n[i]++] = list[at];
@@ -123,11 +122,8 @@ static void part_list(struct scan *scan, int i, const struct changes *set, struc
 {
     size_t total, at, n = 0;
     struct change *const *list = changes_of(set, scan->table, &total);
-    struct change **heap = malloc(most * sizeof *heap);
+    struct change **heap = xmalloc(most * sizeof *heap);
 
-    if (heap == NULL) {
-        abort();
-    }
     for (at = 0; at < total; at++) {
         if (!begins_with(change_key(list[at]), scan->prefix) ||
             key_compare(change_key(list[at]), after) <= 0) {

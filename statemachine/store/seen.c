@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
 #include "statemachine/base/memory_limit.h"
 #include "statemachine/store/seen_list.h"
@@ -126,8 +127,7 @@ static void begin_first(struct seen *s, const struct store *store, size_t bytes,
 
     s->most_lines = memory_limit_bytes() / share / SEEN_LINE_BYTES;
     if (!seen_resize(s, MIN(n_lines, s->most_lines))) {
-        fprintf(stderr, "level=fatal msg=\"out of memory for the filter of known ids\"\n");
-        abort();
+        abort_with("out of memory for the filter of known ids");
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/crc64.h"
 #include "statemachine/store/seen.h"
 
@@ -46,12 +47,9 @@ static void add_records(struct seen_list *l, const uint8_t *hash_key, struct sto
                         size_t *n)
 {
     size_t records = (l->hashes.len + RECORD_BYTES - 1) / RECORD_BYTES, i;
-    struct store_write *all = realloc(*writes, (*n + 1 + records) * sizeof *all);
+    struct store_write *all = xreallocarray(*writes, *n + 1 + records, sizeof *all);
     size_t to = *n;
 
-    if (all == NULL) {
-        abort(); /* as in bytes.h */
-    }
     while (to > 0 && all[to - 1].table > TABLE_SEEN) {
         to--;
     }

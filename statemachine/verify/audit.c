@@ -13,6 +13,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
 
 enum {
@@ -94,10 +95,7 @@ static int report_totals(const struct audit *a, struct fault *fault)
     struct audit_report *r = a->watch.report;
     size_t i;
 
-    r->totals = calloc(a->n_sums + 1, sizeof *r->totals);
-    if (r->totals == NULL) {
-        abort();
-    }
+    r->totals = xcalloc(a->n_sums + 1, sizeof *r->totals);
     for (i = 0; i < a->n_sums; i++) {
         const struct audit_sums *s = &a->sums[i];
         struct audit_total *t = &r->totals[r->n_totals++];
@@ -171,11 +169,8 @@ static int audit_all(struct state *s, struct audit_report *report, struct fault 
         .by_lookup = report->by_lookup,
     };
 
-    a.bets = calloc(a.n_bets, sizeof *a.bets);
-    a.marks = calloc(a.marks_bytes, 1);
-    if (a.bets == NULL || a.marks == NULL) {
-        abort();
-    }
+    a.bets = xcalloc(a.n_bets, sizeof *a.bets);
+    a.marks = xcalloc(a.marks_bytes, 1);
     huge_advise(a.bets, a.n_bets * sizeof *a.bets);
     int rc = audit_index_begin(&a, fault);
 

@@ -2,8 +2,7 @@
  * ledger says. */
 #include "statemachine/verify/audit_private.h"
 
-#include <stdlib.h>
-
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/scan.h"
 
 /* Rows that wait for the filter's cache lines. */
@@ -96,10 +95,7 @@ static struct audit_sums *sums_of(struct audit *a, struct slice currency)
             return &a->sums[i];
         }
     }
-    sums = reallocarray(a->sums, a->n_sums + 1, sizeof *sums);
-    if (sums == NULL) {
-        abort(); /* as in bytes_reserve: an audit half done is none */
-    }
+    sums = xreallocarray(a->sums, a->n_sums + 1, sizeof *sums);
     a->sums = sums;
     sums = &sums[a->n_sums++];
     *sums = (struct audit_sums){.of = {0}};

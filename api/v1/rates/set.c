@@ -7,6 +7,7 @@
 #include "api/codec/time.h"
 #include "api/request/fields.h"
 #include "api/v1/rates/rates.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/zone.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -283,11 +284,8 @@ static int set_rates(struct exchange *x, struct rates_request *r)
 
 int handle_rates_set(struct exchange *x)
 {
-    struct rates_request *r = calloc(1, sizeof *r);
+    struct rates_request *r = xcalloc(1, sizeof *r);
 
-    if (r == NULL) {
-        abort();
-    }
     int rc = set_rates(x, r);
 
     rate_list_release(&r->stored);

@@ -14,6 +14,7 @@
 #include "api/v1/handlers.h"
 #include "api/v1/reports/output.h"
 #include "api/v1/xlsx.h"
+#include "statemachine/base/alloc.h"
 
 enum { SEND_BYTES = 128 << 10 };
 
@@ -249,11 +250,8 @@ static int respond(struct exchange *x, struct job *job)
 
 int handle_report(struct exchange *x)
 {
-    struct job *job = calloc(1, sizeof *job);
+    struct job *job = xcalloc(1, sizeof *job);
 
-    if (job == NULL) {
-        abort();
-    }
     x->context = job;
     x->release = free_job;
     job->run = (struct report_run){

@@ -5,6 +5,7 @@
 
 #include "cluster-config/config/config.h"
 #include "cluster-config/ctl/client/ctl_view.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/divergence.h"
 
 enum { DIGEST_MS_MAX = 24 * 3600 * 1000, ATTEMPTS = 3 };
@@ -172,13 +173,10 @@ static int show_comparison(const struct ctl *ctl, const struct comparison *c)
 
 int ctl_verify_replicas(struct ctl *ctl)
 {
-    struct comparison *c = calloc(1, sizeof *c);
+    struct comparison *c = xcalloc(1, sizeof *c);
     bool again = true;
     int rc = CTL_OK;
 
-    if (c == NULL) {
-        abort();
-    }
     for (unsigned attempt = 1; again; attempt++) {
         rc = find_members(ctl, c);
         const struct member_call *failed = rc == CTL_OK ? ask_members(c) : NULL;

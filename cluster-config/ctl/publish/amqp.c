@@ -26,6 +26,7 @@
 
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/publish/sink.h"
+#include "statemachine/base/alloc.h"
 
 enum { CHANNEL = 1, URL_MAX = 1024, EXCHANGE_MAX = 255, BLOCKED_WAIT_S = 1 };
 
@@ -441,11 +442,8 @@ static int set_up(struct broker *b, const struct ctl *ctl)
 
 struct sink *sink_amqp(const struct ctl *ctl)
 {
-    struct broker *b = calloc(1, sizeof *b);
+    struct broker *b = xcalloc(1, sizeof *b);
 
-    if (b == NULL) {
-        abort();
-    }
     b->sink = (struct sink){deliver, close_broker, PAGE_EVENTS_MAX};
     b->batch_max = 1;
     if (set_up(b, ctl) != CTL_OK) {

@@ -1,7 +1,8 @@
 #include "cluster-config/ctl/publish/page.h"
 
-#include <stdlib.h>
 #include <yajl/yajl_parse.h>
+
+#include "statemachine/base/alloc.h"
 
 /* How many objects and arrays enclose a member. */
 enum { DEPTH_PAGE = 1, DEPTH_EVENT = 3 };
@@ -140,10 +141,7 @@ bool event_page_parse(struct slice text, struct event_page *page)
     page->n = 0;
     page->next[0] = '\0';
     page->more = false;
-    p.yajl = yajl_alloc(&callbacks, NULL, &p);
-    if (p.yajl == NULL) {
-        abort();
-    }
+    p.yajl = xcheck(yajl_alloc(&callbacks, NULL, &p));
     bool valid = text.len > 0 &&
                  yajl_parse(p.yajl, (const unsigned char *)text.base, text.len) == yajl_status_ok &&
                  yajl_complete_parse(p.yajl) == yajl_status_ok && p.has_events &&

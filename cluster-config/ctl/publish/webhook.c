@@ -9,6 +9,7 @@
 #include "cluster-config/ctl/client/client.h"
 #include "cluster-config/ctl/publish/sink.h"
 #include "cluster-config/ctl/publish/webhook_secret.h"
+#include "statemachine/base/alloc.h"
 
 enum { PAGE_EVENTS = 100, LINE_MAX_BYTES = 128, RETRY_AFTER_MAX_S = 86400 };
 
@@ -29,10 +30,7 @@ static size_t discard(const char *data, size_t size, size_t n, void *context)
 
 static void add_header(struct curl_slist **headers, const char *line)
 {
-    *headers = curl_slist_append(*headers, line);
-    if (*headers == NULL) {
-        abort();
-    }
+    *headers = xcheck(curl_slist_append(*headers, line));
 }
 
 static struct curl_slist *make_headers(struct webhook *h, const struct page_event *event)
@@ -168,11 +166,8 @@ static int set_up(struct webhook *h, const struct ctl *ctl)
 
 struct sink *sink_webhook(const struct ctl *ctl)
 {
-    struct webhook *h = calloc(1, sizeof *h);
+    struct webhook *h = xcalloc(1, sizeof *h);
 
-    if (h == NULL) {
-        abort();
-    }
     h->sink = (struct sink){deliver, close_webhook, PAGE_EVENTS};
     if (set_up(h, ctl) != CTL_OK) {
         close_webhook(&h->sink);

@@ -10,6 +10,7 @@
 
 #include "node/reporting/database/checksum_vfs.h"
 #include "node/reporting/database/sql.h"
+#include "statemachine/base/alloc.h"
 
 enum { STATEMENTS_MAX = 48, BUSY_TIMEOUT_MS = 1000 };
 
@@ -303,12 +304,9 @@ struct database *database_open(const char *directory, enum database_mode mode)
     /* Readers also open for writing, because unix-excl ignores read-only connections. */
     int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE |
                 (mode == DATABASE_WRITE ? SQLITE_OPEN_CREATE : 0);
-    struct database *db = calloc(1, sizeof *db);
+    struct database *db = xcalloc(1, sizeof *db);
     char path[PATH_MAX];
 
-    if (db == NULL) {
-        abort();
-    }
     if (!succeeded(db, checksum_vfs_register(&db->vfs)) ||
         !succeeded(db, sqlite3_open_v2(file_path(directory, "", path), &db->connection, flags,
                                        db->vfs.name))) {

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/lmdb/lmdb_page.h"
 
 int free_pages_count(struct free_pages *f, MDB_env *env)
@@ -65,11 +66,8 @@ static int grow(struct free_pages *f, MDB_env *env)
     const size_t needs = f->n / 8 + 1;
 
     if (needs > had) {
-        uint8_t *bits = realloc(f->bits, needs);
+        uint8_t *bits = xreallocarray(f->bits, needs, 1);
 
-        if (bits == NULL) {
-            abort(); /* a byte for 32 KiB */
-        }
         memset(bits + had, 0, needs - had);
         f->bits = bits;
     }

@@ -4,6 +4,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/crc32c.h"
 
 /* A megabyte: with 16 runs of 27,000 keys each, one of a hundred look-ups in a run is in vain. */
@@ -46,11 +47,9 @@ static void free_list(struct news *list)
 
 struct store_hints *store_hints_new(void)
 {
-    struct store_hints *h = calloc(1, sizeof *h);
+    struct store_hints *h = xcalloc(1, sizeof *h);
 
-    if (h == NULL || (h->lines = aligned_alloc(LINE * 2, sizeof *h->lines * LINES)) == NULL) {
-        abort(); /* as everywhere: no state can be vouched for without memory */
-    }
+    h->lines = xcheck(aligned_alloc(LINE * 2, sizeof *h->lines * LINES));
     memset((void *)h->lines, 0, sizeof *h->lines * LINES);
     pthread_mutex_init(&h->lock, NULL);
     return h;
@@ -75,12 +74,9 @@ static uint32_t hash_of(struct slice key)
 void store_hints_write(struct store_hints *h, unsigned slot, uint64_t number,
                        const struct store_write *writes, size_t n)
 {
-    struct news *news = malloc(sizeof *news + n * sizeof *news->hashes);
+    struct news *news = xmalloc(sizeof *news + n * sizeof *news->hashes);
     size_t i;
 
-    if (news == NULL) {
-        abort();
-    }
     *news = (struct news){.next = h->writing, .number = number, .slot = slot, .n = n};
     for (i = 0; i < n; i++) {
         news->hashes[i] = hash_of(writes[i].key);

@@ -20,6 +20,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/lmdb/lmdb_page.h"
 
 enum { PIECE_BYTES = 256 << 10, AHEAD_BYTES = 16 << 20, HEAD_PAGES = 2, ALIGNED_BYTES = 4096 };
@@ -79,7 +80,7 @@ int store_lmdb_open_direct(int fd, size_t page_bytes)
 
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     int direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
-    char *page = aligned_alloc(ALIGNED_BYTES, PIECE_BYTES);
+    char *page = xcheck(aligned_alloc(ALIGNED_BYTES, PIECE_BYTES));
 
     if (direct >= 0 &&
         (page == NULL || read_at(direct, page, page_bytes, (off_t)page_bytes) == EINVAL)) {
@@ -140,10 +141,7 @@ static int find_lists(struct copying *c, const uint8_t *map)
     MDB_val key, list;
     int rc = mdb_cursor_open(c->view, FREE_TABLE, &cursor);
 
-    c->lists = calloc(c->free.n / 8 + 1, 1);
-    if (c->lists == NULL) {
-        abort();
-    }
+    c->lists = xcalloc(c->free.n / 8 + 1, 1);
     while (rc == 0 && (rc = mdb_cursor_get(cursor, &key, &list, MDB_NEXT)) == 0) {
         const size_t at = (size_t)((const uint8_t *)list.mv_data - map), page = at / c->page_bytes;
 
@@ -215,12 +213,9 @@ int store_lmdb_copy(void *impl, int fd, struct fault *fault)
     struct store_lmdb *s = impl;
     struct copying c = {.env = s->env,
                         .page_bytes = s->page_bytes,
-                        .piece = aligned_alloc(ALIGNED_BYTES, PIECE_BYTES)};
+                        .piece = xcheck(aligned_alloc(ALIGNED_BYTES, PIECE_BYTES))};
     int rc;
 
-    if (c.piece == NULL) {
-        abort();
-    }
     rc = begin(&c);
     rc = rc == 0 ? free_pages_move(&c.free, NULL, c.view) : rc;
     rc = rc == 0 ? find_lists(&c, s->map) : rc;

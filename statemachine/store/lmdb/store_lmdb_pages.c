@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/changes.h"
 
 enum {
@@ -66,19 +67,13 @@ int lmdb_pages_begin(struct lmdb_pages *p, int fd, size_t page_bytes, uint64_t n
     }
     p->there = (uint64_t)at.st_size / page_bytes;
     p->there = p->there < n ? p->there : n;
-    p->branches = allocate((DEPTH_MOST + 1) * page_bytes);
-    if (p->branches == NULL) {
-        abort();
-    }
+    p->branches = xcheck(allocate((DEPTH_MOST + 1) * page_bytes));
     return 0;
 }
 
 void lmdb_pages_track(struct lmdb_pages *p)
 {
-    p->seen = calloc(p->n / 8 + 1, 1);
-    if (p->seen == NULL) {
-        abort(); /* a byte for 32 KiB */
-    }
+    p->seen = xcalloc(p->n / 8 + 1, 1);
 }
 
 void lmdb_pages_end(struct lmdb_pages *p)

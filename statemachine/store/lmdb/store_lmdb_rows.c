@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
 
@@ -14,16 +15,6 @@ enum {
     RUN_BLOCK_ROOM = PAGE_ROOM / 8 - RECORD_OVERHEAD,
 };
 
-static void *allocate(size_t bytes)
-{
-    void *memory = calloc(1, bytes);
-
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 int store_rows_open(const struct store_lmdb *s, enum store_table table, uint64_t run, MDB_val key,
                     MDB_val stored, struct store_rows *rows, struct fault *fault)
 {
@@ -35,7 +26,7 @@ int store_rows_open(const struct store_lmdb *s, enum store_table table, uint64_t
         return rc;
     }
     if (rows->block == NULL) {
-        rows->block = allocate(sizeof *rows->block);
+        rows->block = xcalloc(1, sizeof *rows->block);
     }
     block_open(rows->block, rows->value);
     return store_rows_next(s, table, rows, fault);
@@ -85,7 +76,7 @@ int store_out_open(struct store_out *out, const struct store_lmdb *s, MDB_txn *t
 {
     *out = (struct store_out){.table = table, .run = run};
     if (s->packs && store_table_is(table, STORE_PACKED)) {
-        out->block = allocate(sizeof *out->block);
+        out->block = xcalloc(1, sizeof *out->block);
         begin_block(out);
     }
     int rc = store_guard_begin(&out->guard, s, table, dbi, run);

@@ -15,6 +15,7 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_hints.h"
 
@@ -79,10 +80,7 @@ void store_runs_init(struct store_lmdb *s)
     s->run_least = RUN_LEAST_KEYS;
     s->spare_pages = STORE_SPARE_PAGES;
     for (i = 0; i < RUN_TABLES; i++) {
-        s->runs[i] = calloc(1, sizeof *s->runs[i]);
-        if (s->runs[i] == NULL) {
-            abort();
-        }
+        s->runs[i] = xcalloc(1, sizeof *s->runs[i]);
     }
 }
 

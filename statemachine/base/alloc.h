@@ -1,0 +1,40 @@
+/* Allocation that does not fail, and the one way to abort.
+ *
+ * A replica that skipped a step for want of memory would differ from the others, so these
+ * functions log the cause and abort instead of returning NULL. Use plain malloc where the caller
+ * can refuse the request instead. The caller owns the memory and releases it with free. Any thread
+ * may call these functions. */
+#ifndef FLORIN_ALLOC_H
+#define FLORIN_ALLOC_H
+
+#include <stdlib.h>
+
+/* Writes `level=fatal msg="MESSAGE"` to standard error without allocating, and aborts. */
+_Noreturn void abort_with(const char *message) __attribute__((cold));
+
+/* Returns `memory`, the result of any allocator, such as a library's. Aborts if it is NULL. */
+static inline void *xcheck(void *memory)
+{
+    if (memory == NULL) {
+        abort_with("out of memory");
+    }
+    return memory;
+}
+
+static inline void *xmalloc(size_t size)
+{
+    return xcheck(malloc(size));
+}
+
+static inline void *xcalloc(size_t n, size_t size)
+{
+    return xcheck(calloc(n, size));
+}
+
+/* Resizes `memory`, which may be NULL, to `n` items. Neither `n` nor `size` is 0. */
+static inline void *xreallocarray(void *memory, size_t n, size_t size)
+{
+    return xcheck(reallocarray(memory, n, size));
+}
+
+#endif
