@@ -4944,12 +4944,14 @@ components:
         period: {type: string, enum: [day, week, month]}
     PendingLimit:
       type: object
+      required: [amount, effective_at]
       properties:
         amount: {type: string, nullable: true}
         effective_at: {$ref: "#/components/schemas/Time"}
         needs_confirmation: {type: boolean, description: "It applies only when it is requested again, from `effective_at` on."}
     Limit:
       type: object
+      required: [kind, period, currency, amount, used]
       properties:
         kind: {type: string, enum: [deposit, stake, loss, net_deposit]}
         period: {type: string, enum: [day, week, month]}
@@ -5607,6 +5609,7 @@ components:
         shards: {$ref: "#/components/schemas/ShardsApplied"}
     Member:
       type: object
+      required: [id, address, role, connected, version]
       properties:
         id: {type: integer, format: int64}
         address: {type: string}
@@ -5636,6 +5639,7 @@ components:
         removed: {type: boolean}
     Copy:
       type: object
+      required: [direction, peer, percent]
       description: A snapshot transfer in progress.
       properties:
         direction: {type: string, enum: [fetching, sending]}
@@ -5655,6 +5659,7 @@ components:
         message: {type: integer, format: int64}
     Cluster:
       type: object
+      required: [node, leader, term, commit_index, applied_index, checkpoint_index, applied_seq, started_at, members, disk, store, feature_level, clock_skew_ms, clock_step_pending, highest_member_id, change_under_way, copies]
       properties:
         node: {type: integer, format: int64}
         state: {type: string}

@@ -16,6 +16,9 @@ $(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.j
 # `make check` builds this first, so its two halves do not both try.
 tests: $(CLIENT)
 
+# The console takes its types from the client's schema.ts, which this build generates.
+lint: $(CLIENT)
+
 client: $(CLIENT) ## pack the TypeScript client into build/florin-client-VERSION.tgz
 	@mkdir -p $(BUILD)
 	@cd $(CLIENT_DIR) && echo $(BUILD)/$$(npm pack --silent --ignore-scripts --pack-destination $(abspath $(BUILD)))

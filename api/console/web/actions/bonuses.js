@@ -62,7 +62,7 @@ export async function furtherTerms(...spinFields) {
 export function termsOf(values) {
   const { spend, counts, on_withdrawal, gateway, deposit } = values;
   if (!gateway !== !deposit) throw new Error('Give both the gateway and the ID of the deposit.');
-  return {
+  return /** @type {BonusTerms} */ ({
     wagering: Number(values.wagering),
     expires_s: Number(values.days) * DAY_S,
     spend,
@@ -74,7 +74,7 @@ export function termsOf(values) {
     ...(values.campaign && { campaign: values.campaign }),
     ...(values.provider && { late_spins: values.late_spins }),
     ...(deposit && { deposit: { gateway, id: deposit } }),
-  };
+  });
 }
 
 /**

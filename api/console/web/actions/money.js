@@ -89,7 +89,7 @@ const entryFacts = ({ id, player, amount, currency, bonus_amount: part = '0' }) 
 const owner = ({ provider, player }) => ({ provider, player });
 
 /** @param {Entry} entry */
-export const nounOf = ({ type }) => ({ adjust: 'adjustment', settle: 'win' })[type] ?? type;
+export const nounOf = ({ type }) => (type === 'adjust' ? 'adjustment' : type === 'settle' ? 'win' : type);
 
 /** @param {Entry} win */
 const releaseEffect = (win) => (isZero(win.bonus_amount) ? 'The player can then stake or withdraw this amount.'

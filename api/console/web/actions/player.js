@@ -143,7 +143,7 @@ export async function setLimit(player, usedCurrencies) {
     ],
     prepare({ kind, period, currency, amount, operator, reason }) {
       const setter = operator ? 'operator' : undefined;
-      asked = { kind, period, currency, amount: parseAmount(amount), set_by: setter };
+      asked = /** @type {Limit} */ ({ kind, period, currency, amount: parseAmount(amount), set_by: setter });
       return update(player, { limits: [asked], reason },
         [limitName(asked), formatMoney(asked.amount, currency)]);
     },

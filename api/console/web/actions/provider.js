@@ -187,7 +187,7 @@ function changedPolicies(principal, values, currencies) {
 export async function editPolicies(principal) {
   const currencies = await currencyCodes();
   const listInput = (/** @type {'currencies' | 'ip_allow'} */ name) =>
-    input(name, { value: principal[name].join(', '), placeholder: 'Any' });
+    input(name, { value: principal[name]?.join(', '), placeholder: 'Any' });
   const rate = {
     type: 'number',
     min: 0,

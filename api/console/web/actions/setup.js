@@ -1,6 +1,6 @@
 // Creates currencies, rule sets and game weights. They need an operator, and can never be changed.
 /** @import {Child} from '../lib/dom.js' */
-/** @import {GameWeights, Params, RuleSet} from '../lib/types.js' */
+/** @import {GameWeights, Limit, Params, RuleSet} from '../lib/types.js' */
 import { editableAmount, parseAmount } from '../lib/amount.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
@@ -69,7 +69,7 @@ const ruleSetOf = (values) => ({
   ...(values.return_wait && { return_wait_s: Math.round(Number(values.return_wait) * HOUR_S) }),
   ...(values.max_wagering && { max_wagering: Number(values.max_wagering) }),
   default_limits: rowsOf(values).map(({ kind, period, currency, amount }) =>
-    ({ kind, period, currency, amount: parseAmount(amount) })),
+    /** @type {Limit} */ ({ kind, period, currency, amount: parseAmount(amount) })),
 });
 
 /** @param {Partial<RuleSet>} [model] Its terms fill the form. */

@@ -48,7 +48,7 @@ export const exceedsAllowance = (hold) =>
  */
 export function approvalWarning(amount, currency, countsTwice) {
   const left = allowanceLeft(amount, currency, countsTwice);
-  if (left === undefined) return undefined;
+  if (!left) return undefined;
   return toUnits(left) < 0n
     ? 'Your confirmation of the payout will need a colleague’s approval. ' +
       'Find an approver before you pay.'

@@ -88,7 +88,8 @@ function explanation(approval) {
     rejected: 'This request was rejected. No money moved.',
     expired: 'This request waited too long, or a restore ended it. No money moved.',
     failed: `This request could not be applied, and no money moved. ${causeText(code)}`,
-  }[status] ?? 'The same operation was booked in another way. This request moved no money.');
+    superseded: 'The same operation was booked in another way. This request moved no money.',
+  }[status]);
 }
 
 /** @param {Approval} approval */

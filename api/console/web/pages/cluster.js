@@ -111,7 +111,7 @@ const render = (cluster) => [
 const shardTable = (shards) =>
   card('Shards', table(shards, [
     { title: 'Shard', cell: ({ id }) => h('a', { href: href('cluster', { shard: id }) }, id) },
-    { title: 'Status', cell: ({ status }) => badge(status) },
+    { title: 'Status', cell: ({ status }) => status && badge(status) },
     { title: 'Endpoints', cell: ({ endpoints }) => endpoints.join(', '), class: 'wrap' },
     { title: 'Weight', cell: ({ weight }) => weight, class: 'num' },
     { title: 'Ledger entries', cell: ({ seq }) => seq != null && formatCount(seq), class: 'num' },

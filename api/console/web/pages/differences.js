@@ -134,7 +134,7 @@ export const differenceTable = (result, rows, differences = rows) => table(rows,
  * @param {string | undefined} kind
  */
 export function kindSwitcher({ summary }, kind) {
-  const kinds = Object.keys(MEANINGS).filter((name) => summary[name] > 0);
+  const kinds = Object.keys(MEANINGS).filter((name) => Reflect.get(summary, name) > 0);
   return switcher('kind', [['', 'All kinds'], ...labelled(kinds)], kind);
 }
 
@@ -144,7 +144,7 @@ export function kindSwitcher({ summary }, kind) {
  * @param {string | undefined} kind Lists only differences of this kind.
  */
 export function unsavedDifferences(result, kind) {
-  const { differences, truncated } = result;
+  const { differences = [], truncated } = result;
   const listed = differences.filter((difference) => !kind || difference.kind === kind);
   const read = (/** @type {string | number} */ cursor = 0) => {
     const end = Number(cursor) + PAGE_ROWS;
@@ -197,7 +197,7 @@ export function reconciliationResult(result, tz, differences) {
     skipped.length > 0 && card('Skipped rows', table(skipped, [
       { title: 'Category', cell: (row) => clipped(row.category) },
       { title: 'Rows', cell: (row) => formatCount(row.rows), class: 'num' },
-      { title: 'Sum in the file', amount: (row) => row.amount, currency: (row) => row.currency },
+      { title: 'Sum in the file', amount: (row) => row.amount, currency: (row) => row.currency ?? '' },
     ]), muted('Not compared with the ledger')),
   ];
 }

@@ -9,7 +9,7 @@ import { table } from '../ui/table.js';
 import { card, time } from '../ui/widgets.js';
 
 /** @param {Balance} funds */
-export const heldOf = ({ balance, available }) => sum([balance, negate(available)]);
+export const heldOf = ({ balance, available = balance }) => sum([balance, negate(available)]);
 
 /** @param {Entry} hold */
 const amountOf = (hold) => hold.held_amount ?? hold.requested ?? '0';

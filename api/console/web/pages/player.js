@@ -94,7 +94,7 @@ function limitTable(player) {
 const sessionTable = ({ sessions }) =>
   table(sessions, [
     { title: 'Opened', cell: (session) => time(session.opened_at) },
-    { title: 'State', cell: (session) => badge(session.state) },
+    { title: 'State', cell: ({ state }) => state && badge(state) },
     { title: 'Provider', cell: (session) => idLink('provider', session.provider) },
     { title: 'Game', cell: (session) => clipped(session.game) },
     {

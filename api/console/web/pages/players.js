@@ -1,5 +1,5 @@
 // The list of players.
-/** @import {Params, Player} from '../lib/types.js' */
+/** @import {Params, Player, PlayerSummary} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
@@ -10,7 +10,7 @@ import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { badge, empty, pageHeader, time } from '../ui/widgets.js';
 
-/** @param {Player} player */
+/** @param {PlayerSummary & Pick<Player, 'restriction'>} player */
 export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: locked }) => [
   !(frozen && status === 'active') && badge(status), ' ',
   restriction && badge(restriction.status), ' ',
@@ -22,7 +22,7 @@ export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: 
 export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`));
 
 /**
- * @param {Player[]} players
+ * @param {PlayerSummary[]} players
  * @param {boolean} [withDetails] Shows the metadata, which tells the matches of a search apart.
  */
 export const playerTable = (players, withDetails = false) =>

@@ -1,6 +1,5 @@
 // The exchange rates of one month, as a section of Setup.
-/** @import {Params} from '../lib/types.js' */
-/** @import {Rate} from '../ui/rates.js' */
+/** @import {Params, Rate} from '../lib/types.js' */
 import { formatAmount, parseAmount } from '../lib/amount.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';

@@ -1,5 +1,5 @@
 // Requests of providers and gateways that left no ledger entry.
-/** @import {Params, Principal} from '../lib/types.js' */
+/** @import {Params, Principal, Refused, RefusedList} from '../lib/types.js' */
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { formatCount, label } from '../lib/text.js';
@@ -11,22 +11,13 @@ import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { button, clipped, empty, facts, notice, time } from '../ui/widgets.js';
 
-/** @typedef {{name: string, value: string}} Field */
-/** @typedef {{shard?: string, node?: number}} Place */
-/**
- * @typedef {Place & {provider?: string, gateway?: string, call: string, authenticated: boolean,
- *   id?: string, player?: string, round?: string, fields: Field[], status: number, code: string,
- *   detail: string, response_fields: Field[], attempts: number, first_at: string, at: string,
- *   request_id: string, from: string}} Refused
- */
-
 const PAGE_ROWS = 10;
 
-/** @param {Place} place */
+/** @param {RefusedList['unanswered'][number]} place */
 const placeName = ({ shard, node }) =>
   [node && `node ${node}`, shard && `shard ${shard}`].filter(Boolean).join(' of ') || 'the cluster';
 
-/** @param {Field[]} fields */
+/** @param {Refused['fields']} fields */
 const fieldFacts = (fields) => fields.map(({ name, value }) =>
   /** @type {[string, string]} */ ([name.replace(/^.*RequestItem\./, ''), value]));
 
@@ -83,11 +74,11 @@ export const refusedTable = (requests, withSender = false) => table(requests, [
   { title: '', class: 'actions', cell: (each) => button('Details', () => showDetails(each), 'small') },
 ], empty('No refused requests', 'A rejection that the ledger records is in the player’s history.'));
 
-/** @param {Place[]} unanswered */
+/** @param {RefusedList['unanswered']} unanswered */
 export const unansweredNotice = (unanswered) => unanswered.length > 0 && notice('warn',
   `No answer from ${unanswered.map(placeName).join(', ')}. Refused requests may be missing.`);
 
-/** @param {{requests: Refused[], unanswered: Place[], since: string, more: boolean}} list */
+/** @param {RefusedList} list */
 const results = ({ requests, unanswered, since, more }) => [
   unanswered.length > 0 && div('note', unansweredNotice(unanswered)),
   paged((cursor) => {

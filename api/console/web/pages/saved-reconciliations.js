@@ -57,10 +57,11 @@ function differencesCard(saved, { id, status, kind }) {
     truncated && h('p', 'note', `Only the first ${formatCount(open + resolved)} were saved. ` +
       'Reconcile shorter periods to cover the others.'),
     paged(read, (/** @type {Reconciliation} */ page) => {
-      const pending = page.differences.filter((difference) => !difference.resolved_by);
+      const { differences = [] } = page;
+      const pending = differences.filter((difference) => !difference.resolved_by);
       const resolveAll = pending.length > 1 && staffButton(RECONCILE_SCOPES,
         `Resolve these ${pending.length}`, () => resolveDifferences(id, pending), 'small');
-      return [differenceTable(page, page.differences), resolveAll && div('padded', resolveAll)];
+      return [differenceTable(page, differences), resolveAll && div('padded', resolveAll)];
     }),
   ], [
     muted(`${formatCount(open)} open, ${formatCount(resolved)} resolved`),

@@ -1,5 +1,5 @@
 // The results of the search box. A single exact match opens at once.
-/** @import {Entry, Params, Player, Round, Session} from '../lib/types.js' */
+/** @import {Matches, Params} from '../lib/types.js' */
 import { get } from '../lib/api.js';
 import { div } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -11,11 +11,6 @@ import { table } from '../ui/table.js';
 import { badge, card, clipped, empty, notice, pageHeader, time } from '../ui/widgets.js';
 import { playerTable } from './players.js';
 import { refusedTable, unansweredNotice } from './refused.js';
-
-/**
- * @typedef {{players: Player[], transactions: Entry[], rounds: Round[], sessions?: Session[],
- *   more: boolean, players_incomplete?: boolean}} Matches
- */
 
 /**
  * @param {Matches} matches

@@ -1,10 +1,9 @@
 // A provider, and one of its games for free rounds. The browser filters the games by id or name.
+/** @import {Game} from '../lib/types.js' */
 import { get } from '../lib/api.js';
 import { fill, h } from '../lib/dom.js';
 import { messageOf } from '../lib/text.js';
 import { field, input, select } from './form.js';
-
-/** @typedef {{id: string, name: string, free_spins?: boolean}} Game */
 
 /**
  * @param {string} provider

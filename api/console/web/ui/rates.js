@@ -1,5 +1,5 @@
 // Exchange rates, and the total of all currencies in one.
-/** @import {Params, Report, Row} from '../lib/types.js' */
+/** @import {Params, Report, Row, Rate} from '../lib/types.js' */
 import { formatAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -13,8 +13,6 @@ import { card, empty, money, stats } from './widgets.js';
 
 const STORED = 'florin.reporting-currency';
 const RATE_AGE_DAYS = 7;
-
-/** @typedef {{date: string, base: string, currency: string, rate: string}} Rate */
 
 /**
  * @param {string} from

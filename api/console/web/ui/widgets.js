@@ -34,7 +34,7 @@ export const muted = (text) => h('span', 'muted', text);
 /** @param {string | undefined} text Shortened in tables, with the full text as its tooltip. */
 export const clipped = (text) => text && h('bdi', { class: 'clip', title: text }, text);
 
-/** @param {string | undefined} at */
+/** @param {string | null | undefined} at */
 export const time = (at) => at && h('time', { datetime: at, title: at }, formatTime(at));
 
 /**
