@@ -26,7 +26,7 @@ struct replica_options {
     struct pressure *pressure; /* is told how long commits take; or NULL */
     struct gate *gate;
     size_t group_bytes;    /* one entry is filled up to here */
-    unsigned group_window; /* entries proposed and not yet applied */
+    unsigned group_window; /* entries proposed and not yet applied, while commits are fast */
     unsigned gather_from;  /* after so many tickets of commands that went out together, */
     unsigned gather_us;    /* the next ones do so much later (replica_gather.c); 0: at once */
     unsigned forward_max;  /* requests of followers under way on the leader */

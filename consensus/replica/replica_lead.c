@@ -39,6 +39,7 @@ struct group *replica_take_group(struct replica *r, uint64_t index)
         r->group_last = &r->group_first;
     }
     r->groups_open--;
+    r->open_bytes -= g->bytes;
     return g;
 }
 
@@ -169,6 +170,7 @@ static int propose_group(struct replica *r, uint64_t *index, uint64_t *sent, str
     entry_set_time(&r->entry, stamp(r, g));
     entry_finish(&r->entry, count);
     g->term = r->term_led;
+    g->bytes = r->entry.len;
     g->proposed_us = replica_now_us(r);
     if (driver_propose(r->driver, replica_now_ms(r), LOG_COMMAND,
                        (struct slice){(const char *)r->entry.base, r->entry.len}, &g->index,
@@ -180,6 +182,7 @@ static int propose_group(struct replica *r, uint64_t *index, uint64_t *sent, str
     *r->group_last = g;
     r->group_last = &g->next;
     r->groups_open++;
+    r->open_bytes += g->bytes;
     r->counters.groups++;
     r->counters.group_commands += count;
     *sent += g->n_parts;
@@ -307,8 +310,7 @@ int replica_lead(struct replica *r, struct fault *fault)
         return 0;
     }
     while (driver_is_leader(r->driver) && !driver_transferring(r->driver) &&
-           r->groups_open < r->options.group_window &&
-           first_commands(r, r->places[WORK_WAITING].first) != NULL) {
+           replica_window_has_room(r) && first_commands(r, r->places[WORK_WAITING].first) != NULL) {
         if (propose_group(r, &index, &sent, fault) != 0) {
             return -1;
         }
@@ -337,6 +339,7 @@ void replica_lost_leadership(struct replica *r)
     }
     r->group_last = &r->group_first;
     r->groups_open = 0;
+    r->open_bytes = 0;
     r->barrier_index = 0; /* it may never be applied: nothing must wait for it */
     if (r->transfer != NULL) {
         work_finish(r, r->transfer, RESULT_OK);

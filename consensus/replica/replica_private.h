@@ -2,7 +2,8 @@
  * way), replica_lead.c (the leader's groups and barriers), replica_member.c (changes of members),
  * replica_follow.c (forwarding), replica_apply.c (entries and reads), replica_room.c (nearly full
  * disks), replica_clock.c (the time that entries are stamped with), replica_standing.c (whether
- * this node keeps up) and replica_gather.c (what waits for company). */
+ * this node keeps up), replica_gather.c (what waits for company) and replica_window.c (how many
+ * entries are under way). */
 #ifndef FLORIN_REPLICA_PRIVATE_H
 #define FLORIN_REPLICA_PRIVATE_H
 
@@ -63,6 +64,7 @@ struct group {
     struct group *next;
     uint64_t index, term;
     uint64_t proposed_us;
+    size_t bytes;
     size_t n_parts, cap_parts;
     struct group_part *parts;
 };
@@ -104,6 +106,8 @@ struct replica {
     struct work_list places[WORK_PLACES];
     struct group *group_first, **group_last;
     unsigned groups_open;
+    size_t open_bytes;        /* of those groups */
+    uint64_t commit_us;       /* how long the fastest recent commits took; 0: not known */
     uint64_t barrier_index;   /* the last barrier proposed */
     struct bytes entry;       /* being built */
     uint32_t last_principal;  /* of the waiting work, other than 0 */
@@ -228,6 +232,10 @@ void replica_gather(struct replica *r); /* decides it for this turn */
 bool replica_gathers(const struct replica *r);
 /* Commands of so many tickets and requests have gone out in this turn; 0: none have. */
 void replica_note_bundle(struct replica *r, uint64_t n);
+
+/* replica_window.c */
+void replica_note_commit(struct replica *r, uint64_t took_us); /* from proposed to applied */
+bool replica_window_has_room(const struct replica *r);
 
 /* replica_room.c */
 void replica_take_room(struct replica *r, uint64_t peer, struct slice frame);

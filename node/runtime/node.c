@@ -18,7 +18,7 @@
 /* Entries on their way to one follower, and groups proposed but not applied. Two: one on its way to
  * disks and peers, and the next one gathering behind it. More only make groups smaller, and each
  * costs three nodes a sync; measured with batches of 1,024: 143,000 bets/s with two, 102,000 with
- * one, 82,000 with four. */
+ * one, 82,000 with four. Slow commits widen the window (replica_window.c). */
 enum { INFLIGHT_ENTRIES = 64, GROUP_WINDOW = 2 };
 
 /* With 16 clients a bet took 150 us of processor time after 500 us and from 4 on, and takes 125 so,

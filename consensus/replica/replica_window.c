@@ -1,0 +1,34 @@
+/* The window: how many entries a leader may have proposed and not yet applied.
+ *
+ * While a commit is fast, the processors are the limit, and a small window keeps entries large.
+ * While a commit waits for a disk or a link, a full window makes a command wait for an earlier
+ * commit before its own begins. So the window has one slot for each SLOT_US that a commit takes. */
+#include "consensus/replica/replica_private.h"
+
+#include <sys/param.h>
+
+enum {
+    SLOT_US = 500,
+    SLOTS_MAX = 32,
+    /* The added slots are for single bets. Batches in them would be a queue in which principals
+     * take no turns. */
+    SLOT_BYTES = 2048,
+    RISE_DIVISOR = 32,
+};
+
+/* The estimate falls at once and rises by 3% a commit. It thus follows the fastest recent commits,
+ * which waited for the disk and the link but not for a processor. */
+void replica_note_commit(struct replica *r, uint64_t took_us)
+{
+    uint64_t risen_us = r->commit_us + r->commit_us / RISE_DIVISOR + 1;
+
+    r->commit_us = r->commit_us == 0 ? took_us : MIN(took_us, risen_us);
+}
+
+bool replica_window_has_room(const struct replica *r)
+{
+    uint64_t slots = MIN(r->commit_us / SLOT_US, SLOTS_MAX);
+
+    return r->groups_open < r->options.group_window ||
+           (r->groups_open < slots && r->open_bytes < slots * SLOT_BYTES);
+}
