@@ -75,7 +75,7 @@ ALL_OBJECTS := $(STATEMACHINE_OBJECTS) $(CONSENSUS_OBJECTS) $(API_OBJECTS) $(CON
 # florinctl decodes log entries to replay an archive, and resolves names and reads files as a node does.
 CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o \
                $(BUILD)/consensus/os/resolver.o $(BUILD)/consensus/os/monotonic.o \
-               $(BUILD)/api/http/resolve.o $(call objects,api/files)
+               $(BUILD)/api/http/resolve.o $(BUILD)/api/codec/writer.o $(call objects,api/files)
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
 

@@ -28,7 +28,7 @@ statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
 api/                $wallet consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
 api/files/          statemachine/base/
-cluster-config/     $wallet api/files/ api/http/resolve.h
+cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h
 cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"

@@ -112,6 +112,10 @@ int ctl_exit_of_status(enum ctl_exits exits, int status);
 int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
              struct ctl_reply *reply);
 
+/* The same for a body that is JSON text already, which it borrows. */
+int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
+                  struct ctl_reply *reply);
+
 /* The same: a GET without a body, a POST with one. */
 int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
 

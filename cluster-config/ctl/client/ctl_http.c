@@ -125,30 +125,28 @@ int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply)
     return attempts(ctl, &request, reply, &r) ? CTL_OK : no_answer(ctl, &r.fault, false);
 }
 
+int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
+                  struct ctl_reply *reply)
+{
+    const struct ctl_request request = {.method = method, .path = path, .body = body};
+    struct ctl_retry r;
+
+    if (!attempts(ctl, &request, reply, &r)) {
+        return no_answer(ctl, &r.fault, r.maybe_applied && strcmp(method, "GET") != 0);
+    }
+    return reply->status >= 200 && reply->status < 300
+               ? accepted(ctl, reply)
+               : refused(ctl, method, reply, r.maybe_applied);
+}
+
 int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
              struct ctl_reply *reply)
 {
-    bool changes = strcmp(method, "GET") != 0;
-    struct ctl_request request = {.method = method, .path = path};
-    struct ctl_retry r;
-    char *text = NULL;
-    int rc;
+    char *text = body != NULL ? json_dumps(body, BODY_ITSELF) : NULL;
+    int rc = body != NULL && text == NULL ? ctl_fail(CTL_USAGE, "the request is not valid UTF-8")
+                                          : ctl_send_text(ctl, method, path, text, reply);
 
-    if (body != NULL) {
-        text = json_dumps(body, BODY_ITSELF);
-        json_decref(body);
-        if (text == NULL) {
-            return ctl_fail(CTL_USAGE, "the request is not valid UTF-8");
-        }
-    }
-    request.body = text;
-    if (attempts(ctl, &request, reply, &r)) {
-        rc = reply->status >= 200 && reply->status < 300
-                 ? accepted(ctl, reply)
-                 : refused(ctl, method, reply, r.maybe_applied);
-    } else {
-        rc = no_answer(ctl, &r.fault, r.maybe_applied && changes);
-    }
+    json_decref(body);
     free(text);
     return rc;
 }

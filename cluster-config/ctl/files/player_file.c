@@ -13,20 +13,17 @@
 #define LIMITS(kind)                                                                               \
     LIMIT(kind, "day", "daily"), LIMIT(kind, "week", "weekly"), LIMIT(kind, "month", "monthly")
 
-static const char *const field_names[IMPORT_FIELDS] = {
-    "player|player_id|id|user_id",
-    "currency|currency_code",
-    "balance|opening_balance|amount",
-    "status",
-    "until|status_until",
-    "self_excluded_until|excluded_until",
-    "segment",
-    "rule_set",
-    "unit",
-    LIMITS("deposit"),
-    LIMITS("stake"),
-    LIMITS("loss"),
-    LIMITS("net_deposit"),
+#define USAGE(kind) kind "_used_day", kind "_used_week", kind "_used_month"
+
+const struct import_form player_form = {
+    .names = {"player|player_id|id|user_id", "currency|currency_code",
+              "balance|opening_balance|amount", "status", "until|status_until",
+              "self_excluded_until|excluded_until", "segment", "rule_set", "unit", "time_zone",
+              "debt", LIMITS("deposit"), LIMITS("stake"), LIMITS("loss"), LIMITS("net_deposit"),
+              USAGE("deposit"), USAGE("stake"), USAGE("loss"), USAGE("net_deposit")},
+    /* Dropping a misspelt column of exclusions, limits or money would harm players. */
+    .sensitive = "limit exclu block frozen status until balance",
+    .id = IMPORT_PLAYER,
 };
 
 /* NULL if the field is not read. A column named `segment` is often a marketing segment, and a
@@ -37,7 +34,7 @@ static const char *names_of(const struct player_file *f, int field)
     if (f->mapped[field] != NULL || field == IMPORT_SEGMENT || field == IMPORT_UNIT) {
         return f->mapped[field];
     }
-    return field_names[field];
+    return f->form->names[field];
 }
 
 static bool is_column(const void *context, struct slice name)
@@ -52,6 +49,11 @@ static bool is_column(const void *context, struct slice name)
     return false;
 }
 
+static bool is_field(const struct player_file *f, int field, struct slice name)
+{
+    return f->form->names[field] != NULL && csv_name_in(name, f->form->names[field]);
+}
+
 static int read_mappings(struct player_file *f, struct fault *fault)
 {
     const char *pair;
@@ -60,7 +62,7 @@ static int read_mappings(struct player_file *f, struct fault *fault)
         struct slice name = {pair, strcspn(pair, "=")};
         int field = 0;
 
-        while (field < IMPORT_FIELDS && !csv_name_in(name, field_names[field])) {
+        while (field < IMPORT_FIELDS && !is_field(f, field, name)) {
             field++;
         }
         if (field == IMPORT_FIELDS || pair[name.len] != '=') {
@@ -74,14 +76,14 @@ static int read_mappings(struct player_file *f, struct fault *fault)
     return 0;
 }
 
-/* Dropping a misspelt column of exclusions, limits or money would harm players. */
 static int check_unused_column(const struct player_file *f, struct slice name, struct fault *fault)
 {
-    static const char *const sensitive[] = {"limit",  "exclu", "block",  "frozen",
-                                            "status", "until", "balance"};
+    char word[16];
+    int len;
 
-    for (size_t i = 0; i < sizeof sensitive / sizeof sensitive[0]; i++) {
-        if (strcasestr(name.base, sensitive[i]) != NULL) {
+    for (const char *words = f->form->sensitive; sscanf(words, "%15s%n", word, &len) == 1;
+         words += len) {
+        if (strcasestr(name.base, word) != NULL) {
             return fault_set(
                 fault,
                 "line %" PRIu64
@@ -90,18 +92,20 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
         }
     }
     return ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
-                    csv_name_in(name, field_names[IMPORT_SEGMENT])
+                    is_field(f, IMPORT_SEGMENT, name)
                         ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
                         : "");
 }
 
-/* A column named `id` may number wallets, while another one names their owners. */
+/* A column named `id` may number wallets, while another one names their owners. Or it may be the
+ * old wallet's own number of a transaction, while another one has the provider's. */
 static int check_assumptions(struct player_file *f, struct fault *fault)
 {
     const int *columns = f->columns;
     const char *currency = ctl_option(f->ctl, "currency");
-    bool guessed = f->mapped[IMPORT_PLAYER] == NULL &&
-                   csv_name_in(f->table.header.cells[columns[IMPORT_PLAYER]], "id");
+    enum player_field id = f->form->id;
+    bool guessed = f->mapped[id] == NULL &&
+                   (id == IMPORT_ID || csv_name_in(f->table.header.cells[columns[id]], "id"));
     bool unscaled = columns[IMPORT_BALANCE] != CSV_NO_COLUMN && f->mapped[IMPORT_UNIT] == NULL;
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
     struct ctl_reply known = {0};
@@ -109,9 +113,11 @@ static int check_assumptions(struct player_file *f, struct fault *fault)
     f->request_error = currency != NULL ? ctl_pager_all(f->ctl, &pager, &known) : CTL_OK;
     json_t *codes = input_codes(json_object_get(known.body, "currencies"));
     const struct csv_assumptions assumed = {
-        .fields = {guessed ? "player" : NULL, currency != NULL ? "currency" : NULL,
-                   unscaled ? "unit" : NULL},
-        .player_column = columns[IMPORT_PLAYER],
+        .fields = {!guessed          ? NULL
+                   : id == IMPORT_ID ? "id"
+                                     : "player",
+                   currency != NULL ? "currency" : NULL, unscaled ? "unit" : NULL},
+        .player_column = columns[id],
         .currency_column = columns[IMPORT_CURRENCY],
         .currency = currency,
         .codes = json_string_value(codes),
@@ -135,10 +141,17 @@ static int find_columns(struct player_file *f, struct fault *fault)
             return -1;
         }
         int column = f->columns[field];
+        if (column != CSV_NO_COLUMN && t->ignored[column] && field >= IMPORT_TIME_ZONE &&
+            f->mapped[field] == NULL) {
+            column = f->columns[field] = CSV_NO_COLUMN; /* --ignore never applied to the others */
+        }
         if (column != CSV_NO_COLUMN) {
-            t->amounts.columns[column] = field == IMPORT_BALANCE || field >= IMPORT_FIRST_LIMIT;
+            t->amounts.columns[column] =
+                field == IMPORT_BALANCE || (field >= IMPORT_DEBT && field < IMPORT_TYPE);
             t->dates.columns[column] = field == IMPORT_UNTIL || field == IMPORT_EXCLUDED_UNTIL;
-        } else if (field == IMPORT_PLAYER || f->mapped[field] != NULL) {
+        } else if (field == IMPORT_PLAYER ||
+                   (names != NULL && (field == IMPORT_TYPE || field == IMPORT_ID)) ||
+                   f->mapped[field] != NULL) {
             if (csv_table_check_header(t, fault) != 0) {
                 return -1;
             }
@@ -176,10 +189,12 @@ static int check_choice(const struct ctl *ctl, const char *name, const char *fir
                : fault_set(fault, "--%s is '%s'; expected %s or %s", name, value, first, second);
 }
 
-int player_file_open(struct player_file *f, struct ctl *ctl, const struct input *input,
-                     struct fault *fault)
+int player_file_open(struct player_file *f, struct ctl *ctl, const struct import_form *form,
+                     const struct input *input, struct fault *fault)
 {
     const char *tz = ctl_flag(ctl, "tz") ? ctl_option(ctl, "tz") : "UTC";
+    const char *usage_at = ctl_option(ctl, "usage-at");
+    struct csv_date at = {0};
     json_t *ignored = input_ignored(ctl);
     const struct csv_options options = {
         .encoding = input->spreadsheet ? NULL : ctl_option(ctl, "encoding"),
@@ -195,10 +210,15 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct input 
         .ignore = json_string_value(ignored),
     };
 
-    *f = (struct player_file){.ctl = ctl, .zone = zone_open(slice_of(tz)), .ignored = ignored};
+    *f = (struct player_file){ctl, form, .zone = zone_open(slice_of(tz)), .ignored = ignored,
+                              .known = json_object()};
     if (f->zone == NULL) {
         return fault_set(fault, "unknown time zone '%s'; expected a name such as Europe/Malta", tz);
     }
+    if (usage_at != NULL && (csv_date_parse_unambiguous(usage_at, &at) != 0 || !at.has_time)) {
+        return fault_set(fault, "--usage-at: expected a time such as 2031-06-30T02:00:00Z");
+    }
+    f->usage_at_ms = usage_at != NULL ? csv_date_start_ms(at, f->zone) / 1000 * 1000 : 0;
     if (check_choice(ctl, "dash", "zero", "none", fault) != 0 ||
         check_choice(ctl, "last-row", "total", "player", fault) != 0 ||
         read_mappings(f, fault) != 0 ||
@@ -213,6 +233,7 @@ void player_file_close(struct player_file *f)
     csv_table_close(&f->table);
     zone_close(f->zone);
     json_decref(f->ignored);
+    json_decref(f->known);
 }
 
 static struct slice text(const struct player_file *f, int field)
@@ -247,19 +268,19 @@ static struct import_currency *look_up(struct player_file *f, const char *code)
     return c->scale >= 0 ? c : NULL;
 }
 
-static int read_currency(struct player_file *f, struct player_row *row, struct fault *fault)
+int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault)
 {
     struct slice code = text(f, IMPORT_CURRENCY);
     char upper[SHORT_ID_MAX + 1] = "";
 
     code = code.len > 0 ? code : slice_of(ctl_option(f->ctl, "currency"));
-    if (id_valid(code) && (row->currency = look_up(f, code.base)) == NULL) {
+    if (id_valid(code) && (*out = look_up(f, code.base)) == NULL) {
         for (size_t i = 0; i < code.len; i++) {
             upper[i] = (char)toupper((unsigned char)code.base[i]);
         }
-        row->currency = look_up(f, upper);
+        *out = look_up(f, upper);
     }
-    if (code.len > 0 && row->currency == NULL) {
+    if (code.len > 0 && *out == NULL) {
         return fault_set(
             fault,
             "line %" PRIu64
@@ -269,36 +290,31 @@ static int read_currency(struct player_file *f, struct player_row *row, struct f
     return 0;
 }
 
-/* Asks the cluster once about each rule set. */
-static int check_rule_set(struct player_file *f, struct slice id, struct fault *fault)
+int player_file_check_known(struct player_file *f, int field, const char *thing,
+                            struct fault *fault)
 {
+    const char *noun = field == IMPORT_RULE_SET ? "rule set" : thing;
+    size_t max = field == IMPORT_RULE_SET ? IMPORT_RULE_SETS_MAX : IMPORT_COUNTERPARTS_MAX;
+    struct slice id = text(f, field);
     struct ctl_reply reply = {0};
     char path[128];
-    int rc = CTL_REFUSED;
 
-    for (size_t i = 0; i < f->n_rule_sets; i++) {
-        if (slice_is(id, f->rule_sets[i])) {
-            return 0;
+    snprintf(path, sizeof path, "/v1/%ss/%s", thing, id_valid(id) ? id.base : "");
+    if (id_valid(id) && json_object_get(f->known, path) == NULL && f->request_error == CTL_OK) {
+        if (json_object_size(f->known) >= max) {
+            return fault_set(fault, "the file names more than %zu %ss; split it", max, noun);
         }
-    }
-    if (f->n_rule_sets == IMPORT_RULE_SETS_MAX) {
-        return fault_set(fault, "the file names more than %d rule sets; split it",
-                         IMPORT_RULE_SETS_MAX);
-    }
-    if (id_valid(id) && f->request_error == CTL_OK) {
-        snprintf(path, sizeof path, "/v1/rule-sets/%.*s", (int)id.len, id.base);
-        f->ctl->expected = "unknown_rule_set";
-        rc = ctl_call(f->ctl, path, NULL, &reply);
-        f->ctl->expected = NULL;
-        f->request_error = rc == CTL_REFUSED ? CTL_OK : rc;
+        f->request_error = ctl_look(f->ctl, path, &reply);
+        if (f->request_error == CTL_OK && reply.status != 200 && reply.status != 404) {
+            f->request_error = ctl_call(f->ctl, path, NULL, &reply); /* prints the error */
+        }
+        json_object_set_new(f->known, path, json_boolean(reply.status == 200));
         ctl_reply_release(&reply);
     }
-    if (rc != CTL_OK) {
-        return csv_cell_error(&f->table, f->columns[IMPORT_RULE_SET], fault,
-                              "is not a rule set; see `florinctl rule-set list`");
-    }
-    snprintf(f->rule_sets[f->n_rule_sets++], sizeof *f->rule_sets, "%.*s", (int)id.len, id.base);
-    return 0;
+    return json_is_true(json_object_get(f->known, path))
+               ? 0
+               : csv_cell_error(&f->table, f->columns[field], fault,
+                                "is not a %s; see `florinctl %s list`", noun, thing);
 }
 
 /* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */
@@ -318,19 +334,19 @@ static int read_dash(const struct player_file *f, int column, const struct impor
     return 0;
 }
 
-/* Leaves *out unchanged if the cell is empty. */
-static int read_amount(struct player_file *f, int field, const struct import_currency *c,
+int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault)
 {
     struct csv_table *t = &f->table;
     int column = f->columns[field];
+    bool is_limit = field >= IMPORT_FIRST_LIMIT && field < IMPORT_FIRST_USED;
 
-    if (field != IMPORT_BALANCE && column != CSV_NO_COLUMN && column < t->row.n_cells &&
+    if (is_limit && column != CSV_NO_COLUMN && column < t->row.n_cells &&
         slice_is(t->row.cells[column], "-")) {
         return read_dash(f, column, c, out, fault);
     }
     if (text(f, field).len == 0 ||
-        (field != IMPORT_BALANCE && csv_name_in(text(f, field), "none|no limit|unlimited"))) {
+        (is_limit && csv_name_in(text(f, field), "none|no limit|unlimited"))) {
         return 0;
     }
     if (c == NULL) {
@@ -343,8 +359,7 @@ static int read_amount(struct player_file *f, int field, const struct import_cur
     }
     nanos unit = nanos_unit((unsigned)c->scale);
     if (*out < 0) {
-        return csv_cell_error(t, column, fault,
-                              "is negative; balances and limits must be zero or more");
+        return csv_cell_error(t, column, fault, "is negative; amounts must be zero or more");
     }
     if (*out % unit != 0) {
         return csv_cell_error(t, column, fault, "has more than the %d decimal places of %s",
@@ -411,6 +426,32 @@ static int read_status(struct player_file *f, struct player_row *row, struct fau
     return has_until ? read_until(f, IMPORT_UNTIL, row, fault) : 0;
 }
 
+static int read_amounts(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    if (player_file_amount(f, IMPORT_BALANCE, row->currency, &row->balance, fault) != 0 ||
+        player_file_amount(f, IMPORT_DEBT, row->currency, &row->debt, fault) != 0) {
+        return -1;
+    }
+    if (row->balance > 0 && row->debt > 0) {
+        return csv_cell_error(&f->table, f->columns[IMPORT_DEBT], fault,
+                              "is beside a balance; set one off against the other");
+    }
+    for (int i = 0; i < IMPORT_LIMITS; i++) {
+        row->limits[i] = row->used[i] = -1;
+        if (player_file_amount(f, IMPORT_FIRST_LIMIT + i, row->currency, &row->limits[i], fault) !=
+                0 ||
+            player_file_amount(f, IMPORT_FIRST_USED + i, row->currency, &row->used[i], fault) !=
+                0) {
+            return -1;
+        }
+        if (row->used[i] >= 0 && f->usage_at_ms == 0) {
+            return csv_cell_error(&f->table, f->columns[IMPORT_FIRST_USED + i], fault,
+                                  "needs --usage-at, the time of the export");
+        }
+    }
+    return 0;
+}
+
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
@@ -426,7 +467,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                     (label == column ||
                      (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
     if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
-        read_currency(f, row, fault) != 0) {
+        player_file_currency(f, &row->currency, fault) != 0) {
         return -1;
     }
     row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
@@ -454,21 +495,22 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                               "is not a segment; expected " SHORT_ID_RULE);
     }
     row->rule_set = text(f, IMPORT_RULE_SET);
-    if (row->rule_set.len > 0 && check_rule_set(f, row->rule_set, fault) != 0) {
+    if (row->rule_set.len > 0 &&
+        player_file_check_known(f, IMPORT_RULE_SET, "rule-set", fault) != 0) {
         return -1;
     }
     if (!has_balance && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN &&
         text(f, IMPORT_CURRENCY).len > 0) {
         f->empty_balances++;
     }
-    if (read_amount(f, IMPORT_BALANCE, row->currency, &row->balance, fault) != 0) {
-        return -1;
+    row->time_zone = text(f, IMPORT_TIME_ZONE);
+    struct zone *zone = row->time_zone.len > 0 ? zone_open(row->time_zone) : NULL;
+    bool unknown = row->time_zone.len > 0 && zone == NULL;
+
+    zone_close(zone);
+    if (unknown) {
+        return csv_cell_error(t, f->columns[IMPORT_TIME_ZONE], fault,
+                              "is not a time zone; expected a name such as Europe/Malta");
     }
-    for (int i = 0; i < IMPORT_LIMITS; i++) {
-        row->limits[i] = -1;
-        if (read_amount(f, IMPORT_FIRST_LIMIT + i, row->currency, &row->limits[i], fault) != 0) {
-            return -1;
-        }
-    }
-    return read_status(f, row, fault);
+    return read_amounts(f, row, fault) != 0 ? -1 : read_status(f, row, fault);
 }

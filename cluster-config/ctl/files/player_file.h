@@ -1,4 +1,5 @@
 /* Reads and validates the rows of `florinctl import players`: one row per player and currency.
+ * transaction_file.h reads other rows from the same kind of file.
  * One thread. An int result is 0, or -1 with the fault set. */
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
@@ -9,7 +10,9 @@
 enum {
     IMPORT_LIMITS = LIMIT_KINDS * LIMIT_PERIODS,
     IMPORT_CURRENCIES_MAX = 512,
-    IMPORT_RULE_SETS_MAX = 64
+    IMPORT_RULE_SETS_MAX = 64,
+    IMPORT_COUNTERPARTS_MAX = 1024,
+    IMPORT_TYPES = 7, /* of transactions */
 };
 
 enum player_field {
@@ -22,31 +25,69 @@ enum player_field {
     IMPORT_SEGMENT,
     IMPORT_RULE_SET,
     IMPORT_UNIT,
+    IMPORT_TIME_ZONE,
+    IMPORT_DEBT,
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
-    IMPORT_FIELDS = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
+    IMPORT_FIRST_USED = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
+    /* Of transactions. Their amount is IMPORT_BALANCE, and their time IMPORT_UNTIL. */
+    IMPORT_TYPE = IMPORT_FIRST_USED + IMPORT_LIMITS,
+    IMPORT_ID,
+    IMPORT_PROVIDER,
+    IMPORT_GATEWAY,
+    IMPORT_BET,
+    IMPORT_ORIGINAL,
+    IMPORT_REFERENCE,
+    IMPORT_ROUND,
+    IMPORT_GAME,
+    IMPORT_KIND,
+    IMPORT_SPINS,
+    IMPORT_FIELDS,
+};
+
+/* The columns of one kind of file. */
+struct import_form {
+    const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
+    const char *sensitive; /* an unused column with one of these words in its name is an error */
+    enum player_field id;  /* the field that a column named `id` is taken for */
+};
+
+extern const struct import_form player_form;
+
+struct control_total {
+    uint64_t rows;
+    nanos in_file, imported, already_imported;
+};
+
+/* What is kept of a row beside its JSON. */
+struct spooled_row {
+    struct control_total *total; /* or NULL */
+    nanos amount;
+    int64_t at_ms;               /* of a transaction, or 0 */
+    uint64_t line, len, follows; /* follows: better sent with the row before it */
 };
 
 /* A currency and its control totals. */
 struct import_currency {
     char code[SHORT_ID_MAX + 1];
     int scale; /* -1: the cluster has no such currency */
-    uint64_t balances;
-    nanos in_file, imported, already_imported;
+    struct control_total balances, transactions[IMPORT_TYPES];
+    nanos debt;
     uint64_t total_line; /* a total row without a known label, by --last-row total; or 0 */
 };
 
 struct player_row {
     bool is_total; /* a total row, of which only currency and balance are set */
-    struct slice player, segment, rule_set; /* valid until the next row */
-    struct import_currency *currency;       /* NULL if the row has none */
-    nanos balance;
+    struct slice player, segment, rule_set, time_zone; /* valid until the next row */
+    struct import_currency *currency;                  /* NULL if the row has none */
+    nanos balance, debt;
     enum player_status status;
-    int64_t until_ms;            /* 0: no end */
-    nanos limits[IMPORT_LIMITS]; /* -1: none */
+    int64_t until_ms;                                 /* 0: no end */
+    nanos limits[IMPORT_LIMITS], used[IMPORT_LIMITS]; /* -1: none */
 };
 
 struct player_file {
     struct ctl *ctl;
+    const struct import_form *form;
     struct csv_table table;
     struct zone *zone;
     json_t *ignored;
@@ -54,20 +95,27 @@ struct player_file {
     int columns[IMPORT_FIELDS];
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
-    char rule_sets[IMPORT_RULE_SETS_MAX]
-                  [SHORT_ID_MAX + 1]; /* those that the cluster has confirmed */
-    size_t n_rule_sets;
+    json_t *known;           /* by path: whether the cluster has a rule set, provider or gateway */
+    int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     int request_error;       /* the exit code of a failed look-up, already printed */
 };
 
-/* Borrows both arguments; *f must not move. Close it whether or not this succeeds. */
-int player_file_open(struct player_file *f, struct ctl *ctl, const struct input *input,
-                     struct fault *fault);
+/* Borrows its arguments; *f must not move. Close it whether or not this succeeds. */
+int player_file_open(struct player_file *f, struct ctl *ctl, const struct import_form *form,
+                     const struct input *input, struct fault *fault);
 void player_file_close(struct player_file *f);
 
 /* Interprets the row that csv_table_next has read. Asks the cluster about each new currency and
  * rule set. */
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault);
+
+/* Its steps. The first leaves *out NULL for a row without a currency, and the second leaves *out
+ * unchanged for an empty cell. The third fails unless the cell is the id of one of `/v1/THINGs`. */
+int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
+int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
+                       nanos *out, struct fault *fault);
+int player_file_check_known(struct player_file *f, int field, const char *thing,
+                            struct fault *fault);
 
 #endif

@@ -1,0 +1,128 @@
+#include "cluster-config/ctl/files/transaction_file.h"
+
+#include <inttypes.h>
+
+enum { CELL_BYTES_MAX = 512 };
+enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
+
+const char *const transaction_types[IMPORT_TYPES] = {"bet",    "win",        "rollback", "deposit",
+                                                     "refund", "chargeback", "reversal"};
+
+const struct import_form transaction_form = {
+    .names = {"player|player_id|user_id", "currency|currency_code",
+              "amount", [IMPORT_UNTIL] = "at|created_at|booked_at|timestamp",
+              [IMPORT_UNIT] = "unit", [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id",
+              "provider", "gateway", "bet|bet_id", "original|original_id", "reference|ref_id",
+              "round|round_id", "game|game_id", "kind", "spins"},
+    /* A rejected bet, or one that has lost its link to its win, could be rolled back for money. */
+    .sensitive = "status state result ref parent related original round bet free",
+    .id = IMPORT_ID,
+};
+
+/* A file may have one column for providers and gateways, and one for bets and originals. */
+static int either(const struct slice *cells, int field, int other)
+{
+    return cells[field].len > 0 || cells[other].len == 0 ? field : other;
+}
+
+/* Writes the cells that mean something in a row of this type. `cells` is indexed by field. */
+static int write_cells(struct player_file *f, int type, const struct slice *cells, struct writer *w,
+                       struct fault *fault)
+{
+    const bool plays = type <= ROLLBACK, undoes = type == ROLLBACK || type == REVERSAL;
+    const char *role = plays ? "provider" : "gateway";
+    int owner = plays ? either(cells, IMPORT_PROVIDER, IMPORT_GATEWAY)
+                      : either(cells, IMPORT_GATEWAY, IMPORT_PROVIDER);
+    struct slice target = cells[type == WIN ? either(cells, IMPORT_BET, IMPORT_ORIGINAL)
+                                            : either(cells, IMPORT_ORIGINAL, IMPORT_BET)];
+    const char *missing = !long_id_valid(cells[IMPORT_PLAYER])               ? "a valid player id"
+                          : cells[owner].len == 0                            ? role
+                          : type > WIN && type != DEPOSIT && target.len == 0 ? "original"
+                          : !undoes && cells[IMPORT_ID].len == 0             ? "id"
+                          : !undoes && csv_text(&f->table, f->columns[IMPORT_BALANCE]).len == 0
+                              ? "amount"
+                              : NULL;
+    enum win_kind kind = WIN_FREESPIN;
+
+    if (missing != NULL) {
+        return fault_set(fault,
+                         "line %" PRIu64 ": the %s lacks %s; fill it in, or use --map FIELD=COLUMN",
+                         f->table.row.line, transaction_types[type], missing);
+    }
+    while (kind > WIN_PLAIN && !csv_name_in(cells[IMPORT_KIND], win_kind_name(kind))) {
+        kind--;
+    }
+    if (type <= WIN && kind == WIN_PLAIN && cells[IMPORT_KIND].len > 0 &&
+        !csv_name_in(cells[IMPORT_KIND], "bet|win")) {
+        return csv_cell_error(&f->table, f->columns[IMPORT_KIND], fault,
+                              "is not a kind; expected jackpot, promo, freespin or nothing");
+    }
+    writer_put_string(w, "type", transaction_types[type]);
+    writer_put_given(w, "id", cells[IMPORT_ID]);
+    writer_put_text(w, "player", cells[IMPORT_PLAYER]);
+    writer_put_text(w, role, cells[owner]);
+    if (type != BET && type != DEPOSIT) {
+        writer_put_given(w, type == WIN ? "bet" : "original", target);
+    }
+    if (plays) {
+        writer_put_given(w, "reference", cells[IMPORT_REFERENCE]);
+        writer_put_given(w, "round", cells[IMPORT_ROUND]);
+        writer_put_given(w, "game", cells[IMPORT_GAME]);
+    }
+    if (type <= WIN) {
+        writer_put_given(w, "kind", slice_of(kind != WIN_PLAIN ? win_kind_name(kind) : ""));
+        writer_put_given(w, "spins", cells[IMPORT_SPINS]);
+    }
+    return player_file_check_known(f, owner, role, fault);
+}
+
+int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
+                         struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    struct slice cells[IMPORT_FIELDS];
+    struct import_currency *currency = NULL;
+    char text[NANOS_TEXT_MAX];
+    struct csv_date at;
+    nanos amount = -1;
+    int type = 0;
+
+    while (type < IMPORT_TYPES &&
+           !csv_name_in(csv_text(t, f->columns[IMPORT_TYPE]), transaction_types[type])) {
+        type++;
+    }
+    if (type == IMPORT_TYPES) {
+        return csv_total_label(t) != CSV_NO_COLUMN
+                   ? 0
+                   : csv_cell_error(t, f->columns[IMPORT_TYPE], fault,
+                                    "is not a type; expected bet, win, rollback, deposit, refund, "
+                                    "chargeback or reversal");
+    }
+    for (int i = IMPORT_PLAYER; i < IMPORT_FIELDS; i = i == IMPORT_PLAYER ? IMPORT_ID : i + 1) {
+        if (csv_id(t, f->columns[i], &cells[i], fault) != 0) {
+            return -1;
+        }
+        if (cells[i].len > CELL_BYTES_MAX) {
+            return csv_cell_error(t, f->columns[i], fault, "has over %d bytes", CELL_BYTES_MAX);
+        }
+    }
+    if (write_cells(f, type, cells, w, fault) != 0 ||
+        player_file_currency(f, &currency, fault) != 0 ||
+        player_file_amount(f, IMPORT_BALANCE, currency, &amount, fault) != 0) {
+        return -1;
+    }
+    if (currency == NULL) {
+        return fault_set(fault, "line %" PRIu64 " has no currency; see --currency", t->row.line);
+    }
+    writer_put_string(w, "currency", currency->code);
+    writer_put_given(w, "amount", slice_of(amount < 0 ? "" : nanos_format(amount, 0, text)));
+    *row = (struct spooled_row){&currency->transactions[type], amount < 0 ? 0 : amount,
+                                .follows = type == ROLLBACK};
+    if (csv_text(t, f->columns[IMPORT_UNTIL]).len > 0) {
+        if (csv_date(t, f->columns[IMPORT_UNTIL], &at, fault) != 0) {
+            return -1;
+        }
+        row->at_ms = csv_date_start_ms(at, f->zone) / 1000 * 1000;
+    }
+    return 0;
+}
