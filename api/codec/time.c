@@ -6,6 +6,8 @@
 #include <ctype.h>
 #include <time.h>
 
+#include "consensus/os/monotonic.h"
+
 /* By hand, because every transaction in an answer has a time: gmtime_r and strftime take a lock
  * that all threads share, and as long as all else that makes the answer. */
 struct calendar {
@@ -177,8 +179,5 @@ uint64_t time_now_ms(void)
 
 uint64_t time_steady_us(void)
 {
-    struct timespec now;
-
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+    return monotonic_us();
 }

@@ -1,7 +1,6 @@
 #include "api/codec/value.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "statemachine/base/alloc.h"

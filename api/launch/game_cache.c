@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
-#include <time.h>
 
 #include "api/codec/time.h"
 #include "api/dialect/launch_setup.h"

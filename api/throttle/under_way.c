@@ -2,8 +2,6 @@
  * before it looks whether that was said: one of the two sees the other. */
 #include "api/throttle/under_way.h"
 
-#include <time.h>
-
 #include "consensus/os/monotonic.h"
 
 void under_way_init(struct under_way *u)

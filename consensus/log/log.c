@@ -12,7 +12,6 @@
 #include "consensus/log/log_private.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "consensus/os/disk_io.h"

@@ -1,7 +1,6 @@
 #include "consensus/log/log_index.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

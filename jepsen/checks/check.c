@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "jepsen/checks/check_private.h"
+#include "statemachine/base/alloc.h"
 
 static const struct {
     const char *name, *meaning;
@@ -175,15 +176,6 @@ static void check_live(struct checking *k)
     }
 }
 
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fputs("out of memory while checking\n", stderr);
-        abort();
-    }
-    return memory;
-}
-
 void check_run(struct check *c, const struct history *h, struct ledger *l,
                const struct slice *ledgers, const char *const *ledger_names, size_t n_ledgers)
 {
@@ -197,8 +189,8 @@ void check_run(struct check *c, const struct history *h, struct ledger *l,
         anomaly_tell(&k, ANOMALY_BROKEN_CHAIN, NOBODY, NOBODY, l->n, 0, "%s: %.400s",
                      ledger_names[0], fault.text);
     }
-    k.facts = must(calloc(l->n + 1, sizeof *k.facts));
-    k.asked_until = must(calloc(l->n + 1, sizeof *k.asked_until));
+    k.facts = xcalloc(l->n + 1, sizeof *k.facts);
+    k.asked_until = xcalloc(l->n + 1, sizeof *k.asked_until);
     for (uint64_t i = 0; i < l->n; i++) {
         k.facts[i] = (struct entry_facts){.asked_ns = INT64_MAX,
                                           .asked_again_ns = INT64_MAX,

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "jepsen/checks/check_private.h"
+#include "statemachine/base/alloc.h"
 
 /* What is said of an entry of the ledger, from the entries before the present one. */
 struct told {
@@ -25,15 +26,6 @@ struct rules {
     uint64_t *hold_before;    /* of withdrawal seq, at [seq - 1]: the account's one before it */
     const struct record *now; /* the present one */
 };
-
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fputs("out of memory while checking\n", stderr);
-        abort();
-    }
-    return memory;
-}
 
 /* FNV-1a. */
 static size_t hash_of(const struct slice *texts, size_t n)
@@ -311,11 +303,11 @@ void check_rules(struct checking *k)
     while (in.mask < 2 * k->l->n) {
         in.mask = 2 * in.mask + 1;
     }
-    in.told = must(calloc(k->l->n + 1, sizeof *in.told));
-    in.rollbacks = must(calloc(in.mask + 1, sizeof *in.rollbacks));
-    in.closings = must(calloc(in.mask + 1, sizeof *in.closings));
-    in.newest_hold = must(calloc(k->l->n_accounts + 1, sizeof *in.newest_hold));
-    in.hold_before = must(calloc(k->l->n + 1, sizeof *in.hold_before));
+    in.told = xcalloc(k->l->n + 1, sizeof *in.told);
+    in.rollbacks = xcalloc(in.mask + 1, sizeof *in.rollbacks);
+    in.closings = xcalloc(in.mask + 1, sizeof *in.closings);
+    in.newest_hold = xcalloc(k->l->n_accounts + 1, sizeof *in.newest_hold);
+    in.hold_before = xcalloc(k->l->n + 1, sizeof *in.hold_before);
     for (uint64_t seq = 1; seq <= k->l->n; seq++) {
         ledger_record(k->l, seq, &r);
         in.now = &r;

@@ -8,15 +8,7 @@
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
 #include "jepsen/history/history.h"
-
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fputs("out of memory while checking\n", stderr);
-        abort();
-    }
-    return memory;
-}
+#include "statemachine/base/alloc.h"
 
 void ledger_init(struct ledger *l)
 {
@@ -161,13 +153,13 @@ static void index_all(struct ledger *l)
     size_t begin = 0;
     struct record r;
 
-    l->by_id = must(calloc(size, sizeof *l->by_id));
-    l->by_account = must(calloc(size, sizeof *l->by_account));
+    l->by_id = xcalloc(size, sizeof *l->by_id);
+    l->by_account = xcalloc(size, sizeof *l->by_account);
     l->by_id_mask = l->by_account_mask = size - 1;
-    l->balance_minor = must(calloc(n, sizeof *l->balance_minor));
-    l->account_of = must(calloc(n, sizeof *l->account_of));
-    l->accounts = must(calloc(n, sizeof *l->accounts));
-    l->order = must(calloc(n, sizeof *l->order));
+    l->balance_minor = xcalloc(n, sizeof *l->balance_minor);
+    l->account_of = xcalloc(n, sizeof *l->account_of);
+    l->accounts = xcalloc(n, sizeof *l->accounts);
+    l->order = xcalloc(n, sizeof *l->order);
     for (uint64_t seq = 1; seq <= l->n; seq++) {
         ledger_record(l, seq, &r);
         index_record(l, seq, &r);

@@ -3,15 +3,7 @@
 #include <stdlib.h>
 
 #include "jepsen/html/report_private.h"
-
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        fputs("out of memory while reporting\n", stderr);
-        abort();
-    }
-    return memory;
-}
+#include "statemachine/base/alloc.h"
 
 /* Slices of a length that a person counts in. */
 static int64_t slice_length(int64_t length_ns)
@@ -79,7 +71,7 @@ static void measure(struct timeline *t, struct latency *all, size_t n)
 
 static void cut_calls(struct timeline *t)
 {
-    struct latency *all = must(calloc(t->h->n_calls + 1, sizeof *all));
+    struct latency *all = xcalloc(t->h->n_calls + 1, sizeof *all);
     size_t n = 0;
 
     for (size_t i = 0; i < t->h->n_calls; i++) {
@@ -141,7 +133,7 @@ static void gather_faults(struct timeline *t)
 {
     const struct history *h = t->h;
 
-    t->faults = must(calloc(h->n_events + 1, sizeof *t->faults));
+    t->faults = xcalloc(h->n_events + 1, sizeof *t->faults);
     for (size_t i = 0; i < h->n_events; i++) {
         const struct event *ev = &h->events[i];
         struct slice f = history_text(h, ev->f), name = f;
@@ -167,7 +159,7 @@ static void gather_faults(struct timeline *t)
 
 struct timeline *timeline_new(const struct history *h, const struct stats *s)
 {
-    struct timeline *t = must(calloc(1, sizeof *t));
+    struct timeline *t = xcalloc(1, sizeof *t);
 
     t->h = h;
     t->s = s;

@@ -3,7 +3,6 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"

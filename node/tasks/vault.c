@@ -1,9 +1,7 @@
 #include "node/tasks/vault_private.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <time.h>
 
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"

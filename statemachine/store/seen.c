@@ -1,6 +1,5 @@
 #include "statemachine/store/seen.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 

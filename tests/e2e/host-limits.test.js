@@ -113,3 +113,23 @@ test('ProcSubset=pid hides no process metric', needsMount, async (t) => {
   assert.ok(before <= started && started <= Date.now() / 1000, `started at ${started}`);
   assert.equal((await scrape()).start_time_seconds, metrics.start_time_seconds);
 });
+
+test('a node that runs out of memory says so before it stops', async (t) => {
+  const cluster = await createCluster({ nodes: 1 });
+  t.after(() => cluster.stop());
+  const [node] = cluster.nodes;
+  await node.format();
+  await node.start().ready();
+  await waitFor('the operator key', () => cluster.ok('operator', 'GET', '/v1/keys'));
+
+  const limit = await run('prlimit', [`--pid=${node.process.pid}`, '--data=1000000', '--core=0']);
+  assert.equal(limit.code, 0, limit.stderr);
+  // Parsing this body takes more than the heap has to spare.
+  const body = { players: Array.from({ length: 1000 }, (_, i) => ({ id: `${i}`.padEnd(900, '.') })) };
+  await waitFor('the node to stop', async () => {
+    await node.request('operator', 'POST', '/v1/imports/players', body).catch(() => {});
+    return !node.process;
+  });
+  assert.match(node.log(), /level=fatal msg="out of memory"/);
+  await node.start().ready();
+});

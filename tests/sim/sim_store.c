@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/alloc.h"
+
 struct item {
     unsigned references;
     size_t key_len;
@@ -24,17 +26,9 @@ struct sim_store {
     struct table *view[TABLE_COUNT];
 };
 
-static void *must(void *memory)
-{
-    if (memory == NULL) {
-        abort();
-    }
-    return memory;
-}
-
 static struct item *item_new(struct slice key, struct slice value)
 {
-    struct item *item = must(malloc(sizeof *item + key.len + value.len));
+    struct item *item = xmalloc(sizeof *item + key.len + value.len);
 
     item->references = 1;
     item->key_len = key.len;
@@ -129,7 +123,7 @@ static struct table *table_merge(const struct table *old, const struct store_wri
                                  size_t n)
 {
     size_t n_old = old == NULL ? 0 : old->n;
-    struct table *t = must(malloc(sizeof *t + (n_old + n) * sizeof t->items[0]));
+    struct table *t = xmalloc(sizeof *t + (n_old + n) * sizeof t->items[0]);
     size_t at = 0;
     size_t i;
 
@@ -244,7 +238,7 @@ static void store_close(void *impl)
 
 struct sim_store *sim_store_new(void)
 {
-    return must(calloc(1, sizeof(struct sim_store)));
+    return xcalloc(1, sizeof(struct sim_store));
 }
 
 void sim_store_free(struct sim_store *s)
