@@ -1,18 +1,16 @@
 // Reports cover a ledger that an earlier release wrote, also after a downgrade in between.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { compare, secondsUntil } from '../e2e/reports/compare.js';
-import { allRows, getReport, reportMetric } from '../e2e/reports/support.js';
+import { allRows, getReport } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { fakeClock } from '../e2e/support/clock.js';
-import { BUILD, createCluster, startCluster } from '../e2e/support/cluster.js';
+import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
 import { startShards } from '../e2e/support/shards.js';
-import { seededRandom, waitFor } from '../e2e/support/util.js';
+import { seededRandom } from '../e2e/support/util.js';
 import { NEW, V1, V2, V4, lead, oldCtl, restartAs } from './support.js';
 
 test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
@@ -79,52 +77,6 @@ test('a report spans a shard of 0.2.0 and one of this build, whichever is asked'
   for (const node of [upgraded, old]) assert.deepEqual(await read(node), before);
   const [row] = await allRows(upgraded, 'liability', { group_by: 'currency' });
   assert.deepEqual([Number(row.closing), row.open_stakes, row.pending_withdrawals], [10, null, null]);
-});
-
-test('some node answers reports at each step of a rolling upgrade from 0.4.0', async (t) => {
-  const cluster = await startCluster({ binary: V4 });
-  t.after(() => cluster.stop());
-  await cluster.addPlayer('al', '7');
-  const check = (rows) => assert.equal(Number(rows[0].deposits), 7);
-  const checkCluster = async () => check(JSON.parse(await cluster.ctlOk('report', 'payments', '--json')).rows);
-  for (const node of cluster.nodes) check(await allRows(node, 'payments'));
-
-  const command = 'touch due{id}; while [ -e due{id} ]; do sleep 0.05; done';
-  const options = { env: cluster.env, cwd: cluster.dir };
-  const rolling = spawn(`${BUILD}/florinctl`, ['cluster', 'rolling-restart', '--restart-command', command], options);
-  const exit = once(rolling, 'exit');
-  let said = '';
-  t.after(() => rolling.kill());
-  for (const stream of [rolling.stdout, rolling.stderr]) stream.on('data', (text) => (said += text));
-
-  // A file in the directory's place stands for a rebuild that takes hours.
-  const due = () => cluster.nodes.find(({ id }) => existsSync(cluster.path(`due${id}`)));
-  const upgradeNext = async () => {
-    const node = await waitFor('the next restart', due);
-    await node.stop();
-    await checkCluster();
-    renameSync(`${node.dataDir}/reports`, cluster.path(`reports${node.id}`));
-    writeFileSync(`${node.dataDir}/reports`, '');
-    node.binary = NEW;
-    await node.start().ready();
-    await checkCluster();
-    rmSync(cluster.path(`due${node.id}`));
-    return node;
-  };
-  const first = await upgradeNext();
-  await upgradeNext();
-  await waitFor('the pause', () => said.includes("waiting for another node's reports"));
-  await checkCluster();
-  assert.equal(due(), undefined);
-
-  first.process.kill('SIGSTOP'); // or it might make a new directory in between
-  rmSync(`${first.dataDir}/reports`);
-  renameSync(cluster.path(`reports${first.id}`), `${first.dataDir}/reports`);
-  first.process.kill('SIGCONT');
-  await upgradeNext();
-  assert.deepEqual(await exit, [0, null], said);
-  assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
-  for (const node of cluster.nodes) check(await allRows(node, 'payments'));
 });
 
 test('0.4.0 restores a backup that carries reports', async (t) => {

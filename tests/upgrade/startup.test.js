@@ -8,17 +8,9 @@ import { backUp, balance, restore } from '../e2e/reopening/support.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 import {
-  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2, V3, V4, V5,
+  assertExtends, lead, NEW, oldCtl, RELEASES, restartAs, statusOf, treeOf, until, V2,
 } from './support.js';
 import { runPass } from './workload.js';
-
-const RELEASES = [
-  { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
-  { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
-  { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
-  { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
-  { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
-];
 
 for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 6 }]) {
   test(`a cluster whose late founding member is ${version} has level ${level}`, async (t) => {

@@ -15,6 +15,15 @@ export const V4 = join(treeOf('0.4.0'), 'build/florind');
 export const V5 = join(treeOf('0.5.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
+// `everyKey` is the sample config that names every setting.
+export const RELEASES = [
+  { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
+  { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
+  { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
+  { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
+  { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
+];
+
 /** Runs the florinctl of the release that created the cluster, asserting success. */
 export async function oldCtl(cluster, ...args) {
   const options = { env: cluster.env, cwd: cluster.dir };

@@ -10,6 +10,15 @@ $(BUILD)/release-%/.built:
 	    CCACHE= DEV= SANITIZE= DEFINES= OPTIMIZE=-O0 WARNINGS=-w all >/dev/null
 	@touch $@
 
+# The TypeScript client exists from 0.4.0 on. It is compiled with today's packages.
+OLD_CLIENTS := $(patsubst %,$(BUILD)/client-%/dist/index.js,$(filter-out 0.1.0 0.2.0 0.3.0,$(RELEASES)))
+
+$(BUILD)/client-%/dist/index.js: | $(CLIENT_DIR)/node_modules/.package-lock.json
+	@mkdir -p $(@D)
+	@git archive $(COMMIT_$*):$(CLIENT_DIR) src package.json tsconfig.json | tar -x -C $(@D)/..
+	@ln -sfn $(CURDIR)/$(CLIENT_DIR)/node_modules $(@D)/../node_modules
+	$(call say,TSC)$(CLIENT_DIR)/node_modules/.bin/tsc --noCheck --declaration false -p $(@D)/..
+
 STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 
 $(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
@@ -19,6 +28,6 @@ upgrade-test: ## earlier releases beside this build: rolling upgrade, downgrade,
 ifdef NO_HISTORY
 	@$(call say_skipped,building the earlier releases)
 else
-upgrade-test: $(BINARIES) $(NPM_TOOLS) $(STATE_DIGEST) $(RELEASES:%=$(BUILD)/release-%/.built)
+upgrade-test: $(BINARIES) $(NPM_TOOLS) $(STATE_DIGEST) $(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built)
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
 endif
