@@ -119,6 +119,6 @@ for expected in "$work"/*.expected; do
         [[ $printed = *${line//.../*}* ]] && continue
         printf '%s\nFAILED: the output lacks: %s\n' "$printed" "$line" >&2
         exit 1
-    done < <(tr -s ' ' <"$expected")
+    done < <(localize 0 <"$expected" | tr -s ' ')
 done
 echo "docs: $*: ran $(grep -c '^--- ' "$work/out") blocks"
