@@ -29,13 +29,13 @@ const COMMANDS = [
 ];
 
 /** Repeats `step` until the returned function is called, which throws the first failure. */
-function repeat(t, step) {
+function repeat(loops, step) {
   let running = true;
   const failure = (async () => {
     for (; running; await sleep(50)) await step();
   })().catch((error) => error);
   const stop = () => ((running = false), failure);
-  t.after(stop);
+  loops.push(stop);
   return async () => assert.ifError(await stop());
 }
 
@@ -73,7 +73,7 @@ function holdReports(node) {
 
 /** Starts `cluster rolling-restart`. Each `next` does one restart that the command asks for. */
 function rollingRestart(t, cluster) {
-  const command = 'touch due{id}; while [ -e due{id} ]; do sleep 0.05; done';
+  const command = 'touch due{id}; while [ -e due{id} ] && kill -0 $PPID; do sleep 0.05; done';
   const child = spawn(join(BUILD, 'florinctl'), ['cluster', 'rolling-restart', '--restart-command', command, '--timeout', '60s'], { env: cluster.env, cwd: cluster.dir });
   t.after(() => child.kill());
   const rolling = {
@@ -118,7 +118,8 @@ for (const { version, binary, level } of RELEASES) {
 
   test(`a rolling upgrade from ${version}`, async (t) => {
     const cluster = await startCluster({ binary, config: { request_timeout: '30s' } });
-    t.after(() => cluster.stop());
+    const loops = [];
+    t.after(() => Promise.all(loops.map((stop) => stop())).then(() => cluster.stop()));
     const pass = await runPass(cluster, () => cluster.nodes[0]);
     const read = () => Promise.all([...pass.reads].map(async ([path, key]) => (await cluster.request(key, 'GET', path)).body));
     const [oldReads, oldLedger] = [await read(), await cluster.ledger()];
@@ -140,14 +141,14 @@ for (const { version, binary, level } of RELEASES) {
     };
     const allReport = (nodes) => Promise.all(nodes.map((node) => allRows(node, 'ggr')));
     await bet();
-    const stopBets = repeat(t, bet);
+    const stopBets = repeat(loops, bet);
 
     // Reports are due from the start, or from the first node that has them.
     if (hasReports) await allReport(cluster.nodes);
     const rolling = rollingRestart(t, cluster);
     let stopReports;
     if (hasReports) {
-      stopReports = repeat(t, report);
+      stopReports = repeat(loops, report);
       const held = [await rolling.next(holdReports), await rolling.next(holdReports)];
       await waitFor('the pause', () => rolling.said.includes("waiting for another node's reports"));
       await report();
@@ -160,7 +161,7 @@ for (const { version, binary, level } of RELEASES) {
       held[1]();
     } else {
       await allReport([await rolling.next((node) => node)]);
-      stopReports = repeat(t, report);
+      stopReports = repeat(loops, report);
       await rolling.next();
       await rolling.next();
     }
