@@ -195,6 +195,28 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/BatchResults"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/plays:
+    post:
+      operationId: submitPlay
+      tags: [Play]
+      summary: Apply bets, wins and rollbacks under the rules of the dialects
+      description: |
+        For a sidecar that translates a provider's protocol. The steps are applied in order, all or
+        none. Each is idempotent by its own id, so a play may mix known and new steps. A rejected
+        win or rollback leaves its id free, and a rollback of a bet's rollback reinstates the bet.
+        Send the same play again while its problem has `retry: true`. A provider with a dialect
+        gets 403.
+      x-florin-roles: [provider]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Play"}}
+      responses:
+        "200":
+          description: The current balances, and one outcome per step, in order.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/PlayResult"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/authenticate:
     post:
       operationId: authenticate
@@ -3358,6 +3380,50 @@ components:
         original: {$ref: "#/components/schemas/LongId"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         metadata: {$ref: "#/components/schemas/Metadata"}
+    ForeignId: {type: string, minLength: 1, description: "A provider's id, of any length within the body's limit. One that is no `LongId` is stored as a prefix and a hash."}
+    Play:
+      type: object
+      additionalProperties: false
+      required: [player, currency, steps]
+      properties:
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {$ref: "#/components/schemas/Id"}
+        token: {type: string, minLength: 1, maxLength: 128, description: "A new bet then needs the live session of this token. Replays, wins and rollbacks ignore its state."}
+        round: {$ref: "#/components/schemas/ForeignId"}
+        game: {$ref: "#/components/schemas/ForeignId"}
+        spins: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "The reference of a bonus's free spins."}
+        close_round: {type: boolean, description: "Requires `round`. A later bet opens the round again, unless staff have voided it."}
+        steps: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/PlayStep"}, description: "Empty only with `close_round`."}
+    PlayStep:
+      type: object
+      additionalProperties: false
+      required: [type, id]
+      properties:
+        type: {type: string, enum: [bet, win, rollback]}
+        id: {$ref: "#/components/schemas/ForeignId"}
+        amount: {type: string, maxLength: 64, example: "12.50", description: "A decimal, which may be zero. A win is rounded down to the currency's scale, and a bet must be exact. Optional in a rollback, where it must equal the original's."}
+        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Of a win. A bet may be a `freespin`."}
+        bet: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Of a win: its bet, which must have arrived."}
+        original: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Required in a rollback: a bet, a win, or the provider's own rollback of a bet."}
+        reference: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "A bet's second name. A win or rollback with it applies to that bet, and a second bet with it moves nothing."}
+    PlayResult:
+      type: object
+      description: Under `require_session`, the balances are absent for a player who never had a session with this provider.
+      required: [steps]
+      properties:
+        available: {$ref: "#/components/schemas/Amount"}
+        playable: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "`available` plus the bonus funds."}
+        steps:
+          type: array
+          items:
+            type: object
+            required: [id, outcome, seq, replayed]
+            properties:
+              id: {$ref: "#/components/schemas/LongId"}
+              outcome: {type: string, enum: [applied, tombstone], description: "`tombstone`: a rollback whose original was never applied."}
+              seq: {type: integer, format: int64}
+              replayed: {type: boolean, description: "An earlier request had this effect already."}
+              bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus part of the step's amount."}
     Item:
       type: object
       additionalProperties: false
@@ -6333,4 +6399,6 @@ components:
         balance: {$ref: "#/components/schemas/Amount"}
         available: {$ref: "#/components/schemas/Amount"}
         debt: {$ref: "#/components/schemas/Amount"}
+        playable: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Of a rejected play: what the player can stake."}
+        retry: {type: boolean, description: "Of a play: send the same request again later."}
         limit: {$ref: "#/components/schemas/ReachedLimit"}

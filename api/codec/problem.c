@@ -271,6 +271,15 @@ void problem_write(const struct problem *p, struct writer *w)
     if (p->has_funds) {
         write_funds(p, w);
     }
+    if (p->has_playable) {
+        char text[AMOUNT_TEXT_MAX];
+
+        money_format(p->playable_minor, p->scale, text);
+        writer_put_string(w, "playable", text);
+    }
+    if (p->retry) {
+        writer_put_bool(w, "retry", true);
+    }
     if (p->has_item) {
         writer_put_u64(w, "item", p->item);
     }

@@ -78,8 +78,10 @@ struct problem {
     bool dry_run;
     bool shard_down; /* another shard does not serve, so this shard's other nodes would fail too */
     bool has_funds;  /* a money command's: the player's money when it was rejected */
+    bool has_playable; /* a play's, instead of those funds */
+    bool retry;        /* the provider must send the same play again */
     uint8_t scale;
-    int64_t balance_minor, available_minor, debt_minor;
+    int64_t balance_minor, available_minor, debt_minor, playable_minor;
     struct reached_limit limit;
     uint64_t progress_done, progress_total; /* of work that the request waits for; total 0: none */
 };

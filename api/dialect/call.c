@@ -253,33 +253,15 @@ bool call_is_stranger(const struct call *call)
     return call->x->problem.status == 401 && distance_ms > ROTATION_DOUBT_MS;
 }
 
-/* Whether a change of settings or funds can make the same win or rollback succeed. */
-static bool has_remedy(const struct call *call)
-{
-    switch (call->x->problem.verdict) {
-    case VERDICT_SESSION_REQUIRED:
-    case VERDICT_INSUFFICIENT_FUNDS: /* under the shortfall policy `reject` */
-    case VERDICT_BALANCE_OVERFLOW:
-    case VERDICT_UNKNOWN_PROVIDER: /* the shard's catalogue lags */
-        return true;
-    case VERDICT_UNKNOWN_CURRENCY:
-    case VERDICT_CURRENCY_MISMATCH:
-        return !call->names_original; /* whose currency cannot change */
-    default:
-        return call_is_denied(call);
-    }
-}
-
 bool call_is_retryable(struct call *call)
 {
     const struct problem *problem = &call->x->problem;
 
-    if (problem->status >= 500 || problem->status == 429 ||
-        problem->verdict == VERDICT_UPGRADE_REQUIRED) {
+    if (refusal_is_temporary(problem)) {
         return true;
     }
-    return has_remedy(call) && call->route != NULL && call->route->must_complete != NULL &&
-           call->route->must_complete(call_body(call));
+    return refusal_has_remedy(problem, call->names_original) && call->route != NULL &&
+           call->route->must_complete != NULL && call->route->must_complete(call_body(call));
 }
 
 bool call_has_no_route(const struct call *call)

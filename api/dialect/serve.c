@@ -296,17 +296,6 @@ static int parse_and_submit(struct exchange *x, struct request *r)
     return r->call.kind == CALL_COMMAND ? submit_command(x, r) : submit_query(x, r);
 }
 
-/* A play's outcome does not say if it left a record. With these verdicts, a bet always does. */
-static bool is_recorded_bet(const struct call *call)
-{
-    enum verdict v = call->x->problem.verdict;
-
-    return call->command.type == COMMAND_PLAY &&
-           (v == VERDICT_INSUFFICIENT_FUNDS || v == VERDICT_BONUS_RESTRICTED ||
-            v == VERDICT_LIMIT_REACHED || v == VERDICT_PLAYER_BLOCKED ||
-            v == VERDICT_PLAYER_FROZEN || v == VERDICT_PLAYER_CLOSED);
-}
-
 static void note_refusal(struct exchange *x, struct request *r)
 {
     struct call *call = &r->call;
@@ -323,7 +312,8 @@ static void note_refusal(struct exchange *x, struct request *r)
                             ? refusal_class_of(&x->problem, owed, call->kind == CALL_QUERY)
                             : REFUSAL_ROUTINE;
     }
-    if (refused.class != REFUSAL_BET || !is_recorded_bet(call)) {
+    if (refused.class != REFUSAL_BET || call->command.type != COMMAND_PLAY ||
+        !refusal_records_bet(&x->problem)) {
         refusal_note(x, &refused);
     }
 }

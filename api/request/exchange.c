@@ -278,6 +278,7 @@ void exchange_fail(struct exchange *x)
                     "The change was applied, but its result could not be read. Read the resource "
                     "to see it.");
     }
+    x->problem.retry = x->route != NULL && x->route->asks_retry != NULL && x->route->asks_retry(x);
     bytes_clear(x->out);
     writer_init(&x->w, x->out, x->form);
     bytes_clear(&x->added_headers);

@@ -11,10 +11,11 @@
 enum { ELEMENTS_MAX = 8, REREAD_BYTES_MAX = 16 << 10 };
 
 static const struct safe_fields native = {
-    .ids = "id,items.id,transactions.id",
+    .ids = "id,items.id,transactions.id,steps.id",
     .player = "player",
     .round = "round",
-    .others = "type,amount,currency,game,kind,bet,original,items.type,items.amount",
+    .others = "type,amount,currency,game,kind,bet,original,items.type,items.amount,"
+              "steps.type,steps.amount,steps.bet,steps.original",
 };
 
 static void keep_value(struct bytes *out, struct refusal_field field, const struct value *v)
@@ -134,6 +135,37 @@ bool refusal_is_unrecorded(const struct problem *problem)
     return problem->seq == 0 && !problem->dry_run;
 }
 
+bool refusal_records_bet(const struct problem *problem)
+{
+    enum verdict v = problem->verdict;
+
+    return v == VERDICT_INSUFFICIENT_FUNDS || v == VERDICT_BONUS_RESTRICTED ||
+           v == VERDICT_LIMIT_REACHED || v == VERDICT_PLAYER_BLOCKED ||
+           v == VERDICT_PLAYER_FROZEN || v == VERDICT_PLAYER_CLOSED;
+}
+
+bool refusal_is_temporary(const struct problem *problem)
+{
+    return problem->status >= 500 || problem->status == 429 ||
+           problem->verdict == VERDICT_UPGRADE_REQUIRED;
+}
+
+bool refusal_has_remedy(const struct problem *problem, bool names_original)
+{
+    switch (problem->verdict) {
+    case VERDICT_SESSION_REQUIRED:
+    case VERDICT_INSUFFICIENT_FUNDS: /* under the shortfall policy `reject` */
+    case VERDICT_BALANCE_OVERFLOW:
+    case VERDICT_UNKNOWN_PROVIDER: /* the shard's catalogue lags */
+        return true;
+    case VERDICT_UNKNOWN_CURRENCY:
+    case VERDICT_CURRENCY_MISMATCH:
+        return !names_original; /* whose currency cannot change */
+    default:
+        return problem->status == 401 || problem->status == 403;
+    }
+}
+
 enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bool read)
 {
     if (problem->status == 401 || problem->status == 403 || problem->status == 429) {
@@ -207,10 +239,11 @@ static bool is_owed(const struct value *item)
 
 static unsigned count_in_transaction(const struct value *transaction)
 {
+    const struct value *steps = value_get(transaction, "steps");
+    const struct value *list = steps != NULL ? steps : value_get(transaction, "items");
     unsigned n = is_owed(transaction);
 
-    for (const struct value *i = value_first(value_get(transaction, "items")); i != NULL;
-         i = i->next) {
+    for (const struct value *i = value_first(list); i != NULL; i = i->next) {
         if (has_type(i, "bet")) {
             return 0;
         }
@@ -274,16 +307,17 @@ void refusal_note_native(struct exchange *x)
         return;
     }
     bool read = strcmp(x->method, "GET") == 0 || strcmp(x->route->path, "/v1/authenticate") == 0;
-    bool owed = !read && strcmp(x->route->path, "/v1/bets") != 0;
+    const struct value *body = native_body(x, &storage);
+    bool stakes_play = strcmp(x->route->path, "/v1/plays") == 0 && refusal_count_owed(body) == 0;
+    bool owed = !read && !stakes_play && strcmp(x->route->path, "/v1/bets") != 0;
     const struct refused_request request = {slice_of(who->name), who->role,
                                             refusal_class_of(&x->problem, owed, read),
                                             .call = x->route->path};
-    const struct value *body = native_body(x, &storage);
 
     if (who->role == ROLE_PROVIDER) {
         count_unpaid(x, body);
     }
-    if (refusal_is_unrecorded(&x->problem)) {
+    if (refusal_is_unrecorded(&x->problem) && !(stakes_play && refusal_records_bet(&x->problem))) {
         keep_request(&fields, body, &native);
         keep_path_id(&fields, x);
         add(x, &request, &x->problem, x->status, &fields);

@@ -31,6 +31,14 @@ struct refused_request {
 /* False if the ledger has recorded the rejection, or was only asked about it. */
 bool refusal_is_unrecorded(const struct problem *problem);
 
+/* A play's outcome does not say if it left a record. With this problem, a bet always does. */
+bool refusal_records_bet(const struct problem *problem);
+
+/* True if the request may succeed later as it is, or may have succeeded already. */
+bool refusal_is_temporary(const struct problem *problem);
+/* Whether a change of settings or funds can make the same win or rollback of a play succeed. */
+bool refusal_has_remedy(const struct problem *problem, bool names_original);
+
 /* The class of an authenticated request that has failed. */
 enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bool read);
 
@@ -44,7 +52,7 @@ void refusal_ids(const struct value *body, const struct safe_fields *safe, struc
 void refusal_native_ids(const struct exchange *x, struct bytes *out);
 
 /* The wins and rollbacks in a body under /v1, or in an item of a batch. Those that share an atomic
- * transaction with a bet do not count: they fail with a bet that lacks funds. */
+ * transaction or a play with a bet do not count: they fail with a bet that lacks funds. */
 unsigned refusal_count_owed(const struct value *body);
 
 /* These three also count x->unpaid. The first is for any request under /v1 that has failed. */

@@ -56,6 +56,8 @@ struct route {
     bool polled;         /* an operator's calls are too frequent to log each one */
     bool follows_player; /* the parameter `player` can take the place of `shard` */
     int (*handle)(struct exchange *x);
+    /* Optional: decides the member `retry` of x->problem, also before the body is parsed. */
+    bool (*asks_retry)(const struct exchange *x);
     uint64_t stream_max; /* size limit of a BODY_STREAM body, in bytes */
     const void *data;    /* for the handler: x->route->data */
 };

@@ -9,6 +9,7 @@
 #include "api/v1/lookups/refusals.h"
 #include "api/v1/dialects/handlers.h"
 #include "api/v1/launch/handlers.h"
+#include "api/v1/play.h"
 #include "api/v1/rates/rates.h"
 #include "api/v1/reopening/handlers.h"
 #include "api/v1/secret_box/handlers.h"
@@ -37,6 +38,8 @@ static const struct route routes[] = {
     {"POST", "/v1/rollbacks", PROVIDER, BODY_REQUIRED, ON_OWNER, MONEY(ROLLBACK)},
     {"POST", "/v1/transactions", PROVIDER, BODY_REQUIRED, ON_OWNER, MONEY(ATOMIC)},
     {"POST", "/v1/batches", PROVIDER, BODY_REQUIRED, ON_OWNER, .handle = handle_batch},
+    {"POST", "/v1/plays", PROVIDER, BODY_REQUIRED, ON_OWNER, .handle = handle_play,
+     .asks_retry = play_asks_retry},
     {"POST", "/v1/authenticate", PROVIDER, BODY_REQUIRED, ON_OWNER, .handle = handle_authenticate},
     {"POST", "/v1/rounds/{round}/close", PROVIDER | PLATFORM, BODY_REQUIRED, ON_OWNER,
      MONEY(ROUND_CLOSE), .needs = SCOPE_DISPUTES},

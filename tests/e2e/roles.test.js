@@ -27,6 +27,7 @@ const ACCESS = {
     POST /v1/authenticate
     POST /v1/batches
     POST /v1/bets
+    POST /v1/plays
     POST /v1/rollbacks
     POST /v1/transactions
     POST /v1/wins`,

@@ -116,6 +116,25 @@ static int ctl_rollback(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/rollbacks", body);
 }
 
+static int ctl_play(struct ctl *ctl, char **args, int n_args)
+{
+    json_error_t error;
+    json_t *steps = json_loads(args[2], JSON_REJECT_DUPLICATES, &error);
+
+    (void)n_args;
+    if (steps == NULL) {
+        return ctl_fail(CTL_USAGE, "STEPS: expected a JSON list of steps: %s", error.text);
+    }
+    json_t *body = json_pack("{sosb}", "steps", steps, "close_round", ctl_flag(ctl, "close-round"));
+
+    put(body, "player", args[0]);
+    put(body, "currency", args[1]);
+    put_play(body, &ctl->options);
+    put(body, "token", ctl_option(ctl, "token"));
+    put(body, "spins", ctl_option(ctl, "spins"));
+    return ctl_post_transaction(ctl, "/v1/plays", body);
+}
+
 static int ctl_deposit(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
@@ -196,6 +215,12 @@ const struct ctl_command ctl_money_commands[] = {
      "free spins of a bonus."},
     {"rollback", "ID PLAYER CURRENCY ORIGINAL [--dry-run] " METADATA_USAGE, 4, 4, CTL_PROVIDER,
      ctl_rollback, "Reverse the bet or win with the id ORIGINAL."},
+    {"play",
+     "PLAYER CURRENCY STEPS [--token TOKEN] [--round R] [--close-round] [--game G] [--spins "
+     "REFERENCE]",
+     3, 3, CTL_PROVIDER, ctl_play,
+     "Apply bets, wins and rollbacks together, under the rules of the dialects. STEPS is a JSON "
+     "list, as in POST /v1/plays."},
     {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--reason TEXT] [--dry-run] " METADATA_USAGE, 5,
      5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY."},
     {"withdrawal add",

@@ -1,6 +1,6 @@
 import type { ErrorCode, Problem } from './types.js';
 
-/** Florin rejected the request. Sending it again unchanged will not help. */
+/** Florin rejected the request. Sending it again unchanged will not help, unless `problem.retry` is set. */
 export class ProblemError extends Error {
   override name = 'ProblemError';
   readonly status: number;
