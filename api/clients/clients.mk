@@ -14,7 +14,7 @@ $(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.j
 	$(call say,TSC)cd $(CLIENT_DIR) && npm run --silent build
 
 # `make check` builds this first, so its two halves do not both try.
-tests: $(CLIENT)
+tests docs-test: $(CLIENT)
 
 # The console takes its types from the client's schema.ts, which this build generates.
 lint: $(CLIENT)

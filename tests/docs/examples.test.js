@@ -13,6 +13,7 @@ import { blocks, pages } from './pages.js';
 
 const cwd = mkdtempSync(join(tmpdir(), 'florin-examples.'));
 symlinkSync(join(ROOT, 'tests'), join(cwd, 'tests')); // for the stand-in provider
+symlinkSync(join(ROOT, 'api'), join(cwd, 'api')); // for the sidecar
 const env = {
   BUILD,
   PATH: `${BUILD}:${process.env.PATH}`,

@@ -11,7 +11,7 @@ e2e: $(BINARIES) $(NAMES) $(COPY_BALANCE) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-en
 	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
-e2e: $(if $(filter tests/e2e/client/%,$(E2E_TESTS)),$(CLIENT))
+e2e e2e-sanitized: $(if $(filter tests/e2e/client/% tests/e2e/dialects/%,$(E2E_TESTS)),$(CLIENT))
 
 e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end tests under ASan and UBSan: ONLY=
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { reconcile } from '../files/support.js';
 import { startCluster } from '../support/cluster.js';
-import { ALL_GAMES } from '../support/providers/games.js';
+import { ALL_GAMES, ALL_PROVIDERS } from '../support/providers/games.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -15,6 +15,7 @@ const CODES = {
   slotegrator: ({ error_code }) => error_code === 'INSUFFICIENT_FUNDS',
   beexar: ({ meta }) => meta.api_code === '100',
   qtech: ({ code }) => code === 'INSUFFICIENT_FUNDS',
+  sportsbook: ({ error }) => error === 'bonus_restricted',
 };
 
 /** 4.00 in cash and 50.00 in bonus funds. */
@@ -26,7 +27,7 @@ async function walletWithBonus(client, terms) {
   return wallet;
 }
 
-for (const [name, game] of Object.entries(ALL_GAMES)) {
+for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
   test(`${name}: a round with a bonus`, async () => {
     const client = await new game.Client(cluster).create();
     const wallet = await walletWithBonus(client, { max_bet: '20' });

@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { startCluster } from '../support/cluster.js';
-import { ALL_GAMES } from '../support/providers/games.js';
+import { ALL_PROVIDERS } from '../support/providers/games.js';
 import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
 import { minor, seededRandom, waitFor } from '../support/util.js';
 
@@ -22,6 +22,7 @@ const RULES = {
   slotegrator: { timeoutMs: 3000, betAttempts: 1, attempts: 34 },
   beexar: { timeoutMs: 15_000, betAttempts: 4, attempts: 500 },
   qtech: { timeoutMs: 5000, betAttempts: 2, attempts: 100 },
+  sportsbook: { timeoutMs: 5000, betAttempts: 2, attempts: 100 },
   stripe: { timeoutMs: 10_000, attempts: 100 },
 };
 
@@ -57,7 +58,7 @@ class Studio {
 
   async open(name) {
     const { timeoutMs, betAttempts, attempts } = RULES[name];
-    this.game = ALL_GAMES[name];
+    this.game = ALL_PROVIDERS[name];
     this.client = await new this.game.Client(cluster).create();
     this.betting = withRetries(this.client, timeoutMs, betAttempts);
     this.settling = withRetries(this.client, timeoutMs, attempts);
@@ -119,7 +120,7 @@ class Gateway {
   }
 }
 
-const studios = await Promise.all(Object.keys(ALL_GAMES).map((name) => new Studio().open(name)));
+const studios = await Promise.all(Object.keys(ALL_PROVIDERS).map((name) => new Studio().open(name)));
 const parties = [...studios, await new Gateway().open()];
 
 function increase(group, counter) {

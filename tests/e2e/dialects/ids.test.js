@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { ALL_GAMES } from '../support/providers/games.js';
+import { ALL_GAMES, ALL_PROVIDERS } from '../support/providers/games.js';
 import { staffOf } from '../support/providers/staff.js';
 import { Stripe, payment, refund } from '../support/providers/stripe.js';
 
@@ -16,7 +16,7 @@ const IDS = [
   ...[128, 129, 2000, 2001].map((length) => 'y'.repeat(length)),
 ];
 
-for (const [name, game] of Object.entries(ALL_GAMES)) {
+for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
   test(`${name}: odd and long ids stay distinct, repeat, roll back and are found`, async () => {
     const client = await new game.Client(cluster).create();
     const wallet = await client.newWallet('1');
@@ -26,7 +26,7 @@ for (const [name, game] of Object.entries(ALL_GAMES)) {
         balances.push(game.cents(await call(client, wallet, id, 10)));
       }
       assert.deepEqual(balances, [90, 90, 100], id);
-      assert.equal((await staffOf(client).transaction(id)).type, 'bet');
+      assert.equal((await staffOf(client).transaction(game.betId?.(id) ?? id)).type, 'bet');
     }
   });
 }

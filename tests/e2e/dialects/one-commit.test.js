@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { ALL_GAMES } from '../support/providers/games.js';
+import { ALL_PROVIDERS } from '../support/providers/games.js';
 import { waitFor } from '../support/util.js';
 
 const cluster = await startCluster();
@@ -23,7 +23,7 @@ function counters(leader, seq) {
   });
 }
 
-for (const [name, game] of Object.entries(ALL_GAMES)) {
+for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
   test(`${name}: one commit for each bet`, async () => {
     const client = await new game.Client(cluster).create();
     const wallet = await client.newWallet();

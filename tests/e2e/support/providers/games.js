@@ -7,6 +7,7 @@ import { Evolution } from './evolution.js';
 import { Hub88 } from './hub88.js';
 import { QTech } from './qtech.js';
 import { Slotegrator } from './slotegrator.js';
+import { Sportsbook } from './sportsbook.js';
 
 const decimal = (cents) => (cents / 100).toFixed(2);
 const centsOfUnits = ({ balance }) => Math.round(balance * 100);
@@ -59,5 +60,19 @@ export const ALL_GAMES = {
     rollback: (c, w, id, cents) => c.rollback(w, `R${id}`, id, decimal(cents), { roundId: id }),
     accepted: ({ http }) => http < 300,
     cents: centsOfUnits,
+  },
+};
+
+/** With the example sidecar, which has no dialect to set up or launch. */
+export const ALL_PROVIDERS = {
+  ...ALL_GAMES,
+  sportsbook: {
+    Client: Sportsbook,
+    bet: (c, w, ticket, cents) => c.call('place', w, { ticket, stake: decimal(cents) }),
+    win: (c, w, ticket, cents) => c.call('settle', w, { ticket, payout: decimal(cents) }),
+    rollback: (c, w, ticket) => c.call('void', w, { ticket, revision: 1 }),
+    accepted: ({ error }) => error === undefined,
+    cents: centsOfUnits,
+    betId: (ticket) => `bet:${ticket}`,
   },
 };
