@@ -4239,6 +4239,7 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
+        imported: {type: boolean, description: "Another wallet booked this entry. The opening balance includes its amount, so it moved no money here."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -4289,6 +4290,7 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
+        imported: {type: boolean, description: "Another wallet booked this entry. The opening balance includes its amount, so it moved no money here."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -4624,6 +4626,7 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
+        imported: {type: boolean, description: "Another wallet booked this entry. The opening balance includes its amount, so it moved no money here."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -6274,6 +6277,11 @@ components:
         - not_paid_out
         - exceeds_payout
         - no_settle
+        - already_booked
+        - shared_ids_required
+        - person_restricted
+        - too_many_accounts
+        - break_too_long
         - currency_mismatch
         - currency_not_allowed
         - deferred

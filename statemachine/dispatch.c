@@ -3,6 +3,7 @@
 #include "statemachine/machine_private.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
+#include "statemachine/features/import/import.h"
 #include "statemachine/features/notes/notes.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/features/rates/rates.h"
@@ -56,6 +57,8 @@ static const struct {
     [COMMAND_WITHDRAW_CANCEL] = {rules_hold_end, .adoptable = true},
     [COMMAND_WITHDRAW_RETURN] = {.rule = rules_return},
     [COMMAND_ROUND_CLOSE] = {rules_round_close, .adoptable = true},
+    [COMMAND_IMPORT] = {.rule = rules_import},
+    [COMMAND_IMPORT_USAGE] = {.rule = rules_import_usage},
     [COMMAND_ATOMIC] = {.rule = rules_atomic},
     [COMMAND_CURRENCY_CREATE] = {.rule = rules_currency_create},
     [COMMAND_PRINCIPAL_CREATE] = {.rule = rules_principal_create},

@@ -95,6 +95,9 @@ static void put_given(struct writer *w, const struct record *r)
     if (r->adopted) {
         writer_put_bool(w, "adopted", true);
     }
+    if (r->imported) {
+        writer_put_bool(w, "imported", true);
+    }
     if (r->reinstates) {
         writer_put_bool(w, "reinstates", true);
     }

@@ -262,6 +262,7 @@ static int read_tagged(const struct reader *in, struct record *r)
 {
     r->held = json_is_true(json_object_get(in->entry, "held"));
     r->adopted = json_is_true(json_object_get(in->entry, "adopted"));
+    r->imported = json_is_true(json_object_get(in->entry, "imported"));
     r->reinstates = json_is_true(json_object_get(in->entry, "reinstates"));
     if (read_id(in, "actor", false, &r->actor) != 0 || read_id(in, "key", false, &r->key) != 0 ||
         read_id(in, "category", false, &r->category) != 0 ||

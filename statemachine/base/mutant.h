@@ -63,6 +63,8 @@ enum mutant {
     MUTANT_PASS_SETTLE,      /* a win that names no bet is paid in full beside a settle */
     MUTANT_IGNORE_PAID,      /* a lock stops a confirmation that says `paid` */
     MUTANT_HIDE_CANCEL,      /* a cancellation after a refused confirmation is not listed */
+    MUTANT_EMPTY_IMPORT,     /* an imported record has no amount, so its rollback moves nothing */
+    MUTANT_EXCLUDE_ONE,      /* a self-exclusion is not copied to the linked accounts */
 };
 
 #ifdef FLORIN_MUTANTS

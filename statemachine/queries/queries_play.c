@@ -207,6 +207,7 @@ int query_player_summary(struct state *s, struct slice name, const struct player
         .currencies = {(const char *)s->spare.base, s->spare.len},
     };
     if (state_player_segment(s, name, &a->profile.segment, fault) < 0 ||
+        state_player_accounts(s, name, &a->profile.accounts, fault) < 0 ||
         add_protection(s, name, p, a, fault) < 0) {
         return -1;
     }

@@ -119,26 +119,13 @@ static void count_applied(struct money *m)
     }
 }
 
-void money_book(struct money *m, enum verdict verdict, struct decision *d)
+/* Writes the rows that follow from the appended record. It is on the path of every bet. */
+__attribute__((always_inline)) static inline void book_rows(struct money *m, struct decision *d)
 {
     struct state *s = m->state;
     struct record *r = &m->record;
     unsigned n_held_before = m->player.n_held;
 
-    if (!verdict_is_success(verdict) && !mode_records(s, verdict)) {
-        money_decline(m, verdict, d);
-        return;
-    }
-    set_verdict(m, verdict);
-    if (verdict == VERDICT_APPLIED && r->debt_minor != 0 && !MUTANT(s, MUTANT_KEEP_DEBT)) {
-        plan_repayment(m);
-    }
-    r->previous = m->player.last_seq;
-    r->balance_minor = money_planned_balance(m);
-    state_append(s, r);
-    if (verdict == VERDICT_APPLIED) {
-        count_applied(m);
-    }
     book_balances(m);
     if (m->options.netting != NULL) {
         netting_measure(m->options.netting, r->currency,
@@ -157,6 +144,46 @@ void money_book(struct money *m, enum verdict verdict, struct decision *d)
     state_put_transaction_at(s, &m->keys->transaction, &m->transaction);
     m->player.last_seq = r->seq;
     state_put_player_at(s, &m->keys->player, &m->player);
+}
+
+void money_book(struct money *m, enum verdict verdict, struct decision *d)
+{
+    struct state *s = m->state;
+    struct record *r = &m->record;
+
+    if (!verdict_is_success(verdict) && !mode_records(s, verdict)) {
+        money_decline(m, verdict, d);
+        return;
+    }
+    set_verdict(m, verdict);
+    if (verdict == VERDICT_APPLIED && r->debt_minor != 0 && !MUTANT(s, MUTANT_KEEP_DEBT)) {
+        plan_repayment(m);
+    }
+    r->previous = m->player.last_seq;
+    r->balance_minor = money_planned_balance(m);
+    state_append(s, r);
+    if (verdict == VERDICT_APPLIED) {
+        count_applied(m);
+    }
+    book_rows(m, d);
+}
+
+void money_book_imported(struct money *m, enum verdict verdict, struct decision *d)
+{
+    struct record *r = &m->record;
+    const int64_t amount_minor = r->amount_minor;
+
+    assert(verdict_is_success(verdict));
+    drop_plan(m);
+    set_verdict(m, verdict);
+    r->imported = true;
+    r->amount_minor = amount_minor;
+    r->previous = m->player.last_seq;
+    r->balance_minor = m->purse.balance_minor;
+    state_append(m->state, r);
+    m->holds_changed = true; /* the balance is open for whatever follows */
+    money_count_round(m);
+    book_rows(m, d);
 }
 
 void money_decline(struct money *m, enum verdict verdict, struct decision *d)

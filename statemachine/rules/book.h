@@ -163,6 +163,10 @@ void money_put_original(struct money *m);
  * table. A rejection leaves only its record, if the mode records it. */
 void money_book(struct money *m, enum verdict verdict, struct decision *d);
 
+/* Books a transaction that another wallet has applied or tombstoned. Whatever is planned is
+ * dropped, and no limit is used. The record keeps its amount, and m->purse is written as it is. */
+void money_book_imported(struct money *m, enum verdict verdict, struct decision *d);
+
 /* Parts of money_book, for an applied record that has been appended. */
 void money_count_use(struct money *m);
 void money_count_round(struct money *m);

@@ -35,7 +35,14 @@ static bool same_amount(const struct command *c, const struct record *r)
 static bool same_terms(const struct command *c, const struct record *grant)
 {
     struct bonus_terms terms;
+    wide_sum required_minor = (wide_sum)grant->requested_minor * grant->terms.wagering;
+    int64_t left_minor;
 
+    if (decimal_to_minor(c->wagering_left, grant->scale, &left_minor) != 0 ||
+        (grant->bonus.id.len > 0 &&
+         grant->bonus.required_minor != (left_minor != 0 ? left_minor : required_minor))) {
+        return false;
+    }
     return bonus_terms_decode(c->payload, &terms) == 0 && bonus_terms_equal(&terms, &grant->terms);
 }
 
@@ -110,6 +117,16 @@ static unsigned inherited_fields(const struct command *c, const struct entry_ref
     return c->round.len == 0 ? CONFLICT_ROUND : 0;
 }
 
+/* The fields that the other wallet may not have kept as they were sent. A free bet may have been
+ * sent with a stake that was not debited. */
+static unsigned uncertain_fields(const struct record *imported)
+{
+    bool is_free_bet = imported->type == COMMAND_BET && imported->win_kind == WIN_FREESPIN;
+
+    return CONFLICT_SESSION | CONFLICT_ROUND | CONFLICT_GAME | CONFLICT_BET | CONFLICT_KIND |
+           (is_free_bet ? CONFLICT_AMOUNT : 0);
+}
+
 /* The fields in which the command differs from the first one under its id. */
 static unsigned compare(const struct money *m, const struct entry_ref *first)
 {
@@ -129,6 +146,9 @@ static unsigned compare(const struct money *m, const struct entry_ref *first)
         bits |= CONFLICT_TERMS;
     }
     bits &= ~inherited_fields(c, first);
+    if (r->imported && !m->options.is_import) {
+        bits &= ~uncertain_fields(r);
+    }
     return c->type != COMMAND_WITHDRAW || same_expiry(m, first) ? bits : bits | CONFLICT_EXPIRES_S;
 }
 
@@ -182,6 +202,10 @@ bool money_repeat(struct money *m, struct decision *d)
 
     if (!find_first(m, &first)) {
         return false;
+    }
+    if (m->options.is_import && !r->imported) {
+        d->verdict = VERDICT_ALREADY_BOOKED;
+        return true;
     }
     d->conflicts = compare(m, &first);
     if (d->conflicts != 0) {

@@ -66,7 +66,8 @@ void money_repaid(const struct state *s, const struct record *credit, int64_t pa
     if (!money_add(paid_minor, bonus_paid_to_player(credit), &paid_minor)) {
         paid_minor = INT64_MAX;
     }
-    *repaid_minor = MUTANT(s, MUTANT_FORGIVE_DEBT)
+    /* The balance in an imported record says nothing about the other wallet's debts. */
+    *repaid_minor = credit->imported || MUTANT(s, MUTANT_FORGIVE_DEBT)
                         ? 0
                         : MAX(paid_minor - (credit->balance_minor - row.unavailable_minor), 0);
 }

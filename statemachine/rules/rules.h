@@ -38,6 +38,7 @@ struct step_options {
     bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
     bool is_only_win;       /* that its round may have */
     bool takes_game;        /* its record gets the game of its round, so a replay compares none */
+    bool is_import;         /* a row from another wallet: it repeats only an equal row */
     /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
      * round. A chargeback or refund has already happened, so its deposit does not cap it. */
     bool of_dialect;

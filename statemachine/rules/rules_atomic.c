@@ -256,6 +256,14 @@ static bool are_the_calls(const struct command *c, const struct known *known)
     return !c->enters_id || (!known->apart && known->rolled_by == 0);
 }
 
+static bool is_imported(const struct state *s, uint64_t seq)
+{
+    struct record r;
+
+    TRY(state_record, s, seq, &r);
+    return r.imported;
+}
+
 /* True: decided. */
 static bool look_at_ids(struct state *s, const struct command *c, struct known *known,
                         struct decision *d)
@@ -267,6 +275,10 @@ static bool look_at_ids(struct state *s, const struct command *c, struct known *
     }
     if (decided || (known->n == 0 && !known->call)) {
         return decided;
+    }
+    if (known->n == c->n_items && !known->call && is_imported(s, known->first_seq)) {
+        d->n_items = (uint16_t)known->n; /* an import has the items, but not their call */
+        return true;
     }
     if (known->n < c->n_items || !are_the_calls(c, known)) {
         conflict(d, CONFLICT_ITEMS, known->first);

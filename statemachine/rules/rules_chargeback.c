@@ -136,6 +136,18 @@ static void restore_deposit(struct money *m)
     state_put_transaction(s, ids, deposit.id, &t);
 }
 
+void rules_mark_returned(struct money *m, int64_t part_minor)
+{
+    struct transaction *t = &m->original.transaction;
+
+    if (t->seq != 0) { /* otherwise the mark is a tombstone */
+        restore_deposit(m);
+    }
+    t->taken_minor += part_minor;
+    t->rolled_by = part_minor > 0 ? 0 : money_seq(m);
+    money_put_original(m);
+}
+
 /* A gateway's events come in any order. If it says whose chargeback it means, an unknown one gets
  * an empty stand-in here, and so a tombstone. */
 static bool anticipate(struct money *m)
@@ -189,12 +201,7 @@ static void reverse(struct money *m, struct decision *d)
         money_decline(m, verdict, d);
         return;
     }
-    if (verdict == VERDICT_APPLIED) {
-        restore_deposit(m);
-    }
-    t->taken_minor += part_minor;
-    t->rolled_by = part_minor > 0 ? 0 : money_seq(m);
-    money_put_original(m);
+    rules_mark_returned(m, part_minor);
     money_book(m, verdict, d);
 }
 

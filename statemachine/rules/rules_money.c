@@ -130,8 +130,11 @@ static enum verdict decide(struct money *m)
     case COMMAND_CHARGEBACK:
     case COMMAND_REFUND:
         return rules_take_back(m);
+    case COMMAND_OPENING_BALANCE:
+        m->purse.migrated = true;
+        money_transfer(m, SHORTFALL_DEBT, &verdict);
+        return verdict;
     default:
-        m->purse.migrated |= m->command->type == COMMAND_OPENING_BALANCE;
         money_transfer(m, SHORTFALL_REJECT, &verdict);
         return verdict;
     }

@@ -16,6 +16,9 @@ enum verdict rules_win(struct money *m);
 enum verdict rules_rollback(struct money *m);
 enum verdict rules_withdraw(struct money *m);
 
+/* The bet counts its wins. If it has not arrived, it takes the count when it does. */
+void rules_link_win(struct money *m);
+
 /* After the transfer of a credit from a provider: holds it if it is in doubt or too large, and
  * gives a bonus its part. */
 void rules_place_credit(struct money *m, bool in_doubt, enum verdict *verdict);
@@ -48,6 +51,9 @@ enum verdict rules_reinstate(struct money *m);
 bool rules_find_payment(struct money *m);
 /* A chargeback or refund of m->original. */
 enum verdict rules_take_back(struct money *m);
+/* Marks m->original, a chargeback or refund, as reversed: by `part_minor`, or wholly if that is
+ * zero. The record's requested amount may then be taken from the deposit again. */
+void rules_mark_returned(struct money *m, int64_t part_minor);
 
 /* Finds the round of a bet or win. A win that names none has that of its bet. */
 void rules_find_round(struct money *m);

@@ -119,8 +119,7 @@ void rules_place_credit(struct money *m, bool in_doubt, enum verdict *verdict)
     }
 }
 
-/* The bet counts its wins. If it has not arrived, it takes the count when it does. */
-static void link_to_bet(struct money *m)
+void rules_link_win(struct money *m)
 {
     struct record *r = &m->record;
 
@@ -153,7 +152,7 @@ enum verdict rules_win(struct money *m)
 
     rules_place_credit(m, in_doubt || hook_doubts_win(m, round_of_win(m)), &verdict);
     if (verdict == VERDICT_APPLIED) {
-        link_to_bet(m);
+        rules_link_win(m);
     }
     return verdict;
 }

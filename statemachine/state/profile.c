@@ -1,5 +1,7 @@
 #include "statemachine/state/profile.h"
 
+#include <stdio.h>
+
 #include "statemachine/state/state_private.h"
 #include "statemachine/state/index.h"
 
@@ -10,6 +12,7 @@ enum row {
     ROW_VISITS = 'v',
     ROW_SEGMENT = 's',
     ROW_PROTECTION = 'r',
+    ROW_PERSON = 'p',
     ROW_PAST_CLOSE = 'c'
 };
 
@@ -93,6 +96,56 @@ void state_put_protection(struct state *s, struct slice player, const struct pro
     bytes_clear(&s->value);
     protection_append(&s->value, p);
     put(s, ROW_PROTECTION, player, slice_of(NULL), slice_of_bytes(&s->value));
+}
+
+int state_player_accounts(const struct state *s, struct slice player, struct slice *texts,
+                          struct fault *fault)
+{
+    *texts = slice_of("");
+    return s->level < FEATURE_LEVEL_6 ? 0
+                                      : get(s, ROW_PERSON, player, slice_of(NULL), texts, fault);
+}
+
+static void add_account(struct person *person, struct slice account)
+{
+    snprintf(person->accounts[person->n_accounts++], sizeof *person->accounts, "%.*s",
+             (int)account.len, account.base);
+}
+
+int state_person(const struct state *s, struct slice player, struct person *person,
+                 struct fault *fault)
+{
+    struct slice texts;
+
+    if (state_player_accounts(s, player, &texts, fault) < 0) {
+        return -1;
+    }
+    person->n_accounts = 0;
+    if (texts.len == 0) {
+        add_account(person, player);
+        return 0;
+    }
+    for (struct cursor in = cursor_over(texts); in.left > 0;) {
+        const struct slice account = text_take_long_id(&in);
+
+        if (in.failed || person->n_accounts == PERSON_ACCOUNTS_MAX) {
+            return state_damaged(fault, "accounts of", player);
+        }
+        add_account(person, account);
+    }
+    return 1;
+}
+
+void state_put_person(struct state *s, const struct person *person)
+{
+    bytes_clear(&s->value);
+    for (unsigned i = 0; i < person->n_accounts && person->n_accounts > 1; i++) {
+        text_append(&s->value, slice_of(person->accounts[i]));
+    }
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        put(s, ROW_PERSON, slice_of(person->accounts[i]), slice_of(NULL),
+            slice_of_bytes(&s->value));
+    }
 }
 
 void state_put_past_close(struct state *s, struct slice player, uint64_t closed_by)

@@ -4,6 +4,7 @@
  *   'm' player            metadata (metadata.h); empty once erased
  *   's' player            segment (level 3)
  *   'r' player            struct protection (level 3)
+ *   'p' player            the texts of the person's accounts; empty once unlinked (level 6)
  *   'c' player, u64 seq   empty: that entry closed a round, since reopened or voided (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
@@ -29,6 +30,21 @@ void state_put_player_segment(struct state *s, struct slice player, struct slice
 int state_protection(const struct state *s, struct slice player, struct protection *p,
                      struct fault *fault);
 void state_put_protection(struct state *s, struct slice player, const struct protection *p);
+
+/* The linked accounts of one person, in the order of their linking. */
+struct person {
+    unsigned n_accounts;
+    char accounts[PERSON_ACCOUNTS_MAX][ID_MAX + 1];
+};
+
+/* *texts is empty if the player is linked to no other. */
+int state_player_accounts(const struct state *s, struct slice player, struct slice *texts,
+                          struct fault *fault);
+/* Returns 0, with the player as the only account, if it is linked to no other. */
+int state_person(const struct state *s, struct slice player, struct person *person,
+                 struct fault *fault);
+/* Puts the row of each account. */
+void state_put_person(struct state *s, const struct person *person);
 
 /* A close may have no entry of its own, and a round forgets it when it is reopened or voided.
  * These keep it, so that a report gets the same history whenever it is indexed. The lookup returns

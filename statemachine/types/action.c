@@ -32,6 +32,17 @@ static void put_word(struct bytes *out, const char *name, const char *value)
     put(out, name, slice_of(value));
 }
 
+/* A player's id may contain spaces, which would end the word. */
+static void put_player(struct bytes *out, const char *name, struct slice player)
+{
+    put_word(out, name, "");
+    for (const char *at = player.base; at < player.base + player.len; at++) {
+        const char *escape = *at == ' ' ? "%20" : *at == '%' ? "%25" : NULL;
+
+        bytes_append(out, escape != NULL ? escape : at, escape != NULL ? strlen(escape) : 1);
+    }
+}
+
 static void put_number(struct bytes *out, const char *name, uint64_t value)
 {
     char text[24];
@@ -68,6 +79,7 @@ static void put_amount(struct bytes *out, const char *name, struct slice currenc
 static void put_limits(struct bytes *out, const struct command *c)
 {
     static const char *const names[] = {"limit", "operator_limit", "default_limit"};
+    const bool is_usage = c->type == COMMAND_IMPORT_USAGE;
     char amount[AMOUNT_TEXT_MAX];
     char text[ID_MAX + AMOUNT_TEXT_MAX + 32];
     uint8_t i;
@@ -79,8 +91,9 @@ static void put_limits(struct bytes *out, const struct command *c)
         snprintf(text, sizeof text, "%s/%s/%.*s:%s", limit_kind_name(l->kind),
                  limit_period_name(l->period), (int)l->currency.len, l->currency.base,
                  l->none ? "none" : amount);
-        put_word(out, names[c->type == COMMAND_RULE_SET_CREATE ? SET_BY_RULE_SET : l->set_by],
-                 text);
+        const unsigned setter = c->type == COMMAND_RULE_SET_CREATE ? SET_BY_RULE_SET : l->set_by;
+
+        put_word(out, is_usage ? "used" : names[setter], text);
     }
 }
 
@@ -109,6 +122,13 @@ static void put_terms(struct bytes *out, struct slice encoded)
 /* Metadata can be erased, so its content stays out of the hash chain. */
 static void describe_profile(const struct command *c, struct bytes *out)
 {
+    if (c->same_person_as.len > 0) { /* an update without SET_PERSON is made by the rules */
+        bool links = c->type == COMMAND_PLAYER_CREATE || (c->sets & SET_PERSON);
+
+        put_player(out, links ? "same_person_as" : "copied_from", c->same_person_as);
+    } else if (c->sets & SET_PERSON) {
+        put_word(out, "same_person_as_removed", "true");
+    }
     if (c->segment.len > 0) {
         put(out, "segment", c->segment);
     }
@@ -132,6 +152,9 @@ static void describe_player(const struct command *c, struct bytes *out)
         if (c->until_ms != 0) {
             put_number(out, "until_ms", c->until_ms);
         }
+    }
+    if (c->sets & SET_LAPSES) {
+        put_word(out, "lapses", "true");
     }
     if (c->sets & SET_REMINDER) {
         put_number(out, "reminder_s", c->reminder_s);
@@ -307,6 +330,10 @@ void action_describe(const struct command *c, struct bytes *out)
     case COMMAND_PLAYER_NOTE: /* its text can be erased, so it stays out of the hash chain */
         put(out, "id", c->id);
         put_word(out, "kind", note_kind_name(note_of_command(c).kind));
+        break;
+    case COMMAND_IMPORT_USAGE:
+        put_number(out, "at_ms", c->until_ms);
+        put_limits(out, c);
         break;
     case COMMAND_NOTE_ERASE:
         put(out, "id", c->id);

@@ -86,7 +86,12 @@ static void append_blob(struct slice blob, struct bytes *out)
     bytes_append(out, blob.base, blob.len);
 }
 
-enum { PROFILE_FROZEN = 1, PROFILE_WITHDRAWALS_LOCKED = 2, PROFILE_COMPLIANCE = 4 };
+enum {
+    PROFILE_FROZEN = 1,
+    PROFILE_WITHDRAWALS_LOCKED = 2,
+    PROFILE_COMPLIANCE = 4,
+    PROFILE_LINKED = 8
+};
 
 static void append_player(const struct answer *a, struct bytes *out)
 {
@@ -99,11 +104,15 @@ static void append_player(const struct answer *a, struct bytes *out)
     if (a->profile.present) {
         bytes_append_u8(out, (a->profile.frozen ? PROFILE_FROZEN : 0) |
                                  (a->profile.withdrawals_locked ? PROFILE_WITHDRAWALS_LOCKED : 0) |
-                                 (a->profile.locked_by_compliance ? PROFILE_COMPLIANCE : 0));
+                                 (a->profile.locked_by_compliance ? PROFILE_COMPLIANCE : 0) |
+                                 (a->profile.accounts.len > 0 ? PROFILE_LINKED : 0));
         text_append(out, a->profile.time_zone);
         append_blob(a->profile.metadata, out);
         append_blob(a->profile.currencies, out);
         append_blob(a->profile.unlimited, out);
+        if (a->profile.accounts.len > 0) {
+            append_blob(a->profile.accounts, out);
+        }
         if (a->profile.segment.len > 0 || a->profile.has_protection) {
             text_append(out, a->profile.segment);
         }
@@ -321,8 +330,8 @@ static void take_player(struct cursor *in, struct answer *a)
     take_limits(in, a);
     a->profile.present = in->left > 0;
     if (a->profile.present) {
-        unsigned bits =
-            take_small(in, PROFILE_FROZEN | PROFILE_WITHDRAWALS_LOCKED | PROFILE_COMPLIANCE);
+        unsigned bits = take_small(in, PROFILE_FROZEN | PROFILE_WITHDRAWALS_LOCKED |
+                                           PROFILE_COMPLIANCE | PROFILE_LINKED);
 
         a->profile.frozen = (bits & PROFILE_FROZEN) != 0;
         a->profile.withdrawals_locked = (bits & PROFILE_WITHDRAWALS_LOCKED) != 0;
@@ -331,6 +340,10 @@ static void take_player(struct cursor *in, struct answer *a)
         a->profile.metadata = take_blob(in);
         a->profile.currencies = take_blob(in);
         a->profile.unlimited = take_blob(in);
+        if (bits & PROFILE_LINKED) {
+            a->profile.accounts = take_blob(in);
+            in->failed |= a->profile.accounts.len == 0;
+        }
         if (in->left > 0) {
             a->profile.segment = text_take(in);
             in->failed |=

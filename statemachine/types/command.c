@@ -146,6 +146,7 @@ static int check_sets(const struct command *c, field_set keys, uint32_t may_set,
               {SET_METADATA, BIT(KEY_METADATA)},
               {SET_TIME_ZONE, BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES)},
               {SET_RULE_SET, BIT(KEY_RULE_SET)},
+              {SET_PERSON, BIT(KEY_SAME_PERSON_AS)},
               POLICIES(POLICY_KEY)};
     size_t i;
 
@@ -195,13 +196,20 @@ static int check_player_update(const struct command *c, field_set keys, struct f
         (c->status != PLAYER_SELF_EXCLUDED || c->until_ms == 0)) {
         return fault_set(fault, "command: only a self-exclusion that ends keeps a block");
     }
+    if ((c->sets & SET_LAPSES) != 0 &&
+        (c->sets & (SET_KEEPS_BLOCK | SET_TIGHTEN_ONLY)) != SET_KEEPS_BLOCK) {
+        return fault_set(fault, "command: a break is a new self-exclusion with an end");
+    }
+    if ((c->sets & SET_PERSON) != 0 && c->same_person_as.len == 0 && c->reason.len == 0) {
+        return fault_set(fault, "command: unlinking an account needs a reason");
+    }
     if (check_limits(c, fault) != 0) {
         return -1;
     }
     return check_sets(c, keys,
                       SET_STATUS | SET_REMINDER | SET_KEEPS_BLOCK | SET_CURRENCIES | SET_FROZEN |
                           SET_METADATA | SET_TIME_ZONE | SET_TIGHTEN_ONLY | SET_RULE_SET |
-                          SET_WITHDRAWALS_LOCKED,
+                          SET_WITHDRAWALS_LOCKED | SET_PERSON | SET_LAPSES,
                       fault);
 }
 
@@ -301,6 +309,7 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     case COMMAND_PLAYER_UPDATE:
         return check_player_update(c, keys, fault);
     case COMMAND_RULE_SET_CREATE:
+    case COMMAND_IMPORT_USAGE:
         return check_limits(c, fault);
     case COMMAND_ATOMIC:
         return check_atomic(c, fault);

@@ -36,10 +36,13 @@ enum {
     REASON_MAX = 500,                /* bytes of a reason */
     TIME_ZONE_MAX = 64,              /* bytes of a zone's name */
     ZONE_RULES_MAX = 2048,
+    PERSON_ACCOUNTS_MAX = 16,
     MAX_WINS_MAX = 16, /* currencies in a provider's max_win policy */
     PAYLOAD_MAX = 96 << 10,
     COMMAND_BYTES_MAX = 128 << 10, /* one encoded command */
 };
+
+#define BREAK_MAX_MS (42 * UINT64_C(86400000)) /* see SET_LAPSES */
 
 /* A settle is recorded among its provider's ids, with this after the id that staff gave. */
 #define SETTLE_ID_SUFFIX "settle"
@@ -76,6 +79,7 @@ enum command_type {
     COMMAND_BONUS_END = 25,
     COMMAND_SETTLE_FINAL = 26,    /* level 4: no win will replace the settle of a round */
     COMMAND_WITHDRAW_RETURN = 27, /* level 6: the payout of withdrawal `original` has come back */
+    COMMAND_IMPORT = 28,          /* level 6: see import.h */
     COMMAND_CURRENCY_CREATE = 32,
     COMMAND_PRINCIPAL_CREATE = 33,
     COMMAND_KEY_CREATE = 34,
@@ -117,6 +121,7 @@ enum command_type {
     COMMAND_RATES_SET = 92,   /* level 5: see rate.h */
     COMMAND_PLAYER_NOTE = 93, /* level 5, these two: see staff/note.h */
     COMMAND_NOTE_ERASE = 94,
+    COMMAND_IMPORT_USAGE = 95,   /* level 6: see import.h */
     COMMAND_WEIGHTS_CREATE = 78, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_EXPIRE = 79,
     COMMAND_FREE_ROUNDS = 82, /* level 4, these three: see bonus/free_rounds.h */
@@ -253,6 +258,9 @@ enum update_field {
     SET_RULE_SET = 1 << 21,           /* player; without `rule_set`, a removal */
     SET_REVIEW_SETTLES = 1 << 22,     /* principal */
     SET_WITHDRAWALS_LOCKED = 1 << 23, /* level 4: player */
+    /* Level 6: player. */
+    SET_PERSON = 1 << 24, /* links it to same_person_as; without that, unlinks it */
+    SET_LAPSES = 1 << 25, /* the self-exclusion is a break: it ends by itself under any rule set */
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -274,7 +282,7 @@ struct command {
     struct slice gateway;  /* deposit */
     enum win_kind win_kind;
 
-    bool negative;      /* adjust, correction: takes from the player */
+    bool negative;      /* adjust, correction, opening balance: takes from the player */
     bool dry_run;       /* says what would be, changes nothing */
     uint32_t expires_s; /* withdraw: how long it is held; 0: HOLD_EXPIRES_S_DEFAULT */
 
@@ -384,6 +392,8 @@ struct command {
     /* Level 6. */
     bool paid;        /* confirm: the money has left, so no lock or end of the hold stops it */
     bool missing_win; /* release: it is the win that its round's settle has paid in advance */
+    struct slice same_person_as;  /* player creation and update: another account of the person */
+    struct decimal wagering_left; /* bonus grant: replaces amount times wagering; or zero */
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

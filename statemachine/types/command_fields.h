@@ -90,6 +90,8 @@ enum field_key {
     /* Level 6. */
     KEY_PAID = 104,
     KEY_MISSING_WIN = 105,
+    KEY_SAME_PERSON_AS = 106,
+    KEY_WAGERING_LEFT = 107,
     KEY_COUNT,
 };
 

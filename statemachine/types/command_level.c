@@ -105,6 +105,9 @@ static unsigned level_of_later_values(const struct command *c)
 
         return free_rounds_terms_level(&rounds);
     }
+    if (c->sets & (SET_PERSON | SET_LAPSES)) {
+        return FEATURE_LEVEL_6;
+    }
     return c->sets & SET_WITHDRAWALS_LOCKED ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
 }
 

@@ -6,6 +6,7 @@
 #include "statemachine/types/dialect/kept.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/secret.h"
+#include "statemachine/types/import.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/rate.h"
 #include "statemachine/types/shard/claim.h"
@@ -54,6 +55,21 @@ static bool weights_command_valid(const struct command *c)
 static bool reencrypt_command_valid(const struct command *c)
 {
     return reencryption_decode(c->payload, &(struct reencryption){0}) == 0;
+}
+
+static bool import_command_valid(const struct command *c)
+{
+    return import_row_error(c) == NULL;
+}
+
+static bool usage_command_valid(const struct command *c)
+{
+    for (const struct limit_change *l = c->limits; l < c->limits + c->n_limits; l++) {
+        if (l->none || l->set_by != SET_BY_PLAYER || !slice_equal(l->currency, c->currency)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* A command with KEY_BY leaves an audit event. */
@@ -208,9 +224,31 @@ static const struct command_spec specs[] = {
                                  .needs = MONEY | BIT(KEY_AMOUNT),
                                  .may_have = WHY | BIT(KEY_DRY_RUN),
                                  .since[3] = BIT(KEY_STAFF),
+                                 .since[6] = BIT(KEY_NEGATIVE),
                                  .counterparty = ACCOUNT_HOUSE,
                                  .house_account = "migration",
-                                 .flow = FLOW_TO_PLAYER},
+                                 .flow = FLOW_EITHER},
+    [COMMAND_IMPORT] = {.name = "import",
+                        .level = 6,
+                        .traffic = TRAFFIC_STAFF,
+                        .charge = CHARGE_UNBOUNDED, /* a void turns a row into money */
+                        .bulk = true,
+                        .never_deferred = true,
+                        .needs = BY | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_PAYLOAD),
+                        .may_have = BIT(KEY_ID) | BIT(KEY_AMOUNT) | BIT(KEY_ROUND) | BIT(KEY_GAME) |
+                                    BIT(KEY_WIN_KIND) | BIT(KEY_SPINS) | BIT(KEY_BET) |
+                                    BIT(KEY_ORIGINAL) | BIT(KEY_GATEWAY) | BIT(KEY_UNTIL_MS) |
+                                    BIT(KEY_KEY) | BIT(KEY_CLAIM_EPOCH),
+                        .valid = import_command_valid,
+                        .invalid = "the row lacks a field of its type, or has one of another type"},
+    [COMMAND_IMPORT_USAGE] = {.name = "usage_import",
+                              .level = 6,
+                              .charge = CHARGE_NOTHING,
+                              .needs = BY | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) |
+                                       BIT(KEY_UNTIL_MS) | BIT(KEY_LIMITS),
+                              .may_have = BIT(KEY_KEY) | BIT(KEY_BY),
+                              .valid = usage_command_valid,
+                              .invalid = "each usage needs an amount in the row's currency"},
     [COMMAND_WIN_RELEASE] = {.name = "win_release",
                              .level = 2,
                              STAFF_MONEY,
@@ -264,6 +302,7 @@ static const struct command_spec specs[] = {
                              STAFF_MONEY,
                              .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_PAYLOAD),
                              .may_have = WHY | BIT(KEY_DRY_RUN),
+                             .since[6] = BIT(KEY_WAGERING_LEFT),
                              .counterparty = ACCOUNT_HOUSE,
                              .house_account = "bonus",
                              .flow = FLOW_NONE,
@@ -365,7 +404,8 @@ static const struct command_spec specs[] = {
                                .needs = ALL | BIT(KEY_PLAYER),
                                .may_have = BIT(KEY_CURRENCIES) | BIT(KEY_BY),
                                .since[2] = PROFILE | BIT(KEY_PAYLOAD),
-                               .since[3] = BIT(KEY_SEGMENT) | BIT(KEY_RULE_SET)},
+                               .since[3] = BIT(KEY_SEGMENT) | BIT(KEY_RULE_SET),
+                               .since[6] = BIT(KEY_SAME_PERSON_AS)},
     [COMMAND_PLAYER_UPDATE] = {.name = "player_update",
                                .level = 1,
                                .needs = ALL | BIT(KEY_PLAYER),
@@ -374,7 +414,8 @@ static const struct command_spec specs[] = {
                                .since[2] = PROFILE | BIT(KEY_FROZEN) | BIT(KEY_CURRENCIES) |
                                            BIT(KEY_REASON),
                                .since[3] = BIT(KEY_RULE_SET) | BIT(KEY_PAYLOAD),
-                               .since[4] = BIT(KEY_WITHDRAWALS_LOCKED)},
+                               .since[4] = BIT(KEY_WITHDRAWALS_LOCKED),
+                               .since[6] = BIT(KEY_SAME_PERSON_AS)},
     [COMMAND_RATES_SET] = {.name = "rates_set",
                            .level = 5,
                            .charge = CHARGE_NOTHING,

@@ -154,6 +154,9 @@ struct player_profile {
     /* Both are sequences of texts (texts.h). */
     struct slice currencies; /* that the player may use; none: all */
     struct slice unlimited;  /* usable currencies that lack a kind of limit that another one has */
+    /* Level 6: the person's accounts, this one included, as texts; none without a link. Bit 8
+     * announces them, after `unlimited` and with a u16 length. */
+    struct slice accounts;
     struct slice segment;
     /* As of now: former terms and an exclusion that are over are left out. */
     bool has_protection;

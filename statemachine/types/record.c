@@ -18,7 +18,8 @@ enum record_tag {
     TAG_KEY = 6,
     TAG_REASON = 7,
     TAG_METADATA = 8,
-    TAG_ADOPTED = 9, /* empty */
+    TAG_ADOPTED = 9,   /* empty */
+    TAG_IMPORTED = 10, /* empty */
     TAG_APPROVER = 14,
     TAG_APPROVAL = 15,
     TAG_CATEGORY = 16,
@@ -122,7 +123,7 @@ static uint8_t version_of(const struct record *r)
 {
     bool tagged = r->type > COMMAND_ROUND_CLOSE || r->verdict > VERDICT_SELF_EXCLUDED ||
                   r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held ||
-                  r->reinstates || r->adopted ||
+                  r->reinstates || r->adopted || r->imported ||
                   (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len |
                    r->approval.len | r->spins.len | r->bonus.id.len) != 0;
 
@@ -186,6 +187,7 @@ static uint8_t *put_tagged(uint8_t *at, const struct record *r)
     at = put_tagged_text(at, TAG_REASON, r->reason);
     at = put_tagged_text(at, TAG_METADATA, r->metadata);
     at = r->adopted ? put_tag(at, TAG_ADOPTED, 0) : at;
+    at = r->imported ? put_tag(at, TAG_IMPORTED, 0) : at;
     at = put_tagged_text(at, TAG_APPROVER, r->approver);
     at = put_tagged_text(at, TAG_APPROVAL, r->approval);
     at = put_tagged_text(at, TAG_CATEGORY, r->category);
@@ -363,6 +365,9 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         break;
     case TAG_ADOPTED:
         r->adopted = true;
+        break;
+    case TAG_IMPORTED:
+        r->imported = true;
         break;
     case TAG_ACTOR:
         r->actor = take_rest(value);

@@ -111,6 +111,8 @@ struct record {
     /* A merge took it from another shard, whose books have its effect on providers and gateways.
      * Its postings here have house:adjustment in their place. */
     bool adopted;
+    /* Level 6: another wallet has booked it. It has that wallet's amount, but no postings. */
+    bool imported;
     struct slice actor; /* the principal that acted on `principal`'s transaction, if another */
     struct slice key;   /* id of the key that asked */
     struct slice reason;
@@ -230,7 +232,7 @@ int record_unseal_stored(const void *data, size_t len, struct record *r, struct 
 /* The principal that caused the record. Empty for a provider's or a gateway's routine traffic. */
 static inline struct slice record_person(const struct record *r)
 {
-    if (r->actor.len > 0) {
+    if (r->actor.len > 0 || r->imported) {
         return r->actor;
     }
     return r->key.len > 0 || (r->gateway.len > 0 && !slice_equal(r->gateway, r->principal))

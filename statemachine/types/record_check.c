@@ -84,6 +84,10 @@ const char *record_check_postings(const struct record *r)
     enum flow flow = command_spec(r->type)->flow;
     wide_sum change = 0;
 
+    if (r->imported) {
+        return r->n_postings > 0 || r->bonus.id.len > 0 ? "was imported, and still moved money"
+                                                        : NULL;
+    }
     for (uint8_t i = 0; i < r->n_postings; i++) {
         const struct posting *p = &r->postings[i];
 

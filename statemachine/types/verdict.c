@@ -133,6 +133,23 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_NO_SETTLE, 409, "no_settle", "No settle stands in the round of this win.",
      "Nothing was released. If the win was settled in another round, void that settle. Then "
      "release the win without missing_win."},
+    {VERDICT_ALREADY_BOOKED, 409, "already_booked", "The row conflicts with what is booked.",
+     "Florin has booked or rolled back its id, its reference or its original, or staff have "
+     "settled a round for the player. Compare the player's history, and book any difference as a "
+     "correction."},
+    {VERDICT_SHARED_IDS_REQUIRED, 409, "shared_ids_required", "The gateway lacks shared_ids.",
+     "Without it, the platform's retry of an imported payment would be credited again. Set the "
+     "gateway's shared_ids policy, then repeat the import."},
+    {VERDICT_PERSON_RESTRICTED, 409, "person_restricted", "The person may not open an account.",
+     "Another account of this person is self-excluded, blocked or frozen. Retry when that has "
+     "ended."},
+    {VERDICT_TOO_MANY_ACCOUNTS, 409, "too_many_accounts", "The person has too many accounts.",
+     "A person has at most 16 linked accounts. Unlink one that is closed, then retry."},
+    {VERDICT_UNKNOWN_ACCOUNT, 404, "unknown_player", "There is no such player.",
+     "No player has the id in same_person_as. Check its spelling and case, or create that player "
+     "first."},
+    {VERDICT_BREAK_TOO_LONG, 422, "break_too_long", "The break is too long.",
+     "A break lasts at most 42 days. For a longer self-exclusion, leave out lapses."},
     {VERDICT_BONUS_ACTIVE, 409, "bonus_active", "The player already has an active bonus.",
      "A player has one active bonus in each currency, even at zero funds. Forfeit it or wait for "
      "its end, then retry."},

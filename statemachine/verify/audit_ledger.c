@@ -104,6 +104,14 @@ static int is_merged_round_end(const struct audit *a, const struct record *r, st
     return rc == 1 ? r->balance_minor == 0 && r->debt_minor == 0 : rc;
 }
 
+/* These records open the player's balance even if they post nothing to it. */
+static bool opens_balance(const struct record *r)
+{
+    return r->imported || (r->verdict == VERDICT_APPLIED &&
+                           (r->type == COMMAND_BONUS_GRANT || r->type == COMMAND_OPENING_BALANCE ||
+                            (r->type == COMMAND_BET && r->n_postings == 0)));
+}
+
 static int audit_postings(struct audit *a, const struct record *r, struct fault *fault)
 {
     struct account player = {ACCOUNT_PLAYER, r->player};
@@ -120,9 +128,7 @@ static int audit_postings(struct audit *a, const struct record *r, struct fault 
             return -1;
         }
     }
-    /* A free spin or a grant opens the player's balance although it posts nothing to it. */
-    if ((r->type == COMMAND_BONUS_GRANT || (r->type == COMMAND_BET && r->n_postings == 0)) &&
-        r->verdict == VERDICT_APPLIED && move(a, r, player, 0, r->balance_minor, fault) != 0) {
+    if (opens_balance(r) && move(a, r, player, 0, r->balance_minor, fault) != 0) {
         return -1;
     }
     if (error != NULL) {

@@ -60,6 +60,10 @@ bool run_bonus(struct run *r, struct words *w, struct command *c)
             c->key = slice_of(w->word[at + 1]);
         } else if (strcmp(w->word[at], "dry") == 0) {
             c->dry_run = true;
+        } else if (strcmp(w->word[at], "wagering_left") == 0) {
+            if (!run_amount(r, w->word[at + 1], &c->wagering_left)) {
+                return false;
+            }
         } else if (!read_term(r, w->word[at], w->word[at + 1], &terms)) {
             return false;
         }

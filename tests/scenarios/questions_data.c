@@ -1,4 +1,5 @@
 /* Questions about rounds, players, limits, keys and principals. */
+#include "statemachine/types/texts.h"
 #include "tests/scenarios/run.h"
 
 enum { GOT_MAX = 512 };
@@ -88,6 +89,26 @@ bool run_ask_status(struct run *r, struct fixture *f, struct words *w)
         if (a.has_password) {
             add(got, " ", slice_of("password"));
         }
+    }
+    bytes_release(&out);
+    return ok && same_words(r, w, 3, got);
+}
+
+/* accounts PLAYER = PLAYER ..., or none */
+bool run_ask_accounts(struct run *r, struct fixture *f, struct words *w)
+{
+    struct query q = {.type = QUERY_PLAYER, .player = slice_of(w->word[1])};
+    char got[GOT_MAX] = "";
+    struct bytes out = {0};
+    struct answer a;
+    bool ok = run_ask(r, f, &q, &out, &a);
+
+    if (ok) {
+        struct cursor in = cursor_of(a.profile.accounts.base, a.profile.accounts.len);
+
+        do {
+            add(got, " ", in.left > 0 ? text_take(&in) : slice_of("none"));
+        } while (in.left > 0);
     }
     bytes_release(&out);
     return ok && same_words(r, w, 3, got);

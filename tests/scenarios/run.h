@@ -48,6 +48,10 @@ bool run_limit_list(struct run *r, struct words *w, int at, struct command *c);
 bool run_rule_set(struct run *r, struct words *w, struct command *c);
 bool run_join(struct run *r, struct words *w, struct command *c);
 bool run_import(struct run *r, struct words *w, struct command *c);
+bool run_moved(struct run *r, struct words *w, struct command *c);
+bool run_used(struct run *r, struct words *w, struct command *c);
+bool run_link(struct run *r, struct words *w, struct command *c);
+bool run_break(struct run *r, struct words *w, struct command *c);
 bool run_update(struct run *r, struct words *w, struct command *c);
 bool run_limit(struct run *r, struct words *w, struct command *c);
 bool run_password(struct run *r, struct words *w, struct command *c);
@@ -114,6 +118,7 @@ bool run_same_amount(struct run *r, const char *what, const char *expected, wide
 bool run_ask(struct run *r, struct fixture *f, const struct query *q, struct bytes *out,
              struct answer *a);
 bool run_ask_rounds(struct run *r, struct fixture *f, struct words *w);
+bool run_ask_accounts(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_status(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_limit(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_password(struct run *r, struct fixture *f, struct words *w);

@@ -247,13 +247,15 @@ enum verdict bonus_name_terms(struct money *m)
 {
     struct record *r = &m->record;
     struct bonus_terms *t = &r->terms;
+    struct decimal left = m->command->wagering_left;
 
     if (bonus_terms_decode(m->command->payload, t) != 0) {
         EXIT_FAIL(m->state, "state machine: the terms of a bonus were not validated");
     }
     r->debit = r->credit;
     r->credit = (struct account){ACCOUNT_BONUS, r->player};
-    if (!rescale(&t->max_bet, m->currency->scale) ||
+    if (!rescale(&left, m->currency->scale) || (left.digits != 0 && t->wagering == 0) ||
+        !rescale(&t->max_bet, m->currency->scale) ||
         !rescale(&t->max_conversion, m->currency->scale) ||
         !wide_fits_64((wide_sum)r->requested_minor * t->wagering) ||
         (r->requested_minor == 0 && t->spins_provider.len == 0)) {
@@ -272,9 +274,13 @@ enum verdict bonus_grant(struct money *m)
     enum verdict verdict = VERDICT_APPLIED;
     const struct record *r = &m->record;
     const uint64_t now_ms = m->state->clock_ms;
+    struct decimal left = m->command->wagering_left;
+
+    rescale(&left, m->currency->scale); /* bonus_name_terms has checked it */
     const struct bonus_change change = {
         .granted = r->requested_minor,
-        .required = (wide_sum)r->requested_minor * r->terms.wagering,
+        .required =
+            left.digits != 0 ? left.digits : (wide_sum)r->requested_minor * r->terms.wagering,
         .amount_minor = r->requested_minor,
         .state = r->terms.wagering == 0 ? BONUS_CONVERTED : BONUS_ACTIVE,
     };

@@ -208,6 +208,15 @@ static enum adoption_result screen(struct adoptee *a)
 {
     const struct record *r = a->record;
 
+    /* Its rule would move money. Staff import a missing row at the owner instead. */
+    if (r->imported) {
+        struct entry_ref own;
+
+        return r->type == COMMAND_OPENING_BALANCE ||
+                       (merge_find_own(a, &own) && own.record.imported)
+                   ? ADOPTION_KNOWN
+                   : ADOPTION_DIFFERS;
+    }
     /* What an earlier merge has corrected may be among the owner's own records. */
     if (r->type == COMMAND_CORRECTION &&
         (r->requested_minor == 0 || slice_is(r->category, MERGE_CATEGORY))) {

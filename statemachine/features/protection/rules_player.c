@@ -4,6 +4,7 @@
 #include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/notes/notes.h"
+#include "statemachine/features/protection/person.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/features/protection/status.h"
 #include "statemachine/state/profile.h"
@@ -93,6 +94,9 @@ void rules_player_create(struct state *s, const struct command *c, struct decisi
     if (d->verdict == VERDICT_APPLIED) {
         rules_find_rule_set(s, c->rule_set, &set, &d->verdict);
     }
+    if (d->verdict == VERDICT_APPLIED) {
+        d->verdict = person_check_link(s, c);
+    }
     if (d->verdict != VERDICT_APPLIED) {
         return;
     }
@@ -107,6 +111,9 @@ void rules_player_create(struct state *s, const struct command *c, struct decisi
         begin_protection(s, c, &set, &p);
     }
     state_put_player(s, c->player, &p);
+    if (c->same_person_as.len > 0) {
+        person_change_link(s, c);
+    }
 }
 
 static bool sets_status(const struct command *c, enum player_status status)
@@ -167,6 +174,9 @@ static enum verdict check_update(const struct state *s, const struct command *c,
 
     if (status_is_forbidden(p, e, c, s->clock_ms)) {
         return VERDICT_FORBIDDEN_CHANGE;
+    }
+    if ((c->sets & SET_LAPSES) && c->until_ms > s->clock_ms + BREAK_MAX_MS) {
+        return VERDICT_BREAK_TOO_LONG;
     }
     if ((c->sets & SET_WITHDRAWALS_LOCKED) && !may_change_lock(s, c, p)) {
         return VERDICT_COMPLIANCE_LOCK;
@@ -263,6 +273,21 @@ static void describe_return(struct state *s, const struct command *c, const stru
     d->detail = slice_of_bytes(&s->items);
 }
 
+/* What an update does beyond the player's own rows, once those are put. An account that leaves a
+ * person still passes its new exclusion on. */
+static void finish_update(struct state *s, const struct command *c)
+{
+    if (sets_status(c, PLAYER_CLOSED)) {
+        bonus_forfeit_all(s, c->player, "account closed");
+    } else if (sets_status(c, PLAYER_SELF_EXCLUDED)) {
+        bonus_forfeit_all(s, c->player, "self-exclusion");
+        person_spread_exclusion(s, c);
+    }
+    if (c->sets & SET_PERSON) {
+        person_change_link(s, c);
+    }
+}
+
 /* Nothing is changed unless all of it can be. */
 void rules_player_update(struct state *s, const struct command *c, struct decision *d)
 {
@@ -278,6 +303,9 @@ void rules_player_update(struct state *s, const struct command *c, struct decisi
 
     protection.rule_set = id_copy(protection.rule_set, rule_set);
     d->verdict = check_update(s, c, &p, &protection.exclusion);
+    if (d->verdict == VERDICT_APPLIED) {
+        d->verdict = person_check_link(s, c);
+    }
     if (d->verdict == VERDICT_APPLIED && (c->sets & SET_CURRENCIES)) {
         d->verdict = set_currencies(s, c, &p);
     }
@@ -313,11 +341,7 @@ void rules_player_update(struct state *s, const struct command *c, struct decisi
         p.reminder_s = c->reminder_s;
     }
     state_put_player(s, c->player, &p);
-    if (sets_status(c, PLAYER_CLOSED)) {
-        bonus_forfeit_all(s, c->player, "account closed");
-    } else if (sets_status(c, PLAYER_SELF_EXCLUDED)) {
-        bonus_forfeit_all(s, c->player, "self-exclusion");
-    }
+    finish_update(s, c);
 }
 
 void rules_password_set(struct state *s, const struct command *c, struct decision *d)

@@ -17,7 +17,7 @@ bool status_is_forbidden(const struct player *p, const struct exclusion *e, cons
     }
     uint64_t until_ms = e->on_request ? e->until_ms : p->until_ms;
 
-    if (c->status != PLAYER_SELF_EXCLUDED) {
+    if (c->status != PLAYER_SELF_EXCLUDED || (c->sets & SET_LAPSES)) {
         return !(c->status == PLAYER_ACTIVE && e->on_request && until_ms <= clock_ms);
     }
     return c->until_ms != 0 && (until_ms == 0 || c->until_ms < until_ms);
@@ -57,7 +57,7 @@ void status_change(struct player *p, struct exclusion *e, const struct command *
     }
     set_status(p, c, clock_ms);
     e->on_request = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
-                    (running || terms.return_on_request);
+                    (c->sets & SET_LAPSES) == 0 && (running || terms.return_on_request);
     if (e->on_request) {
         e->until_ms = c->until_ms;
         e->return_wait_s = MAX(running ? e->return_wait_s : 0, terms.return_wait_s);

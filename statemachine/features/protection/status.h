@@ -7,7 +7,7 @@
 
 #include "statemachine/state/state.h"
 
-/* Whether the update would end or shorten a running self-exclusion. */
+/* Whether the update would end or shorten a running self-exclusion, or replace it by a break. */
 bool status_is_forbidden(const struct player *p, const struct exclusion *e, const struct command *c,
                          uint64_t clock_ms);
 

@@ -1,6 +1,7 @@
 #include "statemachine/features/reopening/resend.h"
 
 #include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/dialect/play.h"
@@ -155,9 +156,16 @@ void resend_decide(rule_fn *rule, struct state *s, const struct command *c, stru
 
 void resend_note_player(struct state *s, struct slice player)
 {
+    struct person person;
     struct player p;
 
-    if (TRY(state_player, s, player, &p) && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
-        state_put_unrestricted(s, player);
+    TRY(state_person, s, player, &person);
+    for (unsigned i = 0; i < person.n_accounts; i++) { /* an exclusion reaches all of them */
+        const struct slice account = slice_of(person.accounts[i]);
+
+        if (TRY(state_player, s, account, &p) &&
+            player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
+            state_put_unrestricted(s, account);
+        }
     }
 }

@@ -92,8 +92,8 @@ static bool must_wait(const struct state *s, const struct command *c)
     if (state_is_resending(s)) { /* a dry run asks about new business */
         return traffic == TRAFFIC_SESSION || (traffic == TRAFFIC_EXTERNAL && c->dry_run);
     }
-    if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT) {
-        return command_waits_while_closed(c); /* a payment names its gateway, not its caller */
+    if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT || c->type == COMMAND_IMPORT) {
+        return command_waits_while_closed(c); /* those two name a counterparty, not their caller */
     }
     /* A gateway has the same commands for withdrawals as staff have. */
     return TRY(state_principal, s, c->principal, &caller) && caller.role != ROLE_PLATFORM &&
@@ -109,6 +109,9 @@ void rules_while_reopening(rule_fn *rule, struct state *s, const struct command 
     }
     if (c->type == COMMAND_PLAYER_UPDATE) {
         resend_note_player(s, c->player);
+    }
+    if (c->type == COMMAND_PLAYER_UPDATE && c->same_person_as.len > 0) {
+        resend_note_player(s, c->same_person_as);
     }
     if (command_traffic(c) == TRAFFIC_ADMIN) {
         rules_on_shard(rule, s, c, d);

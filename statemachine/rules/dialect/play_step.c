@@ -142,7 +142,8 @@ static void decide_bet(struct attempt *a)
     if (a->known_seq != 0) {
         apply(a);
         if (a->decision->verdict == VERDICT_APPLIED && a->step->reference.len > 0 &&
-            a->referenced.len == 0) { /* it was applied under another reference */
+            a->referenced.len == 0 && (a->known == NULL || !a->known->imported)) {
+            /* It was applied under another reference. */
             *a->decision =
                 (struct decision){VERDICT_IDEMPOTENCY_CONFLICT, .conflicts = CONFLICT_BET};
         }

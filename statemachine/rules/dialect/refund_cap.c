@@ -20,6 +20,7 @@ struct cap {
     int64_t payment_minor, event_minor;
     uint8_t scale;
     bool by_staff; /* they booked or decided the deposit, so the gateway's amount may be higher */
+    int64_t imported_minor; /* of an imported deposit: all that is taken, imported refunds too */
 };
 
 /* Reads the amounts of the payment and the event. Returns false after a rejection. */
@@ -45,6 +46,7 @@ static bool read_amounts(struct cap *cap)
             hook_amend_deposit(e->state, deposit.record.seq, &decided_minor);
         }
         cap->payment_minor = MAX(cap->payment_minor + MIN(decided_minor, 0), 0);
+        cap->imported_minor = deposit.record.imported ? deposit.transaction.taken_minor : 0;
         cap->by_staff = deposit.record.actor.len > 0 || decided_minor != 0;
     }
     return event_read_amount(e, currency, cap->scale, &cap->event_minor);
@@ -139,6 +141,10 @@ static void add_refund(const struct cap *cap, bool failed)
     bool exceeds = !failed && cap->event_minor > left_minor;
     bool in_doubt = exceeds && (cap->by_staff || is_outdated(cap));
 
+    /* The notes lack the refunds that were imported. */
+    in_doubt |= cap->imported_minor > taken_minor(cap) &&
+                refund.taken_minor > cap->payment_minor - cap->imported_minor && !failed &&
+                !event_is_booked(e, refund.id);
     if (in_doubt || notes->doubted || notes->n_capped == CAPPED_REFUNDS_MAX) {
         event_conclude(e, VERDICT_NEEDS_REVIEW);
         return;

@@ -2,6 +2,7 @@
 
 #include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/import.h"
 #include "statemachine/types/texts.h"
 
 static bool claim_of_operation(const struct command *c, struct claimed_id *claim)
@@ -13,6 +14,7 @@ static bool claim_of_operation(const struct command *c, struct claimed_id *claim
     *claim = (struct claimed_id){c->type == COMMAND_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
                                  c->type == COMMAND_DEPOSIT ? c->gateway : c->principal, c->id};
     return (c->type == COMMAND_DEPOSIT && !c->dry_run) ||
+           (c->type == COMMAND_IMPORT && import_row_of(c).type == COMMAND_DEPOSIT) ||
            (c->type == COMMAND_GRANT && !c->disabled) ||
            (c->type == COMMAND_PAYMENT && c->payload.base[0] == PAYMENT_RECEIVED);
 }

@@ -1,0 +1,326 @@
+#include "statemachine/features/import/import.h"
+
+#include <sys/param.h>
+
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/rules_money.h"
+#include "statemachine/state/settlement.h"
+#include "statemachine/state/state_dialect.h"
+#include "statemachine/types/import.h"
+
+/* Whether the purse's current period contains the time. */
+static bool is_current(const struct money *m, enum limit_period period, uint64_t at_ms)
+{
+    return at_ms != 0 && period_of_day(period, player_day(&m->player, at_ms)) ==
+                             period_of_day(period, m->purse.day);
+}
+
+/* Finds the currency, the principal and the player. */
+static enum verdict find_wallet(struct money *m)
+{
+    const struct command *c = m->command;
+    enum verdict verdict = VERDICT_APPLIED;
+
+    money_currency(m, c->currency, &verdict);
+    if (verdict == VERDICT_APPLIED) {
+        money_principal(m, &verdict);
+    }
+    if (verdict == VERDICT_APPLIED) {
+        money_player(m, &verdict);
+    }
+    if (verdict == VERDICT_APPLIED && !player_holds(&m->player, c->currency) &&
+        (!player_may_hold(&m->player, c->currency) || m->player.n_held == BALANCES_MAX)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    return verdict;
+}
+
+/* ---- Transactions ---- */
+
+/* A bonus or a settle has already counted on the player's history as it was. */
+static enum verdict check_wallet(const struct money *m)
+{
+    if (m->record.gateway.len > 0 && !m->principal.policy.shared_ids) {
+        return VERDICT_SHARED_IDS_REQUIRED;
+    }
+    if (m->tombstoned || m->purse.has_had_settle) {
+        return VERDICT_ALREADY_BOOKED;
+    }
+    return purse_has_live_bonus(m->state, &m->purse) ? VERDICT_BONUS_ACTIVE : VERDICT_APPLIED;
+}
+
+/* The opening balance can include the undoing only of what it includes, and what still stands. */
+static enum verdict check_original(const struct money *m)
+{
+    struct record undoing = {.imported = true};
+
+    if (m->original.transaction.rolled_by != 0) {
+        TRY(state_record, m->state, m->original.transaction.rolled_by, &undoing);
+    }
+    return m->original.record.imported && undoing.imported ? money_check_owner(m)
+                                                           : VERDICT_ALREADY_BOOKED;
+}
+
+static enum verdict import_win(struct money *m)
+{
+    m->has_bet = TRY(settlement_find_bet, m->state, m->ids, &m->record, &m->original);
+    rules_find_round(m);
+    rules_link_win(m);
+    return VERDICT_APPLIED;
+}
+
+/* The ordinary rule links the rollback. The postings that it plans are never booked, so no policy
+ * may reject them. */
+static enum verdict import_rollback(struct money *m, int64_t stated_minor)
+{
+    if (TRY(state_entry, m->state, m->ids, m->record.original, &m->original)) {
+        const enum verdict verdict = check_original(m);
+
+        if (verdict != VERDICT_APPLIED) {
+            return verdict;
+        }
+        if (stated_minor != 0 && stated_minor != m->original.record.requested_minor) {
+            return VERDICT_BAD_AMOUNT;
+        }
+    }
+    m->principal.policy = (struct policy){.shortfall = SHORTFALL_DEBT};
+    m->record.requested_minor = 0;
+    return rules_rollback(m);
+}
+
+static enum verdict import_take_back(struct money *m)
+{
+    if (!rules_find_payment(m) || m->original.transaction.seq == 0) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    const enum verdict verdict = check_original(m);
+
+    return verdict == VERDICT_APPLIED ? rules_take_back(m) : verdict;
+}
+
+/* Links the transaction to those that it follows. It writes only if it succeeds. */
+static enum verdict link_row(struct money *m)
+{
+    struct record *r = &m->record;
+
+    if (decimal_to_minor(m->command->amount, m->currency->scale, &r->requested_minor) != 0 ||
+        (r->requested_minor == 0 && r->gateway.len > 0)) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    switch (r->type) {
+    case COMMAND_BET:
+        rules_find_round(m);
+        TRY(settlement_early_wins, m->state, r, &m->transaction.wins);
+        return VERDICT_APPLIED;
+    case COMMAND_WIN:
+        return import_win(m);
+    case COMMAND_ROLLBACK:
+        return import_rollback(m, r->requested_minor);
+    case COMMAND_DEPOSIT:
+        return VERDICT_APPLIED;
+    default:
+        return import_take_back(m);
+    }
+}
+
+/* A reversal has no id, unless it returns only a part. False if *d is final. */
+static bool begin_reversal(struct money *m, struct state *s, struct command *c, struct decision *d)
+{
+    const struct record *taken = &m->original.record;
+    int64_t minor;
+
+    money_begin(m, s, c);
+    if (!rules_find_payment(m) || m->original.transaction.seq == 0) {
+        d->verdict = VERDICT_UNKNOWN_TRANSACTION;
+        return false;
+    }
+    if (decimal_to_minor(c->amount, taken->scale, &minor) != 0) {
+        d->verdict = VERDICT_BAD_AMOUNT;
+        return false;
+    }
+    c->amount = (struct decimal){minor == taken->requested_minor ? 0 : minor, taken->scale};
+    c->id = c->amount.digits == 0 ? slice_of(NULL) : c->id;
+    if (c->amount.digits != 0 && (c->id.len == 0 || slice_equal(c->id, c->original))) {
+        d->verdict = VERDICT_BAD_AMOUNT;
+        return false;
+    }
+    return money_begin_derived(m, d);
+}
+
+static enum verdict link_reversal(struct money *m)
+{
+    const struct transaction *taken = &m->original.transaction;
+    const int64_t part_minor = m->command->amount.digits;
+    const int64_t left_minor = m->record.requested_minor - taken->taken_minor;
+    const enum verdict verdict = check_original(m);
+
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    if (!slice_equal(m->command->currency, m->record.currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    if (taken->deposit_seq == 0 || taken->rolled_by != 0) {
+        return VERDICT_INVALID_STATE;
+    }
+    if (part_minor > left_minor) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    m->record.requested_minor = part_minor > 0 ? part_minor : left_minor;
+    money_turn_around(m);
+    rules_mark_returned(m, part_minor);
+    return VERDICT_APPLIED;
+}
+
+/* Undoing the row frees usage only where the imported usage can include it. */
+static uint8_t past_periods(const struct money *m, uint64_t at_ms)
+{
+    uint8_t past = 0;
+
+    for (enum limit_period period = 0; period < LIMIT_PERIODS; period++) {
+        bool has_usage = m->purse.paid_out[period] != 0;
+
+        for (enum limit_kind kind = 0; kind < LIMIT_KINDS_LEVEL_1; kind++) {
+            has_usage |= m->purse.used[kind][period] != 0;
+        }
+        past |= has_usage && is_current(m, period, at_ms) ? 0 : 1 << period;
+    }
+    return past;
+}
+
+static void decide(struct state *s, struct command *c, struct decision *d)
+{
+    const bool is_reversal = c->type == COMMAND_REVERSAL;
+    struct money m;
+
+    if (is_reversal ? !begin_reversal(&m, s, c, d) : !money_begin_new(&m, s, c, find_wallet, d)) {
+        return;
+    }
+    d->verdict = check_wallet(&m);
+    if (d->verdict == VERDICT_APPLIED) {
+        d->verdict = is_reversal ? link_reversal(&m) : link_row(&m);
+    }
+    if (verdict_is_success(d->verdict)) {
+        const bool has_effect = c->type != COMMAND_ROLLBACK || m.reverses;
+
+        m.record.amount_minor =
+            has_effect && !MUTANT(s, MUTANT_EMPTY_IMPORT) ? m.record.requested_minor : 0;
+        m.transaction.past_periods = past_periods(&m, c->until_ms);
+        money_book_imported(&m, d->verdict, d);
+    }
+}
+
+/* Gives the command the bet behind a known reference, as a play does. */
+static enum verdict follow_reference(struct command *c, struct slice bet)
+{
+    if (c->type == COMMAND_BET) {
+        return slice_equal(bet, c->id) ? VERDICT_APPLIED : VERDICT_ALREADY_BOOKED;
+    }
+    *(c->type == COMMAND_WIN ? &c->bet : &c->original) = bet;
+    return VERDICT_APPLIED;
+}
+
+void rules_import(struct state *s, const struct command *c, struct decision *d)
+{
+    static const struct step_options options = {
+        .is_import = true, .of_dialect = true, .reverses_rollback = true};
+    const struct import_row row = import_row_of(c);
+    struct command step;
+    struct principal principal;
+    struct slice bet;
+    char storage[ID_MAX];
+
+    assert(import_row_error(c) == NULL);
+    if (!TRY(state_principal, s, c->principal, &principal) ||
+        principal.role != (c->gateway.len > 0 ? ROLE_GATEWAY : ROLE_PROVIDER)) {
+        d->verdict = c->gateway.len > 0 ? VERDICT_UNKNOWN_GATEWAY : VERDICT_UNKNOWN_PROVIDER;
+        return;
+    }
+    memcpy(&step, c, offsetof(struct command, currencies)); /* it has no lists */
+    step.type = row.type;
+    step.options = &options;
+    step.spins = takes_spins(row.type, c->win_kind) ? c->spins : slice_of(NULL);
+    if (row.type == COMMAND_ROLLBACK) { /* it takes these from its original */
+        step.round = step.game = slice_of(NULL);
+        step.win_kind = WIN_PLAIN;
+    }
+    const bool has_reference = row.reference.len > 0;
+    const bool is_bound =
+        has_reference && TRY(state_reference, s, c->principal, c->player, row.reference, &bet);
+
+    if (is_bound) {
+        d->verdict = follow_reference(&step, id_copy(bet, storage));
+    } else if (has_reference && row.type == COMMAND_WIN) {
+        d->verdict = VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (d->verdict == VERDICT_APPLIED) {
+        decide(s, &step, d);
+    }
+    if (has_reference && !is_bound && verdict_is_success(d->verdict)) {
+        state_put_reference(s, c->principal, c->player, row.reference,
+                            row.type == COMMAND_BET ? c->id : c->original);
+    }
+}
+
+/* ---- Usage ---- */
+
+/* Raises the usage of one period. A kind that is not given is -1. Net deposits are deposits less
+ * payouts, so they are set through the payouts. */
+static void raise_usage(struct purse *p, enum limit_period period, const int64_t *minor)
+{
+    const int64_t net_minor = minor[LIMIT_NET_DEPOSIT];
+    const int64_t net_before = purse_used(p, LIMIT_NET_DEPOSIT, period);
+    int64_t *deposits = &p->used[LIMIT_DEPOSIT][period];
+
+    for (enum limit_kind kind = 0; kind < LIMIT_KINDS_LEVEL_1; kind++) {
+        if (minor[kind] >= 0) {
+            p->used[kind][period] = MAX(p->used[kind][period], minor[kind]);
+        }
+    }
+    if (net_minor >= 0) {
+        *deposits = MAX(*deposits, net_minor);
+        p->paid_out[period] = *deposits - MAX(net_before, net_minor);
+    }
+}
+
+static enum verdict import_usage(struct money *m, const struct command *c)
+{
+    int64_t minor[LIMIT_PERIODS][LIMIT_KINDS];
+
+    memset(minor, -1, sizeof minor);
+    for (const struct limit_change *l = c->limits; l < c->limits + c->n_limits; l++) {
+        assert(slice_equal(l->currency, c->currency));
+        if (decimal_to_minor(l->amount, m->currency->scale, &minor[l->period][l->kind]) != 0) {
+            return VERDICT_BAD_AMOUNT;
+        }
+    }
+    for (enum limit_period period = 0; period < LIMIT_PERIODS; period++) {
+        if (is_current(m, period, c->until_ms)) {
+            raise_usage(&m->purse, period, minor[period]);
+        }
+    }
+    return VERDICT_APPLIED;
+}
+
+/* Usage is kept with a balance, and only a record opens a balance. */
+void rules_import_usage(struct state *s, const struct command *c, struct decision *d)
+{
+    struct command opening = *c;
+    char id[ID_MAX + 1];
+    struct money m;
+
+    opening.type = COMMAND_OPENING_BALANCE;
+    opening.id = id_for_next_record(s, c->currency, "usage", id);
+    if (!money_begin_new(&m, s, &opening, find_wallet, d)) {
+        return;
+    }
+    d->verdict = import_usage(&m, c);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    if (player_holds(&m.player, c->currency)) {
+        state_put_purse_at(s, &m.keys->purse, m.currency, m.purse.balance_minor, &m.purse);
+    } else {
+        money_book_imported(&m, VERDICT_APPLIED, &(struct decision){0});
+    }
+}

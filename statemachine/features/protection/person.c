@@ -1,0 +1,213 @@
+#include "statemachine/features/protection/person.h"
+
+#include <assert.h>
+#include <sys/param.h>
+
+#include "statemachine/features/protection/status.h"
+#include "statemachine/rules/hooks_bonus.h"
+#include "statemachine/state/profile.h"
+
+#define PERMANENT UINT64_MAX
+
+/* What is left of a self-exclusion; all zero without one. */
+struct span {
+    uint64_t until_ms;
+    bool on_request; /* it goes on after until_ms, until a return is requested and waited for */
+    uint32_t return_wait_s;
+};
+
+static struct span span_of(const struct state *s, struct slice account)
+{
+    struct protection protection;
+    const struct exclusion *e = &protection.exclusion;
+    struct player p;
+
+    NEED(state_player, s, account, &p);
+    TRY(state_protection, s, account, &protection);
+    if (player_status_if_open(&p, s->clock_ms) != PLAYER_SELF_EXCLUDED) {
+        return (struct span){0};
+    }
+    if (p.until_ms != 0) { /* it lapses, or the return has been requested */
+        return (struct span){.until_ms = p.until_ms};
+    }
+    return e->on_request ? (struct span){e->until_ms, true, e->return_wait_s}
+                         : (struct span){.until_ms = PERMANENT};
+}
+
+static struct span span_longest(struct span a, struct span b)
+{
+    if (a.until_ms == PERMANENT || b.until_ms == PERMANENT) {
+        return (struct span){.until_ms = PERMANENT};
+    }
+    return (struct span){MAX(a.until_ms, b.until_ms), a.on_request || b.on_request,
+                         MAX(a.return_wait_s, b.return_wait_s)};
+}
+
+static struct span longest_of(const struct state *s, const struct person *person)
+{
+    struct span longest = {0};
+
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        longest = span_longest(longest, span_of(s, slice_of(person->accounts[i])));
+    }
+    return longest;
+}
+
+/* Begins an update that `c` makes to another account, because of the account `cause`. */
+static void begin_update(struct command *update, const struct command *c, struct slice cause)
+{
+    command_init(update);
+    update->type = COMMAND_PLAYER_UPDATE;
+    update->same_person_as = cause;
+    update->n_by = c->n_by;
+    memcpy(update->by, c->by, c->n_by * sizeof *c->by);
+}
+
+/* Each audit event needs an origin of its own, which the hash of the previous event provides. */
+static void write_event(struct state *s, struct command *update)
+{
+    if (update->n_by > 0) {
+        update->origin = ~load_le64(s->actions.hash);
+        rules_write_action(s, update, &(struct decision){.verdict = VERDICT_APPLIED});
+    }
+}
+
+/* `copy` is an update that lengthens its player's exclusion. */
+static void exclude(struct state *s, struct command *copy, struct span span)
+{
+    const struct terms terms = {.return_on_request = span.on_request,
+                                .return_wait_s = span.return_wait_s};
+    struct protection protection;
+    struct player p;
+
+    NEED(state_player, s, copy->player, &p);
+    const bool has_row = TRY(state_protection, s, copy->player, &protection);
+
+    status_change(&p, &protection.exclusion, copy, terms, s->clock_ms);
+    if (has_row || span.on_request) {
+        state_put_protection(s, copy->player, &protection);
+    }
+    state_end_sessions(s, copy->player, &p);
+    state_put_player(s, copy->player, &p);
+    bonus_forfeit_all(s, copy->player, "self-exclusion");
+    write_event(s, copy);
+}
+
+/* Gives the exclusion of `source` to each account whose own does not cover it. */
+static void cover(struct state *s, const struct command *c, const struct person *person,
+                  struct slice source, struct span span)
+{
+    const uint32_t lapses = slice_equal(source, c->player) ? c->sets & SET_LAPSES : 0;
+    struct command copy;
+
+    begin_update(&copy, c, source);
+    copy.status = PLAYER_SELF_EXCLUDED;
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        copy.player = slice_of(person->accounts[i]);
+        const struct span own = span_of(s, copy.player), both = span_longest(own, span);
+
+        if ((lapses && own.until_ms != 0) ||
+            (both.until_ms == own.until_ms && both.on_request == own.on_request &&
+             both.return_wait_s == own.return_wait_s)) {
+            continue;
+        }
+        copy.until_ms = both.until_ms == PERMANENT ? 0 : both.until_ms;
+        copy.sets = SET_STATUS | lapses | (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
+        exclude(s, &copy, both);
+    }
+}
+
+void person_spread_exclusion(struct state *s, const struct command *c)
+{
+    struct person person;
+
+    if (TRY(state_person, s, c->player, &person) && !MUTANT(s, MUTANT_EXCLUDE_ONE)) {
+        cover(s, c, &person, c->player, span_of(s, c->player));
+    }
+}
+
+static bool has_account(const struct person *person, struct slice account)
+{
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        if (slice_is(account, person->accounts[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_restricted(const struct state *s, const struct person *person)
+{
+    struct player p;
+
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        NEED(state_player, s, slice_of(person->accounts[i]), &p);
+        if (p.frozen || player_status_if_open(&p, s->clock_ms) != PLAYER_ACTIVE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum verdict person_check_link(const struct state *s, const struct command *c)
+{
+    struct person own, other;
+    struct player p;
+
+    if (c->same_person_as.len == 0) {
+        return VERDICT_APPLIED;
+    }
+    TRY(state_person, s, c->player, &own);
+    if (has_account(&own, c->same_person_as)) {
+        return VERDICT_APPLIED;
+    }
+    if (!TRY(state_player, s, c->same_person_as, &p)) {
+        return VERDICT_UNKNOWN_ACCOUNT;
+    }
+    TRY(state_person, s, c->same_person_as, &other);
+    if (c->type == COMMAND_PLAYER_CREATE && is_restricted(s, &other)) {
+        return VERDICT_PERSON_RESTRICTED;
+    }
+    return own.n_accounts + other.n_accounts > PERSON_ACCOUNTS_MAX ? VERDICT_TOO_MANY_ACCOUNTS
+                                                                   : VERDICT_APPLIED;
+}
+
+static void unlink_account(struct state *s, struct slice account, const struct person *person)
+{
+    struct person parts[2] = {{.n_accounts = 0}, {.n_accounts = 0}};
+
+    for (unsigned i = 0; i < person->n_accounts; i++) {
+        struct person *part = &parts[slice_is(account, person->accounts[i])];
+
+        memcpy(part->accounts[part->n_accounts++], person->accounts[i], sizeof *part->accounts);
+    }
+    state_put_person(s, &parts[0]);
+    state_put_person(s, &parts[1]);
+}
+
+void person_change_link(struct state *s, const struct command *c)
+{
+    struct person own, other;
+    const bool is_linked = TRY(state_person, s, c->player, &own);
+
+    if (c->same_person_as.len == 0 && is_linked) {
+        unlink_account(s, c->player, &own);
+    }
+    if (c->same_person_as.len == 0 || has_account(&own, c->same_person_as)) {
+        return;
+    }
+    TRY(state_person, s, c->same_person_as, &other);
+    assert(own.n_accounts + other.n_accounts <= PERSON_ACCOUNTS_MAX);
+    const struct span of_other = longest_of(s, &other);
+    struct command named;
+
+    begin_update(&named, c, c->player);
+    named.player = c->same_person_as;
+    named.sets = SET_PERSON;
+    write_event(s, &named);
+    cover(s, c, &other, c->player, longest_of(s, &own));
+    cover(s, c, &own, c->same_person_as, of_other);
+    memcpy(other.accounts[other.n_accounts], own.accounts, own.n_accounts * sizeof *own.accounts);
+    other.n_accounts += own.n_accounts;
+    state_put_person(s, &other);
+}
