@@ -289,6 +289,7 @@ int feed_describe_promotion(const struct feed_window *w, const struct record *su
 {
     if (subject->type != COMMAND_WIN || subject->win_kind != WIN_FREESPIN) {
         context->promotional = subject->type == COMMAND_WIN && subject->win_kind == WIN_PROMO;
+        context->jackpot = subject->type == COMMAND_WIN && subject->win_kind == WIN_JACKPOT;
         return 0;
     }
     int paid = bet != NULL && is_paid_bet(bet) ? 1 : follows_paid_bet(w, subject, fault);

@@ -6,6 +6,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/features/approval/approval.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/types/event_feed.h"
 
 /* The sources whose items are numbered from 1 without gaps. */
@@ -106,30 +107,43 @@ static struct event_position position_of(const struct walk *w)
         w->expired.seq,     w->checks[RECORDS] ^ w->checks[ACTIONS] ^ w->checks[APPROVALS]};
 }
 
-static void add(struct walk *w, enum event_source source, struct slice body)
+static int add(struct walk *w, enum event_source source, struct slice body, struct slice player)
 {
-    if (wants(w, source)) {
-        event_item_append(&w->items, &(struct event_item){source, position_of(w), body});
-        w->n_items++;
+    struct event_item item = {source, position_of(w), .body = body};
+
+    if (!wants(w, source)) {
+        return 0;
     }
+    if ((w->wanted & EVENT_WITH_SEGMENT) && player.len > 0 &&
+        state_player_segment(w->state, player, &item.segment, w->fault) < 0) {
+        return -1;
+    }
+    event_item_append(&w->items, &item);
+    w->n_items++;
+    return 0;
 }
 
-static void add_approval(struct walk *w, enum event_source source, const struct approval *a)
+static int add_approval(struct walk *w, enum event_source source, const struct approval *a)
 {
+    struct cursor in = cursor_of(a->charge.base, a->charge.len);
+    struct charge charge;
+
+    charge_take(&in, &charge);
     bytes_clear(&w->approval);
     approval_append(&w->approval, a);
-    add(w, source, slice_of_bytes(&w->approval));
+    return add(w, source, slice_of_bytes(&w->approval), slice_of(in.failed ? "" : charge.player));
 }
 
 static int add_record(struct walk *w, enum event_source source, uint64_t seq)
 {
     struct slice sealed;
+    struct record r;
 
-    if (state_sealed(w->state, seq, &sealed, w->fault) != 1) {
+    if (state_sealed(w->state, seq, &sealed, w->fault) != 1 ||
+        record_unseal_stored(sealed.base, sealed.len, &r, w->fault) != 0) {
         return -1;
     }
-    add(w, source, sealed);
-    return 0;
+    return add(w, source, sealed, r.player);
 }
 
 static int take_request(struct walk *w)
@@ -144,8 +158,7 @@ static int take_request(struct walk *w)
     a.verdict = VERDICT_APPLIED;
     a.decided_at_ms = a.seq = 0;
     a.decider = a.reason = slice_of("");
-    add_approval(w, EVENT_REQUEST, &a);
-    return 0;
+    return add_approval(w, EVENT_REQUEST, &a);
 }
 
 /* A refused or repeated call leaves an action too. */
@@ -156,7 +169,7 @@ static int take_decision(struct walk *w, const struct action *action)
 
     if (rc == 1 && a.decided_at_ms == action->at_ms && a.verdict == action->verdict &&
         slice_equal(a.decider, action->by.principal)) {
-        add_approval(w, EVENT_DECISION, &a);
+        return add_approval(w, EVENT_DECISION, &a);
     }
     return rc < 0 ? -1 : 0;
 }
@@ -184,7 +197,7 @@ static int take_action(struct walk *w)
         return 0;
     }
     if (is_call(&a, COMMAND_PLAYER_CREATE) || is_call(&a, COMMAND_PLAYER_UPDATE)) {
-        add(w, EVENT_PLAYER, sealed);
+        return add(w, EVENT_PLAYER, sealed, a.subject);
     }
     if (is_call(&a, COMMAND_CLOCK_RESET) && w->expired.at_ms > a.at_ms) {
         w->expired = (struct hold_expiry){a.at_ms, NEVER, false};

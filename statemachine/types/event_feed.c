@@ -1,5 +1,7 @@
 #include "statemachine/types/event_feed.h"
 
+#include "statemachine/types/texts.h"
+
 void event_position_append(struct bytes *out, const struct event_position *p)
 {
     bytes_append_u64(out, p->seq);
@@ -25,19 +27,25 @@ struct event_position event_position_take(struct cursor *in)
 
 void event_item_append(struct bytes *out, const struct event_item *item)
 {
-    bytes_append_u8(out, (uint8_t)item->source);
+    bytes_append_u8(out,
+                    (uint8_t)(item->source | (item->segment.len > 0 ? EVENT_WITH_SEGMENT : 0)));
     event_position_append(out, &item->after);
     bytes_append_u32(out, (uint32_t)item->body.len);
     bytes_append(out, item->body.base, item->body.len);
+    if (item->segment.len > 0) {
+        text_append(out, item->segment);
+    }
 }
 
 struct event_item event_item_take(struct cursor *in)
 {
-    struct event_item item = {.source = cursor_u8(in)};
+    const unsigned source = cursor_u8(in);
+    struct event_item item = {.source = source & ~(unsigned)EVENT_WITH_SEGMENT};
 
     item.after = event_position_take(in);
     item.body.len = cursor_u32(in);
     item.body.base = (const char *)cursor_take(in, item.body.len);
+    item.segment = source & EVENT_WITH_SEGMENT ? text_take_id(in) : slice_of("");
     in->failed |= item.source > EVENT_EXPIRY;
     return item;
 }

@@ -18,6 +18,10 @@ enum event_source {
     EVENT_EXPIRY = 4,   /* the sealed record of a withdrawal; it expired at `expired_ms` */
 };
 
+/* A further bit of the wanted sources, which a node before 0.6.0 ignores: an item of a player with
+ * a segment then has this bit in its source, and ends with the segment. */
+enum { EVENT_WITH_SEGMENT = 0x80 };
+
 /* The last item that has been read of each source. All zero is the start. */
 struct event_position {
     uint64_t seq, action, approval;
@@ -29,6 +33,7 @@ struct event_item {
     enum event_source source;
     struct event_position after;
     struct slice body;
+    struct slice segment; /* of the player; may be empty */
 };
 
 /* The payload of the answer. */

@@ -50,6 +50,7 @@ bool feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u64(out, context->subject_seq);
     bytes_append_u8(out, (uint8_t)context->subject_type);
     bytes_append_u8(out, context->promotional);
+    bytes_append_u8(out, context->jackpot);
     text_append(out, context->game);
     text_append(out, context->round);
     append_round(out, &context->in_round);
@@ -80,6 +81,7 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->subject_seq = cursor_u64(in);
     context->subject_type = cursor_u8(in);
     context->promotional = cursor_u8(in) != 0;
+    context->jackpot = cursor_u8(in) != 0;
     context->game = text_take(in);
     context->round = text_take(in);
     take_round(in, &context->in_round);

@@ -42,6 +42,7 @@ struct feed_context {
     uint64_t subject_seq;
     enum command_type subject_type; /* for an `unallocated` record, the type that it acts as */
     bool promotional; /* the subject is a prize, or a free spin's win without a paid stake */
+    bool jackpot;     /* the subject is a win of that kind */
     struct slice game, round; /* of the subject, or of the bet that a win names */
     struct feed_round in_round;
     struct feed_round in_bets_round; /* if the subject is an early win of another round */
