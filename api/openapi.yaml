@@ -1389,7 +1389,8 @@ paths:
         - {$ref: "#/components/parameters/Bom"}
         - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions. Required for thresholds without `in`."}
         - {name: in, in: query, schema: {type: string}, description: "For ggr, payments, liability and thresholds: converts every currency into this one, and adds them up. Needs feature level 5. A missing rate is 422 `missing_rate`."}
-        - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
+        - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr, and for exceptions, where several may be given with commas."}
+        - {name: exclude_provider, in: query, schema: {type: string, maxLength: 128}, description: "For exceptions, comma-separated: leaves these providers out, such as a sportsbook."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
         - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses, exceptions, thresholds and dormant. A statement requires it."}
@@ -5537,6 +5538,7 @@ components:
         - {$ref: "#/components/schemas/PlayerEvent"}
         - {$ref: "#/components/schemas/ApprovalEvent"}
         - {$ref: "#/components/schemas/WithdrawalEvent"}
+    EventSegment: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The segment of the event's player, if there is one."}
     EventId: {type: string, pattern: "^evt_[0-9a-f]{32}$", description: "Unique across shards, and the same on every delivery and after a restore."}
     TransactionEvent:
       type: object
@@ -5546,6 +5548,7 @@ components:
         id: {$ref: "#/components/schemas/EventId"}
         type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.withdrawal_return, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
         timestamp: {$ref: "#/components/schemas/Time"}
+        segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Entry"}
     PlayerEvent:
       type: object
@@ -5555,6 +5558,7 @@ components:
         id: {$ref: "#/components/schemas/EventId"}
         type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked]}
         timestamp: {$ref: "#/components/schemas/Time"}
+        segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/PlayerChange"}
     ApprovalEvent:
       type: object
@@ -5564,6 +5568,7 @@ components:
         id: {$ref: "#/components/schemas/EventId"}
         type: {type: string, enum: [approval.requested, approval.decided]}
         timestamp: {$ref: "#/components/schemas/Time"}
+        segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Approval"}
     WithdrawalEvent:
       type: object
@@ -5573,6 +5578,7 @@ components:
         id: {$ref: "#/components/schemas/EventId"}
         type: {type: string, enum: [withdrawal.expired]}
         timestamp: {$ref: "#/components/schemas/Time"}
+        segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Entry"}
     PlayerChange:
       type: object

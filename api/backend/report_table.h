@@ -49,6 +49,11 @@ enum report_key {
 #define SUM_HELD_CHANGE    SUM_PENDING_WITHDRAWALS
 #define SUM_HAS_DETAILS    SUM_BET_COUNT /* 0 in a row from a shard before 0.5.0 */
 
+/* So does ggr. A shard before 0.6.0 sends neither, so its wins and rollbacks make the count fall
+ * short. */
+#define SUM_JACKPOT_WINS     SUM_DEBITS
+#define SUM_CLASSIFIED_COUNT SUM_DEPOSIT_COUNT /* the entries that were examined for jackpots */
+
 #define REPORT_BIT(index)    (1U << (index))
 #define MEASURE_BIT(measure) (UINT64_C(1) << (measure))
 

@@ -23,6 +23,13 @@ bool report_query_has_segment(const struct report_query *query, struct slice seg
            !is_listed(query->excluded_segments, segment);
 }
 
+bool report_query_has_provider(const struct report_query *query, struct slice provider)
+{
+    return (query->filters[BY_PROVIDER].len == 0 ||
+            is_listed(query->filters[BY_PROVIDER], provider)) &&
+           !is_listed(query->excluded_providers, provider);
+}
+
 int reports_check_space(const struct reports *reports, uint64_t bytes, struct fault *fault)
 {
     struct statvfs disk;

@@ -70,6 +70,7 @@ struct report_query {
     unsigned group_by;                 /* REPORT_BIT of each key that rows keep */
     struct slice filters[REPORT_KEYS]; /* empty: any value. BY_SEGMENT is a list. */
     struct slice excluded_segments;    /* lists are comma-separated */
+    struct slice excluded_providers;   /* of REPORT_EXCEPTIONS, whose BY_PROVIDER is a list too */
     int64_t now_ms; /* decides which holds have expired and which rounds are stuck */
     int64_t stuck_after_ms;
     struct threshold threshold;    /* of REPORT_THRESHOLDS */
@@ -84,6 +85,8 @@ struct report_query {
 
 /* `segment` is empty for a player without one, and for an entry without a player. */
 bool report_query_has_segment(const struct report_query *query, struct slice segment);
+/* Likewise, for an exception's provider. */
+bool report_query_has_provider(const struct report_query *query, struct slice provider);
 
 /* Whether the report groups or filters by this key. */
 static inline bool report_query_uses(const struct report_query *query, enum report_key key)

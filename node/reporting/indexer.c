@@ -12,7 +12,8 @@
 #define PAYMENTS   (SUM(DEPOSITS) | SUM(WITHDRAWALS) | SUM(REFUNDS) | SUM(CHARGEBACKS))
 #define BONUS_PLAY (SUM(BONUS_BETS) | SUM(BONUS_WINS))
 #define PROVIDER_MEASURES                                                                          \
-    (GAMING | BONUS_PLAY | SUM(BET_COUNT) | SUM(WIN_COUNT) | SUM(ROLLBACK_COUNT))
+    (GAMING | BONUS_PLAY | SUM(JACKPOT_WINS) | SUM(BET_COUNT) | SUM(WIN_COUNT) |                   \
+     SUM(ROLLBACK_COUNT))
 #define GATEWAY_MEASURES (PAYMENTS | SUM(UNALLOCATED) | SUM(DEPOSIT_COUNT) | SUM(WITHDRAWAL_COUNT))
 #define PLAYER_MEASURES                                                                            \
     (GAMING | PAYMENTS | SUM(CORRECTIONS) | SUM(MIGRATIONS) | SUM(DEBT_CHANGE) | SUM(BALANCE) |    \
@@ -329,12 +330,16 @@ static void add_applied(struct effect *e)
     for (int i = 0; i < r->n_postings; i++) {
         const struct posting *p = &r->postings[i];
         enum measure movement = posting_is_provisional(r, p) ? SUM_WINS : measure_of(e->context);
+        const wide_sum wins_before = e->change.of[SUM_WINS];
 
         if (r->adopted && r->player.len > 0) {
             movement = SUM_CORRECTIONS; /* its first shard counts it */
         }
         post(e, movement, p->debit, -p->amount_minor);
         post(e, movement, p->credit, p->amount_minor);
+        if (e->context->jackpot && !posting_is_provisional(r, p)) {
+            add(e, SUM_JACKPOT_WINS, e->change.of[SUM_WINS] - wins_before);
+        }
     }
     if (!r->adopted) {
         count(e);

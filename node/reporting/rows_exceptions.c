@@ -63,6 +63,7 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
     struct slice player = listing->query->filters[BY_PLAYER];
 
     if (!report_query_has_segment(listing->query, entry->context.segment) ||
+        !report_query_has_provider(listing->query, rows_provider_of(entry)) ||
         (player.len > 0 && !slice_equal(player, entry->record.player)) ||
         (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry)) ||
         (is_double_payment(exception->kind) && !entry->context.is_paid_twice)) {

@@ -349,6 +349,9 @@ static void add_period(struct scan *scan, struct series *series, const struct pe
     if (scan->kind == SERIES_ALL_PLAYERS) {
         row.of[SUM_PENDING_WITHDRAWALS] = closing.of[SUM_PENDING_WITHDRAWALS] - expired_minor;
     }
+    if (scan->query->type == REPORT_GGR) {
+        row.of[SUM_CLASSIFIED_COUNT] = row.of[SUM_WIN_COUNT] + row.of[SUM_ROLLBACK_COUNT];
+    }
     if (scan->query->conversion != NULL) {
         convert_row(scan, at_end, period, &row);
     }

@@ -57,7 +57,7 @@ async function leaveUnfinished(writer) {
 /** Each node merges the rows of both shards, whichever release computed them. */
 async function assertSameReports() {
   const path = '/v1/reports/ggr';
-  const added = ['bonus_bets', 'bonus_wins', 'bonus_cost', 'ngr', 'written_off']; // 0.2.0 lacks these columns
+  const added = ['bonus_bets', 'bonus_wins', 'bonus_cost', 'ngr', 'written_off', 'jackpot_wins']; // 0.2.0 lacks these columns
   const released = (row) => Object.entries(row).filter(([column]) => !added.includes(column));
   const rowsAt = (node) =>
     waitFor(path, async () => (await node.request('auditor', 'GET', path)).body.rows?.map(released));

@@ -251,5 +251,6 @@ void event_write(struct exchange *x, const struct happening *h, unsigned kind)
         break;
     }
     writer_close_map(w);
+    writer_put_given(w, "segment", h->item.segment);
     writer_close_map(w);
 }

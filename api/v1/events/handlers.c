@@ -92,7 +92,7 @@ static int ask_step(struct exchange *x, const struct reader *r, enum ticket_kind
     struct bytes payload = {0};
     struct answer a;
 
-    bytes_append_u8(&payload, (uint8_t)r->filter.sources);
+    bytes_append_u8(&payload, (uint8_t)(r->filter.sources | EVENT_WITH_SEGMENT));
     event_position_append(&payload, &r->cursor.position);
     const struct query q = {QUERY_EVENTS, .seq = r->since_ms, .limit = STEP_ITEMS,
                             .payload = slice_of_bytes(&payload)};

@@ -18,6 +18,12 @@ static bool derive_rtp(const wide_sum *sums, wide_sum *value)
     return true;
 }
 
+static bool derive_jackpot_wins(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_JACKPOT_WINS];
+    return sums[SUM_CLASSIFIED_COUNT] == sums[SUM_WIN_COUNT] + sums[SUM_ROLLBACK_COUNT];
+}
+
 static bool derive_net_payments(const wide_sum *sums, wide_sum *value)
 {
     *value = sums[SUM_DEPOSITS] - sums[SUM_WITHDRAWALS] - sums[SUM_REFUNDS] -
@@ -132,8 +138,9 @@ static const struct report_column ngr_figures[] = {
     {0},
 };
 
-static const struct report_column write_off_figures[] = {
+static const struct report_column last_ggr_figures[] = {
     {"written_off", REPORT_COLUMN_AMOUNT, .index = SUM_SHORTFALLS},
+    {"jackpot_wins", REPORT_COLUMN_AMOUNT, .derive = derive_jackpot_wins},
     {0},
 };
 
@@ -361,7 +368,7 @@ static const struct report_definition definitions[] = {
      .groups = BY(ACCOUNT) | BY(NAME) | BY(SEGMENT), .filters = BY(CURRENCY) | BY(SEGMENT),
      .default_limit = 10000, .figures = {balance_figures}},
     {"exceptions", REPORT_EXCEPTIONS, .keys = ENTRY | DETAILS,
-     .filters = BY(KIND) | BY(PLAYER) | BY(SEGMENT), .default_limit = 1000,
+     .filters = BY(KIND) | BY(PLAYER) | BY(PROVIDER) | BY(SEGMENT), .default_limit = 1000,
      .figures = {exception_figures}},
     {"thresholds", REPORT_THRESHOLDS, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
      .required_filters = BY(CURRENCY), .default_limit = 1000, .fixed_keys = threshold_keys,
@@ -437,7 +444,7 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
         add_columns(layout, definition->figures[i]);
     }
     add_columns(layout, report_query_has_ngr(query) ? ngr_figures : NULL);
-    add_columns(layout, definition->type == REPORT_GGR ? write_off_figures : NULL);
+    add_columns(layout, definition->type == REPORT_GGR ? last_ggr_figures : NULL);
     if (definition->type == REPORT_LIABILITY && query->conversion != NULL) {
         add_columns(layout, exchange_figures);
     }

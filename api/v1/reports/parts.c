@@ -99,6 +99,14 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
                                 "0.5.0 on every shard. The ledger entries and the full list work.";
         return -1;
     }
+    if (d.status == 400 && run->request->query.type == REPORT_EXCEPTIONS &&
+        run->request->query.filters[BY_PROVIDER].len + run->request->query.excluded_providers.len >
+            0) {
+        problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
+        call->problem->title = "A shard still runs a release before 0.6.0.";
+        call->problem->advice = "Filtering exceptions by provider needs 0.6.0 on every shard.";
+        return -1;
+    }
     return d.fault.text[0] == '\0' ? -1
                                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,
                                                  "Cannot fetch the rows of shard %.*s: %s",

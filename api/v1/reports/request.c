@@ -89,6 +89,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"kind", PARAMETER_LONG_ID, request->filters[BY_KIND]},
         {"segment", PARAMETER_LONG_ID, request->filters[BY_SEGMENT]},
         {"exclude_segment", PARAMETER_LONG_ID, request->excluded_segments},
+        {"exclude_provider", PARAMETER_LONG_ID, request->excluded_providers},
         {"measure", PARAMETER_TEXT, request->criteria[CRITERION_MEASURE]},
         {"amount", PARAMETER_TEXT, request->criteria[CRITERION_AMOUNT]},
         {"window_days", PARAMETER_TEXT, request->criteria[CRITERION_WINDOW_DAYS]},
@@ -197,12 +198,12 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
 }
 
 /* Removes the spaces from a list such as "test, staff". */
-static int read_segments(struct exchange *x, const struct report_request *request, const char *name,
-                         char *list, struct slice *out)
+static int read_list(struct exchange *x, const struct report_request *request, enum report_key key,
+                     const char *name, char *list, struct slice *out)
 {
     size_t len = 0;
 
-    if (list[0] != '\0' && !(request->definition->filters & REPORT_BIT(BY_SEGMENT))) {
+    if (list[0] != '\0' && !(request->definition->filters & REPORT_BIT(key))) {
         return reject_key(x, "the filter", name, request->definition->filters);
     }
     for (const char *c = list; *c != '\0'; c++) {
@@ -214,10 +215,28 @@ static int read_segments(struct exchange *x, const struct report_request *reques
     *out = slice_of(list);
     for (struct slice rest = *out; rest.len > 0;) {
         if (!id_valid(slice_cut(&rest, ','))) {
-            return reject(x, name, list, "comma-separated segments, each " SHORT_ID_RULE);
+            return reject(x, name, list,
+                          key == BY_SEGMENT ? "comma-separated segments, each " SHORT_ID_RULE
+                                            : "comma-separated providers, each " SHORT_ID_RULE);
         }
     }
     return 0;
+}
+
+static int read_providers(struct exchange *x, struct report_request *request)
+{
+    if (request->query.type != REPORT_EXCEPTIONS) {
+        return request->excluded_providers[0] == '\0'
+                   ? 0
+                   : problem_set(&x->problem, PROBLEM_MALFORMED,
+                                 "The %s report has no parameter `exclude_provider`.",
+                                 request->definition->name);
+    }
+    return read_list(x, request, BY_PROVIDER, "provider", request->filters[BY_PROVIDER],
+                     &request->query.filters[BY_PROVIDER]) != 0
+               ? -1
+               : read_list(x, request, BY_PROVIDER, "exclude_provider", request->excluded_providers,
+                           &request->query.excluded_providers);
 }
 
 static int read_filters(struct exchange *x, struct report_request *request,
@@ -238,10 +257,13 @@ static int read_filters(struct exchange *x, struct report_request *request,
         }
         request->query.filters[key] = slice_of(request->filters[key]);
     }
-    if (read_segments(x, request, "segment", request->filters[BY_SEGMENT],
-                      &request->query.filters[BY_SEGMENT]) != 0 ||
-        read_segments(x, request, "exclude_segment", request->excluded_segments,
-                      &request->query.excluded_segments) != 0) {
+    if (read_list(x, request, BY_SEGMENT, "segment", request->filters[BY_SEGMENT],
+                  &request->query.filters[BY_SEGMENT]) != 0 ||
+        read_list(x, request, BY_SEGMENT, "exclude_segment", request->excluded_segments,
+                  &request->query.excluded_segments) != 0) {
+        return -1;
+    }
+    if (read_providers(x, request) != 0) {
         return -1;
     }
     if (exception_kinds_parse(slice_of(kind)) == 0) {

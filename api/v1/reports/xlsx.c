@@ -42,7 +42,7 @@ static int check_space(void *context, uint64_t bytes)
 /* A last sheet records the parameters, so that the file can be reproduced. */
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    enum { FIXED = 8 };
+    enum { FIXED = 9 };
     const struct report_request *request = run->request;
     char seq[24];
     struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA] = {
@@ -54,6 +54,7 @@ int report_write_xlsx(struct report_run *run, FILE *file)
         {"in", request->in},
         {"unchecked", request->query.unchecked ? "true" : ""},
         {"partial", request->query.partial ? "true" : ""},
+        {"exclude_provider", request->excluded_providers},
         [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments}};
     struct xlsx_table table = {.name = request->definition->name,
                                .empty_note = REPORT_EMPTY_NOTE,

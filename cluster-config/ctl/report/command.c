@@ -62,6 +62,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     }
     ctl_path_add(path, CTL_PATH_MAX, "group_by", groups);
     ctl_path_add(path, CTL_PATH_MAX, "exclude_segment", ctl_option(ctl, "exclude-segment"));
+    ctl_path_add(path, CTL_PATH_MAX, "exclude_provider", ctl_option(ctl, "exclude-provider"));
     ctl_path_add(path, CTL_PATH_MAX, "stuck_after_s", ctl_option(ctl, "stuck-after"));
     ctl_path_add(path, CTL_PATH_MAX, "window_days", ctl_option(ctl, "window-days"));
     ctl_path_add_consistency(ctl, path, CTL_PATH_MAX);
@@ -188,7 +189,7 @@ const struct ctl_command ctl_report_commands[] = {
      "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
      "[--in CODE] [--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
-     "[--exclude-segment LIST] [--stuck-after SECONDS] [--lines] "
+     "[--exclude-segment LIST] [--exclude-provider LIST] [--stuck-after SECONDS] [--lines] "
      "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] [--unchecked] "
      "[--partial] [--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
@@ -198,6 +199,7 @@ const struct ctl_command ctl_report_commands[] = {
      "happened. thresholds needs --measure (deposits, "
      "net_deposits, withdrawals or loss), --amount and --currency or --in, and dormant needs "
      "--days. "
+     "For exceptions, --provider and --exclude-provider take lists. "
      "--in adds all currencies up in one, for ggr, payments, liability and thresholds. "
      "With --partial, thresholds names the players that it cannot convert, instead of failing. "
      "--output takes the format from the file's "

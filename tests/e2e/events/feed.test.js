@@ -41,6 +41,16 @@ async function openStream(query, headers = {}, key = home.keys.platform) {
   return { next, close: () => reader.cancel() };
 }
 
+test("every event names its player's segment", async () => {
+  const player = unique('player');
+  await home.ok('platform', 'POST', '/v1/players', { id: player, shard: 's2', segment: 'malta' });
+  await home.addPlayer(player, '100');
+  await change(player, { frozen: true, reason: 'a check' });
+  const segments = async (id) => (await eventsOf(id)).map(({ segment }) => segment);
+  assert.deepEqual(await segments(player), ['malta', 'malta', 'malta']);
+  assert.deepEqual(await segments(await newPlayer('1')), [undefined, undefined]);
+});
+
 test('entries and changes of a player come in order, without what only auditors may see', async () => {
   const player = await newPlayer('100');
   const until = new Date(Date.now() + 86_400_000).toISOString();

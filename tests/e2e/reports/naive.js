@@ -79,6 +79,7 @@ function movements(entry, subject) {
     bets: when(type === 'bet', 'provider:'),
     wins: -when(type === 'win' && !promo, 'provider:') - (promo ? replaced(entry) : 0n),
     promo_wins: -when(type === 'win' && promo, 'provider:') + (promo ? replaced(entry) : 0n),
+    jackpot_wins: kind === 'jackpot' ? -when(type === 'win', 'provider:') + replaced(entry) : 0n,
     adjustments: -when(type === 'adjust', 'house:adjustment'),
     corrections: -when(type === 'correction', 'house:adjustment'),
     migrations: -credited(entry, 'house:migration'),
@@ -189,6 +190,7 @@ export class NaiveReports {
         rollback_count: count(entries, 'rollback'),
         ...(hasNgr && { bonus_cost, ngr: sum(entries, (e) => credited(e, 'provider:')) - bonus_cost }),
         written_off: -sum(entries, (e) => credited(e, 'house:shortfall')),
+        ...totals(entries, ['jackpot_wins']),
       };
     });
   }

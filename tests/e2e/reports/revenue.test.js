@@ -60,14 +60,41 @@ test('a free spin on a paid stake counts in GGR', async () => {
   assert.deepEqual(await revenue(), [31, 0, -25]);
 });
 
-test('the last column of ggr is what clamp wrote off', async () => {
+test('jackpots are a part of wins, net of rollbacks, and the last column', async () => {
+  const { player, play } = await newPlayer('100');
+  await play('bets', { amount: '30' });
+  await play('wins', { amount: '5' });
+  await play('wins', { amount: '1000000', kind: 'jackpot' });
+  await play('rollbacks', { original: (await play('wins', { amount: '70', kind: 'jackpot' })).id });
+  assert.deepEqual(await figures(player, 'ggr', ['wins', 'jackpot_wins', 'ggr']), [1_000_005, 1_000_000, -999_975]);
+  const csv = await home.ctlOk('report', 'ggr', '--segment', player, '--group-by', 'game', '--format', 'csv');
+  assert.match(csv, /,written_off,jackpot_wins\r?\n.*,1000000\.00000\r?\n$/);
+});
+
+test('exceptions keep or leave out providers', async () => {
+  const { player, money, play } = await newPlayer('100');
+  await home.ctlOk('provider', 'add', 'book');
+  await money(await home.addKey('book', 'provider'), 'bets', { amount: '7', round: 'match' });
+  await play('bets', { amount: '3', round: 'spin' });
+  const listed = async (filter) =>
+    (await allRows(home.nodes[0], 'exceptions', { player, stuck_after_s: 0, limit: 1, ...filter })).map((row) => Number(row.amount));
+  assert.deepEqual(await listed({ provider: 'book' }), [7]);
+  assert.deepEqual(await listed({ provider: 'book, demo' }), [7, 3]);
+  assert.deepEqual(await listed({ exclude_provider: 'other,book' }), [100, 3]);
+  const shown = await home.ctlOk('report', 'exceptions', '--player', player, '--stuck-after', 0, '--exclude-provider', 'demo');
+  assert.deepEqual([/match/.test(shown), /spin/.test(shown)], [true, false]);
+  assert.match((await home.ctl('report', 'ggr', '--exclude-provider', 'book')).stderr, /no parameter `exclude_provider`/);
+  assert.match((await home.ctl('report', 'exceptions', '--provider', 'a/b')).stderr, /comma-separated providers/);
+});
+
+test('ggr shows what clamp wrote off', async () => {
   const { player, play } = await newPlayer('10');
   const win = await play('wins', { amount: '50' });
   await play('bets', { amount: '40' });
   await play('rollbacks', { original: win.id });
   for (const group_by of ['currency', 'provider']) {
     const [row] = await allRows(home.nodes[0], 'ggr', { segment: player, group_by });
-    assert.deepEqual([Object.keys(row).at(-1), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
+    assert.deepEqual([Object.keys(row).at(-2), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
   }
 });
 

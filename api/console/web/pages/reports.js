@@ -19,7 +19,7 @@ const REPORTS = [
     groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
       'segment', 'month,segment'],
     bars: ['bets', 'ggr'],
-    totals: ['bets', 'wins', 'ggr', 'bonus_cost', 'ngr', 'written_off'],
+    totals: ['bets', 'wins', 'jackpot_wins', 'ggr', 'bonus_cost', 'ngr', 'written_off'],
   },
   {
     name: 'payments',
@@ -74,6 +74,8 @@ function filterFields({ name, groups }, params, currencies) {
       : field('Currency', select('currency', [all, ...currencies], params.currency)),
     ['ggr', 'payments', 'liability'].includes(name) && currencies.length > 1 &&
       field('Convert to', select('in', [['', 'None'], ...currencies], params.in)),
+    name === 'exceptions' && typed('Providers', 'provider', 'All', 8),
+    name === 'exceptions' && typed('Without providers', 'exclude_provider', 'None', 8),
     name === 'players' && typed('Player', 'player', 'All', 12),
     name === 'bonuses' && typed('Campaign', 'campaign', 'All', 8),
     name === 'statement' ? typed('Player', 'player', 'ID', 24) : segmentFields(params),
