@@ -178,6 +178,22 @@ static int check_no_dialect(struct exchange *x)
                                     x->who.name);
 }
 
+static void explain(struct exchange *x, const struct call *call)
+{
+    struct problem *problem = &x->problem;
+
+    subject_of_command(problem, &call->command);
+    problem->has_playable = call->wallet.currency.len > 0;
+    problem->scale = call->wallet.scale;
+    problem->playable_minor = call->wallet.available_minor + call->wallet.bonus_minor;
+    /* The usual advice for these is to use a new id. */
+    if (problem->status == 422 && problem->verdict != VERDICT_SESSION_REQUIRED &&
+        play_asks_retry(x)) {
+        problem->advice = "The bet, funds or currency that it needs may still come. Send the same "
+                          "play again, with the same ids.";
+    }
+}
+
 static int submit(struct exchange *x, struct call *call)
 {
     struct outcome outcome = {.verdict = VERDICT_APPLIED};
@@ -194,10 +210,7 @@ static int submit(struct exchange *x, struct call *call)
         play_render(call, &x->w);
         writer_close_map(&x->w);
     } else {
-        subject_of_command(&x->problem, &call->command);
-        x->problem.has_playable = call->wallet.currency.len > 0;
-        x->problem.scale = call->wallet.scale;
-        x->problem.playable_minor = call->wallet.available_minor + call->wallet.bonus_minor;
+        explain(x, call);
     }
     ticket_release(ticket);
     return rc;

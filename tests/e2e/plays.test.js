@@ -33,7 +33,9 @@ const refusal = ({ code, retry }) => [code, retry];
 
 test('a win that overtakes its bet is paid when it is retried', async () => {
   const { play } = await setUp();
-  assert.deepEqual(refusal(await play([win('w', '25', { bet: 'b' })])), ['invalid_bet', true]);
+  const early = await play([win('w', '25', { bet: 'b' })]);
+  assert.deepEqual(refusal(early), ['invalid_bet', true]);
+  assert.match(early.detail, /with the same ids/);
   await play([bet('b', '10')]);
   const paid = await play([win('w', '25', { bet: 'b' })]);
   assert.deepEqual(paid, {

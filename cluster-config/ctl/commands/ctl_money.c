@@ -119,7 +119,8 @@ static int ctl_rollback(struct ctl *ctl, char **args, int n_args)
 static int ctl_play(struct ctl *ctl, char **args, int n_args)
 {
     json_error_t error;
-    json_t *steps = json_loads(args[2], JSON_REJECT_DUPLICATES, &error);
+    json_t *steps = strcmp(args[2], "-") == 0 ? json_loadf(stdin, JSON_REJECT_DUPLICATES, &error)
+                                              : json_loads(args[2], JSON_REJECT_DUPLICATES, &error);
 
     (void)n_args;
     if (steps == NULL) {
@@ -220,7 +221,7 @@ const struct ctl_command ctl_money_commands[] = {
      "REFERENCE]",
      3, 3, CTL_PROVIDER, ctl_play,
      "Apply bets, wins and rollbacks together, under the rules of the dialects. STEPS is a JSON "
-     "list, as in POST /v1/plays."},
+     "list, as in POST /v1/plays, or - to read it from standard input."},
     {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--reason TEXT] [--dry-run] " METADATA_USAGE, 5,
      5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY."},
     {"withdrawal add",

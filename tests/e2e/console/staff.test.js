@@ -210,6 +210,27 @@ test('support works through what needs attention', async (t) => {
   assert.equal((await funds('player-1041')).balance, '205.00000');
 });
 
+test('stuck rounds and exceptions leave out a sportsbook', async (t) => {
+  await cluster.ctlOk('provider', 'add', 'book');
+  await cluster.addPlayer('punter', '10');
+  await cluster.ok(await cluster.addKey('book', 'provider'), 'POST', '/v1/bets',
+    { id: 'ticket', player: 'punter', currency: 'EUR', amount: '1', round: 'cup-final' });
+  await bet('beside-ticket', 'punter', '1', { round: 'left-open' });
+  const tab = await signIn(t, 'platform');
+  await tab.open('attention', { queue: 'stuck-rounds', age: 0 });
+  await tab.see('cup-final');
+  const without = tab.main.getByLabel('Without providers');
+  await without.fill('book');
+  await without.press('Enter');
+  await tab.main.getByText('cup-final').waitFor({ state: 'detached' });
+  await tab.see('left-open');
+  await tab.look('stuck-rounds-without');
+
+  await tab.open('reports', { name: 'exceptions', kind: 'correction', provider: 'book' });
+  await tab.see('Nothing in this period');
+  await tab.look('exceptions-of-provider');
+});
+
 test('support sees the state of a round, and reviews held adjustments', async (t) => {
   const tab = await signIn(t, 'platform');
   const policy = { id: 'capped', max_win: [{ currency: 'EUR', amount: '5' }] };

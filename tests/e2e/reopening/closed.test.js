@@ -56,6 +56,8 @@ for (const level of [2, 4]) {
     }
     await waits(post('platform', '/v1/sessions', launch));
     await waits(post('platform', `/v1/sessions/${session.id}/rotate`));
+    const steps = [{ type: 'win', id: 'in-a-play', amount: '1' }];
+    await waits(post('provider', '/v1/plays', { player: 'alice', currency: 'EUR', steps }));
     const transactions = [{ type: 'bet', ...money('b2', 'alice', '1') }];
     const { body: batch } = await post('provider', '/v1/batches', { transactions });
     assert.equal((batch.results?.[0] ?? batch).code, 'cluster_closed');

@@ -7,14 +7,14 @@ import { releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { h } from '../lib/dom.js';
-import { href } from '../lib/router.js';
+import { href, refresh } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
 import { addDays, today, zone } from '../lib/time.js';
 import { exceedsAllowance, refusalText } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
-import { switcher } from '../ui/form.js';
+import { input, switcher } from '../ui/form.js';
 import { idLink, playerLink, roundLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
@@ -26,6 +26,7 @@ import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unalloc
 const PAGE_ITEMS = 50;
 const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
 const DOUBT_DAYS = 30;
+const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
 /**
@@ -87,6 +88,22 @@ const heldWinColumns = () => [
     staffButton('disputes', 'Void', () => voidTransaction(win), 'small danger'),
   ] },
 ];
+
+/** @type {ReturnType<typeof reader>} */
+const readStuckRounds = (limit, query) => reader('/reports/exceptions', 'rows',
+  { kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(limit, query);
+
+/** A sportsbook's rounds stay open for days, so the browser remembers whom to leave out. */
+function slowProvidersField() {
+  const text = 'Without providers';
+  const control = input('exclude_provider',
+    { value: localStorage.getItem(SLOW_PROVIDERS) ?? '', placeholder: text, 'aria-label': text, size: 16 });
+  control.addEventListener('change', () => {
+    localStorage.setItem(SLOW_PROVIDERS, control.value.trim());
+    refresh();
+  });
+  return control;
+}
 
 /** @returns {Column<Row>[]} */
 const stuckRoundColumns = () => [
@@ -202,7 +219,7 @@ export const QUEUES = [
     name: 'stuck-rounds',
     title: 'Stuck rounds',
     summary: 'Bets without a result',
-    read: reader('/reports/exceptions', 'rows', { kind: 'stuck_round' }),
+    read: readStuckRounds,
     columns: stuckRoundColumns,
   },
   {
@@ -273,6 +290,6 @@ export function attentionPage(params) {
         cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
         table(items, queue.columns(), none, { stacked: true }),
       ]),
-      queue.name === 'stuck-rounds' && switcher('age', AGES, params.age)),
+      queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
   ];
 }
