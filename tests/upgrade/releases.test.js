@@ -156,7 +156,7 @@ for (const { version, binary, level } of RELEASES) {
       assert.equal(rolling.due(), undefined);
       const first = held[0]();
       await rolling.next();
-      if (level < 5) assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
+      assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
       await report();
       held[1]();
     } else {

@@ -11,7 +11,7 @@ import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
 import { startShards } from '../e2e/support/shards.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { NEW, V1, V2, V4, lead, oldCtl, restartAs } from './support.js';
+import { NEW, V1, V2, V4, V5, lead, oldCtl, restartAs } from './support.js';
 
 test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   const cluster = await createCluster({ nodes: 1, binary: V1 });
@@ -77,6 +77,35 @@ test('a report spans a shard of 0.2.0 and one of this build, whichever is asked'
   for (const node of [upgraded, old]) assert.deepEqual(await read(node), before);
   const [row] = await allRows(upgraded, 'liability', { group_by: 'currency' });
   assert.deepEqual([Number(row.closing), row.open_stakes, row.pending_withdrawals], [10, null, null]);
+});
+
+test('jackpots of 0.5.0 are unknown until their shard is upgraded, and then counted', async (t) => {
+  const site = await startShards(2, { nodes: 1, binary: V5 });
+  t.after(() => site.stop());
+  for (const [shard, amount] of [['home', '100'], ['s2', '20']]) {
+    await site.home.ok('platform', 'POST', '/v1/players', { id: shard, shard, segment: 'malta' });
+    const win = { id: shard, player: shard, currency: 'EUR', amount, kind: 'jackpot', game: shard };
+    await site.home.ok('provider', 'POST', '/v1/wins', win);
+  }
+  const [upgraded, old] = site.nodes;
+  const jackpots = async (node) =>
+    (await allRows(node, 'ggr', { group_by: 'game' })).map((row) => [Number(row.wins), row.jackpot_wins]);
+  const segmentAt = async ({ cluster }, player) =>
+    (await cluster.ok('auditor', 'GET', `/v1/events?player=${player}`)).events[0].segment;
+  assert.deepEqual(await jackpots(old), [[100, undefined], [20, undefined]]);
+
+  await restartAs(upgraded, NEW);
+  assert.deepEqual(await jackpots(upgraded), [[100, '100.00000'], [20, null]]);
+  assert.deepEqual(await jackpots(old), [[100, undefined], [20, undefined]]);
+  assert.deepEqual(
+    [await segmentAt(upgraded, 'home'), await segmentAt(upgraded, 's2'), await segmentAt(old, 'home')],
+    ['malta', undefined, undefined],
+  );
+  const filtered = await upgraded.request('auditor', 'GET', '/v1/reports/exceptions?exclude_provider=book');
+  assert.equal(filtered.body.code, 'upgrade_required');
+
+  await restartAs(old, NEW);
+  assert.deepEqual(await jackpots(upgraded), [[100, '100.00000'], [20, '20.00000']]);
 });
 
 test('0.4.0 restores a backup that carries reports', async (t) => {
