@@ -8,22 +8,15 @@
 #include "api/request/submit.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
-/* A field that the functions of call.h read. */
-#define LATER(name, required)                                                                      \
-    {                                                                                              \
-        name, FIELD_SKIP, 0, required                                                              \
-    }
-#define STEP_FIELDS LATER("type", true), LATER("id", true), LATER("reference", false)
-#define KIND                                                                                       \
-    {                                                                                              \
-        "kind", FIELD_WIN_KIND, offsetof(struct play_step, kind), false                            \
-    }
+/* The functions of call.h read the fields that are skipped here. */
+#define NEEDS(name) name, FIELD_SKIP, 0, true
+#define MAY(name)   name, FIELD_SKIP, 0, false
+#define KIND        "kind", FIELD_WIN_KIND, offsetof(struct play_step, kind), false
+#define STEP(...)   {NEEDS("type")}, {NEEDS("id")}, {MAY("reference")}, __VA_ARGS__
 
-static const struct field bet_fields[] = {STEP_FIELDS, LATER("amount", true), KIND};
-static const struct field win_fields[] = {STEP_FIELDS, LATER("amount", true), KIND,
-                                          LATER("bet", false)};
-static const struct field rollback_fields[] = {STEP_FIELDS, LATER("original", true),
-                                               LATER("amount", false)};
+static const struct field bet_fields[] = {STEP({NEEDS("amount")}, {KIND})};
+static const struct field win_fields[] = {STEP({NEEDS("amount")}, {KIND}, {MAY("bet")})};
+static const struct field rollback_fields[] = {STEP({NEEDS("original")}, {MAY("amount")})};
 
 static const struct step_form {
     enum command_type type;
@@ -102,9 +95,9 @@ void play_parse(struct call *call, const struct value *body)
         {"token", FIELD_TOKEN, offsetof(struct head, token), false},
         {"close_round", FIELD_BOOL, offsetof(struct head, close_round), false},
         {"steps", FIELD_LIST, offsetof(struct head, steps), true},
-        LATER("round", false),
-        LATER("game", false),
-        LATER("spins", false),
+        {MAY("round")},
+        {MAY("game")},
+        {MAY("spins")},
     };
 
     if (fields_read(body, fields, COUNT(fields), &head, &call->x->problem) != 0) {

@@ -69,7 +69,7 @@ static void ask(struct rig *r, const struct query *q, struct answer *a)
 
 static int64_t balance_of_alice(struct rig *r)
 {
-    struct answer a;
+    struct answer a = {0};
 
     ask(r, &(struct query){.type = QUERY_BALANCES, .player = slice_of("alice")}, &a);
     return a.balances[0].balance_minor;
@@ -106,7 +106,7 @@ static void retire_ledger(struct rig *r)
 static enum verdict submit(struct rig *r, struct call *call)
 {
     int64_t balance = balance_of_alice(r);
-    struct answer answer;
+    struct answer answer = {0};
 
     if (call->kind == CALL_QUERY) {
         ask(r, &call->query, &answer);

@@ -95,14 +95,13 @@ const readStuckRounds = (limit, query) => reader('/reports/exceptions', 'rows',
 
 /** A sportsbook's rounds stay open for days, so the browser remembers whom to leave out. */
 function slowProvidersField() {
-  const text = 'Without providers';
   const control = input('exclude_provider',
-    { value: localStorage.getItem(SLOW_PROVIDERS) ?? '', placeholder: text, 'aria-label': text, size: 16 });
+    { value: localStorage.getItem(SLOW_PROVIDERS) ?? '', placeholder: 'None', size: 10 });
   control.addEventListener('change', () => {
     localStorage.setItem(SLOW_PROVIDERS, control.value.trim());
     refresh();
   });
-  return control;
+  return h('label', { class: 'row' }, 'Without providers', control);
 }
 
 /** @returns {Column<Row>[]} */
