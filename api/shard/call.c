@@ -41,6 +41,14 @@ static void note_cause(const struct shard_call *call, enum rpc_cause cause)
     }
 }
 
+/* The remaining workers serve local players and the calls from other shards. */
+unsigned shard_calls_max(const struct shard_call *call)
+{
+    unsigned count = call->topology->map.count;
+
+    return call->shards->workers / 2 / (count > 1 ? count - 1 : 1) + 1;
+}
+
 int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rpc, bool mutates)
 {
     const struct shard_map *map = &call->topology->map;
@@ -59,8 +67,7 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
         return -1;
     }
     rpc->pool = rpc->shard = shard;
-    /* The remaining workers serve local players and the calls from other shards. */
-    rpc->in_flight_max = call->shards->workers / 2 / (map->count > 1 ? map->count - 1 : 1) + 1;
+    rpc->in_flight_max = shard_calls_max(call);
     if (rpc->long_running) {
         rpc->pool = SHARD_NONE;
         rpc->in_flight_max = call->shards->workers / 8 + map->count;
@@ -167,6 +174,26 @@ static int submit_locally(const struct shard_call *call, struct ticket *t)
                : rc;
 }
 
+static void send_ticket(const struct shard_call *call, unsigned shard, struct forward *f)
+{
+    struct ticket *t = f->t;
+    struct rpc_call rpc = {
+        .header = {RPC_TICKET, (t->urgent ? RPC_URGENT : 0U) | (t->exempt ? RPC_EXEMPT : 0U),
+                   .kind = t->kind, .n_commands = t->n_commands},
+        .body = slice_of_bytes(&t->in),
+        .principal = t->principal,
+        .further_requests = f->further_requests,
+        .receive = receive_result,
+        .context = t,
+    };
+    rpc.header.flags |= above_level_2(t) ? RPC_ABOVE_LEVEL_2 : 0U;
+    f->failed = shard_rpc(call, shard, &rpc, t->kind == TICKET_COMMANDS) != 0;
+    f->uncertain = rpc.uncertain;
+    if (t->result == RESULT_MALFORMED && (rpc.header.flags & RPC_ABOVE_LEVEL_2)) {
+        t->result = RESULT_UPGRADE_REQUIRED;
+    }
+}
+
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
     bool local = shard == SHARD_LOCAL || call->topology == NULL ||
@@ -186,22 +213,18 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     if (local) {
         return submit_locally(call, t);
     }
-    struct rpc_call rpc = {
-        .header = {RPC_TICKET, (t->urgent ? RPC_URGENT : 0U) | (t->exempt ? RPC_EXEMPT : 0U),
-                   .kind = t->kind, .n_commands = t->n_commands},
-        .body = slice_of_bytes(&t->in),
-        .principal = t->principal,
-        .receive = receive_result,
-        .context = t,
-    };
-    rpc.header.flags |= above_level_2(t) ? RPC_ABOVE_LEVEL_2 : 0U;
-    if (shard_rpc(call, shard, &rpc, t->kind == TICKET_COMMANDS) != 0) {
+    struct forward f = {t, .problem = call->problem};
+
+    /* Each request for a failing shard must meet the client's limits by itself. */
+    if (rpc_client_suspects(call->shards->client, shard)) {
+        send_ticket(call, shard, &f);
+    } else {
+        coalesce_forward(call, shard, &f, send_ticket);
+    }
+    if (f.failed) {
         return -1;
     }
-    if (t->result == RESULT_MALFORMED && (rpc.header.flags & RPC_ABOVE_LEVEL_2)) {
-        t->result = RESULT_UPGRADE_REQUIRED;
-    }
-    bool unknown = rpc.uncertain && (t->result != RESULT_OK || leaves_id_open(t));
+    bool unknown = f.uncertain && (t->result != RESULT_OK || leaves_id_open(t));
 
     return ask_result(t, unknown ? RESULT_UNKNOWN : t->result, call->problem);
 }

@@ -317,11 +317,11 @@ static struct connection *acquire(const struct rpc_client *client, struct pool *
 
     pthread_mutex_lock(&pool->lock);
     if (pool->in_flight < max + (*own < max / 4 ? max / 2 : 0)) {
-        ++*own;
+        *own += (uint16_t)(1 + call->further_requests);
         if (pool->in_flight == 0) {
             pool->busy_since_us = time_steady_us();
         }
-        pool->in_flight++;
+        pool->in_flight += 1 + call->further_requests;
         connection = pool->idle != NULL ? pool->idle : connection_new(client, pool->created++);
         pool->idle = connection->next;
     }
@@ -329,11 +329,11 @@ static struct connection *acquire(const struct rpc_client *client, struct pool *
     return connection;
 }
 
-static void release(struct pool *pool, struct connection *connection, uint32_t principal)
+static void release(struct pool *pool, struct connection *connection, const struct rpc_call *call)
 {
     pthread_mutex_lock(&pool->lock);
-    pool->of_principal[principal % PRINCIPAL_SLOTS]--;
-    pool->in_flight--;
+    pool->of_principal[call->principal % PRINCIPAL_SLOTS] -= (uint16_t)(1 + call->further_requests);
+    pool->in_flight -= 1 + call->further_requests;
     connection->next = pool->idle;
     pool->idle = connection;
     pthread_mutex_unlock(&pool->lock);
@@ -576,7 +576,7 @@ enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call
            time_steady_us() + UINT64_C(1000) * RESPONSE_MARGIN_MS < call->deadline_us) {
         usleep(ELECTION_POLL_US);
     }
-    release(pool, connection, call->principal);
+    release(pool, connection, call);
     atomic_store(&pool->suspect_until_us,
                  round == ROUND_DONE ? 0 : time_steady_us() + HEALTH_SUSPICION_US);
     return round == ROUND_DONE ? RPC_DONE : RPC_FAILED;

@@ -34,6 +34,7 @@ struct rpc_cancel {
 struct rpc_call {
     unsigned pool; /* the shard's number, SHARD_NONE for long-running calls, or RPC_POOL_PROBES */
     unsigned in_flight_max;
+    unsigned further_requests; /* that share this call; the limits count each as a call */
     unsigned shard; /* whose endpoints these are, or SHARD_NONE: then nothing is learned of them */
     struct slice endpoints;
     struct slice probed;      /* if given, the only URL to try, even if it is hung or not listed */

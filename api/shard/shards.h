@@ -6,6 +6,7 @@
 #define FLORIN_SHARDS_H
 
 #include <pthread.h>
+#include <semaphore.h>
 
 #include "api/backend/ask.h"
 #include "api/shard/client.h"
@@ -43,6 +44,8 @@ struct shards {
     atomic_uint own_epoch, fenced_epoch; /* see fence.h */
     atomic_bool probed;         /* the other shards have been asked for the fence since the start */
     pthread_mutex_t probe_lock; /* held while they are */
+    pthread_mutex_t shared_calls_lock;
+    struct shared_call *shared_calls[SHARDS_MAX + 1]; /* a list for each shard; see coalesce.c */
 };
 
 /* Borrows the gate and the origins. */
@@ -108,8 +111,25 @@ int shard_read_state(const struct shard_call *call, unsigned shard, enum ticket_
 /* Asks the shard's endpoints, even those of this node's shard, for their cluster_id. */
 int shard_identify(const struct shard_call *call, unsigned shard,
                    char cluster_id[static SHORT_ID_MAX + 1]);
+/* How many requests at this node may wait for one other shard. */
+unsigned shard_calls_max(const struct shard_call *call);
 /* Addresses *rpc and sends it. `mutates`: a lost response means 504 instead of 503. */
 int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rpc, bool mutates);
+
+/* A ticket on its way to another shard. */
+struct forward {
+    struct ticket *t;
+    struct problem *problem;
+    unsigned further_requests; /* that share the ticket */
+    bool failed;               /* the problem is set; otherwise the ticket has its result */
+    bool uncertain;            /* a copy was sent and its response was lost */
+    sem_t done;
+};
+typedef void forward_fn(const struct shard_call *call, unsigned shard, struct forward *f);
+/* Has the effect of `send`. While the shard is busy with a principal's bets, a further one waits
+ * for a call to end, and then goes as one batch with those that have arrived meanwhile. */
+void coalesce_forward(const struct shard_call *call, unsigned shard, struct forward *f,
+                      forward_fn *send);
 
 /* Runs `work` concurrently for each shard of a set, each with its own copy of the call. Returns the
  * set for which it failed; the call's problem is then one of theirs, a 504 if there is one. */

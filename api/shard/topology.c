@@ -24,6 +24,7 @@ struct shards *shards_new(struct gate *gate, struct origins *origins, const char
     shards->placements = placement_cache_new();
     pthread_mutex_init(&shards->lock, NULL);
     pthread_mutex_init(&shards->probe_lock, NULL);
+    pthread_mutex_init(&shards->shared_calls_lock, NULL);
     return shards;
 }
 
@@ -45,6 +46,7 @@ void shards_free(struct shards *shards)
     placement_cache_free(shards->placements);
     pthread_mutex_destroy(&shards->lock);
     pthread_mutex_destroy(&shards->probe_lock);
+    pthread_mutex_destroy(&shards->shared_calls_lock);
     sodium_memzero(&shards->keys, sizeof shards->keys);
     free(shards);
 }
