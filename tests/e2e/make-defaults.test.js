@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { run } from './support/util.js';
 
-const EXPECTED = { jepsen: /TIME=600 jepsen/, fuzz: /TIME=60 FUZZ/, 'bench-shards': / 12 5$/m };
+const EXPECTED = { jepsen: /TIME=600 jepsen/, fuzz: /TIME=60 FUZZ/, 'bench-shards': / 10 6 5$/m };
 
 for (const [target, command] of Object.entries(EXPECTED)) {
   test(`make ${target} runs for its documented time`, async () => {

@@ -1,5 +1,4 @@
 .PHONY: bench-shards
 
-bench-shards: $(BINARIES) ## the busiest node's cost at 1, 2 and 4 shards: RATE=8000 SINGLE_RATE=300 TIME=12 RUNS=5
-	@BUILD=$(BUILD) node tests/bench/shards/cost.js $(or $(RATE),8000) $(or $(SINGLE_RATE),300) \
-	    $(or $(TIME),12) $(or $(RUNS),5)
+bench-shards: $(BINARIES) $(BUILD)/tests/bench/bench_send ## throughput of 1, 2 and 4 shards under a CPU quota (as root): QUOTA=10 TIME=6 RUNS=5 ONLY=single
+	@BUILD=$(BUILD) node tests/bench/shards/throughput.js '$(ONLY)' $(or $(QUOTA),10) $(or $(TIME),6) $(or $(RUNS),5)
