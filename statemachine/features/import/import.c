@@ -64,6 +64,9 @@ static enum verdict check_original(const struct money *m)
 static enum verdict import_win(struct money *m)
 {
     m->has_bet = TRY(settlement_find_bet, m->state, m->ids, &m->record, &m->original);
+    if (m->has_bet && !m->original.record.imported) { /* the row would keep its real win unpaid */
+        return VERDICT_ALREADY_BOOKED;
+    }
     rules_find_round(m);
     rules_link_win(m);
     return VERDICT_APPLIED;

@@ -93,11 +93,11 @@ static void exclude(struct state *s, struct command *copy, struct span span)
     write_event(s, copy);
 }
 
-/* Gives the exclusion of `source` to each account whose own does not cover it. */
+/* Gives the exclusion of `source` to each account whose own does not cover it. A break leaves any
+ * excluded account as it is. */
 static void cover(struct state *s, const struct command *c, const struct person *person,
-                  struct slice source, struct span span)
+                  struct slice source, struct span span, bool is_break)
 {
-    const uint32_t lapses = slice_equal(source, c->player) ? c->sets & SET_LAPSES : 0;
     struct command copy;
 
     begin_update(&copy, c, source);
@@ -106,13 +106,14 @@ static void cover(struct state *s, const struct command *c, const struct person 
         copy.player = slice_of(person->accounts[i]);
         const struct span own = span_of(s, copy.player), both = span_longest(own, span);
 
-        if ((lapses && own.until_ms != 0) ||
+        if ((is_break && own.until_ms != 0) ||
             (both.until_ms == own.until_ms && both.on_request == own.on_request &&
              both.return_wait_s == own.return_wait_s)) {
             continue;
         }
         copy.until_ms = both.until_ms == PERMANENT ? 0 : both.until_ms;
-        copy.sets = SET_STATUS | lapses | (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
+        copy.sets =
+            SET_STATUS | (is_break ? SET_LAPSES : 0) | (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
         exclude(s, &copy, both);
     }
 }
@@ -122,7 +123,7 @@ void person_spread_exclusion(struct state *s, const struct command *c)
     struct person person;
 
     if (TRY(state_person, s, c->player, &person) && !MUTANT(s, MUTANT_EXCLUDE_ONE)) {
-        cover(s, c, &person, c->player, span_of(s, c->player));
+        cover(s, c, &person, c->player, span_of(s, c->player), (c->sets & SET_LAPSES) != 0);
     }
 }
 
@@ -205,8 +206,8 @@ void person_change_link(struct state *s, const struct command *c)
     named.player = c->same_person_as;
     named.sets = SET_PERSON;
     write_event(s, &named);
-    cover(s, c, &other, c->player, longest_of(s, &own));
-    cover(s, c, &own, c->same_person_as, of_other);
+    cover(s, c, &other, c->player, longest_of(s, &own), false);
+    cover(s, c, &own, c->same_person_as, of_other, false);
     memcpy(other.accounts[other.n_accounts], own.accounts, own.n_accounts * sizeof *own.accounts);
     other.n_accounts += own.n_accounts;
     state_put_person(s, &other);
