@@ -1692,6 +1692,28 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/PlayerImportResults"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/imports/transactions:
+    post:
+      operationId: importTransactions
+      tags: [Players]
+      summary: Import the open bets and deposits of another wallet
+      description: |
+        An imported transaction moves no money, because the opening balance includes it. Its retry is a
+        replay, and what follows it is booked as usual. Rows apply in order, and each has its own
+        result. Safe to repeat. A request may name 256 providers and gateways. A key with an
+        allowance gets 403. Feature level 6.
+      x-florin-roles: [platform]
+      x-florin-scopes: [imports]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/TransactionImport"}}
+      responses:
+        "200":
+          description: One result for each row, in order.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/TransactionImportResults"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/ledger/stream:
     get:
       operationId: streamLedger
@@ -4056,11 +4078,73 @@ components:
         id: {type: string, minLength: 1, maxLength: 128}
         currency: {$ref: "#/components/schemas/Id"}
         balance: {$ref: "#/components/schemas/Amount"}
+        debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owes, in place of a balance. Feature level 6."}
+        time_zone: {type: string, description: "An IANA name. It applies only if the row creates the player."}
+        usage: {$ref: "#/components/schemas/ImportedUsage"}
         status: {type: string, enum: [active, blocked, self_excluded]}
         until: {type: string, format: date-time, description: "Without it, the status is permanent."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
+    ImportedUsage:
+      type: object
+      additionalProperties: false
+      description: What the player had used of the limits in the row's currency. Usage only rises, and only in periods that still contain `at`. Feature level 6.
+      required: [at, used]
+      properties:
+        at: {$ref: "#/components/schemas/Time"}
+        used:
+          type: array
+          minItems: 1
+          maxItems: 12
+          items:
+            type: object
+            additionalProperties: false
+            required: [kind, period, amount]
+            properties:
+              kind: {type: string, enum: [deposit, net_deposit, stake, loss]}
+              period: {type: string, enum: [day, week, month]}
+              amount: {$ref: "#/components/schemas/Amount"}
+    TransactionImport:
+      type: object
+      additionalProperties: false
+      required: [transactions]
+      properties:
+        transactions: {type: array, items: {$ref: "#/components/schemas/TransactionImportRow"}, maxItems: 8192}
+    TransactionImportRow:
+      type: object
+      additionalProperties: false
+      description: The ids are those that the provider or gateway sent. Florin derives its own as that counterpart's dialect does.
+      required: [type, player, currency]
+      properties:
+        type: {type: string, enum: [bet, win, rollback, deposit, refund, chargeback, reversal]}
+        id: {type: string, maxLength: 1024, description: "Required, except in a whole reversal."}
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {$ref: "#/components/schemas/Id"}
+        amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the old wallet booked. Optional in a rollback or a whole reversal."}
+        at: {type: string, format: date-time, description: "When the old wallet booked it. Undoing it later changes the use of limits only in periods that contain this time."}
+        provider: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a bet, win or rollback."}
+        gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of the other types. It must have `shared_ids`."}
+        round: {type: string, maxLength: 1024}
+        game: {type: string, maxLength: 1024}
+        kind: {type: string, enum: [win, jackpot, promo, freespin]}
+        spins: {type: string, maxLength: 1024}
+        bet: {type: string, maxLength: 1024, description: "The bet of a win."}
+        original: {type: string, maxLength: 1024, description: "What a rollback, refund, chargeback or reversal undoes."}
+        reference: {type: string, maxLength: 1024, description: "A second name of a bet, which its win and its rollback repeat: Evolution's `refId`."}
+    TransactionImportResults:
+      type: object
+      required: [results]
+      properties:
+        results:
+          type: array
+          items:
+            type: object
+            properties:
+              replayed: {type: boolean, description: "Present if the row is imported; true if an earlier request imported it."}
+              status: {type: integer, description: "Present, with `code` and `detail`, if the row was rejected."}
+              code: {type: string}
+              detail: {type: string}
     PlayerImportResults:
       type: object
       required: [results]
@@ -4386,6 +4470,7 @@ components:
         campaign: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A label for reports."}
         free_spins: {$ref: "#/components/schemas/FreeSpins"}
         deposit: {$ref: "#/components/schemas/BonusDeposit"}
+        wagering_left: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What is still to be wagered of a bonus that began in another wallet. Needs the scope `imports`. Feature level 6."}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}

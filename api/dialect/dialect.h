@@ -43,6 +43,13 @@ struct dialect_option {
     unsigned level; /* the feature level that turning it on needs */
 };
 
+/* A row of an import, beside its command. */
+struct dialect_row {
+    enum command_type type;
+    bool continues;      /* the row before has the same id and player, and another original */
+    char id[ID_MAX + 1]; /* memory for a derived id */
+};
+
 struct dialect {
     const char *name;
     enum role role;       /* provider or gateway */
@@ -64,6 +71,10 @@ struct dialect {
     struct safe_fields safe_fields;     /* all that is kept of a refused request */
     struct statement_form statement;
     const struct launcher *launcher; /* launcher.h; NULL: Florin never calls the provider */
+
+    /* Gives an imported row the id that its request would get. The command has the provider's own
+     * ids, and its payload is the reference. False if that is missing. NULL: no id is derived. */
+    bool (*import)(struct dialect_row *row, struct command *c);
 
     /* body_parse_foreign or urlencoded_parse. */
     int (*decode)(struct slice body, struct tree *tree, struct problem *problem);

@@ -333,6 +333,11 @@ static int read_field(const struct field *f, const struct value *value, void *ta
         return field_read_id(f->name, value, out, problem);
     case FIELD_LONG_ID:
         return read_long_id(f, value, out, problem) == 0 ? 0 : append_value(value, problem);
+    case FIELD_FOREIGN_ID:
+        *(struct slice *)out = value_text(value);
+        return value_is(value, VALUE_TEXT) && value->n <= FOREIGN_ID_BYTES_MAX
+                   ? 0
+                   : field_wrong(f, "a string of at most 1024 bytes", problem);
     case FIELD_SECRET:
     case FIELD_TOKEN:
         return read_printable(f, value, f->kind == FIELD_SECRET ? SECRET_MIN : 1, out, problem);

@@ -12,6 +12,7 @@
 enum field_kind {
     FIELD_ID,             /* struct slice: a valid id */
     FIELD_LONG_ID,        /* struct slice: the id of a transaction, player, round or game */
+    FIELD_FOREIGN_ID,     /* struct slice: a counterpart's own id, up to FOREIGN_ID_BYTES_MAX */
     FIELD_SECRET,         /* struct slice: 16 to 128 printable characters without spaces */
     FIELD_TOKEN,          /* struct slice: 1 to 128 printable characters without spaces */
     FIELD_PASSWORD,       /* struct slice: PASSWORD_MIN to PASSWORD_MAX bytes */
@@ -65,7 +66,7 @@ struct field {
     bool required;
 };
 
-enum { REMINDER_S_MAX = 86400 };
+enum { REMINDER_S_MAX = 86400, FOREIGN_ID_BYTES_MAX = 1024 };
 
 /* Fills `target` with the fields of `object`; absent ones are left alone. 0, or -1 and the problem
  * of the first wrong one. */

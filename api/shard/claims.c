@@ -208,6 +208,16 @@ bool claims_admit(const struct shard_call *call, const struct ticket *t)
            has_id(&quiet, &c, &id) || !claims_may_exist(&quiet);
 }
 
+static bool next_is_unclaimed(struct cursor *outcomes)
+{
+    struct slice frame = {0};
+
+    frame_next(outcomes, &frame);
+    struct cursor outcome = cursor_of(frame.base, frame.len); /* begins with the verdict */
+
+    return cursor_u16(&outcome) == VERDICT_UNCLAIMED;
+}
+
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)
 {
     if ((*shard == SHARD_LOCAL || *shard == call->topology->self) && !claims_admit(call, t)) {
@@ -217,10 +227,92 @@ int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)
     if (shard_submit(call, *shard, t) != 0) {
         return -1;
     }
-    struct slice frame = first_frame(&t->out);
-    struct cursor outcome = cursor_of(frame.base, frame.len); /* begins with the verdict */
+    struct cursor outcomes = cursor_of(t->out.base, t->out.len);
 
-    return cursor_u16(&outcome) == VERDICT_UNCLAIMED ? resubmit(call, shard, t) : 0;
+    return next_is_unclaimed(&outcomes) ? resubmit(call, shard, t) : 0;
+}
+
+/* Claims the ids of the commands that lack a claim, a page at a time. Then appends every command to
+ * `again`, with the evidence if `page.shard` won its id. */
+static int claim_many(struct shard_call *call, struct claim_page page, const struct ticket *t,
+                      struct bytes *again)
+{
+    struct cursor in = cursor_of(t->in.base, t->in.len), out = cursor_of(t->out.base, t->out.len);
+    struct cursor in_again = in, out_again = out;
+    struct bytes payload = {0}, owners = {0};
+    struct claimed_id claim;
+    struct command c;
+    struct slice frame;
+    struct fault fault;
+    int rc = 0;
+
+    while (rc == 0 && in.left > 0) {
+        unsigned n = 0;
+
+        bytes_clear(&payload);
+        claim_page_append(&payload, &page);
+        while (n < CLAIM_PAGE_MAX && frame_next(&in, &frame)) {
+            if (next_is_unclaimed(&out) && command_decode(frame.base, frame.len, &c, &fault) == 0 &&
+                claim_of_command(&c, &claim)) {
+                claim_append(&payload, &claim);
+                n++;
+            }
+        }
+        rc = n > 0 ? shard_send(call, SHARD_HOME, COMMAND_CLAIM, &payload, &owners) : 0;
+    }
+    for (struct cursor owner = cursor_of(owners.base, owners.len);
+         rc == 0 && frame_next(&in_again, &frame);) {
+        if (next_is_unclaimed(&out_again) && cursor_u8(&owner) == page.shard &&
+            command_decode(frame.base, frame.len, &c, &fault) == 0) {
+            c.claim_epoch = page.epoch;
+            rc = commands_append(&c, again, call->problem);
+        } else {
+            frame_append(again, frame.base, frame.len);
+        }
+    }
+    bytes_release(&payload);
+    bytes_release(&owners);
+    return rc;
+}
+
+int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **t)
+{
+    if (shard_submit(call, shard, *t) != 0) {
+        return -1;
+    }
+    struct cursor outcomes = cursor_of((*t)->out.base, (*t)->out.len);
+    bool unclaimed = false;
+
+    while (!unclaimed && outcomes.left > 0) {
+        unclaimed = next_is_unclaimed(&outcomes);
+    }
+    if (!unclaimed) {
+        return 0;
+    }
+    struct ticket *first = *t;
+    struct claim_status home;
+    struct bytes reply = {0};
+
+    call->authoritative = true;
+    *t = ticket_new(TICKET_COMMANDS);
+    (*t)->n_commands = first->n_commands;
+    ticket_name(*t, call->request_id);
+    /* Only a finished sweep makes the home shard's answer enough. Some commands have been applied,
+     * so no failure may be a 503. */
+    bool done =
+        claims_sweep(call) == 0 &&
+        read_status(call, SHARD_HOME, TICKET_QUERY, &(struct query){.type = QUERY_CLAIM}, &reply,
+                    &home) == 0 &&
+        home.unswept == 0 &&
+        claim_many(call, (struct claim_page){home.epoch, .shard = shard}, first, &(*t)->in) == 0 &&
+        shard_submit(call, shard, *t) == 0;
+
+    bytes_release(&reply);
+    ticket_release(first);
+    return done ? 0
+                : problem_set(
+                      call->problem, PROBLEM_OUTCOME_UNKNOWN,
+                      "The home shard has not registered the payment ids yet; repeat the request.");
 }
 
 int claims_unswept(const struct shard_call *call, enum ticket_kind kind, uint64_t *set)

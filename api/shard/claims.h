@@ -8,6 +8,10 @@
  * *shard to its owner and submits the command there. */
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t);
 
+/* shard_submit for many commands. If some are VERDICT_UNCLAIMED, this claims their ids for `shard`
+ * and submits all of them again. That verdict stays only for an id that another shard owns. */
+int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **t);
+
 /* False if this node's shard was restored and the ticket would give it an id that may be another
  * shard's. The rules cannot tell: the backup may predate level 3 or a gateway's shared_ids.
  * Sets no problem. Only a restored shard makes calls, and those are queries. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "api/shard/claims.h"
 #include "api/shard/directory.h"
 
 struct part {
@@ -67,7 +68,7 @@ static int submit_part(struct shard_call *call, unsigned shard, void *context)
 {
     struct part *part = &((struct split *)context)->parts[shard];
 
-    if (shard_submit(call, shard, part->ticket) != 0) {
+    if (claims_submit_many(call, shard, &part->ticket) != 0) {
         part->failure =
             call->problem->status == 503 ? VERDICT_SHARD_UNAVAILABLE : VERDICT_SHARD_TIMEOUT;
         return -1;

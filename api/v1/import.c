@@ -1,31 +1,34 @@
 /* POST /v1/imports/players: a batch of players from another wallet.
  *
- * A row becomes up to three commands: create the player, restrict the player, credit the opening
- * balance. Each is safe to repeat, and restrictions precede the money. The players are created
- * first, and the rest of a row is sent only if its player was accepted: the same id in another
- * segment is another person. */
+ * A row becomes up to four commands: create the player, restrict the player, book the opening
+ * balance or debt, raise the use of limits. Each is safe to repeat, and restrictions precede the
+ * money. The players are created first, and the rest of a row is sent only if its player was
+ * accepted: the same id in another segment is another person. */
 #include <stdio.h>
+#include <strings.h>
 
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/level.h"
+#include "statemachine/types/zone_rules.h"
 
 enum { IMPORT_ROWS_MAX = 2048, RULE_SETS_MAX = 64 };
 
-enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_CREDIT = 4 };
+enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_CREDIT = 4, STEP_USAGE = 8 };
 
 struct row {
     struct command update; /* first, as FIELD_LIMITS requires */
-    struct slice currency, segment;
-    struct decimal balance;
+    struct slice currency, segment, time_zone;
+    struct decimal balance, debt;
 };
 
 struct import {
     struct ticket *players; /* each row's first command */
     struct bytes planned;   /* the frames of all further commands */
     struct ticket *changes; /* those of them that are sent */
+    struct bytes zones;     /* each struct compiled_zone so far, as compiling one is slow */
     unsigned n_rows;
     uint8_t steps[IMPORT_ROWS_MAX];
 };
@@ -57,6 +60,9 @@ static int read_row(const struct value *value, struct row *row, struct problem *
         {"id", FIELD_LONG_ID, offsetof(struct row, update.player), true},
         {"currency", FIELD_ID, offsetof(struct row, currency), false},
         {"balance", FIELD_AMOUNT_OR_ZERO, offsetof(struct row, balance), false},
+        {"debt", FIELD_AMOUNT_OR_ZERO, offsetof(struct row, debt), false},
+        {"time_zone", FIELD_FOREIGN_ID, offsetof(struct row, time_zone), false},
+        {"usage", FIELD_SKIP, 0, false},
         {"status", FIELD_STATUS, offsetof(struct row, update.status), false},
         {"until", FIELD_TIME, offsetof(struct row, update.until_ms), false},
         {"segment", FIELD_ID, offsetof(struct row, segment), false},
@@ -66,15 +72,19 @@ static int read_row(const struct value *value, struct row *row, struct problem *
     struct command *c = &row->update;
 
     command_init(c);
-    row->currency = row->segment = slice_of(NULL);
-    row->balance = (struct decimal){0, 0};
+    row->currency = row->segment = row->time_zone = slice_of(NULL);
+    row->balance = row->debt = (struct decimal){0, 0};
     if (!value_is(value, VALUE_MAP)) {
         return problem_set(problem, PROBLEM_MALFORMED, "players: expected a list of objects");
     }
     if (fields_read(value, fields, sizeof fields / sizeof fields[0], row, problem) != 0) {
         return -1;
     }
-    if (row->balance.digits > 0 && row->currency.len == 0) {
+    if (row->balance.digits > 0 && row->debt.digits > 0) {
+        return problem_set(problem, PROBLEM_MALFORMED, "debt: set it off against the balance");
+    }
+    if ((row->balance.digits > 0 || row->debt.digits > 0 || value_get(value, "usage") != NULL) &&
+        row->currency.len == 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "missing field: currency");
     }
     if (c->status == PLAYER_CLOSED) {
@@ -121,8 +131,59 @@ static int append_credit(struct exchange *x, struct bytes *frames, const struct 
     c.player = row->update.player;
     c.id = foreign_id_derive(slice_of(prefix), c.player, id);
     c.currency = row->currency;
-    c.amount = row->balance;
+    c.negative = row->debt.digits > 0;
+    c.amount = c.negative ? row->debt : row->balance;
     return append(x, frames, &c);
+}
+
+static int append_usage(struct exchange *x, struct bytes *frames, const struct row *row,
+                        const struct value *usage)
+{
+    static const struct field fields[] = {
+        {"at", FIELD_TIME, offsetof(struct command, until_ms), true},
+        {"used", FIELD_SKIP, 0, true}};
+    static const struct field of_item[] = {
+        {"kind", FIELD_LIMIT_KIND, offsetof(struct limit_change, kind), true},
+        {"period", FIELD_LIMIT_PERIOD, offsetof(struct limit_change, period), true},
+        {"amount", FIELD_AMOUNT_OR_ZERO, offsetof(struct limit_change, amount), true},
+    };
+    const struct value *used = value_get(usage, "used");
+    struct command c = {COMMAND_IMPORT_USAGE, .principal = slice_of(x->who.name),
+                        .key = slice_of(x->who.key), .player = row->update.player,
+                        .currency = row->currency};
+
+    if (!value_is(used, VALUE_LIST) || used->n == 0 || used->n > LIMIT_KINDS * LIMIT_PERIODS) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "usage: expected `at`, and 1 to 12 amounts in `used`");
+    }
+    for (const struct value *item = used->first; item != NULL; item = item->next) {
+        c.limits[c.n_limits].currency = row->currency;
+        if (fields_read(item, of_item, 3, &c.limits[c.n_limits++], &x->problem) != 0) {
+            return -1;
+        }
+    }
+    return fields_read(usage, fields, 2, &c, &x->problem) != 0 ? -1 : append(x, frames, &c);
+}
+
+/* The command borrows from im->zones until the next call. */
+static int set_time_zone(struct exchange *x, struct import *im, struct slice name,
+                         struct command *c)
+{
+    struct compiled_zone *zone = (void *)bytes_room(&im->zones, sizeof *zone),
+                         *known = (void *)im->zones.base;
+
+    while (known < zone && (strlen(known->name) != name.len ||
+                            strncasecmp(known->name, name.base, name.len) != 0)) {
+        known++;
+    }
+    if (known == zone && zone_rules_compile(name, zone) != 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "time_zone: expected an IANA name from this node's tzdata");
+    }
+    im->zones.len += known == zone ? sizeof *zone : 0;
+    c->time_zone = slice_of(known->name);
+    c->zone_rules = (struct slice){known->rules, known->rules_len};
+    return 0;
 }
 
 static int append_row(struct exchange *x, struct import *im, const struct value *value,
@@ -140,21 +201,25 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
     }
     bool restricts = row.update.status != PLAYER_ACTIVE || row.update.n_limits > 0 ||
                      row.update.rule_set.len > 0;
-    bool credits = row.balance.digits > 0;
-    im->steps[im->n_rows] =
-        STEP_CREATE | (restricts ? STEP_RESTRICT : 0) | (credits ? STEP_CREDIT : 0);
+    bool credits = row.balance.digits > 0 || row.debt.digits > 0;
+    const struct value *usage = value_get(value, "usage");
+
+    im->steps[im->n_rows] = STEP_CREATE | (restricts ? STEP_RESTRICT : 0) |
+                            (credits ? STEP_CREDIT : 0) | (usage != NULL ? STEP_USAGE : 0);
     command_init(&create);
     create.type = COMMAND_PLAYER_CREATE;
     create.player = row.update.player;
     create.segment = row.segment;
-    if (append(x, &im->players->in, &create) != 0 ||
-        (restricts && append(x, &im->planned, &row.update) != 0)) {
+    if ((row.time_zone.len > 0 && set_time_zone(x, im, row.time_zone, &create) != 0) ||
+        append(x, &im->players->in, &create) != 0 ||
+        (restricts && append(x, &im->planned, &row.update) != 0) ||
+        (credits && append_credit(x, &im->planned, &row) != 0)) {
         return -1;
     }
-    return credits ? append_credit(x, &im->planned, &row) : 0;
+    return usage != NULL ? append_usage(x, &im->planned, &row, usage) : 0;
 }
 
-static int next_outcome(struct exchange *x, struct cursor *frames, struct outcome *o)
+int import_next_outcome(struct exchange *x, struct cursor *frames, struct outcome *o)
 {
     struct fault fault = {"An outcome is missing."};
     struct slice frame;
@@ -178,12 +243,12 @@ static int select_changes(struct exchange *x, struct import *im)
     struct slice frame;
 
     for (unsigned i = 0; i < im->n_rows; i++) {
-        if (next_outcome(x, &outcomes, &o) != 0) {
+        if (import_next_outcome(x, &outcomes, &o) != 0) {
             return -1;
         }
         bool accepted = verdict_is_success(o.verdict) || o.verdict == VERDICT_ALREADY_EXISTS;
 
-        for (unsigned step = STEP_RESTRICT; step <= STEP_CREDIT; step <<= 1) {
+        for (unsigned step = STEP_RESTRICT; step <= STEP_USAGE; step <<= 1) {
             if ((im->steps[i] & step) != 0 && frame_next(&planned, &frame) && accepted) {
                 frame_append(&im->changes->in, frame.base, frame.len);
                 im->changes->n_commands++;
@@ -228,7 +293,7 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
         if ((steps & step) == 0) {
             continue;
         }
-        if (next_outcome(x, step == STEP_CREATE ? players : changes, &o) != 0) {
+        if (import_next_outcome(x, step == STEP_CREATE ? players : changes, &o) != 0) {
             return -1;
         }
         bool applied = verdict_is_success(o.verdict);
@@ -291,7 +356,7 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
 
 /* An older level would create the players, and then reject their balances (level 2) or limits
  * (level 3). This node may lag behind an upgrade, so the leader decides, by a query that needs the
- * same level. */
+ * same level. No query needs level 6, which debts and usage do. */
 static int check_level(struct exchange *x, const struct import *im)
 {
     struct request_needs needs = {0};
@@ -302,11 +367,15 @@ static int check_level(struct exchange *x, const struct import *im)
     struct answer a;
 
     gate_view(x->api->gate, &view);
-    while (view.feature_level < FEATURE_LEVEL_3 && frame_next(&planned, &frame)) {
+    while (view.feature_level < FEATURE_LEVEL_6 && frame_next(&planned, &frame)) {
         command_needs(frame, &needs);
     }
     if (needs.level <= view.feature_level) {
         return 0;
+    }
+    if (needs.level > FEATURE_LEVEL_3) {
+        problem_of_verdict(&x->problem, VERDICT_UPGRADE_REQUIRED);
+        return -1;
     }
     const struct query q = needs.level == FEATURE_LEVEL_2
                                ? (struct query){.type = QUERY_SHARD}
@@ -375,5 +444,6 @@ int handle_import_players(struct exchange *x)
     ticket_release(im.players);
     ticket_release(im.changes);
     bytes_release(&im.planned);
+    bytes_release(&im.zones);
     return rc;
 }

@@ -203,6 +203,8 @@ static const struct route routes[] = {
      .handle = handle_reconciliation_resolve, .needs = SCOPES_RECONCILE},
     {"POST", "/v1/imports/players", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_import_players, .needs = SCOPE_IMPORTS},
+    {"POST", "/v1/imports/transactions", PLATFORM, BODY_REQUIRED, ON_OWNER,
+     .handle = handle_import_transactions, .needs = SCOPE_IMPORTS},
     {"GET", "/v1/reports/activity", OPERATOR | AUDITOR, BODY_NONE, ON_ALL,
      .handle = handle_activity},
     {"GET", "/v1/reports/{name}", READERS, BODY_NONE, ON_ALL, .handle = handle_report},

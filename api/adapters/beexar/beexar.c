@@ -136,12 +136,25 @@ static void parse_finish(struct call *call, const struct value *body)
     read_wallet(call, body);
 }
 
+static struct slice payout_id(struct slice grant, char out[static ID_MAX + 1])
+{
+    return foreign_id_derive(grant, slice_of("freespins"), out);
+}
+
+static bool import(struct dialect_row *row, struct command *c)
+{
+    if (row->type == COMMAND_WIN && c->win_kind == WIN_FREESPIN && c->id.len > 0) {
+        c->id = payout_id(c->id, row->id);
+    }
+    return true;
+}
+
 static void parse_freespins(struct call *call, const struct value *body)
 {
     struct play_step win = {COMMAND_WIN, WIN_FREESPIN,
                             .reference = call_text(call, body, "issue_id", REQUIRED)};
 
-    win.id = foreign_id_derive(win.reference, slice_of("freespins"), call->storage.id);
+    win.id = payout_id(win.reference, call->storage.id);
     win.amount = read_amount(call, body);
     call_play(call, PLAY_PAYS_GRANT | PLAY_FIRST_BALANCE, slice_of(""), slice_of(""), false);
     call_spins(call, win.reference);
@@ -263,6 +276,7 @@ const struct dialect beexar_dialect = {
                     .response = "code,meta.api_code"},
     .statement.id_of = statement_id,
     .launcher = &beexar_launcher,
+    .import = import,
     .decode = body_parse_foreign,
     .authenticate = authenticate,
     .reject = reject,

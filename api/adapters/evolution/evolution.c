@@ -94,6 +94,22 @@ static void begin_play(struct call *call, const struct value *body, enum command
     call_play(call, flags, round, call_text(call, table, "id", OPTIONAL), is_credit);
 }
 
+static struct slice cancel_id(struct slice debit, char out[static ID_MAX + 1])
+{
+    return foreign_id_derive(debit, slice_of("cancel"), out);
+}
+
+/* A credit finds its debit only by the reference. */
+static bool import(struct dialect_row *row, struct command *c)
+{
+    if (row->type == COMMAND_ROLLBACK) {
+        c->original = c->original.len > 0 ? c->original : c->id;
+        c->id = cancel_id(c->original, row->id);
+    }
+    return c->payload.len > 0 || row->type == COMMAND_ROLLBACK || c->bet.len > 0 ||
+           (row->type == COMMAND_WIN && c->win_kind != WIN_PLAIN);
+}
+
 static void parse_transaction(struct call *call, const struct value *body, enum command_type type)
 {
     const struct value *transaction = call_field(call, body, "transaction", VALUE_MAP, REQUIRED);
@@ -103,7 +119,7 @@ static void parse_transaction(struct call *call, const struct value *body, enum 
     step.reference = call_text(call, transaction, "refId", REQUIRED);
     if (type == COMMAND_ROLLBACK) { /* a cancel carries the id of its debit */
         step.target = step.id;
-        step.id = foreign_id_derive(step.target, slice_of("cancel"), call->storage.id);
+        step.id = cancel_id(step.target, call->storage.id);
     } else {
         step.amount = call_amount_number(call, transaction, "amount");
     }
@@ -257,6 +273,7 @@ const struct dialect evolution_dialect = {
                     .response = "status"},
     .statement.id_of = statement_id,
     .launcher = &evolution_launcher,
+    .import = import,
     .decode = body_parse_foreign,
     .authenticate = authenticate,
     .reject = reject,

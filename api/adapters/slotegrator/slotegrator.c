@@ -135,6 +135,14 @@ static void parse_rollback(struct call *call, const struct value *form)
     }
 }
 
+static bool import(struct dialect_row *row, struct command *c)
+{
+    if (row->type == COMMAND_ROLLBACK && row->continues && c->id.len > 0) {
+        c->id = foreign_id_derive(c->id, c->original, row->id);
+    }
+    return true;
+}
+
 static void parse_callback(struct call *call, const struct value *form)
 {
     struct slice action = call_text(call, form, "action", REQUIRED);
@@ -261,6 +269,7 @@ const struct dialect slotegrator_dialect = {
                     .response = "error_code"},
     .statement.id_of = statement_id,
     .launcher = &slotegrator_launcher,
+    .import = import,
     .decode = urlencoded_parse,
     .authenticate = slotegrator_authenticate,
     .reject = reject,

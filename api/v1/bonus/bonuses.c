@@ -8,7 +8,7 @@
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
-enum { PAGE_DEFAULT = 100, FOREIGN_ID_BYTES_MAX = 1024 };
+enum { PAGE_DEFAULT = 100 };
 
 struct grant_request {
     struct command command;
@@ -179,6 +179,7 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         OF_COMMAND(reason, REASON, false),
         OF_COMMAND(metadata, METADATA, false),
         OF_COMMAND(dry_run, BOOL, false),
+        OF_COMMAND(wagering_left, AMOUNT, false),
         OF_TERMS(max_bet, AMOUNT),
         OF_TERMS(max_conversion, AMOUNT),
         OF_TERMS(weights, ID),
@@ -197,6 +198,10 @@ static int read_grant(struct exchange *x, struct grant_request *g)
     if (fields_read(x->tree.root, fields, COUNT(fields), g, &x->problem) != 0 ||
         read_terms(x, x->tree.root, t, g->deposit_id) != 0 || read_free_spins(x, g) != 0) {
         return -1;
+    }
+    if (g->command.wagering_left.digits > 0 && !rights_grant(&x->who.rights, SCOPE_IMPORTS)) {
+        return problem_set(&x->problem, PROBLEM_FORBIDDEN,
+                           "wagering_left needs the scope imports.");
     }
     if (g->command.amount.digits == 0 && t->spins_provider.len == 0) {
         return problem_set(&x->problem, PROBLEM_BAD_AMOUNT,

@@ -49,7 +49,7 @@ static void describe_record(const struct record *r, struct row *row)
                   [SUBJECT] = r->player,
                   [ID] = r->id,
                   [CURRENCY] = r->currency,
-                  [OUTCOME] = slice_of(verdict_code(r->verdict)),
+                  [OUTCOME] = slice_of(r->imported ? "imported" : verdict_code(r->verdict)),
                   [DETAIL] = r->reason},
         .at_ms = r->at_ms,
         .number = r->seq,

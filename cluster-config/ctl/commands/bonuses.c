@@ -24,6 +24,7 @@ int ctl_put_bonus_terms(const struct ctl *ctl, json_t *body)
         {"late-spins", "late_spins"},
         {"max-bet", "max_bet"},
         {"max-conversion", "max_conversion"},
+        {"wagering-left", "wagering_left"},
         {"weights", "weights"},
         {"campaign", "campaign"},
     };
@@ -152,13 +153,14 @@ const struct ctl_command ctl_bonus_commands[] = {
      "[--spend cash_first|bonus_first] [--counts bonus|all] [--on-withdrawal forfeit|keep] "
      "[--max-bet AMOUNT] [--max-conversion AMOUNT] [--weights ID] [--campaign ID] "
      "[--free-spins GAME] [--spins REFERENCE] [--late-spins pay|review] [--deposit GATEWAY/ID] "
-     "[--reason TEXT] "
+     "[--wagering-left AMOUNT] [--reason TEXT] "
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PLATFORM, grant,
      "Grant bonus funds, which become cash once N times AMOUNT has been wagered. One of --days and "
      "--expires-s is required. With --free-spins the bonus takes the wins of free spins, and "
      "AMOUNT may be 0. GAME is PROVIDER or PROVIDER/GAME, and REFERENCE is the provider's id for "
-     "those spins. A refund or chargeback of --deposit forfeits the bonus."},
+     "those spins. A refund or chargeback of --deposit forfeits the bonus. --wagering-left is for "
+     "a bonus that began in another wallet."},
     {"bonus list", "PLAYER [--status STATUS] [--currency CODE] [--stale]", 1, 1, CTL_PLATFORM, list,
      "List the player's bonuses, newest first. STATUS is active, converted, forfeited or expired."},
     {"bonus show", "PLAYER ID [--stale]", 2, 2, CTL_PLATFORM, show,
