@@ -194,7 +194,7 @@ int ledger_item(struct run *run, const struct record *r, struct item *item)
     struct slice id = r->id;
 
     if (!slice_equal(gateway ? r->gateway : r->principal, counterparty.name) || type == ITEM_SKIP ||
-        r->adopted) {
+        r->adopted || r->imported) {
         return 0;
     }
     *item = (struct item){.amounts.net = net_of(r),

@@ -27,7 +27,8 @@ static int visit_entry(struct search *search, struct slice body)
     if (record_unseal_stored(body.base, body.len, &r, search->scan->fault) != 0) {
         return -1;
     }
-    bool active = r.type == COMMAND_BET || r.type == COMMAND_DEPOSIT || r.type == COMMAND_WITHDRAW;
+    bool active = !r.imported && (r.type == COMMAND_BET || r.type == COMMAND_DEPOSIT ||
+                                  r.type == COMMAND_WITHDRAW);
 
     search->seq = r.seq;
     search->finding->at_ms = (int64_t)r.at_ms;

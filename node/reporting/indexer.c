@@ -382,9 +382,10 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     if (!rollup_reserve(rollup, at_ms / BUCKET_MS, 2 * POSTINGS_MAX + SERIES_KINDS)) {
         return false;
     }
-    if (r->verdict == VERDICT_APPLIED) {
+    /* The old wallet has reported an imported entry, so only its open stake counts here. */
+    if (r->verdict == VERDICT_APPLIED && !r->imported) {
         add_applied(&effect);
-    } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted) {
+    } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted && !r->imported) {
         flag(&effect, EXCEPTION_TOMBSTONE, 0);
     }
     effect.player_hash = hash_after(hash_after(0, record_provider(r)), r->player);

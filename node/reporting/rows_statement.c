@@ -131,7 +131,7 @@ static bool add_entry(void *context, const struct feed_entry *entry)
     struct wallet unused = {.figures.of[SUM_HAS_DETAILS] = 1}, *wallet = wallet_of(s, r->currency);
     struct statement_lines lines;
 
-    if (r->verdict != VERDICT_APPLIED || r->type == COMMAND_ROUND_CLOSE ||
+    if (r->verdict != VERDICT_APPLIED || r->imported || r->type == COMMAND_ROUND_CLOSE ||
         r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_SETTLE_FINAL && r->n_postings == 0)) {
         return true;
     }

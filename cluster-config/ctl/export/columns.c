@@ -68,6 +68,10 @@ struct slice export_value(const json_t *object, const char *name, struct bytes *
     if (value == NULL && strcmp(name, "requested") == 0) {
         value = json_object_get(object, "amount"); /* the API omits it when they are equal */
     }
+    /* The columns are fixed, and a sum over the applied rows must be of money that moved. */
+    if (strcmp(name, "outcome") == 0 && json_is_true(json_object_get(object, "imported"))) {
+        return slice_of("imported");
+    }
     if (value == NULL && strcmp(name, "shard") == 0) {
         return slice_of(SHARD_HOME_NAME);
     }

@@ -96,6 +96,10 @@ const CATEGORIES = {
 /** @param {Entry} entry */
 function explanation(entry) {
   const { type, outcome, state, unallocated, gateway } = entry;
+  if (entry.imported) {
+    return notice('info', 'The previous wallet booked this, and the opening balance includes it. ' +
+      'It moved no money here, but a void, refund or reversal of it does.');
+  }
   if (type === 'withdrawal' && state === 'pending') return payoutNotice(entry);
   if (unallocated && outcome !== 'applied') {
     return notice('warn',

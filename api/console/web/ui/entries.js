@@ -25,7 +25,8 @@ export function stateOf(entry) {
 }
 
 /** @param {Entry} entry */
-export function typeName({ type, credit, bonus_state }) {
+export function typeName({ type, credit, bonus_state, imported }) {
+  if (imported) return `Imported ${label(type).toLowerCase()}`;
   if (type === 'bonus_end' && bonus_state) return `Bonus ${bonus_state}`;
   if (type !== 'unallocated') return label(type);
   return credit.startsWith('house:') ? 'Set aside' : 'Taken from unallocated';
@@ -87,7 +88,7 @@ export function signedAmount(entry) {
 /** @param {Entry} entry */
 export function amountTone(entry) {
   if (entry.outcome !== 'applied') return 'struck';
-  if (isZero(entry.amount) && isZero(addedDebt(entry))) return 'muted';
+  if (entry.imported || (isZero(entry.amount) && isZero(addedDebt(entry)))) return 'muted';
   return entry.credit.startsWith('player:') ? 'credit' : '';
 }
 
