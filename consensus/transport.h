@@ -23,13 +23,15 @@ enum frame_kind {
 /* The first byte of a FRAME_ROOM. Programs pass over those that they don't know, where a new kind
  * of frame would make them drop the link. */
 enum room_version {
-    ROOM_DISK = 1,     /* only whether there is room */
-    ROOM_CLOCK = 2,    /* and what the sender's clock says */
-    ROOM_BIRTH = 3,    /* births.h: something else altogether, */
-    ROOM_AGE = 4,      /* and this, too */
-    ROOM_LEVEL = 5,    /* replica_level.c: the sender's version and highest feature level */
-    ROOM_QUESTION = 6, /* node/tasks/inquiries.h: a question of the API, */
-    ROOM_REPLY = 7,    /* and its reply */
+    ROOM_DISK = 1,       /* only whether there is room */
+    ROOM_CLOCK = 2,      /* and what the sender's clock says */
+    ROOM_BIRTH = 3,      /* births.h: something else altogether, */
+    ROOM_AGE = 4,        /* and this, too */
+    ROOM_LEVEL = 5,      /* replica_level.c: the sender's version and highest feature level */
+    ROOM_QUESTION = 6,   /* node/tasks/inquiries.h: a question of the API, */
+    ROOM_REPLY = 7,      /* and its reply */
+    ROOM_READ_PROBE = 8, /* driver_read.c: a leader asks whether it still leads, */
+    ROOM_READ_ECHO = 9,  /* and is told that it does */
 };
 
 enum { FRAME_BYTES_MAX = 8 << 20 };

@@ -218,7 +218,7 @@ uint64_t catalogue_push(const struct shard_call *call)
                           NULL);
 }
 
-/* A linearizable read would add a barrier to the home shard's log each time. */
+/* A linearizable read would cost the home shard a round of messages each time. */
 int catalogue_poll(const struct shard_call *call)
 {
     struct shard_status status;

@@ -116,6 +116,20 @@ bool driver_unjoined(const struct driver *d);
 int driver_propose(struct driver *d, uint64_t now_ms, enum log_entry_type type, struct slice data,
                    uint64_t *index, struct fault *fault);
 
+/* This leader's commit index, once an entry of its own term is committed; else 0. */
+uint64_t driver_read_index(const struct driver *d);
+
+/* Read probes, for a leader. Their numbers start at 1 and grow. A probe is confirmed when a
+ * majority of the present voters has echoed it or a later one in this term; a sole voter need send
+ * none. */
+void driver_send_read_probe(struct driver *d, uint64_t number);
+bool driver_read_probe_confirmed(struct driver *d, uint64_t number);
+/* On any node: a FRAME_ROOM of ROOM_READ_PROBE or ROOM_READ_ECHO. */
+void driver_take_read_frame(struct driver *d, uint64_t peer, struct slice frame);
+
+/* Sends the read index now, not with the next heartbeat, to the followers that have stored it. */
+int driver_announce_commit(struct driver *d, struct fault *fault);
+
 /* Hands leadership to `target` (0: the best follower). *accepted says if it began. */
 int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *accepted,
                     struct fault *fault);

@@ -1,7 +1,7 @@
 /* The driver's inside, shared by driver.c (events and updates), driver_start.c (the first event),
  * driver_guard.c (what may come in), driver_send.c (what goes out), driver_members.c (changes of
- * members), driver_snapshot.c (manifests and installs), driver_lead.c (transfers) and driver_hold.c
- * (what is not cut). */
+ * members), driver_snapshot.c (manifests and installs), driver_lead.c (transfers), driver_read.c
+ * (read probes) and driver_hold.c (what is not cut). */
 #ifndef FLORIN_DRIVER_PRIVATE_H
 #define FLORIN_DRIVER_PRIVATE_H
 
@@ -53,6 +53,12 @@ struct own_disk {
     uint64_t handover_term, handover_ms; /* of the last one */
 };
 
+/* What a member has echoed, and which commit index it was sent for a read, in one term. */
+struct read_peer {
+    uint64_t id, term;
+    uint64_t echoed, announced;
+};
+
 struct driver {
     struct driver_options options;
     char address[LOG_ADDRESS_MAX];
@@ -87,6 +93,7 @@ struct driver {
 
     struct forgetful forgetful;
     struct own_disk own_disk;
+    struct read_peer read_peers[STATUS_MEMBERS_MAX]; /* in the order of the configuration */
     struct roster roster;
     uint64_t members_committed, members_uncommitted; /* what the roster knows of the core's */
     uint64_t led_from; /* as leader: the first index that its own term may have */

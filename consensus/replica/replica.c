@@ -331,6 +331,7 @@ static void track_leadership(struct replica *r)
 int replica_pump(struct replica *r, bool *again, struct fault *fault)
 {
     *again = false;
+    r->read_probes.due_ms = 0;
     if (r->install_held) {
         r->install_held = false;
         if (driver_fetched(r->driver, replica_now_ms(r), true, fault) != 0) {
@@ -379,6 +380,9 @@ uint64_t replica_deadline_ms(const struct replica *r)
     }
     if (r->places[WORK_WAITING].n > 0 && r->retry_at_ms != 0 && r->retry_at_ms < at) {
         at = r->retry_at_ms;
+    }
+    if (r->read_probes.due_ms != 0 && r->read_probes.due_ms < at) {
+        at = r->read_probes.due_ms;
     }
     return at;
 }

@@ -5,7 +5,7 @@
  *   or on the leader that answered;
  * - what may be in some log and was not answered is repeated, to whoever leads, until its deadline:
  *   commands carry idempotency keys, so a repeat changes nothing;
- * - a read is answered from the state after an entry that was proposed after the read came in;
+ * - a read is answered from a state with every entry that was committed before the read came in;
  * - entries are applied once each, in order; a state that differs from the leader's stops the node.
  *
  * It sits on the driver and does no I/O of its own. Loop thread only; ints are 0 or -1, -1 fatal.

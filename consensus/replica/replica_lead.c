@@ -1,5 +1,4 @@
-/* Leading: whatever waits becomes one entry (group commit), reads wait for the next entry, and when
- * there is none to come, for one barrier that they share. */
+/* Leading: whatever waits becomes one entry (group commit), and leadership is handed over. */
 #include "consensus/replica/replica_private.h"
 
 #include <stdlib.h>
@@ -56,11 +55,6 @@ static uint64_t stamp(struct replica *r, const struct group *g)
         }
     }
     return replica_wall_ms(r);
-}
-
-static bool needs_barrier(const struct replica *r, const struct work *w)
-{
-    return w->kind == TICKET_QUERY || work_above_level(r, w);
 }
 
 static struct work *first_commands(const struct replica *r, struct work *from)
@@ -189,44 +183,6 @@ static int propose_group(struct replica *r, uint64_t *index, uint64_t *sent, str
     return 0;
 }
 
-/* Every read that waits without an index waits for this one. */
-static void assign_reads(struct replica *r, uint64_t index)
-{
-    struct work *w = r->places[WORK_WAITING].first;
-
-    while (w != NULL) {
-        struct work *next = w->next;
-        if (needs_barrier(r, w)) {
-            w->wait_index = index;
-            work_move(r, w, WORK_READING);
-        }
-        w = next;
-    }
-}
-
-int replica_append_barrier(struct replica *r, uint64_t *index, struct fault *fault)
-{
-    static const char zeros[8];
-
-    return driver_propose(r->driver, replica_now_ms(r), LOG_BARRIER, (struct slice){zeros, 8},
-                          index, fault);
-}
-
-int replica_propose_barrier(struct replica *r, struct fault *fault)
-{
-    uint64_t index;
-
-    if (replica_append_barrier(r, &index, fault) != 0) {
-        return -1;
-    }
-    if (index != 0) {
-        r->barrier_index = index;
-        r->counters.barriers++;
-        assign_reads(r, index);
-    }
-    return 0;
-}
-
 static uint64_t transfer_target(const struct work *w)
 {
     struct slice in = work_in(w);
@@ -286,16 +242,6 @@ static int serve_transfers(struct replica *r, struct fault *fault)
     return 0;
 }
 
-static bool any_read_waits(const struct replica *r)
-{
-    const struct work *w = r->places[WORK_WAITING].first;
-
-    while (w != NULL && !needs_barrier(r, w)) {
-        w = w->next;
-    }
-    return w != NULL;
-}
-
 int replica_lead(struct replica *r, struct fault *fault)
 {
     uint64_t index, sent = 0;
@@ -315,14 +261,11 @@ int replica_lead(struct replica *r, struct fault *fault)
             return -1;
         }
         if (index != 0) {
-            assign_reads(r, index);
+            replica_share_entry(r, index);
         }
     }
     replica_note_bundle(r, sent);
-    if (any_read_waits(r) && r->barrier_index <= r->applied && driver_is_leader(r->driver)) {
-        return replica_propose_barrier(r, fault);
-    }
-    return 0;
+    return replica_serve_reads(r, fault);
 }
 
 /* Nothing that was proposed is certain any more. Ours is tried again, with whoever leads next; the

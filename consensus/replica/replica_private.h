@@ -1,9 +1,9 @@
 /* The replica's inside, shared by replica.c (events, tickets, pump), replica_work.c (what is under
- * way), replica_lead.c (the leader's groups and barriers), replica_member.c (changes of members),
- * replica_follow.c (forwarding), replica_apply.c (entries and reads), replica_room.c (nearly full
- * disks), replica_clock.c (the time that entries are stamped with), replica_standing.c (whether
- * this node keeps up), replica_gather.c (what waits for company) and replica_window.c (how many
- * entries are under way). */
+ * way), replica_lead.c (the leader's groups), replica_read.c (its reads), replica_member.c (changes
+ * of members), replica_follow.c (forwarding), replica_apply.c (entries and reads), replica_room.c
+ * (nearly full disks), replica_clock.c (the time that entries are stamped with), replica_standing.c
+ * (whether this node keeps up), replica_gather.c (what waits for company) and replica_window.c (how
+ * many entries are under way). */
 #ifndef FLORIN_REPLICA_PRIVATE_H
 #define FLORIN_REPLICA_PRIVATE_H
 
@@ -44,9 +44,10 @@ struct work {
     struct cursor rest;          /* frames not yet proposed */
     bool maybe_logged;           /* a log other than the one it is in now may hold it */
     uint64_t wait_index;         /* WORK_READING; 0: none proposed yet */
-    uint64_t sent_request;       /* WORK_SENT */
-    uint64_t sent_to;            /* the leader that it went to last; 0: to none */
-    unsigned handovers;          /* a change of members: leadership was to go so often */
+    uint64_t read_probe;   /* a read: the first probe sent after its arrival; 0: not known yet */
+    uint64_t sent_request; /* WORK_SENT */
+    uint64_t sent_to;      /* the leader that it went to last; 0: to none */
+    unsigned handovers;    /* a change of members: leadership was to go so often */
 };
 
 struct work_list {
@@ -114,6 +115,11 @@ struct replica {
     uint64_t shared_until_ms; /* several principals count as active until then */
     struct work *transfer;    /* waits for leadership to go */
     struct work *change;      /* of members: proposed, waits to be committed */
+
+    struct read_probes {
+        uint64_t sent, sent_ms; /* the last one's number, which grows across terms */
+        uint64_t due_ms;        /* of the next one; 0: none waits */
+    } read_probes;
 
     uint64_t sent_to; /* the leader that WORK_SENT is with */
     uint64_t next_request;
@@ -200,6 +206,10 @@ void group_free(struct group *g);
 bool replica_handed_over(const struct work *w, uint64_t leader);
 int replica_begin_transfer(struct replica *r, struct work *w, struct fault *fault);
 
+/* replica_read.c */
+int replica_serve_reads(struct replica *r, struct fault *fault);
+/* An entry has just been proposed, for which the waiting reads may wait. */
+void replica_share_entry(struct replica *r, uint64_t index);
 int replica_propose_barrier(struct replica *r, struct fault *fault);
 /* A barrier that no read shares, so no work moves. *index is 0 if the driver refused it. */
 int replica_append_barrier(struct replica *r, uint64_t *index, struct fault *fault);
@@ -235,6 +245,7 @@ void replica_note_bundle(struct replica *r, uint64_t n);
 
 /* replica_window.c */
 void replica_note_commit(struct replica *r, uint64_t took_us); /* from proposed to applied */
+bool replica_commits_slowly(const struct replica *r);
 bool replica_window_has_room(const struct replica *r);
 
 /* replica_room.c */

@@ -95,6 +95,10 @@ void replica_take_room(struct replica *r, uint64_t peer, struct slice frame)
         replica_take_level(r, peer, frame);
         return;
     }
+    if (frame.len > 0 && (frame.base[0] == ROOM_READ_PROBE || frame.base[0] == ROOM_READ_ECHO)) {
+        driver_take_read_frame(r->driver, peer, frame);
+        return;
+    }
     if (!decode(frame, &word, &wall_ms)) {
         driver_refused(r->driver, peer, "a malformed disk space report");
         return;

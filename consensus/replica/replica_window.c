@@ -25,6 +25,11 @@ void replica_note_commit(struct replica *r, uint64_t took_us)
     r->commit_us = r->commit_us == 0 ? took_us : MIN(took_us, risen_us);
 }
 
+bool replica_commits_slowly(const struct replica *r)
+{
+    return r->commit_us / SLOT_US > r->options.group_window;
+}
+
 bool replica_window_has_room(const struct replica *r)
 {
     uint64_t slots = MIN(r->commit_us / SLOT_US, SLOTS_MAX);

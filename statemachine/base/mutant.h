@@ -15,42 +15,50 @@ enum mutant {
     MUTANT_FORGET_VOTE,       /* send before term and vote are durable */
     MUTANT_STALE_PERSISTED,   /* report entries as durable that were cut and written again */
     MUTANT_ACK_BEFORE_COMMIT, /* answer tickets when proposed */
-    MUTANT_STALE_READ,        /* answer reads without a barrier */
-    MUTANT_ACK_BEFORE_SYNC,   /* report entries as durable when submitted */
-    MUTANT_CHANGE_IN_BATCH,   /* hand a configuration to the core in the middle of a batch */
-    MUTANT_LATE_REFUSAL,      /* believe a refusal of what was acknowledged since */
-    MUTANT_INSTALL_OLDER,     /* move in a state that ends before the one that is here */
-    MUTANT_REQUEST_AGAIN,     /* number forwarded work from 1 in every life */
-    MUTANT_HURRY_ON,          /* go on with short election time-outs for ever */
-    MUTANT_CHANGE_EARLY,      /* change members before an entry of the own term is committed */
-    MUTANT_CHANGE_UNSETTLED,  /* forget a configuration when the next one comes before its commit */
-    MUTANT_MUTE_STANDBYS,     /* give no vote that the own log does not entitle to */
-    MUTANT_SOLE_TERM,         /* let the only voter lead the same term again in its next life */
-    MUTANT_FIRST_AGAIN,       /* take entries from the first one on into a log that was cut */
-    MUTANT_CERTAIN_ANSWER,    /* say "certainly not applied" of what may be in a log */
-    MUTANT_CLOCK_BACK,        /* stamp entries with the leader's own clock, whatever was before */
-    MUTANT_KEEP_LEADING,      /* go on leading with a disk that trails the followers' */
-    MUTANT_IGNORE_SYNC,       /* go on after a sync of the log that failed */
-    MUTANT_SKIP_DEDUPE,       /* decide an id that is known as if it were new */
-    MUTANT_FORGET_FROZEN,     /* forget ids while a checkpoint with them is being written */
-    MUTANT_LOSE_TOMBSTONE,    /* a rollback of something unknown leaves no mark */
-    MUTANT_ROLLBACK_TWICE,    /* reverse what another rollback has reversed */
-    MUTANT_APPLY_TWICE,       /* after a restart, apply entries that the checkpoint holds */
-    MUTANT_SPEND_HELD,        /* let bets take what is held for a withdrawal */
-    MUTANT_HALF_ATOMIC,       /* keep what the items before a refused one did */
-    MUTANT_REQUEST_ANEW,      /* number forwarded work from 1 whenever the leader is asked anew */
-    MUTANT_LOST_CERTAIN,      /* forget that the leader may have logged what it lost */
-    MUTANT_FORWARD_LEAK,      /* never take answered forwarded work off the count */
-    MUTANT_UNSAVED_CLOCK,     /* write no clock into a checkpoint */
-    MUTANT_UNSAVED_MARK,      /* write no tombstone of something unknown into a checkpoint */
-    MUTANT_OPEN_ROUND,        /* take bets of a round that is closed */
-    MUTANT_OLD_SESSION,       /* take bets of a session that is over */
-    MUTANT_BALANCE_BEFORE,    /* answer a repeat with the balance of the first time */
-    MUTANT_EXCEED_DEPOSIT,    /* forget what earlier chargebacks took of a deposit */
-    MUTANT_KEEP_DEBT,         /* leave a credit with the player instead of repaying debt */
-    MUTANT_SETTLE_TWICE,      /* under settlement once, roll back a bet that has a win */
-    MUTANT_FORGET_PAYOUT,     /* leave a grant open after its payout */
-    MUTANT_ASSIGN_TWICE,      /* leave an unallocated payment open after its assignment */
+    MUTANT_STALE_READ,        /* answer reads before their index is applied */
+    MUTANT_READ_MINORITY,     /* confirm a read with one echo less than a majority */
+    MUTANT_READ_OLD_PROBE,    /* confirm a read by a probe that was sent before it came */
+    MUTANT_READ_OLD_ECHO,     /* count an echo from an earlier term */
+    MUTANT_READ_STANDBYS,     /* count the echoes of standbys */
+    MUTANT_READ_UNAPPLIED,    /* answer a confirmed read before the commit index is applied */
+    MUTANT_READ_EARLY,       /* use the commit index before an entry of the own term is committed */
+    MUTANT_ECHO_DEPOSED,     /* echo the probe of an earlier term's leader */
+    MUTANT_PROBE_OLDER,      /* send probes to voters that do not know them */
+    MUTANT_ACK_BEFORE_SYNC,  /* report entries as durable when submitted */
+    MUTANT_CHANGE_IN_BATCH,  /* hand a configuration to the core in the middle of a batch */
+    MUTANT_LATE_REFUSAL,     /* believe a refusal of what was acknowledged since */
+    MUTANT_INSTALL_OLDER,    /* move in a state that ends before the one that is here */
+    MUTANT_REQUEST_AGAIN,    /* number forwarded work from 1 in every life */
+    MUTANT_HURRY_ON,         /* go on with short election time-outs for ever */
+    MUTANT_CHANGE_EARLY,     /* change members before an entry of the own term is committed */
+    MUTANT_CHANGE_UNSETTLED, /* forget a configuration when the next one comes before its commit */
+    MUTANT_MUTE_STANDBYS,    /* give no vote that the own log does not entitle to */
+    MUTANT_SOLE_TERM,        /* let the only voter lead the same term again in its next life */
+    MUTANT_FIRST_AGAIN,      /* take entries from the first one on into a log that was cut */
+    MUTANT_CERTAIN_ANSWER,   /* say "certainly not applied" of what may be in a log */
+    MUTANT_CLOCK_BACK,       /* stamp entries with the leader's own clock, whatever was before */
+    MUTANT_KEEP_LEADING,     /* go on leading with a disk that trails the followers' */
+    MUTANT_IGNORE_SYNC,      /* go on after a sync of the log that failed */
+    MUTANT_SKIP_DEDUPE,      /* decide an id that is known as if it were new */
+    MUTANT_FORGET_FROZEN,    /* forget ids while a checkpoint with them is being written */
+    MUTANT_LOSE_TOMBSTONE,   /* a rollback of something unknown leaves no mark */
+    MUTANT_ROLLBACK_TWICE,   /* reverse what another rollback has reversed */
+    MUTANT_APPLY_TWICE,      /* after a restart, apply entries that the checkpoint holds */
+    MUTANT_SPEND_HELD,       /* let bets take what is held for a withdrawal */
+    MUTANT_HALF_ATOMIC,      /* keep what the items before a refused one did */
+    MUTANT_REQUEST_ANEW,     /* number forwarded work from 1 whenever the leader is asked anew */
+    MUTANT_LOST_CERTAIN,     /* forget that the leader may have logged what it lost */
+    MUTANT_FORWARD_LEAK,     /* never take answered forwarded work off the count */
+    MUTANT_UNSAVED_CLOCK,    /* write no clock into a checkpoint */
+    MUTANT_UNSAVED_MARK,     /* write no tombstone of something unknown into a checkpoint */
+    MUTANT_OPEN_ROUND,       /* take bets of a round that is closed */
+    MUTANT_OLD_SESSION,      /* take bets of a session that is over */
+    MUTANT_BALANCE_BEFORE,   /* answer a repeat with the balance of the first time */
+    MUTANT_EXCEED_DEPOSIT,   /* forget what earlier chargebacks took of a deposit */
+    MUTANT_KEEP_DEBT,        /* leave a credit with the player instead of repaying debt */
+    MUTANT_SETTLE_TWICE,     /* under settlement once, roll back a bet that has a win */
+    MUTANT_FORGET_PAYOUT,    /* leave a grant open after its payout */
+    MUTANT_ASSIGN_TWICE,     /* leave an unallocated payment open after its assignment */
     /* At least one for each money law; tests/laws must find these. */
     MUTANT_FORGIVE_DEBT,     /* a reversal forgets the debt that its original repaid */
     MUTANT_SKIP_NETTING,     /* each step of an operation meets the shortfall policy alone */

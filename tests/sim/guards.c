@@ -465,16 +465,19 @@ int guards_run(enum mutant mutant)
         {"elections_end_on_slow_days", elections_end_on_slow_days},
     };
     size_t n = sizeof scripts / sizeof scripts[0];
+    size_t reads_from = n + n_guards_member, all = reads_from + n_guards_read;
     int failed = 0;
     size_t i;
 
-    for (i = 0; i < n + n_guards_member; i++) {
-        const struct guard *g = i < n ? &scripts[i] : &guards_member[i - n];
+    for (i = 0; i < all; i++) {
+        const struct guard *g = i < n            ? &scripts[i]
+                                : i < reads_from ? &guards_member[i - n]
+                                                 : &guards_read[i - reads_from];
         const char *wrong = g->play(mutant);
         printf("guard %s %s%s\n", g->name,
                wrong == NULL ? "ok" : "FAILED: ", wrong == NULL ? "" : wrong);
         failed += wrong != NULL;
     }
-    printf("%zu passed, %d failed\n", n + n_guards_member - (size_t)failed, failed);
+    printf("%zu passed, %d failed\n", all - (size_t)failed, failed);
     return failed;
 }

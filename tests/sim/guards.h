@@ -18,6 +18,10 @@ struct guard {
 extern const struct guard guards_member[];
 extern const size_t n_guards_member;
 
+/* Those of linearizable reads (guards_read.c). */
+extern const struct guard guards_read[];
+extern const size_t n_guards_read;
+
 /* Plays all scripts and prints a line for each. Returns how many failed. */
 int guards_run(enum mutant mutant);
 

@@ -162,7 +162,7 @@ void rig_term(struct rig *rig, uint64_t term)
 
 /* ---- life ---- */
 
-int rig_open(struct rig *rig)
+struct driver_options rig_prepare(struct rig *rig)
 {
     struct driver_options options = {
         .id = rig->id,
@@ -185,6 +185,13 @@ int rig_open(struct rig *rig)
     options.mutant = rig->mutant;
 #endif
     open_log(rig);
+    return options;
+}
+
+int rig_open(struct rig *rig)
+{
+    struct driver_options options = rig_prepare(rig);
+
     return driver_open(&rig->driver, &options, rig->log, rig->now_ms, &rig->fault);
 }
 

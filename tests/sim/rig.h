@@ -46,6 +46,8 @@ void rig_entries(struct rig *rig, const uint64_t *terms, size_t n, uint64_t chan
 void rig_term(struct rig *rig, uint64_t term);
 
 int rig_open(struct rig *rig);
+/* In its place, for a script that opens the driver itself: opens only the log. */
+struct driver_options rig_prepare(struct rig *rig);
 /* The process ends, by a power cut; what is under way is lost. rig_open starts it again. */
 void rig_crash(struct rig *rig);
 

@@ -46,10 +46,12 @@ test('the cluster status of every node has what an archiver told one of them', a
 });
 
 test('the archive is complete up to the first command that it lacks, on any node', async () => {
+  await waitFor('its leadership', async () => (await cluster.ctl('cluster', 'transfer', second.id)).code === 0);
   await settle(second);
   const archived = await settle(first);
   await nextSecond();
-  await first.request(null, 'GET', '/readyz'); // a barrier
+  await second.stop();
+  await second.start().ready(); // the first read of a term commits a barrier
   const idleAt = now();
   await waitFor('barriers to count as archived', async () =>
     (await report(first, archived)).entries.length > 0 &&

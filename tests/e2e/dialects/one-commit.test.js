@@ -1,5 +1,5 @@
 // A dialect's bet, with its token check and its balance, is one Raft commit of one command.
-// A linearizable read commits a barrier, so a read before or after the bet would count too.
+// It needs no read on the leader, before or after.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
@@ -12,7 +12,7 @@ const cluster = await startCluster();
 after(() => cluster.stop());
 
 const BETS = 6; // two through each node
-const COUNTERS = ['florin_commit_index', 'florin_group_size_sum'];
+const COUNTERS = ['florin_commit_index', 'florin_group_size_sum', 'florin_reads_total'];
 
 /** Metrics are published periodically, so this waits until they include ledger entry `seq`. */
 function counters(leader, seq) {
@@ -36,7 +36,8 @@ for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
       await bet();
       const before = await counters(leader, seq);
       for (let i = 0; i < BETS; i++) await bet();
-      assert.deepEqual(await counters(leader, seq + BETS), before.map((count) => count + BETS));
+      const after = await counters(leader, seq + BETS);
+      assert.deepEqual(after.map((count, i) => count - before[i]), [BETS, BETS, 0]);
       return true;
     });
   });

@@ -122,29 +122,47 @@ static void test_a_read_waits_for_what_was_proposed_after_it(void **state)
     host_free(h);
 }
 
-/* A leader that has been replaced may still get the answers to a barrier of before, and would show
- * a state in which what its successor has acknowledged is missing. */
-static void test_a_read_waits_for_a_barrier_of_its_own(void **state)
+static struct ticket *pumped(struct host *h, enum ticket_kind kind, const char *text)
+{
+    struct ticket *t = host_hand_in(h, kind, 1, text);
+
+    host_pump(h);
+    return t;
+}
+
+static void test_only_the_first_read_of_a_term_writes(void **state)
 {
     struct host *h = host_new(1);
-    struct ticket *first, *second, *t;
-    const struct cluster_status *status;
 
     (void)state;
-    host_pump(h);
-    host_write_all(h);
-    first = host_hand_in(h, TICKET_QUERY, 0, "count");
-    host_pump(h); /* its barrier is on its way to the disk */
-    second = host_hand_in(h, TICKET_QUERY, 0, "count");
-    host_pump(h);
+    struct ticket *first = pumped(h, TICKET_QUERY, "count");
+
     host_write_all(h);
     expect(first, RESULT_OK);
-    expect(second, RESULT_OK);
-    t = host_hand_in(h, TICKET_STATUS, 0, "");
-    host_pump(h);
-    status = (const struct cluster_status *)(void *)t->out.base;
-    assert_int_equal(status->barriers, 2);
-    expect(t, RESULT_OK);
+    expect(pumped(h, TICKET_QUERY, "count"), RESULT_OK);
+    assert_null(h->writes);
+    host_free(h);
+}
+
+static void test_reads_pass_a_slow_commit_but_not_an_overdue_one(void **state)
+{
+    struct host *h = host_new(1);
+
+    (void)state;
+    struct ticket *bet = pumped(h, TICKET_COMMANDS, "a");
+
+    h->now_ms += 20;
+    host_write_all(h);
+    expect(bet, RESULT_OK);
+    bet = host_hand_in(h, TICKET_COMMANDS, 1, "a");
+    expect(pumped(h, TICKET_QUERY, "count"), RESULT_OK);
+    h->now_ms += 1001; /* more than the election timeout */
+    struct ticket *read = pumped(h, TICKET_QUERY, "count");
+
+    assert_false(ticket_is_done(read));
+    host_write_all(h);
+    expect(read, RESULT_OK);
+    expect(bet, RESULT_OK);
     host_free(h);
 }
 
@@ -588,7 +606,8 @@ int main(void)
         cmocka_unit_test(test_what_comes_is_told_before_it_is_committed),
         cmocka_unit_test(test_a_slow_commit_is_pressure),
         cmocka_unit_test(test_a_read_waits_for_what_was_proposed_after_it),
-        cmocka_unit_test(test_a_read_waits_for_a_barrier_of_its_own),
+        cmocka_unit_test(test_only_the_first_read_of_a_term_writes),
+        cmocka_unit_test(test_reads_pass_a_slow_commit_but_not_an_overdue_one),
         cmocka_unit_test(test_what_is_malformed_is_said_to_be),
         cmocka_unit_test(test_a_command_that_cannot_be_decoded_never_enters_the_log),
         cmocka_unit_test(test_a_status_is_answered_at_once),
