@@ -28,9 +28,9 @@ static struct ctl_pager entries_from(const struct ctl *ctl, uint64_t from, uint6
 
 static int list(struct ctl *ctl)
 {
-    static const char *const columns[] = {"seq",     "at",      "type",   "provider",
-                                          "id",      "player",  "amount", "currency",
-                                          "balance", "outcome", NULL};
+    static const char *const columns[] = {"seq",     "at",      "type",      "provider",
+                                          "id",      "player",  "amount",    "currency",
+                                          "balance", "outcome", "?imported", NULL};
     char path[PATH_BYTES];
     struct ctl_pager p =
         entries_from(ctl, ctl->options.from != 0 ? ctl->options.from : 1, ctl->options.limit, path);

@@ -19,14 +19,15 @@ struct table {
 static const char *const balance_columns[] = {"currency",       "balance",   "available", "debt",
                                               "?bonus_balance", "?playable", NULL};
 static const char *const entry_columns[] = {
-    "seq",     "at",       "type",  "id",        "amount",        "currency", "balance",
-    "outcome", "provider", "round", "requested", "?bonus_amount", NULL};
-static const char *const found_columns[] = {"seq",     "at",        "type",   "id",
-                                            "player",  "provider",  "amount", "currency",
-                                            "outcome", "lifecycle", NULL};
+    "seq",     "at",       "type",  "id",        "amount",        "currency",  "balance",
+    "outcome", "provider", "round", "requested", "?bonus_amount", "?imported", NULL};
+static const char *const found_columns[] = {"seq",     "at",        "type",      "id",
+                                            "player",  "provider",  "amount",    "currency",
+                                            "outcome", "lifecycle", "?imported", NULL};
 static const char *const related_columns[] = {
-    "seq",     "at",       "type",  "id",        "amount",    "currency",      "balance",
-    "outcome", "provider", "round", "requested", "lifecycle", "?bonus_amount", NULL};
+    "seq",       "at",        "type",          "id",        "amount",
+    "currency",  "balance",   "outcome",       "provider",  "round",
+    "requested", "lifecycle", "?bonus_amount", "?imported", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
 static const char *const player_columns[] = {
     "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", "?locked_by_compliance",

@@ -81,6 +81,7 @@ test('imported entries are marked, and count only as open stakes', async () => {
   const { events } = await cluster.ok('platform', 'GET', '/v1/events?type=transaction.bet');
   assert.deepEqual(events.map((event) => event.data.imported), [true, true, true]);
   assert.equal((await cluster.ctlOk('export')).match(/,imported,/g).length, 7);
+  assert.match(await cluster.ctlOk('ledger'), /outcome +imported\n/);
   assert.deepEqual(await reports(), before);
   assert.deepEqual(numbers((await report('liability'))[0], 'open_stakes', 'closing'), [17.5, 90]);
 
@@ -106,6 +107,7 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     [[HEADER, good, 'rollback,s,ann,EUR,,demo'], /line 3: the rollback lacks original/],
     [[HEADER, good, 'refund,s,ann,EUR,1,demo,g1'], /line 3.*'demo' is not a gateway/],
     [[HEADER, good, 'bet,1.23E+17,ann,EUR,1,demo'], /line 3.*has rounded/],
+    [[HEADER, good, 'rollback,s,ann,EUR,,demo,9001.0'], /line 3, column original.*formatted as a number/],
     [[HEADER, good, `bet,${'x'.repeat(513)},ann,EUR,1,demo`], /line 3.*over 512 bytes/],
     [[`${HEADER},external`, `${good},a81f`], /'a81f' could be the id.*--map id=COLUMN/],
     [[`${HEADER},decimals`, ...Array(5).fill(`${good},2`)], /could be the unit/],
