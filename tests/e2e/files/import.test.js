@@ -183,6 +183,7 @@ test('a malformed row fails the whole request', async () => {
 });
 
 for (const [level, row] of [
+  [5, { currency: 'EUR', debt: '5' }],
   [1, { currency: 'EUR', balance: '5' }],
   [2, { limits: [{ kind: 'net_deposit', period: 'day', currency: 'EUR', amount: '5' }] }],
 ]) {
