@@ -80,7 +80,7 @@ int store_lmdb_open_direct(int fd, size_t page_bytes)
 
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     int direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
-    char *page = xcheck(aligned_alloc(ALIGNED_BYTES, PIECE_BYTES));
+    char *page = aligned_alloc(ALIGNED_BYTES, PIECE_BYTES); /* NULL: use the cache */
 
     if (direct >= 0 &&
         (page == NULL || read_at(direct, page, page_bytes, (off_t)page_bytes) == EINVAL)) {

@@ -12,6 +12,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -43,6 +44,15 @@ ssize_t pread(int fd, void *data, size_t len, off_t at)
         return -1;
     }
     return syscall(SYS_pread64, fd, data, len, at);
+}
+
+static bool out_of_memory;
+
+void *aligned_alloc(size_t alignment, size_t size)
+{
+    void *memory;
+
+    return out_of_memory || posix_memalign(&memory, alignment, size) != 0 ? NULL : memory;
 }
 
 struct world {
@@ -259,12 +269,26 @@ static void a_file_is_copied_or_named_as_unreadable(void **state)
     free(w);
 }
 
+static void without_memory_for_the_trial_read_the_cache_is_used(void **state)
+{
+    FILE *file = tmpfile();
+
+    (void)state;
+    out_of_memory = true;
+    int direct = store_lmdb_open_direct(fileno(file), 4096);
+
+    out_of_memory = false;
+    assert_int_equal(direct, -1);
+    fclose(file);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(copies_are_whole_while_others_commit),
         cmocka_unit_test(a_disk_with_large_sectors_is_read_as_well),
         cmocka_unit_test(a_file_is_copied_or_named_as_unreadable),
+        cmocka_unit_test(without_memory_for_the_trial_read_the_cache_is_used),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
