@@ -75,7 +75,7 @@ inside 'apt-get -qq update'
 
 if [ "$suite" = "$(. /etc/os-release && echo "$VERSION_CODENAME")" ]; then
     make deb >&2
-    cp build/deb/florin_*.deb "$root/root/"
+    cp "${BUILD:-build}"/deb/florin_*.deb "$root/root/"
 else
     say "$suite: building the package there"
     mkdir -p "$root/root/florin"

@@ -82,7 +82,8 @@ row() { printf '%-16s %-12s %6s %7s  %s\n' "$@"; }
 
 # A part shows the state of its worst piece, and each commit on which a piece ran.
 table() {
-    local part name states worst count total commits notes=() passed=0
+    local part name states worst count total commits notes=() passed=0 tree older=()
+    tree=$(this_commit)
     row part result pieces minutes commit
     for part in "${parts[@]}"; do
         states='' count=0 total=0 commits=''
@@ -96,11 +97,15 @@ table() {
         for worst in FAILED 'TIMED OUT' 'cannot run' unfinished 'not run' passed; do
             [[ $states != *"$worst"* ]] || break
         done
-        [ "$worst" != passed ] || passed=$((passed + 1))
+        if [ "$worst" = passed ]; then
+            passed=$((passed + 1))
+            [[ $commits == "$tree " && $tree != *-dirty ]] || older+=("$part")
+        fi
         row "$part" "$worst" "$(grep -c passed <<<"$states")/$count" $(((total + 59) / 60)) "${commits% }"
     done
     [ ${#notes[@]} = 0 ] || printf '%s\n' '' "${notes[@]}"
-    say "$passed of ${#parts[@]} parts passed; the tree is at $(this_commit); logs are in $results"
+    [ ${#older[@]} = 0 ] || say "passed on other or uncommitted code: ${older[*]}"
+    say "$passed of ${#parts[@]} parts passed; the tree is at $tree; logs are in $results"
     [ $passed = ${#parts[@]} ]
 }
 

@@ -59,7 +59,9 @@ test('a second run repeats what failed, and a chosen part runs once on each comm
   result = await repo.check();
   assert.deepEqual([result.code, started(result)], [0, ['seeds/1']]);
   assert.match(result.stdout, new RegExp(`^seeds +passed +2/2 +\\d+ +${second} ${repo.first}$`, 'm'));
-  assert.deepEqual(started(await repo.check('seeds')), ['seeds/2']);
+  assert.match(result.stdout, /passed on other or uncommitted code: one seeds$/m);
+  assert.deepEqual(started((result = await repo.check('seeds'))), ['seeds/2']);
+  assert.match(result.stdout, /passed on other or uncommitted code: one$/m);
   assert.deepEqual(started(await repo.check('seeds')), []);
 
   repo.write('parts', `${repo.read('parts')}\n`);
@@ -102,6 +104,14 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGKILL']) {
     assert.deepEqual([result.code, started(result)], [0, ['seeds/2', 'last']]);
   });
 }
+
+test("the caller's options neither narrow a suite nor give it another node", async () => {
+  const options = { FLORIND: '/bin/true', SKIP_TESTS: '%', RATE: '1', CLIENTS: '1', ONLY: 'sim', SEED: '1' };
+  const script = 'results=r; piece() { :; }; . tests/release/parts.sh; env';
+  const { stdout } = await run('bash', ['-c', script], { cwd: ROOT, env: { PATH: process.env.PATH, ...options } });
+  assert.match(stdout, /^PATH=/m);
+  assert.deepEqual(Object.keys(options).filter((name) => stdout.includes(`\n${name}=`) || stdout.startsWith(`${name}=`)), []);
+});
 
 test('the real parts name make targets, and cover 3,000 seeds and every fuzz target', async () => {
   const script = 'results=r; piece() { echo "${@:7}"; }; . tests/release/parts.sh; ls tests/fuzz/fuzz_*.c >&2';

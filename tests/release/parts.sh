@@ -13,8 +13,9 @@ has_rabbitmq() { has_root || dpkg -s rabbitmq-server; } # root installs it
 has_clang() { has_root || command -v clang; }
 has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/installed" ]; }
 
-# Options of the calling make, or of the shell, must not narrow a suite.
+# Options of the calling make, or of the shell, must not narrow a suite or give it another program.
 unset MAKEFLAGS MFLAGS MAKELEVEL ONLY DIR DEV SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
+unset CLIENTS RATE EPISODE SKIP_TESTS FLORIND OPTIMIZE STORE
 make=(make --no-print-directory "-j$(nproc)")
 
 piece upgrade-test 60m git_history "${make[@]}" upgrade-test GIT_HISTORY=yes
