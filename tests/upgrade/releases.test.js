@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -62,8 +62,11 @@ function holdReports(node) {
   mkdirSync(reports, { recursive: true });
   renameSync(reports, aside);
   writeFileSync(reports, '');
-  return () => {
+  return async () => {
     node.process.kill('SIGSTOP'); // or it might make a new directory in between
+    const tasks = `/proc/${node.process.pid}/task`;
+    const isStopped = (task) => /\) T /.test(readFileSync(join(tasks, task, 'stat'), 'utf8'));
+    await waitFor('every thread to stop', () => readdirSync(tasks).every(isStopped));
     rmSync(reports);
     renameSync(aside, reports);
     node.process.kill('SIGCONT');
@@ -154,11 +157,11 @@ for (const { version, binary, level } of RELEASES) {
       await report();
       await cluster.ctlOk('report', 'ggr');
       assert.equal(rolling.due(), undefined);
-      const first = held[0]();
+      const first = await held[0]();
       await rolling.next();
       assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
       await report();
-      held[1]();
+      await held[1]();
     } else {
       await allReport([await rolling.next((node) => node)]);
       stopReports = repeat(loops, report);
