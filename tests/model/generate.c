@@ -161,6 +161,7 @@ static void name_own_gateway(struct command *c)
 void generator_command(struct generator *g, struct command *c)
 {
     unsigned bonuses = g->level_3 ? g->bonuses : 0;
+    unsigned imports = g->level_6 ? 250 : 0;
     const struct {
         enum command_type type;
         unsigned weight;
@@ -176,6 +177,8 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_WITHDRAW_CONFIRM, g->hoards ? 20 : g->holds / 2, generator_end_hold},
         {COMMAND_WITHDRAW_CANCEL, g->hoards ? 20 : g->holds / 3, generator_end_hold},
         {COMMAND_WITHDRAW_RETURN, g->model.level_6 ? g->holds / 3 : 0, generator_return},
+        {COMMAND_IMPORT, imports, generator_import},
+        {COMMAND_IMPORT_USAGE, g->huge_percent == 0 ? imports / 12 : 0, generator_import_usage},
         {COMMAND_CHARGEBACK, g->disputes, generator_chargeback},
         {COMMAND_REFUND, g->disputes / 2, generator_chargeback},
         {COMMAND_REVERSAL, g->disputes / 2, generator_reversal},
@@ -236,6 +239,7 @@ void generator_command(struct generator *g, struct command *c)
     generator_aim_at_settle(g, c);
     generator_link(g, c);
     generator_pay_once(g, c);
+    generator_open_state(g, c);
     name_own_gateway(c);
     generator_staff(g, c);
     generator_actor(g, c);
@@ -272,7 +276,7 @@ static const struct command *repeat(struct generator *g)
         memcpy(c.limits, earlier->limits, earlier->n_limits * sizeof earlier->limits[0]);
         memcpy(c.max_wins, earlier->max_wins, earlier->n_max_wins * sizeof earlier->max_wins[0]);
     }
-    if (c.gateway.len > 0 && generator_percent(g, 50)) {
+    if (c.gateway.len > 0 && c.type != COMMAND_IMPORT && generator_percent(g, 50)) {
         c.principal = generator_reporter(g, c.gateway);
     }
     c.origin = ++g->origin;

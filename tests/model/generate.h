@@ -36,7 +36,7 @@ struct generator {
     unsigned bonuses;                                /* a weight from level_3 on */
     unsigned bonus_rounds; /* the first of a few rounds that are newer than most bonuses */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
-    bool level_3, level_4, level_5; /* likewise */
+    bool level_3, level_4, level_5, level_6; /* likewise */
 
     /* All that were made so far, those held back too. */
     const struct command **made;
@@ -150,6 +150,12 @@ void generator_aim_at_settle(struct generator *g, struct command *c);
 void generator_return(struct generator *g, struct command *c);
 /* May add `paid` to a confirmation, or `missing_win` to a release. */
 void generator_pay_once(struct generator *g, struct command *c);
+
+/* level6/generate_import.c */
+void generator_import(struct generator *g, struct command *c);
+void generator_import_usage(struct generator *g, struct command *c);
+/* May make an opening balance a debt, or give a grant `wagering_left`. */
+void generator_open_state(struct generator *g, struct command *c);
 
 /* level4/generate.c */
 void generator_settle_final(struct generator *g, struct command *c);

@@ -390,6 +390,12 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_WITHDRAW_RETURN:
         model_return(m, c, o);
         break;
+    case COMMAND_IMPORT:
+        model_import(m, c, o);
+        break;
+    case COMMAND_IMPORT_USAGE:
+        model_import_usage(m, c, o);
+        break;
     case COMMAND_CURRENCY_CREATE:
     case COMMAND_PRINCIPAL_CREATE:
     case COMMAND_KEY_CREATE:

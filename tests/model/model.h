@@ -78,12 +78,22 @@ struct m_player {
     uint64_t returns_at_ms; /* 0: not requested */
 };
 
+/* Stands for the payouts that lower net deposits. */
+#define PAID_OUT LIMIT_KINDS
+
+/* What another wallet had counted in a period, beyond this ledger's records. */
+struct m_brought {
+    uint32_t period; /* its first local day */
+    int64_t minor[PAID_OUT + 1];
+};
+
 struct m_account {
     wide_sum minor;
     /* Players only. */
     int64_t review_minor;                /* held wins */
     uint32_t earliest_day;               /* a change of zone never moves the date before this one */
     uint32_t old_periods[LIMIT_PERIODS]; /* as in m_note, for its last change below level 3 */
+    struct m_brought brought[LIMIT_PERIODS];
     bool used;
     bool has_opening_balance;
 };
@@ -165,6 +175,7 @@ struct m_note {
     int64_t reported_minor;  /* the whole refund or dispute of an unallocated payment */
     bool inherited;          /* a record whose round or game is not the command's */
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
+    unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
     bool withheld; /* a credit that met a settle */
     struct m_unmatched unmatched;
@@ -366,6 +377,9 @@ enum player_status model_status(const struct model *m, const struct m_player *p)
 uint64_t model_until(const struct model *m, const struct m_player *p); /* 0: without end */
 int64_t model_used(struct model *m, struct slice player, struct slice currency,
                    enum limit_kind kind, enum limit_period period);
+/* The sum behind that, which may be negative. `kind` may be PAID_OUT, but not net deposits. */
+int64_t model_counted(struct model *m, struct slice player, struct slice currency,
+                      enum limit_kind kind, enum limit_period period);
 /* The limit as it is at this moment: one whose loosening is due has changed. */
 struct m_limit *model_limit(struct model *m, struct slice player, const struct limit_change *name);
 /* Whether it exists and is not a default that the player's own replaces. */
@@ -460,6 +474,7 @@ struct deed {
     struct slice reason; /* the ledger's own */
     uint64_t subject_seq;
     bool reinstates;
+    bool imported; /* it moves nothing */
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
     uint64_t settle_seq;  /* these as in m_note */
@@ -476,6 +491,7 @@ struct deed {
 
 /* model_decide.c: the verdict of a command whose names exist, and what it would do. */
 enum verdict model_decide(struct model *m, struct deed *d);
+enum verdict model_decide_rollback(struct model *m, struct deed *d);
 /* Plans to move or hold the amount, which a player who pays it must have. */
 enum verdict model_pay(struct model *m, struct deed *d);
 /* Plans the reversal of an applied bet or win. */

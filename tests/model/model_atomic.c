@@ -207,7 +207,9 @@ static bool seen_before(struct model *m, const struct command *c, struct m_outco
     if (known == 0 && call.first_seq == 0) {
         return false;
     }
-    if (known < c->n_items || !fit(m, c, &call)) {
+    if (known == c->n_items && call.first_seq == 0 && out->items[0].record.imported) {
+        o->n_items = c->n_items; /* the other wallet's call is not imported */
+    } else if (known < c->n_items || !fit(m, c, &call)) {
         conflict(o, CONFLICT_ITEMS, first);
     } else if (other_end(m, c)) {
         conflict(o, CONFLICT_CLOSE_ROUND, 0);

@@ -158,7 +158,7 @@ static enum verdict decide_undo(struct model *m, struct deed *d, const struct re
     return VERDICT_APPLIED;
 }
 
-static enum verdict decide_rollback(struct model *m, struct deed *d)
+enum verdict model_decide_rollback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     struct m_transaction *t = model_transaction(m, c->principal, c->player, c->original);
@@ -379,8 +379,11 @@ enum verdict model_decide(struct model *m, struct deed *d)
     if (restrictions && acts_as_bet(m, c) && model_status(m, player) != PLAYER_ACTIVE) {
         return VERDICT_PLAYER_BLOCKED;
     }
+    if (c->type == COMMAND_OPENING_BALANCE && c->negative) {
+        return model_take_or_owe(m, d, d->credit);
+    }
     if (takes_back_deposit(c->type)) {
         return model_decide_chargeback(m, d);
     }
-    return c->type == COMMAND_ROLLBACK ? decide_rollback(m, d) : decide_plain(m, d);
+    return c->type == COMMAND_ROLLBACK ? model_decide_rollback(m, d) : decide_plain(m, d);
 }

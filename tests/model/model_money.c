@@ -30,8 +30,9 @@ static bool amount_differs(const struct command *c, const struct record *r)
     if (!states_amount(c) || !has_amount(r->type)) {
         return false;
     }
-    if ((c->type == COMMAND_ADJUST || c->type == COMMAND_CORRECTION) && r->type == c->type &&
-        c->negative != (r->debit.kind == ACCOUNT_PLAYER)) {
+    if ((c->type == COMMAND_ADJUST || c->type == COMMAND_CORRECTION ||
+         c->type == COMMAND_OPENING_BALANCE) &&
+        r->type == c->type && c->negative != (r->debit.kind == ACCOUNT_PLAYER)) {
         return true;
     }
     return decimal_to_minor(c->amount, r->scale, &minor) != 0 || minor != r->requested_minor;
@@ -55,6 +56,13 @@ static unsigned differences(const struct model *m, const struct command *c, cons
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind == r->win_kind ? 0 : CONFLICT_KIND;
     bits |= slice_equal(c->category, r->category) ? 0 : CONFLICT_CATEGORY;
+    if (r->imported &&
+        m->call.type != COMMAND_IMPORT) { /* the other wallet may not have kept these */
+        bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME | CONFLICT_SESSION | CONFLICT_BET |
+                            CONFLICT_KIND |
+                            (r->type == COMMAND_BET && r->win_kind == WIN_FREESPIN ? CONFLICT_AMOUNT
+                                                                                   : 0));
+    }
     if (c->provider.len > 0 && !slice_equal(c->provider, record_provider(r))) {
         bits |= CONFLICT_ROUND;
     }
@@ -350,6 +358,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
             verdict == VERDICT_APPLIED && (d->settle_seq != 0 ? d->is_held : d->review_minor > 0),
         .reinstates = d->reinstates,
         .adopted = m->call.adopts,
+        .imported = d->imported,
         .actor = d->actor,
         .key = c->key,
         .reason = d->reason.len > 0 && verdict == VERDICT_APPLIED ? d->reason : c->reason,
@@ -359,7 +368,14 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     };
 
     d->n_moves = verdict == VERDICT_APPLIED ? d->n_moves : 0;
-    if (verdict == VERDICT_APPLIED) {
+    if (d->imported) {
+        struct m_account *account = model_account(m, player_account(c->player), d->currency);
+
+        model_touch(m, account, sizeof *account);
+        account->used = true;
+        r.amount_minor = c->type == COMMAND_ROLLBACK && d->subject_seq == 0 ? 0 : d->asked;
+        follow_round(m, d);
+    } else if (verdict == VERDICT_APPLIED) {
         follow_round(m, d);
         model_book_bonus(m, d, &r);
         move_money(m, d, &r);

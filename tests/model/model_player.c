@@ -97,6 +97,11 @@ static uint64_t counted_with(struct model *m, const struct record *r)
     return r->held && !is_old(m, r->seq) ? model_end(m, r, "release")->transaction.seq : r->seq;
 }
 
+static bool was_counted(const struct model *m, const struct record *r, enum limit_period period)
+{
+    return !r->imported || (m->notes[r->seq - 1].imported_in & 1U << period) != 0;
+}
+
 /* Whether the newest record, a rollback, falls into the period in which its original counts. Below
  * level 3 nothing says when a period began, so in such a period the original's date decides. */
 static bool shares_period(struct model *m, const struct record *original, enum limit_period period)
@@ -115,7 +120,7 @@ static bool shares_period(struct model *m, const struct record *original, enum l
     if (is_old(m, original->seq) && account->old_periods[period] == now) {
         return by_date == now || by_date == model_period(zone_rules_day(zone, m->clock_ms), period);
     }
-    return seq != 0 && m->notes[seq - 1].periods[period] == now;
+    return seq != 0 && m->notes[seq - 1].periods[period] == now && was_counted(m, original, period);
 }
 
 void model_note_usage(struct model *m)
@@ -140,9 +145,6 @@ void model_note_usage(struct model *m)
         }
     }
 }
-
-/* Stands for the payouts that lower net deposits. */
-#define PAID_OUT LIMIT_KINDS
 
 static int64_t pays_out(struct model *m, const struct record *r, enum limit_period period)
 {
@@ -170,6 +172,7 @@ static int64_t pays_out(struct model *m, const struct record *r, enum limit_peri
     uint64_t seq = model_transaction(m, r->principal, r->player, r->original)->seq;
 
     return m->records[seq - 1].type == COMMAND_REFUND && !is_old(m, seq) &&
+                   was_counted(m, &m->records[seq - 1], period) &&
                    m->notes[seq - 1].periods[period] == m->notes[r->seq - 1].periods[period]
                ? -r->requested_minor
                : 0;
@@ -186,6 +189,9 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
                    subject->type == COMMAND_SETTLE ||
                    (subject->type == COMMAND_ADJUST && !is_old(m, subject->seq));
 
+    if (r->imported) {
+        return 0;
+    }
     if (kind == PAID_OUT) {
         return pays_out(m, r, period);
     }
@@ -216,19 +222,16 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
 
 /* Newest first the player's link shows them, oldest first they are counted: a sum that an int64
  * does not hold stops at its end, and goes on from there. */
-int64_t model_used(struct model *m, struct slice player, struct slice currency,
-                   enum limit_kind kind, enum limit_period period)
+int64_t model_counted(struct model *m, struct slice player, struct slice currency,
+                      enum limit_kind kind, enum limit_period period)
 {
     uint32_t begin = model_period(model_today(m, player, currency), period);
     uint64_t seq = model_player(m, player)->last_seq;
     struct bytes *seqs = &m->scratch;
-    int64_t used = 0;
+    const struct m_brought *brought =
+        &model_account(m, player_account(player), currency)->brought[period];
+    int64_t used = brought->period == begin ? brought->minor[kind] : 0;
 
-    if (kind == LIMIT_NET_DEPOSIT) {
-        used = model_used(m, player, currency, LIMIT_DEPOSIT, period) -
-               model_used(m, player, currency, PAID_OUT, period);
-        return used > 0 ? used : 0;
-    }
     bytes_clear(seqs);
     while (seq != 0) {
         const struct record *r = &m->records[seq - 1];
@@ -251,6 +254,17 @@ int64_t model_used(struct model *m, struct slice player, struct slice currency,
             used = change > 0 ? INT64_MAX : INT64_MIN;
         }
     }
+    return used;
+}
+
+int64_t model_used(struct model *m, struct slice player, struct slice currency,
+                   enum limit_kind kind, enum limit_period period)
+{
+    const int64_t used = kind != LIMIT_NET_DEPOSIT
+                             ? model_counted(m, player, currency, kind, period)
+                             : model_used(m, player, currency, LIMIT_DEPOSIT, period) -
+                                   model_used(m, player, currency, PAID_OUT, period);
+
     return used > 0 ? used : 0;
 }
 

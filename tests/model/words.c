@@ -1,6 +1,7 @@
 /* Commands, outcomes and records in words. */
 #include <inttypes.h>
 
+#include "statemachine/types/import.h"
 #include "tests/model/compare.h"
 #include "tests/model/dialect/steps.h"
 
@@ -234,6 +235,12 @@ void say_command(FILE *out, const struct command *c)
     } else if (c->type == COMMAND_BONUS_GRANT) {
         say_money(out, c);
         say_terms(out, c->payload);
+        fprintf(out, " wagering_left");
+        say_amount(out, c->wagering_left);
+    } else if (c->type == COMMAND_IMPORT) {
+        say_money(out, c);
+        fprintf(out, " as %s at %" PRIu64, command_type_name(import_row_of(c).type), c->until_ms);
+        say(out, " reference ", import_row_of(c).reference);
     } else if (c->type <= COMMAND_GRANT) {
         say_dialect(out, c);
     } else if (c->type == COMMAND_UPGRADE) {
@@ -296,7 +303,10 @@ void say_record(FILE *out, const struct record *r)
     say(out, " key ", r->key);
     say(out, " reason ", r->reason);
     say(out, " category ", r->category);
-    fprintf(out, " debt %" PRId64 "%s%s", r->debt_minor, r->held ? " held" : "",
+    fprintf(out, " debt %" PRId64 "%s%s", r->debt_minor,
+            r->held       ? " held"
+            : r->imported ? " imported"
+                          : "",
             r->metadata.len > 0 ? " metadata" : "");
     if (r->bonus.id.len > 0) {
         const struct bonus_entry *e = &r->bonus;

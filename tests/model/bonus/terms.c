@@ -183,7 +183,8 @@ void model_forfeit_all(struct model *m, const struct command *c)
         const struct record r = m->records[i];
 
         if (!slice_equal(r.player, c->player) || r.verdict != VERDICT_APPLIED ||
-            (r.amount_minor == 0 && r.type != COMMAND_BET && r.type != COMMAND_BONUS_GRANT)) {
+            (r.amount_minor == 0 && !r.imported && r.type != COMMAND_BET &&
+             r.type != COMMAND_BONUS_GRANT)) {
             continue;
         }
         expire_own(m, c->player, r.currency);
@@ -245,6 +246,20 @@ static bool rescale(struct decimal *amount, uint8_t scale)
     return fits;
 }
 
+/* In minor units; 0 if the grant has none, and -1 if it does not fit the currency. */
+static int64_t wagering_left(const struct command *c, uint8_t scale)
+{
+    int64_t minor;
+
+    return decimal_to_minor(c->wagering_left, scale, &minor) == 0 ? minor : -1;
+}
+
+static int64_t required_by(const struct command *c, const struct record *grant)
+{
+    return c->wagering_left.digits > 0 ? wagering_left(c, grant->scale)
+                                       : grant->requested_minor * grant->terms.wagering;
+}
+
 static enum verdict check_names(struct model *m, struct deed *d, struct bonus_terms *terms)
 {
     const struct command *c = d->c;
@@ -264,7 +279,8 @@ static enum verdict check_names(struct model *m, struct deed *d, struct bonus_te
         return VERDICT_UNKNOWN_PLAYER;
     }
     if (!rescale(&terms->max_bet, d->scale) || !rescale(&terms->max_conversion, d->scale) ||
-        (d->asked == 0 && terms->spins_provider.len == 0)) {
+        (d->asked == 0 && terms->spins_provider.len == 0) || wagering_left(c, d->scale) < 0 ||
+        (c->wagering_left.digits > 0 && terms->wagering == 0)) {
         return VERDICT_BAD_AMOUNT;
     }
     if (terms->weights.len > 0 && weights_of(m, terms->weights)->encoded.len == 0) {
@@ -314,7 +330,10 @@ static void grant_again(struct model *m, const struct deed *d, struct outcome *o
     const struct record *first = &m->records[d->own->seq - 1];
 
     model_again(m, d->own, d->c, o);
-    if (first->type == COMMAND_BONUS_GRANT && !bonus_terms_equal(&first->terms, &d->terms)) {
+    if (first->type == COMMAND_BONUS_GRANT &&
+        (!bonus_terms_equal(&first->terms, &d->terms) ||
+         (first->verdict == VERDICT_APPLIED &&
+          first->bonus.required_minor != required_by(d->c, first)))) {
         *o = (struct outcome){.verdict = VERDICT_IDEMPOTENCY_CONFLICT,
                               .at_ms = o->at_ms,
                               .conflicts = o->conflicts | CONFLICT_TERMS};
@@ -353,7 +372,9 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
                               .queued = d.terms.wagering > 0};
         d.bonus =
             (struct m_shift){b->seq, d.terms.wagering == 0 ? BONUS_CONVERTED : 0, .part = d.asked,
-                             .granted = d.asked, .required = d.asked * d.terms.wagering};
+                             .granted = d.asked,
+                             .required = c->wagering_left.digits > 0 ? wagering_left(c, d.scale)
+                                                                     : d.asked * d.terms.wagering};
     }
     if (o->verdict != VERDICT_APPLIED && verdict_is_recorded(o->verdict) &&
         m->phase != CLUSTER_OPEN) {

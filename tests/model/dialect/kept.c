@@ -85,6 +85,22 @@ static enum verdict check_undo(struct model *m, const struct command *c, int64_t
                                                 : VERDICT_NEEDS_REVIEW;
 }
 
+/* Whether a new refund exceeds an imported deposit, of which more is taken than the cap knows. */
+static bool may_repeat_import(struct model *m, const struct command *c, int64_t capped_minor,
+                              int64_t minor)
+{
+    const struct command asker = {.principal = c->principal, .gateway = c->principal};
+    const struct m_transaction *t = model_payment(m, &asker, c->original, false);
+    const struct m_transaction *own = model_payment(m, &asker, c->id, false);
+
+    if (t == NULL || !model_evidence(m, t)->imported || (own != NULL && own->seq != 0)) {
+        return false;
+    }
+    const int64_t taken = model_taken_from(m, t->seq);
+
+    return taken > capped_minor && minor > model_evidence(m, t)->requested_minor - taken;
+}
+
 enum verdict model_capped_event(struct model *m, const struct command *c, struct outcome *o)
 {
     struct table_key key = table_key2(c->principal, c->original);
@@ -138,6 +154,9 @@ enum verdict model_capped_event(struct model *m, const struct command *c, struct
     }
     int64_t share = fails ? 0 : smaller(minor, left);
 
+    if (!fails && may_repeat_import(m, c, paid - left, share)) {
+        return VERDICT_NEEDS_REVIEW;
+    }
     if (verdict_is_success(send(m, c, c->id, event, fails ? minor : share, o))) {
         all->capped[all->n_capped++] = (struct capped_refund){
             c->id, minor, share, fails, (payment_flags(c) & PAYMENT_UNCAPTURED) != 0};

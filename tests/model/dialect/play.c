@@ -36,7 +36,8 @@ static struct slice default_currency(struct model *m, const struct command *c)
         const struct record *r = &m->records[i];
 
         if (slice_equal(r->player, c->player) && r->verdict == VERDICT_APPLIED &&
-            (r->amount_minor > 0 || r->type == COMMAND_BET || r->type == COMMAND_BONUS_GRANT)) {
+            (r->amount_minor > 0 || r->imported || r->type == COMMAND_BET ||
+             r->type == COMMAND_BONUS_GRANT)) {
             return r->currency;
         }
     }

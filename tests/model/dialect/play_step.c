@@ -146,7 +146,8 @@ static enum verdict bet(struct model *m, const struct command *c, const struct p
         return VERDICT_APPLIED;
     }
     if (model_record(m, c, step->id) != NULL) {
-        if (submit(m, s) == VERDICT_APPLIED && step->reference.len > 0 && holder.len == 0) {
+        if (submit(m, s) == VERDICT_APPLIED && step->reference.len > 0 && holder.len == 0 &&
+            !s->outcome.record.imported) {
             s->outcome.conflicts = CONFLICT_BET;
             return VERDICT_IDEMPOTENCY_CONFLICT;
         }

@@ -44,6 +44,7 @@ static void carry_usage(struct model *m, const struct command *c, struct slice c
         uint32_t from = model_period(old_day, period), to = model_period(new_day, period);
 
         account->old_periods[period] = !m->level_3 || account->old_periods[period] == from ? to : 0;
+        account->brought[period].period = account->brought[period].period == from ? to : 0;
         for (uint64_t seq = p->last_seq; seq != 0; seq = m->records[seq - 1].previous) {
             uint32_t *counted_in = &m->notes[seq - 1].periods[period];
 

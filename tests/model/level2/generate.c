@@ -299,6 +299,7 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
     g->level_3 = step + EARLY_STEPS >= g->level_3_step;
     g->level_4 = step + EARLY_STEPS >= g->level_4_step;
     g->level_5 = step + EARLY_STEPS >= g->level_5_step;
+    g->level_6 = step + EARLY_STEPS >= g->level_6_step;
     if (step == g->level_3_step || step == g->level_4_step || step == g->level_5_step ||
         step == g->level_6_step) {
         g->n_old = g->n_made;

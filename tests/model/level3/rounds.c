@@ -164,7 +164,8 @@ void model_join_leg(struct model *m, struct m_round *round, const struct command
     if (leg.first_bet != 0 && (leg.settled || round->closed)) {
         round->leg_since = m->seq + 1;
     }
-    if (m->call.type == COMMAND_PLAY) { /* a native bet finds it closed only when it is resent */
+    /* A native bet finds it closed only when it is resent. */
+    if (m->call.type == COMMAND_PLAY || m->call.type == COMMAND_IMPORT) {
         reopen(m, round);
     }
 }

@@ -13,4 +13,8 @@ const struct record *model_settle_beside(struct model *m, const struct record *c
 
 void model_return(struct model *m, const struct command *c, struct outcome *o);
 
+/* import.c */
+void model_import(struct model *m, const struct command *c, struct outcome *o);
+void model_import_usage(struct model *m, const struct command *c, struct outcome *o);
+
 #endif

@@ -60,7 +60,8 @@ static bool is_staff_work(const struct command *c)
     return c->resent || c->provider.len > 0 || c->type == COMMAND_WITHDRAW_CONFIRM ||
            c->type == COMMAND_WITHDRAW_CANCEL || c->type == COMMAND_WITHDRAW_RETURN ||
            c->type == COMMAND_CORRECTION || c->type == COMMAND_OPENING_BALANCE ||
-           c->type == COMMAND_BONUS_GRANT || c->type == COMMAND_BONUS_END;
+           c->type == COMMAND_IMPORT || c->type == COMMAND_BONUS_GRANT ||
+           c->type == COMMAND_BONUS_END;
 }
 
 bool model_must_wait(struct model *m, const struct command *c)
@@ -77,8 +78,8 @@ bool model_must_wait(struct model *m, const struct command *c)
     }
     enum role role = model_principal(m, c->principal)->role;
 
-    return !is_resending(m) && c->type != COMMAND_PAYMENT && !c->staff && role != ROLE_NONE &&
-           role != ROLE_PLATFORM;
+    return !is_resending(m) && c->type != COMMAND_PAYMENT && c->type != COMMAND_IMPORT &&
+           !c->staff && role != ROLE_NONE && role != ROLE_PLATFORM;
 }
 
 static bool *once_free(struct model *m, struct slice player)
@@ -192,10 +193,11 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
 {
     enum verdict verdict = o->verdict;
 
-    if (m->phase == CLUSTER_OPEN || !is_money(c) || c->type == COMMAND_SETTLE_FINAL ||
-        verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
-        verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
-        verdict == VERDICT_SETTLE_STANDS || c->type == COMMAND_SETTLE_FINAL ||
+    if (m->phase == CLUSTER_OPEN || !is_money(c) || c->type == COMMAND_IMPORT ||
+        c->type == COMMAND_SETTLE_FINAL || verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
+        verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
+        verdict == VERDICT_STALE || verdict == VERDICT_SETTLE_STANDS ||
+        c->type == COMMAND_SETTLE_FINAL ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }

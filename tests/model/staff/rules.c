@@ -368,6 +368,10 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
         rule(m, c, out);
         return;
     }
+    if (c->type == COMMAND_IMPORT) { /* a void would turn the row into money */
+        out->outcome.verdict = VERDICT_ALLOWANCE_EXCEEDED;
+        return;
+    }
     struct m_effect e = try_command(rule, m, c);
 
     if (e.verdict == VERDICT_UNCLAIMED) { /* it gets its claim only when it is booked */
