@@ -161,6 +161,7 @@ static void begin_story(struct world *w, unsigned number)
         s->is_recent = upgrade_level(w) >= FEATURE_LEVEL_5;
         s->may_report = upgrade_level(w) >= FEATURE_LEVEL_6;
         t.kind = s->linked && random_chance(&w->random, 500) ? &story_payout : &story_bonus;
+        t.kind = s->may_report && random_chance(&w->random, 300) ? &story_import : t.kind;
         s->player = SIM_PLAYERS + w->stories->n_bonuses;
         w->stories->bonuses[w->stories->n_bonuses++] = number;
     }
@@ -303,6 +304,7 @@ static void add_records(struct world *w, struct node *n, const struct request *r
             w->counts[COUNT_OFFSET] += slice_is(record.category, MERGE_OFFSET_PREFIX "bet");
             w->counts[COUNT_BONUS_BET] += record.type == COMMAND_BET && record.bonus.id.len > 0;
             w->counts[COUNT_CONVERSION] += record.bonus.converted_minor > 0;
+            w->counts[COUNT_IMPORT] += record.imported;
             w->counts[COUNT_FORFEIT] += record.type == COMMAND_BONUS_END;
             w->counts[COUNT_REBOOKING] += slice_is(record.id, t->story.held_settle_id);
             w->counts[COUNT_REVIEWED_WIN] += record.type == COMMAND_WIN && record.held &&

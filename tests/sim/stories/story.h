@@ -15,6 +15,7 @@ struct slot {
     enum verdict verdict;
     bool barred; /* its reversal came first */
     bool reversed;
+    bool imported;
     bool overtaken; /* a bet: a win that names it stood when it arrived */
     bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
@@ -83,7 +84,7 @@ struct story_kind {
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
-    story_kept, story_mistake, story_bonus, story_payout, story_free_rounds;
+    story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
