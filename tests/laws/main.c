@@ -8,8 +8,9 @@
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
 
 static const struct law *const laws[] = {
-    &law_undo,      &law_netting,  &law_delivery, &law_owed,        &law_protection,
-    &law_allowance, &law_wagering, &law_win_once, &law_payout_once, NULL};
+    &law_undo,        &law_netting,   &law_delivery, &law_owed,
+    &law_protection,  &law_allowance, &law_wagering, &law_win_once,
+    &law_payout_once, &law_moving_in, NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)
@@ -129,8 +130,8 @@ static bool can_fail(const struct law *law, struct plan plan, uint64_t trials)
     plan.is_too_old = true;
     plan.level = since >= FEATURE_LEVEL_6 ? since - 1 : FEATURE_LEVEL_2;
     snprintf(what, sizeof what, "the mistakes of level %u", plan.level);
-    /* Level 2 has no bonuses. */
-    return law == &law_wagering || detects(law, plan, trials, what);
+    /* Level 2 has no bonuses, and level 5 no imports. */
+    return law == &law_wagering || law == &law_moving_in || detects(law, plan, trials, what);
 #endif
 }
 
