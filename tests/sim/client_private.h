@@ -66,6 +66,7 @@ struct client {
     struct node *node;
     uint64_t life;
     uint64_t acknowledged; /* when it was handed in */
+    uint64_t applied;      /* by any node, when a query was handed in */
     bool must_succeed;
 
     bool setup;

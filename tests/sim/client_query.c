@@ -11,6 +11,7 @@ void queries_ask(struct world *w, struct client *c)
     struct query *q = &c->query;
 
     c->ticket = ticket_new(stale ? TICKET_STALE_QUERY : TICKET_QUERY);
+    c->applied = w->check->n_ledger;
     *q = (struct query){.type = QUERY_HEAD};
     switch (random_below(r, 6)) {
     case 0:
@@ -172,7 +173,7 @@ static void records_answered(struct world *w, struct client *c, struct answer *a
 void queries_answered(struct world *w, struct client *c)
 {
     bool linearizable = c->ticket->kind == TICKET_QUERY;
-    uint64_t low = linearizable ? c->acknowledged : 0;
+    uint64_t low = linearizable ? c->applied : 0;
     struct answer a;
     struct fault fault;
 
