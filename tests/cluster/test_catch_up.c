@@ -1,4 +1,4 @@
-/* The log is cut behind checkpoints, whatever is in it. A node that was away for longer than the
+/* The log is cut behind checkpoints. A node that was away for longer than the
  * others keep their log gets the state as a copy, while the cluster goes on, and is then as good as
  * the others: it can lead.
  *
@@ -19,25 +19,6 @@ static void wait_cut(struct cluster *c, long stopped_at)
 {
     look_wait(c, 0, "first_index", stopped_at + 1);
     look_wait(c, 1, "first_index", stopped_at + 1);
-}
-
-/* A read takes a place in the log and changes nothing: reads alone must get it cut, too. */
-static void read_until_cut(struct cluster *c, struct http *http)
-{
-    uint64_t limit = test_now_us() + (uint64_t)LIMIT_S * 1000000;
-    long last = look_number(c, 0, "last_index");
-    char url[URL_MAX];
-
-    look_wait(c, 0, "checkpoint_index", last); /* what was changed before */
-    cluster_url(c, 0, url, "/v1/players/p0/balances");
-    while (look_number(c, 0, "first_index") <= last) {
-        if (http_call(http, "GET", url, c->provider_key, NULL, NULL) != 200) {
-            cluster_die(c, "a read: %s", http->len > 0 ? http->body : "no answer");
-        }
-        if (test_now_us() > limit) {
-            cluster_die(c, "the log was not cut behind %ld while there were only reads", last);
-        }
-    }
 }
 
 /* Makes the once absent node the leader, by killing the others' way out: only it may be asked. */
@@ -97,7 +78,6 @@ int main(int argc, char **argv)
     cluster_start_all(&cluster);
     cluster_wait_ready(&cluster);
     cluster_seed(&cluster, 1, "1000000");
-    read_until_cut(&cluster, &http);
 
     stopped_at = look_number(&cluster, AWAY, "last_index");
     cluster_signal(&cluster, AWAY, SIGKILL);

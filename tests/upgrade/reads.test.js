@@ -6,7 +6,7 @@ import { startCluster } from '../e2e/support/cluster.js';
 import { waitFor } from '../e2e/support/util.js';
 import { lead, NEW, restartAs, statusOf, V5 } from './support.js';
 
-const cluster = await startCluster({ binary: V5 });
+const cluster = await startCluster({ binary: V5, config: { checkpoint_interval: '200ms', raft_trailing: 10 } });
 after(() => cluster.stop());
 await cluster.addPlayer('alice', '100');
 const [one, two, three] = cluster.nodes;
@@ -31,6 +31,14 @@ test('a leader of either release keeps the barrier', async () => {
   assert.ok((await entriesOfReads(three)) >= 3);
   assert.ok((await entriesOfReads(one)) >= 3);
   assert.doesNotMatch(three.log(), /malformed/);
+});
+
+test('barriers alone get the log compacted', async () => {
+  const { last_index } = await statusOf(one);
+  await waitFor('the compaction', async () => {
+    await cluster.ok('provider', 'GET', '/v1/players/alice/balances');
+    return (await statusOf(one)).first_index > last_index + 1;
+  });
 });
 
 test('reads stop writing when the last voter is upgraded, before any activation', async () => {
