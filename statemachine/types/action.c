@@ -277,6 +277,15 @@ static void describe_restore(const struct command *c, struct bytes *out)
     put_word(out, "drill", r.drill ? "true" : "false");
 }
 
+static void describe_opening(const struct command *c, struct bytes *out)
+{
+    put_word(out, "phase", cluster_phase_name(phase_after((uint8_t)c->payload.base[0])));
+    put_word(out, "forced", c->payload.base[0] == OPENING_FORCED ? "true" : "false");
+    if (c->payload.base[0] == OPENING_WAIVE) {
+        put_word(out, "waived", "true");
+    }
+}
+
 static void describe_resolution(const struct command *c, struct bytes *out)
 {
     put_word(out, "differences", "");
@@ -352,11 +361,7 @@ void action_describe(const struct command *c, struct bytes *out)
         describe_resolution(c, out);
         break;
     case COMMAND_OPEN:
-        put_word(out, "phase", cluster_phase_name(phase_after((uint8_t)c->payload.base[0])));
-        put_word(out, "forced", c->payload.base[0] == OPENING_FORCED ? "true" : "false");
-        if (c->payload.base[0] == OPENING_WAIVE) {
-            put_word(out, "waived", "true");
-        }
+        describe_opening(c, out);
         break;
     default: /* a password has nothing to say */
         bytes_append(out, c->note.base, c->note.len);
