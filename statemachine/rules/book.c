@@ -183,6 +183,7 @@ void money_book_imported(struct money *m, enum verdict verdict, struct decision 
     state_append(m->state, r);
     m->holds_changed = true; /* the balance is open for whatever follows */
     money_count_round(m);
+    hook_record_booked(m);
     book_rows(m, d);
 }
 
