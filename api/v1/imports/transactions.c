@@ -6,7 +6,7 @@
 #include "api/v1/handlers.h"
 #include "statemachine/types/import.h"
 
-enum { ROWS_MAX = 8192, COUNTERPARTS_MAX = 256 };
+enum { ROWS_MAX = 8192, COUNTERPARTS_MAX = 256, ROW_IDS = 7 };
 
 struct import {
     struct exchange *x;
@@ -107,9 +107,9 @@ static int read_row(struct import *im, const struct value *row, const struct val
 {
     struct dialect_row derived = {0};
     struct command c;
-    struct slice *const ids[] = {&c.id,  &c.round,    &c.game,   &c.spins,
-                                 &c.bet, &c.original, &c.payload};
-    char storage[sizeof ids / sizeof *ids][ID_MAX + 1];
+    struct slice *const ids[ROW_IDS] = {&c.id,  &c.round,    &c.game,   &c.spins,
+                                        &c.bet, &c.original, &c.payload};
+    char storage[ROW_IDS][ID_MAX + 1];
 
     if (read_fields(row, &c, &derived.type, problem) != 0) {
         return -1;
@@ -125,7 +125,7 @@ static int read_row(struct import *im, const struct value *row, const struct val
             return problem_set(problem, PROBLEM_MALFORMED, "missing field: reference");
         }
     }
-    for (size_t i = 0; dialect != NULL && i < sizeof ids / sizeof *ids; i++) {
+    for (size_t i = 0; dialect != NULL && i < ROW_IDS; i++) {
         *ids[i] = foreign_id(*ids[i], storage[i]);
     }
     bytes_clear(&im->payload);

@@ -141,17 +141,19 @@ static int find_columns(struct player_file *f, struct fault *fault)
             return -1;
         }
         int column = f->columns[field];
-        if (column != CSV_NO_COLUMN && t->ignored[column] && field >= IMPORT_TIME_ZONE &&
-            f->mapped[field] == NULL) {
-            column = f->columns[field] = CSV_NO_COLUMN; /* --ignore never applied to the others */
+        /* Older releases read the first fields of a player even under --ignore. */
+        bool may_skip =
+            f->mapped[field] == NULL && (field >= IMPORT_TIME_ZONE || f->form != &player_form);
+        bool required = field == IMPORT_PLAYER || field == IMPORT_TYPE || field == IMPORT_ID;
+
+        if (column != CSV_NO_COLUMN && t->ignored[column] && may_skip) {
+            column = f->columns[field] = CSV_NO_COLUMN;
         }
         if (column != CSV_NO_COLUMN) {
             t->amounts.columns[column] =
                 field == IMPORT_BALANCE || (field >= IMPORT_DEBT && field < IMPORT_TYPE);
             t->dates.columns[column] = field == IMPORT_UNTIL || field == IMPORT_EXCLUDED_UNTIL;
-        } else if (field == IMPORT_PLAYER ||
-                   (names != NULL && (field == IMPORT_TYPE || field == IMPORT_ID)) ||
-                   f->mapped[field] != NULL) {
+        } else if (names != NULL && (required || f->mapped[field] != NULL)) {
             if (csv_table_check_header(t, fault) != 0) {
                 return -1;
             }

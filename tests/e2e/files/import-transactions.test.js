@@ -119,8 +119,8 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     assert.equal(code, 2);
   }
   assert.equal((await cluster.ledger()).length, entries);
-  await imported('transactions', [`${HEADER},external,decimals`, 'bet,1,ann,EUR,250,demo,,,a81f,2'],
-    '--map', 'id=external', '--map', 'unit=decimals');
+  await imported('transactions', [`${HEADER},external,decimals,at`, 'bet,1,ann,EUR,250,demo,,,a81f,2,today'],
+    '--map', 'id=external', '--map', 'unit=decimals', '--ignore', 'at');
   const entry = (await cluster.ledger()).at(-1);
   assert.deepEqual([entry.id, Number(entry.amount)], ['a81f', 2.5]);
 });
