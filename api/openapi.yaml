@@ -3424,11 +3424,10 @@ components:
       properties:
         type: {type: string, enum: [bet, win, rollback]}
         id: {$ref: "#/components/schemas/ForeignId"}
-        amount: {type: string, maxLength: 64, example: "12.50", description: "A decimal, which may be zero. A win is rounded down to the currency's scale, and a bet must be exact. Optional in a rollback, where it must equal the original's."}
+        amount: {type: string, maxLength: 64, example: "12.50", description: "Required in a bet or win: a decimal, which may be zero. A win is rounded down to the currency's scale, and a bet must be exact."}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Of a win. A bet may be a `freespin`."}
         bet: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Of a win: its bet, which must have arrived."}
         original: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Required in a rollback: a bet, a win, or the provider's own rollback of a bet."}
-        reference: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "A bet's second name. A win or rollback with it applies to that bet, and a second bet with it moves nothing."}
     PlayResult:
       type: object
       description: Under `require_session`, the balances are absent for a player who never had a session with this provider.

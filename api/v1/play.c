@@ -12,11 +12,12 @@
 #define NEEDS(name) name, FIELD_SKIP, 0, true
 #define MAY(name)   name, FIELD_SKIP, 0, false
 #define KIND        "kind", FIELD_WIN_KIND, offsetof(struct play_step, kind), false
-#define STEP(...)   {NEEDS("type")}, {NEEDS("id")}, {MAY("reference")}, __VA_ARGS__
+#define STEP(...)   {NEEDS("type")}, {NEEDS("id")}, __VA_ARGS__
 
+/* A step has no `reference`, which would turn the rollback of a win into one of its bet. */
 static const struct field bet_fields[] = {STEP({NEEDS("amount")}, {KIND})};
 static const struct field win_fields[] = {STEP({NEEDS("amount")}, {KIND}, {MAY("bet")})};
-static const struct field rollback_fields[] = {STEP({NEEDS("original")}, {MAY("amount")})};
+static const struct field rollback_fields[] = {STEP({NEEDS("original")})};
 
 static const struct step_form {
     enum command_type type;
@@ -53,13 +54,12 @@ static void read_step(struct call *call, const struct value *object)
     if (step.type == COMMAND_BET && step.kind != WIN_PLAIN && step.kind != WIN_FREESPIN) {
         call_expect(call, "kind", "freespin, the only kind of a bet");
     }
-    if (step.type != COMMAND_ROLLBACK || value_get(object, "amount") != NULL) {
+    if (step.type != COMMAND_ROLLBACK) {
         step.amount = call_amount_text(call, object, "amount");
     }
     step.id = call_text(call, object, "id", REQUIRED);
     step.target = step.type == COMMAND_ROLLBACK ? call_text(call, object, "original", REQUIRED)
                                                 : read_text(call, object, "bet");
-    step.reference = read_text(call, object, "reference");
     call_step(call, step);
 }
 
@@ -234,8 +234,7 @@ bool play_asks_retry(const struct exchange *x)
     }
     for (const struct value *step = value_first(value_get(x->tree.root, "steps")); step != NULL;
          step = step->next) {
-        names_original |= value_get(step, "bet") != NULL || value_get(step, "original") != NULL ||
-                          value_get(step, "reference") != NULL;
+        names_original |= value_get(step, "bet") != NULL || value_get(step, "original") != NULL;
     }
     return refusal_count_owed(x->tree.root) > 0 &&
            (problem->verdict == VERDICT_INVALID_BET || refusal_has_remedy(problem, names_original));

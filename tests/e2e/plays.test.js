@@ -153,6 +153,11 @@ test('a wrong body is explained, and books nothing', async () => {
     [[bet('b', '1', { kind: 'promo' })], {}, /^kind/, 0],
     [[win('w', '1', { bet: '' })], {}, /^bet/, 0],
     [[{ type: 'rollback', id: 'r' }], {}, /missing field: original/, 0],
+    [[{ type: 'rollback', id: 'r', original: null }], {}, /original/, 0],
+    [[rollback('r', '')], {}, /^original/, 0],
+    // The rules would reverse the reference's bet instead of w, and compare the amount with a rounded one.
+    [[{ ...rollback('r', 'w'), reference: 'x' }], {}, /unknown field: reference/, 0],
+    [[{ ...rollback('r', 'w'), amount: '1.999999' }], {}, /unknown field: amount/, 0],
     [[bet('b', '0.000001')], {}, /amount/],
   ]) {
     const problem = await play(steps, more);
@@ -163,13 +168,13 @@ test('a wrong body is explained, and books nothing', async () => {
   assert.equal((await play(many(64))).available, '36.00000');
 });
 
-test('a play without steps closes its round, and a reference finds its bet', async () => {
+test('a play without steps closes its round, and a late win is rounded down', async () => {
   const { wallet, play, staff } = await setUp();
-  await play([bet('b', '10', { reference: 'x' })], { round: 'r' });
+  await play([bet('b', '10')], { round: 'r' });
   assert.deepEqual(await staff.openRounds(wallet), ['r']);
   assert.deepEqual((await play([], { round: 'r', close_round: true })).steps, []);
   assert.deepEqual(await staff.openRounds(wallet), []);
-  await play([win('w', '1.999999', { reference: 'x' })]);
+  await play([win('w', '1.999999', { bet: 'b' })]);
   const { bet: named, amount } = await staff.transaction('w');
   assert.deepEqual([named, amount], ['b', '1.99999']);
 });
