@@ -1,8 +1,11 @@
 // The example sidecar before two shards. tests/e2e/dialects also runs it beside the dialects.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { after, test } from 'node:test';
 
+import { backUp, CONFIG, restore } from '../reopening/support.js';
 import { Sportsbook } from '../support/providers/sportsbook.js';
 import { staffOf } from '../support/providers/staff.js';
 import { Deployment } from '../support/shards.js';
@@ -52,6 +55,61 @@ test('an unsigned or wrong message moves nothing', async () => {
     assert.equal((await book.attempt(...request)).status, status, JSON.stringify(request).slice(0, 300));
   }
   assert.equal(await staff.net(w), 100);
+});
+
+test('no result is abandoned over an obstacle that the operator can remove', async () => {
+  const client = await new Sportsbook(site.home).create({}, { shortfall: 'reject' });
+  const w = await walletOn('home', '100', client);
+  async function expectPostponed(route, fields, remedy) {
+    assert.equal((await client.attempt(route, { ...w, ...fields })).status, 503, route);
+    await remedy();
+    assert.equal((await client.call(route, w, fields)).error, undefined, route);
+  }
+  const setKey = (disabled) => site.home.ok('operator', 'PATCH', `/v1/keys/${client.key.split('.')[0]}`, { disabled });
+  const obstacles = [
+    [() => setKey(true), () => setKey(false)],
+    [() => client.update({ ip_allow: ['192.0.2.0/24'] }), () => client.update({ ip_allow: [] })],
+    [() => client.update({ disabled: true }), () => client.update({ disabled: false })],
+  ];
+  for (const [n, [obstruct, remedy]] of obstacles.entries()) {
+    for (const route of ['settle', 'void']) {
+      const ticket = { ticket: `${route}-${n}`, stake: '1', payout: '11', revision: 1 };
+      await client.call('place', w, ticket);
+      await obstruct();
+      await expectPostponed(route, ticket, remedy);
+    }
+  }
+  assert.equal((await client.call('place', w, { ticket: 'all', stake: '130' })).balance, '0.00000');
+  const lost = { ticket: 'settle-0', revision: 2, payout: '0' };
+  await expectPostponed('resettle', lost, () => site.home.addPlayer(w.player, '12'));
+  assert.equal(await staff.net(w), 1);
+});
+
+test('a result is retried while a node lacks the route', async (t) => {
+  const problem = JSON.stringify({ status: 404, code: 'not_found', title: 'No such route.' });
+  const old = createServer((_request, response) => response.writeHead(404, { connection: 'close' }).end(problem));
+  await once(old.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => old.close());
+  const client = await new Sportsbook(site.home).create({ endpoints: `http://127.0.0.1:${old.address().port}` });
+  assert.equal((await client.attempt('settle', { player: 'p', currency: 'EUR', ticket: 't', payout: '25' })).status, 503);
+});
+
+test('after a restore, a revision stays listed until it is booked', async (t) => {
+  const cluster = await startCluster({ nodes: 1, config: CONFIG });
+  t.after(() => cluster.stop());
+  const client = await new Sportsbook(cluster).create();
+  const w = { ...(await client.newWallet()), ticket: 'a' };
+  await client.call('place', w, { ticket: 'a', stake: '10' });
+  await client.call('settle', w, { ticket: 'a', payout: '10' });
+  await backUp(cluster);
+  await restore(cluster);
+  await cluster.ctlOk('cluster', 'open', '--resend');
+  const resettle = (revision) => ({ ...w, revision, payout: `${revision}0` });
+  assert.equal((await client.attempt('resettle', resettle(3))).status, 503);
+  await client.post('resettle', resettle(2));
+  assert.match((await cluster.ctl('cluster', 'open')).stderr, /unresolved_transactions/);
+  assert.deepEqual((await client.post('resettle', resettle(3))).body, { balance: '120.00000' });
+  await cluster.ctlOk('cluster', 'open');
 });
 
 /** Sends a ticket's results at once, some of them twice. Returns what the last one leaves. */

@@ -54,7 +54,8 @@ async function result(message, revision, payout) {
   const [bet, id] = [`bet:${ticket}`, `result:${revision}:${ticket}`];
   /** @type {Schemas['PlayStep'][]} */
   const steps = [];
-  for (let n = 1; n < revision; n++) {
+  // Newest first: after a restore, Florin lists a waiting play under the id of its first step.
+  for (let n = revision - 1; n >= 1; n--) {
     steps.push({ type: 'rollback', id: `undo:${n}:${ticket}`, original: `result:${n}:${ticket}` });
   }
   steps.push(payout ? { type: 'win', id, bet, amount: payout } : { type: 'rollback', id, original: bet });
@@ -112,7 +113,8 @@ function failure(error) {
   if (error instanceof BadRequest || error instanceof SyntaxError) {
     return [400, { error: 'malformed', detail: error.message }];
   }
-  if (error instanceof ProblemError && !error.problem.retry && error.problem.code !== 'http_error') {
+  // These two codes come from a proxy, or from a node that is too old to have the route.
+  if (error instanceof ProblemError && !error.problem.retry && !['http_error', 'not_found'].includes(error.code)) {
     return [422, { error: error.code, balance: error.problem.playable }];
   }
   console.error(error.message);

@@ -12,12 +12,12 @@ export class Sportsbook extends Client {
   dialect = { name: 'sportsbook' }; // only for the messages of shared tests
 
   /** The sidecar ends with the test's process. */
-  async create(_settings, policies = {}) {
+  async create({ endpoints } = {}, policies = {}) {
     const { cluster, id } = this;
     await cluster.ok('operator', 'POST', this.collection, { id, profile: 'strict', ...policies });
     this.key = await cluster.addKey(id, 'provider');
     const env = {
-      FLORIN_ENDPOINTS: cluster.nodes.map(({ url }) => url).join(),
+      FLORIN_ENDPOINTS: endpoints ?? cluster.nodes.map(({ url }) => url).join(),
       SPORTSBOOK_KEY: this.key,
       SPORTSBOOK_SECRET: this.secret,
     };
