@@ -12,6 +12,8 @@ int money_run(struct exchange *x, struct command *c);
 
 /* batch.c */
 int handle_batch(struct exchange *x);
+
+/* imports/ */
 int handle_import_players(struct exchange *x);
 int handle_import_transactions(struct exchange *x);
 /* Decodes the next outcome. Fails the whole request if the outcome's shard did not decide it. */
