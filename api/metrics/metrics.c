@@ -389,8 +389,8 @@ static void write_work(const struct cluster_status *s, struct bytes *out)
                 s->log_bytes_written);
     metrics_one(out, "florin_log_syncs_total", "counter", "Syncs of the log.", s->log_syncs);
     metrics_one(out, "florin_reads_total", "counter", "Linearizable reads.", s->reads);
-    metrics_one(out, "florin_barriers_total", "counter", "Barriers proposed for reads that could not use the read index.",
-                s->barriers);
+    metrics_one(out, "florin_barriers_total", "counter",
+                "Barriers proposed for reads that could not use the read index.", s->barriers);
     metrics_one(out, "florin_forwarded_total", "counter", "Requests forwarded to the leader.",
                 s->forwarded);
     metrics_one(out, "florin_repeated_total", "counter",

@@ -18,7 +18,7 @@ async function entriesOfReads(leader) {
   const bet = { id: `b${bets++}`, player: 'alice', currency: 'EUR', amount: '0.001' };
   const { balance } = await cluster.ok('provider', 'POST', '/v1/bets', bet);
   const before = (await statusOf(leader)).last_index;
-  for (const _ of cluster.running) {
+  for (let i = 0; i < cluster.running.length; i++) {
     const { balances } = await cluster.ok('provider', 'GET', '/v1/players/alice/balances');
     assert.equal(balances[0].balance, balance);
   }
