@@ -506,7 +506,8 @@ paths:
         `frozen` stops bets, deposits and withdrawals whatever the status. `closed` needs zero
         balances and no debt (409 `balance_not_zero`), and erases the password, the metadata and the texts of notes.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
-        The scope `compliance` alone changes only `withdrawals_locked`. Under compliance's lock, a person's
+        A self-exclusion also covers the player's `accounts`.
+        The scope `compliance` alone changes only `withdrawals_locked`, and unlinks. Under compliance's lock, a person's
         key needs that scope to close the account; others get 403 `compliance_lock`.
       x-florin-roles: [platform]
       x-florin-scopes: [players, compliance]
@@ -3610,6 +3611,7 @@ components:
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
+        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Another account of this person, whose shard the new one joins. 409 `person_restricted` while one of the person's accounts is self-excluded, blocked or frozen. Feature level 6."}
         metadata: {$ref: "#/components/schemas/Metadata"}
         shard: {$ref: "#/components/schemas/ShardId"}
     LimitChange:
@@ -3628,6 +3630,8 @@ components:
       properties:
         status: {type: string, enum: [active, blocked, self_excluded, closed]}
         until: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
+        lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. 409 `self_excluded` during a self-exclusion. Feature level 6."}
+        same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Null unlinks this account, and needs the scope `compliance` and a `reason`. Feature level 6."}
         reminder_s: {type: integer, minimum: 0, maximum: 86400}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
         rule_set: {type: string, nullable: true, description: "A rule set's id, or null for none. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
@@ -4084,6 +4088,7 @@ components:
         until: {type: string, format: date-time, description: "Without it, the status is permanent."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
+        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link is refused. Feature level 6."}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
     ImportedUsage:
       type: object
@@ -5083,6 +5088,7 @@ components:
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
+        same_person_as: {$ref: "#/components/schemas/LongId"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         shard: {$ref: "#/components/schemas/ShardId"}
     PlayerName:
@@ -5130,6 +5136,7 @@ components:
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
+        accounts: {type: array, items: {$ref: "#/components/schemas/LongId"}, maxItems: 16, description: "All accounts of this person, this one included. Absent if it is not linked."}
         former_terms: {$ref: "#/components/schemas/FormerTerms"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
@@ -5563,6 +5570,9 @@ components:
               returns_at: {$ref: "#/components/schemas/ReturnsAt"}
               rule_set: {type: string, nullable: true, description: "Null removes it."}
               until: {$ref: "#/components/schemas/Time"}
+              lapses: {type: boolean, description: "The self-exclusion is a break. Shown only if true."}
+              copied_from: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The linked account whose self-exclusion this is."}
+              same_person_as: {type: string, nullable: true, description: "The account that this one was linked to. Null if it was unlinked."}
               frozen: {type: boolean}
               withdrawals_locked: {type: boolean}
               reminder_s: {type: integer, format: int64}
@@ -5640,7 +5650,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked]}
+        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked, player.linked, player.unlinked]}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/PlayerChange"}
@@ -5673,6 +5683,9 @@ components:
         principal: {$ref: "#/components/schemas/Id"}
         status: {type: string, enum: [active, blocked, self_excluded, closed]}
         until: {$ref: "#/components/schemas/Time"}
+        lapses: {type: boolean, description: "The self-exclusion is a break. Shown only if true."}
+        copied_from: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The linked account whose self-exclusion this is."}
+        same_person_as: {type: string, nullable: true, description: "The account that this one was linked to. Null if it was unlinked."}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
         frozen: {type: boolean}
         withdrawals_locked: {type: boolean}

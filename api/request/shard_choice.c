@@ -205,6 +205,12 @@ int routing_command(struct exchange *x, struct command *c)
     return conclude(x, &call, rc);
 }
 
+int routing_place(struct exchange *x, struct placement *players, size_t n)
+{
+    struct shard_call call = routing_call(x);
+    return conclude(x, &call, directory_place(&call, players, n));
+}
+
 int routing_submit(struct exchange *x, struct ticket *t)
 {
     if (x->topology == NULL) {

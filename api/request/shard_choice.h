@@ -19,6 +19,8 @@ int routing_select(struct exchange *x, struct slice name);
 
 /* Sets x->shard for a command. For a new player this is the placement step. */
 int routing_command(struct exchange *x, struct command *c);
+/* directory_place, for players whom routing_submit_many will create. Only in a sharded cluster. */
+int routing_place(struct exchange *x, struct placement *players, size_t n);
 /* ask_submit for one command, at x->shard or at the shard that owns its id. */
 int routing_submit(struct exchange *x, struct ticket *t);
 /* ask_submit for commands of many players; see shards_split. */

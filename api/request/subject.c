@@ -101,6 +101,9 @@ void subject_of_command(struct problem *p, const struct command *c)
     case VERDICT_CURRENCY_NOT_ALLOWED:
         quote(p, "currency", c->currency);
         break;
+    case VERDICT_UNKNOWN_ACCOUNT:
+        quote(p, "same_person_as", c->same_person_as);
+        break;
     case VERDICT_UNKNOWN_RULE_SET:
         quote(p, "rule_set", c->rule_set);
         break;

@@ -70,7 +70,7 @@ static void render_limit(struct writer *w, const struct limit_info *l)
     writer_close_map(w);
 }
 
-static void put_currencies(struct writer *w, const char *key, struct slice texts)
+static void put_texts(struct writer *w, const char *key, struct slice texts)
 {
     writer_key(w, key);
     writer_open_list(w);
@@ -127,7 +127,7 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
         }
         writer_put_text(w, "time_zone",
                         profile->time_zone.len > 0 ? profile->time_zone : slice_of("UTC"));
-        put_currencies(w, "currencies", profile->currencies);
+        put_texts(w, "currencies", profile->currencies);
         writer_put_given(w, "segment", profile->segment);
         put_protection(w, &profile->protection);
         render_put_metadata(w, profile->metadata);
@@ -137,6 +137,9 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
 void render_player(struct writer *w, struct slice player, const struct answer *a)
 {
     render_player_summary(w, player, a);
+    if (a->profile.accounts.len > 0) {
+        put_texts(w, "accounts", a->profile.accounts);
+    }
     writer_key(w, "limits");
     writer_open_list(w);
     for (uint32_t i = 0; i < a->n_limits; i++) {
@@ -146,6 +149,6 @@ void render_player(struct writer *w, struct slice player, const struct answer *a
     }
     writer_close_list(w);
     if (a->profile.present && a->n_limits > 0) {
-        put_currencies(w, "unlimited_currencies", a->profile.unlimited);
+        put_texts(w, "unlimited_currencies", a->profile.unlimited);
     }
 }

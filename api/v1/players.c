@@ -4,6 +4,7 @@
 #include "api/v1/render.h"
 #include "api/codec/time.h"
 #include "api/auth/tokens.h"
+#include "api/request/person.h"
 #include "api/v1/player_view.h"
 #include "statemachine/types/zone_rules.h"
 
@@ -111,6 +112,7 @@ int handle_player_create(struct exchange *x)
         {"metadata", FIELD_METADATA, 0, false},
         {"segment", FIELD_ID, offsetof(struct command, segment), false},
         {"rule_set", FIELD_ID, offsetof(struct command, rule_set), false},
+        {"same_person_as", FIELD_LONG_ID, offsetof(struct command, same_person_as), false},
         {"shard", FIELD_SKIP, 0, false},
     };
     struct compiled_zone zone;
@@ -122,7 +124,7 @@ int handle_player_create(struct exchange *x)
     c.type = COMMAND_PLAYER_CREATE;
     if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0 ||
         read_time_zone(x, &c, &zone) != 0 || read_shard(x) != 0 ||
-        commands_run(x, &c, &held, &o) != 0) {
+        person_follow(x, c.same_person_as) != 0 || commands_run(x, &c, &held, &o) != 0) {
         return -1;
     }
     ticket_release(held);
@@ -138,10 +140,37 @@ int handle_player_create(struct exchange *x)
     writer_put_given(&x->w, "time_zone", c.time_zone);
     writer_put_given(&x->w, "segment", c.segment);
     writer_put_given(&x->w, "rule_set", c.rule_set);
+    writer_put_given(&x->w, "same_person_as", c.same_person_as);
     render_put_metadata(&x->w, c.metadata);
     routing_put_shard(x);
     writer_close_map(&x->w);
     return 0;
+}
+
+static int read_person(struct exchange *x, struct command *c)
+{
+    const struct value *flag = value_get(x->tree.root, "lapses");
+    bool lapses = value_is(flag, VALUE_BOOL) && flag->boolean;
+    bool named = value_member(x->tree.root, "same_person_as") != NULL; /* null unlinks */
+
+    if (flag != NULL &&
+        (!value_is(flag, VALUE_BOOL) || (lapses && (c->sets & SET_KEEPS_BLOCK) == 0))) {
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "lapses: expected false, or true with the status self_excluded and the field until");
+    }
+    c->sets |= (lapses ? SET_LAPSES : 0U) | (named ? SET_PERSON : 0U);
+    if (!named || c->same_person_as.len > 0) {
+        return 0;
+    }
+    if (!rights_grant(&x->who.rights, SCOPE_COMPLIANCE)) {
+        return problem_set(
+            &x->problem, PROBLEM_FORBIDDEN,
+            "Unlinking an account needs the scope compliance, which this key lacks.");
+    }
+    return c->reason.len > 0 ? 0
+                             : problem_set(&x->problem, PROBLEM_MALFORMED,
+                                           "same_person_as: unlinking requires the field reason");
 }
 
 /* Which of the fields were given. */
@@ -173,20 +202,25 @@ static int read_sets(struct exchange *x, struct command *c)
     c->sets |=
         value_member(x->tree.root, "rule_set") != NULL ? SET_RULE_SET : 0U; /* null removes it */
     c->sets |= given(x, "withdrawals_locked") ? SET_WITHDRAWALS_LOCKED : 0U;
+    if (read_person(x, c) != 0) {
+        return -1;
+    }
     if (c->withdrawals_locked && c->reason.len == 0) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "withdrawals_locked: a lock requires the field reason");
     }
     if (c->sets == 0 && c->n_limits == 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "expected at least one of status, limits, reminder_s, frozen, "
-                           "currencies, time_zone, metadata, rule_set, withdrawals_locked");
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "expected at least one of status, limits, reminder_s, frozen, "
+            "currencies, time_zone, metadata, rule_set, withdrawals_locked, same_person_as");
     }
-    if ((c->sets != SET_WITHDRAWALS_LOCKED || c->n_limits > 0) &&
+    if (((c->sets & ~(uint32_t)(SET_WITHDRAWALS_LOCKED | SET_PERSON)) != 0 || c->n_limits > 0 ||
+         c->same_person_as.len > 0) &&
         !rights_grant(&x->who.rights, SCOPE_PLAYERS)) {
         return problem_set(&x->problem, PROBLEM_FORBIDDEN,
                            "This change needs the scope players, which this key lacks. The scope "
-                           "compliance covers only withdrawals_locked.");
+                           "compliance covers only withdrawals_locked and unlinking.");
     }
     return 0;
 }
@@ -204,6 +238,8 @@ int handle_player_update(struct exchange *x)
         {"time_zone", FIELD_SKIP, 0, false},
         {"metadata", FIELD_METADATA, 0, false},
         {"rule_set", FIELD_ID, offsetof(struct command, rule_set), false},
+        {"same_person_as", FIELD_LONG_ID, offsetof(struct command, same_person_as), false},
+        {"lapses", FIELD_SKIP, 0, false},
         {"reason", FIELD_REASON, offsetof(struct command, reason), false},
     };
     struct compiled_zone zone;
@@ -215,9 +251,11 @@ int handle_player_update(struct exchange *x)
     c.type = COMMAND_PLAYER_UPDATE;
     c.player = slice_of(x->ids[0]);
     if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0 ||
-        read_sets(x, &c) != 0 || read_time_zone(x, &c, &zone) != 0 ||
-        commands_run(x, &c, &held, &o) != 0) {
+        read_sets(x, &c) != 0 || read_time_zone(x, &c, &zone) != 0) {
         return -1;
+    }
+    if (commands_run(x, &c, &held, &o) != 0) {
+        return person_explain(x, c.same_person_as);
     }
     ticket_release(held);
     return write_player(x, TICKET_QUERY);

@@ -27,8 +27,9 @@ static const struct kind {
     {"approval.requested", EVENT_REQUEST, 0, NULL},
     {"approval.decided", EVENT_DECISION, 0, NULL},
     {"player.created", EVENT_PLAYER, COMMAND_PLAYER_CREATE,
-     "currencies segment rule_set time_zone"},
-    {"player.status_changed", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "status until_ms returns_at_ms"},
+     "currencies segment rule_set time_zone same_person_as"},
+    {"player.status_changed", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
+     "status until_ms returns_at_ms lapses copied_from"},
     {"player.limit_changed", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
      "limit operator_limit default_limit rule_set rule_set_removed"},
     {"player.frozen", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "frozen=true"},
@@ -36,6 +37,8 @@ static const struct kind {
     {"player.withdrawals_locked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "withdrawals_locked=true"},
     {"player.withdrawals_unlocked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
      "withdrawals_locked=false"},
+    {"player.linked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "same_person_as"},
+    {"player.unlinked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "same_person_as_removed"},
 };
 
 enum { KIND_ENTRY = 0, KINDS = sizeof kinds / sizeof *kinds };

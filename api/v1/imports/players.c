@@ -1,26 +1,27 @@
 /* POST /v1/imports/players: a batch of players from another wallet.
  *
- * A row becomes up to four commands: create the player, restrict the player, book the opening
- * balance or debt, raise the use of limits. Each is safe to repeat, and restrictions precede the
- * money. The players are created first, and the rest of a row is sent only if its player was
- * accepted: the same id in another segment is another person. */
+ * A row becomes up to five commands: create the player, restrict the player, link the player, book
+ * the opening balance or debt, raise the use of limits. Each is safe to repeat, and restrictions
+ * precede the money. The players are created first, and the rest of a row is sent only if its
+ * player was accepted: the same id in another segment is another person. */
 #include <stdio.h>
 #include <strings.h>
 
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
+#include "api/request/person.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/level.h"
 #include "statemachine/types/zone_rules.h"
 
 enum { IMPORT_ROWS_MAX = 2048, RULE_SETS_MAX = 64 };
 
-enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_CREDIT = 4, STEP_USAGE = 8 };
+enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_LINK = 4, STEP_CREDIT = 8, STEP_USAGE = 16 };
 
 struct row {
     struct command update; /* first, as FIELD_LIMITS requires */
-    struct slice currency, segment, time_zone;
+    struct slice currency, segment, time_zone, same_person_as;
     struct decimal balance, debt;
 };
 
@@ -29,7 +30,7 @@ struct import {
     struct bytes planned;   /* the frames of all further commands */
     struct ticket *changes; /* those of them that are sent */
     struct bytes zones;     /* each struct compiled_zone so far, as compiling one is slow */
-    unsigned n_rows;
+    unsigned n_rows, n_links;
     uint8_t steps[IMPORT_ROWS_MAX];
 };
 
@@ -67,12 +68,13 @@ static int read_row(const struct value *value, struct row *row, struct problem *
         {"until", FIELD_TIME, offsetof(struct row, update.until_ms), false},
         {"segment", FIELD_ID, offsetof(struct row, segment), false},
         {"rule_set", FIELD_ID, offsetof(struct row, update.rule_set), false},
+        {"same_person_as", FIELD_LONG_ID, offsetof(struct row, same_person_as), false},
         {"limits", FIELD_LIMITS, 0, false},
     };
     struct command *c = &row->update;
 
     command_init(c);
-    row->currency = row->segment = row->time_zone = slice_of(NULL);
+    row->currency = row->segment = row->time_zone = row->same_person_as = slice_of(NULL);
     row->balance = row->debt = (struct decimal){0, 0};
     if (!value_is(value, VALUE_MAP)) {
         return problem_set(problem, PROBLEM_MALFORMED, "players: expected a list of objects");
@@ -115,6 +117,15 @@ static int append(struct exchange *x, struct bytes *frames, struct command *c)
         c->n_by = 1;
     }
     return commands_append(c, frames, &x->problem);
+}
+
+/* A command of its own, so that the row's restrictions apply even if the link is refused. */
+static int append_link(struct exchange *x, struct bytes *frames, const struct row *row)
+{
+    struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player, .sets = SET_PERSON,
+                        .same_person_as = row->same_person_as};
+
+    return append(x, frames, &c);
 }
 
 static int append_credit(struct exchange *x, struct bytes *frames, const struct row *row)
@@ -202,10 +213,13 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
     bool restricts = row.update.status != PLAYER_ACTIVE || row.update.n_limits > 0 ||
                      row.update.rule_set.len > 0;
     bool credits = row.balance.digits > 0 || row.debt.digits > 0;
+    bool links = row.same_person_as.len > 0 && !slice_equal(row.same_person_as, row.update.player);
     const struct value *usage = value_get(value, "usage");
 
+    im->n_links += links;
     im->steps[im->n_rows] = STEP_CREATE | (restricts ? STEP_RESTRICT : 0) |
-                            (credits ? STEP_CREDIT : 0) | (usage != NULL ? STEP_USAGE : 0);
+                            (links ? STEP_LINK : 0) | (credits ? STEP_CREDIT : 0) |
+                            (usage != NULL ? STEP_USAGE : 0);
     command_init(&create);
     create.type = COMMAND_PLAYER_CREATE;
     create.player = row.update.player;
@@ -213,6 +227,7 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
     if ((row.time_zone.len > 0 && set_time_zone(x, im, row.time_zone, &create) != 0) ||
         append(x, &im->players->in, &create) != 0 ||
         (restricts && append(x, &im->planned, &row.update) != 0) ||
+        (links && append_link(x, &im->planned, &row) != 0) ||
         (credits && append_credit(x, &im->planned, &row) != 0)) {
         return -1;
     }
@@ -282,7 +297,7 @@ static int submit(struct exchange *x, struct import *im)
 }
 
 static int write_result(struct exchange *x, struct cursor *players, struct cursor *changes,
-                        unsigned steps)
+                        unsigned steps, struct slice other)
 {
     struct problem rejection = {0};
     struct outcome o = {0};
@@ -309,6 +324,12 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
             conflict = step == STEP_CREDIT && rejection.status == 409 &&
                        o.verdict != VERDICT_UPGRADE_REQUIRED;
         }
+    }
+    if (rejection.verdict == VERDICT_UNKNOWN_ACCOUNT) {
+        x->problem = rejection;
+        person_explain(x, other);
+        rejection = x->problem.verdict == VERDICT_UNKNOWN_PLAYER ? rejection : x->problem;
+        x->problem = (struct problem){0};
     }
     if (rejection.code != NULL) {
         writer_put_string(&x->w, "code", rejection.code);
@@ -356,7 +377,7 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
 
 /* An older level would create the players, and then reject their balances (level 2) or limits
  * (level 3). This node may lag behind an upgrade, so the leader decides, by a query that needs the
- * same level. No query needs level 6, which debts and usage do. */
+ * same level. No query needs level 6, which debts, usage and links do. */
 static int check_level(struct exchange *x, const struct import *im)
 {
     struct request_needs needs = {0};
@@ -402,7 +423,13 @@ static int import(struct exchange *x, struct import *im, const struct value *lis
     if (check_level(x, im) != 0 || check_rule_sets(x, list) != 0) {
         return -1;
     }
-    exchange_drop_body(x);
+    if (im->n_links == 0) {
+        exchange_drop_body(x);
+    } else if (x->topology != NULL && person_place_rows(x, list) != 0) {
+        return -1;
+    }
+    const struct value *row = im->n_links > 0 ? list->first : NULL;
+
     if (im->n_rows > 0 && submit(x, im) != 0) {
         return -1;
     }
@@ -413,9 +440,10 @@ static int import(struct exchange *x, struct import *im, const struct value *lis
     writer_key(&x->w, "results");
     writer_open_list(&x->w);
     for (unsigned i = 0; i < im->n_rows; i++) {
-        if (write_result(x, &players, &changes, im->steps[i]) != 0) {
+        if (write_result(x, &players, &changes, im->steps[i], person_named(row)) != 0) {
             return -1;
         }
+        row = row != NULL ? row->next : NULL;
     }
     writer_close_list(&x->w);
     writer_close_map(&x->w);

@@ -81,6 +81,7 @@ static void put_currencies(struct writer *w, struct slice list)
 void timeline_put_change(struct writer *w, struct slice name, struct slice value)
 {
     static const char *const texts[] = {"status", "time_zone", "metadata", "rule_set", "reason"};
+    char player[ID_MAX + 1];
     uint64_t number;
 
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
@@ -92,14 +93,20 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
         writer_put_bool(w, "frozen", slice_is(value, "true"));
     } else if (slice_is(name, "withdrawals_locked")) {
         writer_put_bool(w, "withdrawals_locked", slice_is(value, "true"));
+    } else if (slice_is(name, "lapses")) {
+        writer_put_bool(w, "lapses", true);
+    } else if (slice_is(name, "same_person_as") && parameters_decode_long_id(value, player) == 0) {
+        writer_put_string(w, "same_person_as", player);
+    } else if (slice_is(name, "copied_from") && parameters_decode_long_id(value, player) == 0) {
+        writer_put_string(w, "copied_from", player);
     } else if (slice_is(name, "currencies")) {
         put_currencies(w, value);
     } else if (slice_is(name, "until_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "until", number);
     } else if (slice_is(name, "returns_at_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "returns_at", number);
-    } else if (slice_is(name, "rule_set_removed")) {
-        writer_key(w, "rule_set");
+    } else if (slice_is(name, "rule_set_removed") || slice_is(name, "same_person_as_removed")) {
+        writer_key(w, slice_is(name, "rule_set_removed") ? "rule_set" : "same_person_as");
         writer_null(w);
     } else if (slice_is(name, "reminder_s") && slice_number(value, &number) == 0) {
         writer_put_u64(w, "reminder_s", number);

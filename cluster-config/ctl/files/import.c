@@ -2,6 +2,7 @@
  * sends that in batches, one after the other, so that the rows keep their order. Every row is
  * idempotent on the server, so the command keeps no state between runs. */
 #include <inttypes.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "api/files/scratch.h"
@@ -17,6 +18,8 @@ enum {
     BATCH_BYTES = 880 << 10, /* below the limit of a request body */
     ERRORS_SHOWN = 100,
     BAR_WIDTH = 30,
+    NO_CURRENCY = UINT16_MAX - 1, /* in a sort key */
+    NAMED = UINT16_MAX,           /* likewise: not a row of the player, but one that names it */
 };
 
 struct import {
@@ -63,13 +66,15 @@ static void check_total_row(struct import *im, const struct player_row *row)
 /* A sort key. Line 0 stands for a player that exists already, and sorts before the player's rows.
  */
 static void write_key(struct bytes *key, struct slice player, uint16_t currency, uint64_t line,
-                      struct slice segment)
+                      struct slice other, struct slice segment)
 {
     bytes_clear(key);
     bytes_append_u8(key, (uint8_t)player.len);
     bytes_append(key, player.base, player.len);
     bytes_append_u16(key, currency);
     sorter_append_number(key, line);
+    bytes_append_u8(key, (uint8_t)other.len);
+    bytes_append(key, other.base, other.len);
     bytes_append(key, segment.base, segment.len);
 }
 
@@ -88,8 +93,8 @@ static void count_row(struct import *im, const struct player_row *row, struct by
         row->currency->debt += row->debt;
     }
     write_key(key, row->player,
-              row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies) : UINT16_MAX,
-              im->file.table.row.line, row->segment);
+              row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies) : NO_CURRENCY,
+              im->file.table.row.line, row->same_person_as, row->segment);
 }
 
 static void put_time(struct writer *w, const char *key, int64_t ms)
@@ -171,6 +176,7 @@ static int spool_player(struct import *im, const struct player_row *row)
     writer_put_given(&w, "segment", row->segment);
     writer_put_given(&w, "rule_set", row->rule_set);
     writer_put_given(&w, "time_zone", row->time_zone);
+    writer_put_given(&w, "same_person_as", row->same_person_as);
     put_time(&w, "until", row->until_ms);
     for (unsigned i = 0; i < IMPORT_LIMITS; i++) {
         limited |= row->limits[i] >= 0;
@@ -213,6 +219,11 @@ static int check_rows(struct import *im, struct sorter *keys)
             count_row(im, &row, &key);
             rc = sorter_add(keys, &key, &im->fault) != 0 ? -1 : spool_player(im, &row);
         }
+        if (rc >= 0 && row.same_person_as.len > 0) {
+            write_key(&key, row.same_person_as, NAMED, im->file.table.row.line, slice_of(""),
+                      slice_of(""));
+            rc = sorter_add(keys, &key, &im->fault);
+        }
     }
     bytes_release(&key);
     return rc;
@@ -240,14 +251,16 @@ static int check_transactions(struct import *im)
 }
 
 /* Two brands may each have a player 1001, and the server rejects the second one's row. A dry run
- * sends no row, so it compares the file's segments with those of all players. */
+ * sends no row, so it compares the file's segments with those of all players. Links need that
+ * list in every run, because an account that went to the wrong shard cannot move. */
 static int add_existing(struct import *im, struct sorter *keys)
 {
     struct ctl_pager p = {"/v1/players?limit=1000", "after", .member = "players"};
     struct bytes key = {0};
     int rc = 0;
 
-    if (!im->dry_run || im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN ||
+    if (((!im->dry_run || im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN) &&
+         im->file.columns[IMPORT_PERSON] == CSV_NO_COLUMN) ||
         im->file.request_error != CTL_OK) {
         return 0;
     }
@@ -255,7 +268,7 @@ static int add_existing(struct import *im, struct sorter *keys)
         for (size_t i = 0; rc == 0 && i < json_array_size(p.rows); i++) {
             const json_t *player = json_array_get(p.rows, i);
 
-            write_key(&key, slice_of(ctl_text(player, "id")), 0, 0,
+            write_key(&key, slice_of(ctl_text(player, "id")), 0, 0, slice_of(""),
                       slice_of(ctl_text(player, "segment")));
             rc = sorter_add(keys, &key, &im->fault);
         }
@@ -267,21 +280,34 @@ static int add_existing(struct import *im, struct sorter *keys)
 
 static int check_duplicates(struct import *im, struct sorter *keys)
 {
-    char previous[UINT8_MAX + 1] = "", segment[SHORT_ID_MAX + 1] = "";
+    char previous[UINT8_MAX + 1] = "", previous_other[sizeof previous] = "",
+                              segment[SHORT_ID_MAX + 1] = "";
     uint16_t previous_currency = 0;
-    uint64_t first_line = 0;
+    uint64_t first_line = 0, earliest = 0;
     struct cursor key;
     int rc;
 
     while ((rc = sorter_next(keys, &key, &im->fault)) == 1) {
-        char player[sizeof previous] = "";
+        char player[sizeof previous] = "", other[sizeof previous] = "";
 
         cursor_copy(&key, player, cursor_u8(&key));
         uint16_t currency = cursor_u16(&key);
         uint64_t line = sorter_take_number(&key);
+        cursor_copy(&key, other, cursor_u8(&key));
         struct slice own = {(const char *)key.at, key.left};
         bool same_player = strcmp(player, previous) == 0;
 
+        if (currency == NAMED) {
+            if (!same_player || earliest > line) {
+                fault_set(&im->fault,
+                          "line %" PRIu64 ": same_person_as: player '%s' does not exist, and has "
+                          "no earlier row; name the person's first account",
+                          line, player);
+                report_error(im);
+            }
+            continue;
+        }
+        earliest = same_player ? MIN(earliest, line) : line;
         if (same_player && first_line == 0 && own.len > 0 && !slice_is(own, segment)) {
             fault_set(&im->fault,
                       "line %" PRIu64
@@ -303,16 +329,18 @@ static int check_duplicates(struct import *im, struct sorter *keys)
             report_error(im);
             continue;
         }
-        if (same_player && !slice_is(own, segment)) {
+        if (same_player && (!slice_is(own, segment) || strcmp(other, previous_other) != 0)) {
             fault_set(&im->fault,
-                      "line %" PRIu64 ": player '%s' has another segment in line %" PRIu64
+                      "line %" PRIu64 ": player '%s' has another %s in line %" PRIu64
                       "; give each row the same one",
-                      line, player, first_line);
+                      line, player, slice_is(own, segment) ? "same_person_as" : "segment",
+                      first_line);
             report_error(im);
         }
         snprintf(segment, sizeof segment, "%.*s", (int)own.len, own.base);
         im->players += !same_player && line != 0;
         memcpy(previous, player, sizeof previous);
+        memcpy(previous_other, other, sizeof other);
         previous_currency = currency;
         first_line = line;
     }
@@ -400,7 +428,9 @@ static void count_result(struct import *im, const struct spooled_row *row, const
         fault_set(&im->fault, "line %" PRIu64 ": %s: %s", row->line, code,
                   ctl_text(result, "detail"));
         report_error(im);
-    } else if (row->total != NULL) {
+    }
+    /* A row's balance may be booked although its link was refused. */
+    if (row->total != NULL && (code == NULL || json_object_get(result, "replayed") != NULL)) {
         *(json_is_true(json_object_get(result, "replayed")) ? &row->total->already_imported
                                                             : &row->total->imported) += row->amount;
     }
@@ -634,7 +664,7 @@ const struct ctl_command ctl_import_commands[] = {
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
      "The fields are player, currency, balance, debt, status, until, self_excluded_until, "
-     "rule_set, time_zone, "
+     "rule_set, time_zone, same_person_as, "
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month, and their use at "
      "--usage-at, such as deposit_used_day. The field segment is "
      "read only with --map segment=COLUMN, and so is unit, a column that says with 2 or 100 that "

@@ -13,14 +13,14 @@
 #define LIMITS(kind)                                                                               \
     LIMIT(kind, "day", "daily"), LIMIT(kind, "week", "weekly"), LIMIT(kind, "month", "monthly")
 
-#define USAGE(kind) kind "_used_day", kind "_used_week", kind "_used_month"
+#define USAGE(kind)   kind "_used_day", kind "_used_week", kind "_used_month"
+#define EACH_KIND(of) of("deposit"), of("stake"), of("loss"), of("net_deposit")
 
 const struct import_form player_form = {
     .names = {"player|player_id|id|user_id", "currency|currency_code",
               "balance|opening_balance|amount", "status", "until|status_until",
               "self_excluded_until|excluded_until", "segment", "rule_set", "unit", "time_zone",
-              "debt", LIMITS("deposit"), LIMITS("stake"), LIMITS("loss"), LIMITS("net_deposit"),
-              USAGE("deposit"), USAGE("stake"), USAGE("loss"), USAGE("net_deposit")},
+              "same_person_as", "debt", EACH_KIND(LIMITS), EACH_KIND(USAGE)},
     /* Dropping a misspelt column of exclusions, limits or money would harm players. */
     .sensitive = "limit exclu block frozen status until balance",
     .id = IMPORT_PLAYER,
@@ -489,6 +489,13 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                    : 0;
     }
     if (!long_id_valid(row->player)) {
+        return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
+    }
+    column = f->columns[IMPORT_PERSON];
+    if (column != CSV_NO_COLUMN && csv_id(t, column, &row->same_person_as, fault) != 0) {
+        return -1;
+    }
+    if (row->same_person_as.len > 0 && !long_id_valid(row->same_person_as)) {
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
     }
     row->segment = text(f, IMPORT_SEGMENT);

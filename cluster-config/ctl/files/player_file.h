@@ -26,6 +26,7 @@ enum player_field {
     IMPORT_RULE_SET,
     IMPORT_UNIT,
     IMPORT_TIME_ZONE,
+    IMPORT_PERSON,
     IMPORT_DEBT,
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
     IMPORT_FIRST_USED = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
@@ -77,8 +78,9 @@ struct import_currency {
 
 struct player_row {
     bool is_total; /* a total row, of which only currency and balance are set */
-    struct slice player, segment, rule_set, time_zone; /* valid until the next row */
-    struct import_currency *currency;                  /* NULL if the row has none */
+    struct slice player, segment, rule_set, time_zone,
+        same_person_as;               /* valid until the next row */
+    struct import_currency *currency; /* NULL if the row has none */
     nanos balance, debt;
     enum player_status status;
     int64_t until_ms;                                 /* 0: no end */

@@ -51,6 +51,13 @@ export const toggleFreeze = (player) => perform({
 });
 
 /** @param {Player} player */
+export const otherAccounts = ({ id, accounts = [] }) => accounts.filter((other) => other !== id);
+
+/** @param {Player} player */
+export const exclusionWarnings = async ({ id, accounts = [id] }) =>
+  (await Promise.all(accounts.map((each) => forfeitWarnings(each, () => true)))).flat();
+
+/** @param {Player} player */
 export const zoneOf = (player) => knownZone(player.time_zone ?? undefined);
 
 /**
@@ -77,6 +84,7 @@ function statusChange(player, { status, day, permanent, reason }) {
   return update(player, { status, until, reason },
     ['Status', label(status)],
     ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent'],
+    ['Also covers', status === 'self_excluded' && otherAccounts(player).join(', ')],
     ['Takes effect', waits && 'After the self-exclusion’s waiting period'],
     ['Account', timed && player.status === 'closed' && 'Stays closed']);
 }
@@ -101,7 +109,8 @@ export const changeStatus = (player) => perform({
   ],
   prepare: async (values) => ({
     ...statusChange(player, values),
-    warnings: await forfeitWarnings(player.id, () => /self_excluded|closed/.test(values.status)),
+    warnings: await (values.status === 'self_excluded' ? exclusionWarnings(player)
+      : forfeitWarnings(player.id, () => values.status === 'closed')),
   }),
 });
 

@@ -100,6 +100,7 @@ function valueText(field, value) {
     case 'status': case 'kind': case 'role': case 'type': return label(value);
     case 'scopes': case 'currencies': case 'ip_allow': case 'differences':
       return value.replaceAll(',', ', ');
+    case 'same_person_as': case 'copied_from': return value.replaceAll('%20', ' ').replaceAll('%25', '%');
     case 'reason': case 'note': case 'id': case 'player': return value;
     default: return value.replace(/^true$/, 'yes').replace(/^false$/, 'no');
   }

@@ -14,7 +14,7 @@ export const SCOPES = {
   bonuses: 'Grant free spins and bonuses',
   imports: 'Import players and balances',
   approve: 'Approve colleagues’ requests',
-  compliance: 'Set and lift withdrawal locks that support cannot lift, and erase notes',
+  compliance: 'Set and lift withdrawal locks that support cannot lift, erase notes and unlink accounts',
 };
 
 /**

@@ -16,10 +16,11 @@ import { time } from '../ui/widgets.js';
  * @param {Status} state
  * @param {Player} player
  */
-export function statusText({ status, until, return_wait_s: wait, returns_at: returns }, player) {
+export function statusText({ status, until, lapses, return_wait_s: wait, returns_at: returns }, player) {
   /** @param {string} at */
   const local = (at) => `${formatTime(at, zoneOf(player))} ${zoneOf(player)}`;
   if (returns) return `Asked to return; self-excluded until ${local(returns)}`;
+  if (until && lapses) return `On a break until ${local(until)}`;
   if (until && wait !== undefined) {
     return `Self-excluded until the player asks to return, at the earliest on ${local(until)}`;
   }
@@ -32,10 +33,12 @@ export function statusText({ status, until, return_wait_s: wait, returns_at: ret
  * @param {Player} player
  */
 function changes(event, player) {
-  const { type, status, until, frozen, limits = [], reminder_s: reminder, currencies } = event;
+  const { type, status, frozen, limits = [], reminder_s: reminder, currencies } = event;
   const lines = [
     type !== 'updated' && label(type),
-    status && statusText({ status, until, returns_at: event.returns_at }, player),
+    status && statusText({ ...event, status }, player),
+    event.copied_from && `Copied from ${event.copied_from}`,
+    event.same_person_as !== undefined && (event.same_person_as ? `Linked to ${event.same_person_as}` : 'Unlinked'),
     event.rule_set !== undefined && `Rule set: ${event.rule_set ?? 'none'}`,
     frozen !== undefined && (frozen ? 'Frozen' : 'Unfrozen'),
     event.withdrawals_locked !== undefined &&

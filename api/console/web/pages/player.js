@@ -11,6 +11,7 @@ import { formatAmount, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { formatTime } from '../lib/time.js';
@@ -22,6 +23,7 @@ import {
   badge, card, clipped, facts, metadata, notice, pageHeader, time,
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
+import { accountsCard, takeBreak } from './player-accounts.js';
 import { bonusCard } from './player-bonuses.js';
 import { freeRoundsCard } from './player-free-rounds.js';
 import { changeList, statusText } from './player-changes.js';
@@ -109,17 +111,18 @@ const sessionTable = ({ sessions }) =>
 
 /**
  * @param {string} id
- * @returns {Promise<[Player, {balances: Balance[]}, string[]]>}
+ * @returns {Promise<[Player, {balances: Balance[]}, string[], boolean]>}
  */
 const readPlayer = (id) => Promise.all([
   get(path`/players/${id}`),
   get(path`/players/${id}/balances`),
   principalIds('provider').catch(() => []), // only a filter's choices; the home shard may be down
+  readCluster().then((cluster) => cluster.feature_level >= 6),
 ]);
 
 /** @param {Params} params */
 export const playerPage = (params) =>
-  load(() => readPlayer(params.id), ([player, { balances }, providers]) => {
+  load(() => readPlayer(params.id), ([player, { balances }, providers, hasPersons]) => {
     const currencies = balances.map(({ currency }) => currency);
     return [
       pageHeader(player.id, {
@@ -127,6 +130,8 @@ export const playerPage = (params) =>
         beside: statusBadges(player),
         actions: [
           staffButton('players', 'Change status', () => changeStatus(player)),
+          hasPersons && /active|blocked/.test(player.status) &&
+            staffButton('players', 'Take a break', () => takeBreak(player)),
           staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
           lockButtons(player),
           staffButton('corrections', 'Post correction',
@@ -160,6 +165,7 @@ export const playerPage = (params) =>
           ['Shard', player.shard],
         ]), metadata(player.metadata)],
         staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'))),
+      hasPersons && accountsCard(player),
       notesCard(player),
       openRoundsCard(player.id),
       historyCard(params, providers, currencies),

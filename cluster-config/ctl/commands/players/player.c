@@ -83,6 +83,11 @@ static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
     if (strcmp(status, "active") == 0 && until != NULL) {
         return ctl_fail(CTL_USAGE, "--until goes with blocked and self_excluded");
     }
+    if (ctl_flag(ctl, "lapses")) {
+        return update(ctl, args[0],
+                      json_pack("{ss ss* sb}", "status", status, "until", never ? NULL : until,
+                                "lapses", true));
+    }
     if (until == NULL || never) {
         return update(ctl, args[0], json_pack("{ss}", "status", status));
     }
@@ -122,6 +127,12 @@ static int unlock_withdrawals(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return update(ctl, args[0], json_pack("{sb}", "withdrawals_locked", false));
+}
+
+/* Without a second account, it unlinks. */
+static int set_person(struct ctl *ctl, char **args, int n_args)
+{
+    return update(ctl, args[0], json_pack("{ss?}", "same_person_as", n_args > 1 ? args[1] : NULL));
 }
 
 static int set_currencies(struct ctl *ctl, char **args, int n_args)
@@ -176,8 +187,10 @@ static int set_metadata(struct ctl *ctl, char **args, int n_args)
 static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
-    json_t *body = json_pack("{ss ss* ss*}", "id", args[0], "segment", ctl_option(ctl, "segment"),
-                             "rule_set", ctl_option(ctl, "rule-set"));
+    const char *other = ctl_option(ctl, "same-person-as");
+    json_t *body =
+        json_pack("{ss ss* ss* ss*}", "id", args[0], "segment", ctl_option(ctl, "segment"),
+                  "rule_set", ctl_option(ctl, "rule-set"), "same_person_as", other);
     bool there;
     int rc;
 
@@ -195,6 +208,9 @@ static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
     rc = ctl_create(ctl, "/v1/players", body, &there);
     if (rc != CTL_OK || !there) {
         return rc;
+    }
+    if (other != NULL) {
+        return update(ctl, args[0], json_pack("{ss}", "same_person_as", other));
     }
     rc = ctl_look_at(ctl, "/v1/players", args[0], "player", &reply);
     rc = rc == CTL_OK ? ctl_already_there(ctl, &reply) : rc;
@@ -223,18 +239,24 @@ static int ctl_session_close(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_player_commands[] = {
-    {"player add", "ID [CURRENCY...] [--segment NAME] [--rule-set ID] [--if-missing]", 1, 17,
-     CTL_PLATFORM, ctl_player_add,
+    {"player add",
+     "ID [CURRENCY...] [--segment NAME] [--rule-set ID] [--same-person-as PLAYER] [--if-missing]",
+     1, 17, CTL_PLATFORM, ctl_player_add,
      "Create a player, optionally restricted to the given currencies. Reports filter and group by "
      "--segment, which cannot be changed later."},
     {"player show", "ID", 1, 1, CTL_PLATFORM, ctl_player_show,
      "Show a player's status, limits and limit usage."},
-    {"player status", "ID STATUS [--until TIME|never] [--reason TEXT]", 2, 2, CTL_PLATFORM,
-     ctl_player_status,
+    {"player status", "ID STATUS [--until TIME|never] [--lapses] [--reason TEXT]", 2, 2,
+     CTL_PLATFORM, ctl_player_status,
      "Set the status to active, blocked, self_excluded or closed. A self-exclusion requires "
      "--until, such "
      "as 2027-01-31T00:00:00Z, and cannot be ended or shortened. Closing requires zero balances "
-     "and erases the password, the metadata and the texts of notes."},
+     "and erases the password, the metadata and the texts of notes. --lapses makes a "
+     "self-exclusion of up to 42 days a break, which ends by itself."},
+    {"player link", "ID OTHER [--reason TEXT]", 2, 2, CTL_PLATFORM, set_person,
+     "Record that two accounts belong to one person. A self-exclusion then covers both."},
+    {"player unlink", "ID --reason TEXT", 1, 1, CTL_PLATFORM, set_person,
+     "Separate an account from the person's others. It needs the scope compliance."},
     {"player limit",
      "ID KIND PERIOD CURRENCY AMOUNT|none [--set-by player|operator] [--reason TEXT]", 5, 5,
      CTL_PLATFORM, ctl_player_limit,

@@ -1,0 +1,58 @@
+// A person's accounts in the console: linking, the break, and unlinking.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { addStaff } from '../staff/support.js';
+import { startShards } from '../support/shards.js';
+import { launchBrowser, openTab } from './support.js';
+
+const site = await startShards(2, { nodes: 1 });
+const browser = await launchBrowser();
+after(() => Promise.all([browser.close(), site.stop()]));
+const { home } = site;
+home.keys.anna = await addStaff(home, 'anna', { scopes: ['read', 'players'] });
+home.keys.cleo = await addStaff(home, 'cleo', { scopes: ['read', 'compliance'] });
+
+const Reason = 'Ticket 4711';
+const read = (id) => home.ok('auditor', 'GET', `/v1/players/${id}`);
+
+test('support links two accounts and begins a break, and compliance unlinks them', async () => {
+  for (const [id, shard, segment] of [['nora', 's2', 'red'], ['nora <b>', 's2', 'blue'], ['far', 'home', 'green']]) {
+    await home.ok('platform', 'POST', '/v1/players', { id, shard, segment });
+  }
+  await home.ok('platform', 'PATCH', '/v1/players/nora%20%3Cb%3E', { frozen: true });
+  const anna = await openTab(browser, home.nodes[0], 'anna');
+  const accounts = anna.card('Other accounts');
+  await anna.open('player', { id: 'nora' });
+  await anna.see('No other account', accounts);
+
+  await (await anna.prepare('Link account', { 'Other account': 'far', Reason })).click();
+  await anna.see('on different shards', anna.dialog);
+  await anna.open('player', { id: 'nora' });
+  const confirm = await anna.prepare('Link account', { 'Other account': 'nora <b>', Reason });
+  await anna.see('Same person asnora <b>', anna.dialog);
+  await anna.audit('person-link', 'light');
+  await anna.navigate(() => confirm.click());
+  await anna.see(/nora <b>\s*blue\s*Frozen/, accounts);
+
+  const begin = await anna.prepare('Take a break', { Length: '24 hours', Reason });
+  await anna.see('Also coversnora <b>', anna.dialog);
+  await anna.audit('person-break', 'light');
+  await anna.navigate(() => begin.click());
+  await anna.see('Self-excluded until', accounts);
+  assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 24);
+  assert.equal(await anna.button('Take a break').count(), 0);
+  await anna.look('person');
+  await anna.lookNarrow('person');
+  await anna.follow('nora <b>', accounts);
+  await anna.see(/On a break until.*Copied from nora/, anna.card('Status and limit changes'));
+  anna.assertNoErrors(/status of 409/);
+
+  const cleo = await openTab(browser, home.nodes[0], 'cleo');
+  await cleo.open('player', { id: 'nora' });
+  await cleo.perform('Unlink account', { Reason });
+  await cleo.see('No other account', cleo.card('Other accounts'));
+  await cleo.see(/Unlinked\s*cleo.*Linked to nora <b>\s*anna/, cleo.card('Status and limit changes'));
+  assert.equal((await read('nora')).status, 'self_excluded');
+  cleo.assertNoErrors();
+});
