@@ -41,14 +41,39 @@ static bool is_hex_4(const uint8_t *at)
     return (DIGITS[at[0]] & DIGITS[at[1]] & DIGITS[at[2]] & DIGITS[at[3]] & 16) != 0;
 }
 
+/* Sixteen bytes at once. A comparison sets all bits of each byte for which it holds. */
+typedef int8_t bytes16 __attribute__((vector_size(16), aligned(1), may_alias));
+
+static inline bytes16 load_16(const uint8_t *at)
+{
+    return *(const bytes16 *)at;
+}
+
+static inline bytes16 are_hex(bytes16 c)
+{
+    return ((c >= '0') & (c <= '9')) | ((c >= 'a') & (c <= 'f'));
+}
+
+/* The number of bytes before the first one that is set. */
+static inline size_t count_clear(bytes16 mask)
+{
+    uint64_t low = load_le64((const uint8_t *)&mask), high = load_le64((const uint8_t *)&mask + 8);
+
+    return (size_t)(low != 0    ? __builtin_ctzll(low)
+                    : high != 0 ? 64 + __builtin_ctzll(high)
+                                : 128) /
+           8;
+}
+
+/* May read 15 bytes beyond `most`. */
 static size_t count_hex(const uint8_t *at, size_t most)
 {
     size_t n = 0;
 
-    while (n < most && DIGITS[at[n]] != 0) {
-        n++;
+    for (size_t part = 16; part == 16 && n < most; n += part) {
+        part = count_clear(~are_hex(load_16(at + n)));
     }
-    return n;
+    return MIN(n, most);
 }
 
 static bool is_uuid_tail(const uint8_t *at)
@@ -113,13 +138,15 @@ static size_t count_repeat(const uint8_t *at, size_t distance, size_t left)
     return count_equal(at, at - distance, MIN(MIN(left, distance), COUNT_MAX));
 }
 
-/* False if the byte at `text` is a literal. Most are, so this decides with a single branch. */
-static bool may_shorten(const uint8_t *text, size_t distance, const uint8_t *found)
+/* How many of the next 16 bytes are literals unless a search finds them. Most bytes are. */
+static inline size_t count_literals(const uint8_t *text, size_t distance)
 {
-    const uint32_t three = 0xffffff, bytes = load_le32(text);
+    const uint8_t *old = distance > 0 ? text - distance : text + 1; /* 0: a block's first row */
+    const bytes16 a = load_16(text), b = load_16(text + 1), c = load_16(text + 2);
 
-    return ((bytes & three) == 0) | (((bytes ^ load_le32(text - distance)) & three) == 0) |
-           (found != NULL && bytes == load_le32(found)) | (text[0] == '-') | is_hex_4(text);
+    return count_clear(((a | b | c) == 0) | (a == '-') |
+                       ((a == load_16(old)) & (b == load_16(old + 1)) & (c == load_16(old + 2))) |
+                       (are_hex(a) & are_hex(b) & are_hex(c) & are_hex(load_16(text + 3))));
 }
 
 /* `found`: an earlier place that may have the same bytes, or NULL. */
@@ -189,11 +216,17 @@ static inline size_t pack_row(struct block_writer *w, size_t end, bool searches)
     uint8_t *out = w->packed + w->len;
 
     while (at < end) {
-        const uint8_t *text = w->text + at, *found = searches ? w->text + swap_place(w, at) : NULL;
-        struct choice c;
+        const size_t last = MIN(at + count_literals(w->text + at, distance), end - 1);
+        const uint8_t *found = searches ? w->text + swap_place(w, at) : NULL;
 
-        if (!may_shorten(text, distance, found) ||
-            (c = choose(text, end - at, distance, found)).op == OP_LITERAL) {
+        while (searches && at < last && load_le32(found) != load_le32(w->text + at)) {
+            found = w->text + swap_place(w, ++at);
+        }
+        at = searches ? at : last;
+        const uint8_t *text = w->text + at;
+        struct choice c = choose(text, end - at, distance, found);
+
+        if (c.op == OP_LITERAL) {
             at++;
             continue;
         }
