@@ -239,6 +239,9 @@ static bool is_owed(const struct value *item)
 
 static unsigned count_in_transaction(const struct value *transaction)
 {
+    if (has_type(transaction, "bet")) {
+        return 0;
+    }
     const struct value *steps = value_get(transaction, "steps");
     const struct value *list = steps != NULL ? steps : value_get(transaction, "items");
     unsigned n = is_owed(transaction);
