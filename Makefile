@@ -117,7 +117,7 @@ MODEL           := $(BUILD)/tests/model/model
 .PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
-        fuzz fuzz-programs fuzz-regress bench bench-state bench-size bench-peers count count-renew chroot-test \
+        fuzz fuzz-programs fuzz-regress bench bench-state bench-size count count-renew chroot-test \
         jepsen jepsen-short check-timed check-untimed check-slow check-slow-timed check-slow-untimed \
         asan-programs asan-untimed
 .SECONDARY:
@@ -502,7 +502,7 @@ fuzz-regress: $(FUZZ_TARGETS:=.replay) ## replay the saved fuzz corpora
 
 # TLS=1: with TLS between the nodes
 bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three and five local nodes
-	@set -e; for b in $(sort $(filter-out %/bench_delay %/bench_etcd %/bench_search_fill %/bench_send,$(BENCHES))); do \
+	@set -e; for b in $(sort $(filter-out %/bench_delay %/bench_search_fill %/bench_send,$(BENCHES))); do \
 	    echo "== $${b##*/}"; \
 	    case $$b in *bench_http*) $$b $(BUILD)/florind 5 1000 "" $(if $(TLS),tls); \
 	        $$b $(BUILD)/florind 5 1000 "bets, 1 connection|64 connections|1,024, JSON" five $(if $(TLS),tls);; \
@@ -515,11 +515,6 @@ bench-state: $(BINARIES) $(BUILD)/tests/bench/bench_state ## measure disk, memor
 
 bench-size: $(BINARIES) $(BUILD)/tests/bench/bench_size ## compare the cost of a bet on a large and an empty ledger: N=players T=transactions
 	@$(BUILD)/tests/bench/bench_size $(BUILD)/florind $(or $(N),1000000) $(or $(T),20000000)
-
-# SECONDS=n for each load
-bench-peers: $(BINARIES) $(BENCHES) ## compare Florin with PostgreSQL and etcd (as root: installs them)
-	@cluster-config/tools/deps.sh run peers
-	@tests/bench/peers.sh $(BUILD) $(or $(SECONDS),5)
 
 count: $(BUILD)/tests/bench/bench_apply ## compare the instructions per applied bet with the baseline
 	@tests/bench/count.sh $(BUILD)/tests/bench/bench_apply

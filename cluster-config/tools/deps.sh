@@ -60,7 +60,7 @@ want_group() {
         command -v node >/dev/null || wanted+=(nodejs)
         ;;
     broker) wanted+=(rabbitmq-server) ;; # for make publish-test and bench-publish
-    peers) wanted+=(postgresql etcd-server) ;; # what make bench-peers compares with
+    peers) wanted+=(postgresql etcd-server nodejs) ;; # what make bench-peers compares with
     profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;
     jepsen)
