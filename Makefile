@@ -117,7 +117,7 @@ MODEL           := $(BUILD)/tests/model/model
 .PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
-        fuzz fuzz-programs fuzz-regress bench bench-state bench-size count count-renew chroot-test \
+        fuzz fuzz-programs fuzz-regress bench bench-state bench-size count count-apply count-node count-renew chroot-test \
         jepsen jepsen-short check-timed check-untimed check-slow check-slow-timed check-slow-untimed \
         asan-programs asan-untimed
 .SECONDARY:
@@ -367,7 +367,7 @@ check-slow: ## run the rest of what CI runs: lint, docs, console, faults, upgrad
 
 # Suites without a timer or a time limit. They take the CPU that the others leave idle.
 check-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count $(CHECK_UNTIMED)
+	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count-apply $(CHECK_UNTIMED)
 
 check-slow-untimed:
 	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint site
@@ -516,11 +516,18 @@ bench-state: $(BINARIES) $(BUILD)/tests/bench/bench_state ## measure disk, memor
 bench-size: $(BINARIES) $(BUILD)/tests/bench/bench_size ## compare the cost of a bet on a large and an empty ledger: N=players T=transactions
 	@$(BUILD)/tests/bench/bench_size $(BUILD)/florind $(or $(N),1000000) $(or $(T),20000000)
 
-count: $(BUILD)/tests/bench/bench_apply ## compare the instructions per applied bet with the baseline
-	@tests/bench/count.sh $(BUILD)/tests/bench/bench_apply
+count: count-apply count-node ## compare a bet's instructions, in apply and in a whole node, with the baselines
 
-count-renew: $(BUILD)/tests/bench/bench_apply ## save the current instruction count as the baseline
-	@tests/bench/count.sh $(BUILD)/tests/bench/bench_apply --renew
+count-apply: $(BUILD)/tests/bench/bench_apply
+	@tests/bench/count.sh apply $(BUILD)
+
+# Its requests have deadlines, so it is not among the untimed suites.
+CHECK_SUITES += count-node
+count-node: $(BINARIES)
+	@tests/bench/count.sh node $(BUILD)
+
+count-renew: $(BINARIES) $(BUILD)/tests/bench/bench_apply ## save the current instruction counts as the baselines
+	@for part in apply node; do tests/bench/count.sh $$part $(BUILD) --renew || exit; done
 
 # SUITE=bookworm or trixie
 chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root)
