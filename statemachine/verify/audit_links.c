@@ -109,8 +109,12 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         return -1;
     }
     if (counted_by(r).len > 0) {
-        int rc = state_transaction(a->state, (struct id_space){.principal = r->principal},
-                                   counted_by(r), &t, fault);
+        struct id_space ids;
+
+        if (state_id_space(a->state, r->principal, r->player, &ids, fault) != 0) {
+            return -1;
+        }
+        int rc = state_transaction(a->state, ids, counted_by(r), &t, fault);
 
         /* What the house returns does not count for a merged player's copy of that entry. */
         add_to_row(a, r->type == COMMAND_UNALLOCATED && t.deposit_seq != 0 ? 0 : t.seq,
