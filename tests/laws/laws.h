@@ -53,6 +53,8 @@ void wins_after_settle(struct trial *t);
 void events_after_settle(struct trial *t);
 /* missing.c: a property of law_owed. */
 void missing_wins(struct trial *t);
+/* person.c: a property of law_protection. */
+void exclusion_covers_the_person(struct trial *t);
 /* bonus/reuse.c: a property of law_wagering. */
 void reused_round(struct trial *t);
 /* links/: properties of level 4, for law_owed, law_wagering and law_protection. */

@@ -227,10 +227,11 @@ static void held_is_not_won(struct trial *t)
 
 const struct law law_protection = {
     "protection follows the effect",
-    {MUTANT_COUNT_HELD},
+    {MUTANT_COUNT_HELD, MUTANT_EXCLUDE_ONE},
     {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
      PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid),
      PROPERTY(fee_keeps_the_loss_limit), PROPERTY(fee_keeps_the_loss_limit_without_its_win),
      PROPERTY(fee_returns_only_if_taken), PROPERTY(held_is_not_won),
-     PROPERTY_AT(FEATURE_LEVEL_4, paid_out_stays_held)},
+     PROPERTY_AT(FEATURE_LEVEL_4, paid_out_stays_held),
+     PROPERTY_AT(FEATURE_LEVEL_6, exclusion_covers_the_person)},
 };

@@ -32,6 +32,10 @@ static const char *const restrictions[] = {
 
 void restrict_player(struct trial *t)
 {
+    if (t->run.level >= FEATURE_LEVEL_6 && one_in(t, 8)) {
+        optional(t, "linked-player twin ann\nbreak {ann|twin} for 9000");
+        return;
+    }
     optional(t, "%s", restrictions[chance_below(&t->chance, COUNT_OF(restrictions))]);
 }
 

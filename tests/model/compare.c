@@ -1,6 +1,8 @@
 #include "tests/model/compare.h"
 
 #include "tests/model/bonus/rules.h"
+#include "statemachine/types/texts.h"
+#include "tests/model/level6/person.h"
 
 bool records_equal(const struct record *a, const struct record *b)
 {
@@ -281,6 +283,17 @@ static bool same_limits(struct model *m, struct slice player, const struct answe
     return n == a->n_limits;
 }
 
+static bool same_accounts(struct accounts all, struct slice texts)
+{
+    struct cursor in = cursor_of(texts.base, texts.len);
+    bool same = true;
+
+    for (unsigned i = 0; all.n > 1 && i < all.n; i++) {
+        same = same && slice_equal(text_take(&in), all.names[i]);
+    }
+    return same && in.left == 0;
+}
+
 static bool same_player(struct engine *e, struct model *m, struct slice name,
                         const struct m_player *p, struct bytes *bytes)
 {
@@ -304,13 +317,16 @@ static bool same_player(struct engine *e, struct model *m, struct slice name,
         a.has_password != (p->password_hash.len > 0)) {
         return wrong(e, "player", name);
     }
-    if (a.profile.has_protection != p->had_rule_set ||
+    if (a.profile.has_protection != (p->had_rule_set || p->has_own_terms) ||
         (p->had_rule_set &&
          !terms_equal(protection_terms_at(&a.profile.protection, 0), model_terms(m, p))) ||
         !slice_equal(a.profile.protection.rule_set,
                      p->rule_set != NULL ? p->rule_set->id : slice_of("")) ||
         a.profile.returns_at_ms != (status == PLAYER_SELF_EXCLUDED ? p->returns_at_ms : 0)) {
         return wrong(e, "rule set of", name);
+    }
+    if (!same_accounts(model_accounts(m, name), a.profile.accounts)) {
+        return wrong(e, "accounts of", name);
     }
     return same_limits(m, name, &a) || wrong(e, "limits of", name);
 }

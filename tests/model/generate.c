@@ -161,6 +161,7 @@ static void name_own_gateway(struct command *c)
 void generator_command(struct generator *g, struct command *c)
 {
     unsigned bonuses = g->level_3 ? g->bonuses : 0;
+    unsigned persons = !g->level_6 ? 0 : g->focused ? 20 : 150;
     unsigned imports = g->level_6 ? 250 : 0;
     const struct {
         enum command_type type;
@@ -218,6 +219,8 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_PRINCIPAL_CREATE, 1, generator_create},
         {COMMAND_KEY_CREATE, 2, generator_create},
         {COMMAND_PLAYER_CREATE, 1, generator_create},
+        {COMMAND_PLAYER_CREATE, persons / 2, generator_person},
+        {COMMAND_PLAYER_UPDATE, persons, generator_person},
         {COMMAND_ACTION, 1 + g->updates / 8, generator_action},
     };
     unsigned total = 0, at;

@@ -157,6 +157,9 @@ void generator_import_usage(struct generator *g, struct command *c);
 /* May make an opening balance a debt, or give a grant `wagering_left`. */
 void generator_open_state(struct generator *g, struct command *c);
 
+/* level6/generate_person.c: a linked account's creation, or a link, break or exclusion. */
+void generator_person(struct generator *g, struct command *c);
+
 /* level4/generate.c */
 void generator_settle_final(struct generator *g, struct command *c);
 void generator_lock(struct generator *g, struct command *c);

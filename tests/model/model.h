@@ -76,6 +76,9 @@ struct m_player {
     bool awaits_return; /* its self-exclusion does not lapse */
     uint32_t return_wait_s;
     uint64_t returns_at_ms; /* 0: not requested */
+    uint64_t person;        /* 0: not linked */
+    unsigned place;         /* among that person's accounts */
+    bool has_own_terms;     /* a linked account has passed on terms of return */
 };
 
 /* Stands for the payouts that lower net deposits. */
@@ -271,7 +274,7 @@ struct model {
     uint64_t clock_ms;
     struct record *records; /* records[seq - 1] */
     struct m_note *notes;   /* likewise */
-    uint64_t n_limits;
+    uint64_t n_limits, n_persons;
     uint32_t epoch; /* of the shard map; 0 without one */
     enum cluster_phase phase;
     bool has_decided_phase;

@@ -1,6 +1,7 @@
 /* Creation: a name is taken once; the same request again (same origin: our own nodes) is fine. And
  * what an operator changes later: principals, keys, passwords. */
 #include "tests/model/level2/rules.h"
+#include "tests/model/level6/person.h"
 
 static enum verdict taken(bool exists, uint64_t origin, const struct command *c)
 {
@@ -81,6 +82,9 @@ static enum verdict create_player(struct model *m, const struct command *c)
             return VERDICT_UNKNOWN_CURRENCY;
         }
     }
+    if (model_check_link(m, c) != VERDICT_APPLIED) {
+        return model_check_link(m, c);
+    }
     *p = (struct m_player){
         .exists = true,
         .origin = c->origin,
@@ -91,6 +95,7 @@ static enum verdict create_player(struct model *m, const struct command *c)
         .zone_rules = c->zone_rules,
     };
     memcpy(p->currencies, c->currencies, c->n_currencies * sizeof *c->currencies);
+    model_update_person(m, c);
     return VERDICT_APPLIED;
 }
 

@@ -3,6 +3,7 @@
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/level6/person.h"
 
 static bool lasts(const struct model *m, const struct m_player *p)
 {
@@ -303,7 +304,7 @@ static bool forbidden(const struct model *m, const struct m_player *p, const str
         model_status(m, p) != PLAYER_SELF_EXCLUDED) {
         return false;
     }
-    if (c->status != PLAYER_SELF_EXCLUDED) {
+    if (c->status != PLAYER_SELF_EXCLUDED || (c->sets & SET_LAPSES)) {
         return c->status != PLAYER_ACTIVE || !p->awaits_return || p->until_ms > m->clock_ms;
     }
     return c->until_ms != 0 && (p->until_ms == 0 || c->until_ms < p->until_ms);
@@ -342,7 +343,7 @@ static void change_status(const struct model *m, struct m_player *p, const struc
         return;
     }
     p->awaits_return = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
-                       (awaited || terms.return_on_request);
+                       !(c->sets & SET_LAPSES) && (awaited || terms.return_on_request);
     p->return_wait_s =
         awaited && p->return_wait_s > terms.return_wait_s ? p->return_wait_s : terms.return_wait_s;
     p->returns_at_ms = 0;
@@ -370,7 +371,13 @@ void model_player_update(struct model *m, const struct command *c, struct outcom
         o->verdict = VERDICT_FORBIDDEN_CHANGE;
         return;
     }
-    o->verdict = model_check_controls(m, c);
+    o->verdict = (c->sets & SET_LAPSES) && c->until_ms > m->clock_ms + 42 * 86400000ULL
+                     ? VERDICT_BREAK_TOO_LONG
+                     : model_check_controls(m, c);
+    if ((o->verdict == VERDICT_APPLIED || o->verdict == VERDICT_UNKNOWN_CURRENCY) &&
+        model_check_link(m, c) != VERDICT_APPLIED) {
+        o->verdict = model_check_link(m, c);
+    }
     if (o->verdict == VERDICT_APPLIED && c->rule_set.len > 0 &&
         !model_rule_set(m, c->rule_set)->exists) {
         o->verdict = VERDICT_UNKNOWN_RULE_SET;
@@ -397,4 +404,5 @@ void model_player_update(struct model *m, const struct command *c, struct outcom
     for (i = 0; i < c->n_limits; i++) {
         model_change_limit(m, c->player, &c->limits[i], minor[i], model_terms(m, p));
     }
+    model_update_person(m, c);
 }

@@ -134,6 +134,10 @@ static void say_update(FILE *out, const struct command *c)
         fprintf(out, " %s until %" PRIu64 "%s", player_status_name(c->status), c->until_ms,
                 c->sets & SET_KEEPS_BLOCK ? " over a block" : "");
     }
+    if ((c->sets & (SET_PERSON | SET_LAPSES)) || c->same_person_as.len > 0) {
+        fprintf(out, "%s same person as '%.*s'", c->sets & SET_LAPSES ? " lapses" : "",
+                (int)c->same_person_as.len, c->same_person_as.base);
+    }
     if (c->sets & SET_REMINDER) {
         fprintf(out, " reminder %u s", c->reminder_s);
     }

@@ -63,6 +63,7 @@ const char *count_name(enum sim_count c)
         [COUNT_LOCKED] = "locked-withdrawal",
         [COUNT_COMPLIANCE_LOCK] = "compliance-lock",
         [COUNT_IMPORT] = "import",
+        [COUNT_BREAK] = "break",
         [COUNT_WELCOME_OFFER] = "welcome-offer",
         [COUNT_SPIN_SETTLE] = "spin-settle",
         [COUNT_CONFIRMATION_WAITING] = "waiting-confirmation",

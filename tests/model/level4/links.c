@@ -62,11 +62,18 @@ const struct record *model_grant_deposit(struct model *m, const struct command *
         return NULL;
     }
     const struct unallocated *assigned = table_at(&m->unallocated, &key);
-    const struct m_transaction *t = model_payment(
-        m, &asker, assigned->deposit.len > 0 ? assigned->deposit : terms->deposit_id, true);
-    const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+    /* If staff gave the payment to someone else, the player still has the rejected deposit. */
+    const struct slice ids[] = {assigned->deposit, terms->deposit_id};
 
-    return r != NULL && slice_equal(r->player, player) ? r : NULL;
+    for (unsigned i = assigned->deposit.len == 0; i < 2; i++) {
+        const struct m_transaction *t = model_payment(m, &asker, ids[i], true);
+        const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+
+        if (r != NULL && slice_equal(r->player, player)) {
+            return r;
+        }
+    }
+    return NULL;
 }
 
 enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant)

@@ -7,6 +7,7 @@
 
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/reopening/restoration.h"
+#include "tests/model/level6/person.h"
 
 static void forget_all(struct table *table, size_t size)
 {
@@ -161,12 +162,23 @@ static uint64_t *place_in_list(struct model *m, const struct command *c)
     return listed(m, c, command_type_name(c->type), c->original);
 }
 
+static void note_free_accounts(struct model *m, struct slice player)
+{
+    const struct accounts all = model_accounts(m, player);
+
+    for (unsigned i = 0; i < all.n; i++) {
+        const struct m_player *p = model_player(m, all.names[i]);
+
+        *once_free(m, all.names[i]) |=
+            p->exists && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
+    }
+}
+
 void model_before_rule(struct model *m, const struct command *c)
 {
     if (m->phase != CLUSTER_OPEN && c->type == COMMAND_PLAYER_UPDATE) {
-        const struct m_player *p = model_player(m, c->player);
-
-        *once_free(m, c->player) |= p->exists && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
+        note_free_accounts(m, c->player);
+        note_free_accounts(m, c->same_person_as.len > 0 ? c->same_person_as : c->player);
     }
     const uint64_t *place = is_resending(m) && is_money(c) ? place_in_list(m, c) : NULL;
 

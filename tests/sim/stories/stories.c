@@ -154,6 +154,9 @@ static void begin_story(struct world *w, unsigned number)
         random_chance(&w->random, 500)) {
         t.kind = &story_free_rounds;
     }
+    if (upgrade_level(w) >= FEATURE_LEVEL_6 && random_chance(&w->random, 150)) {
+        t.kind = &story_person;
+    }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
         random_chance(&w->random, 200)) {
@@ -466,6 +469,7 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     w->counts[COUNT_LOCKED] += expected == VERDICT_WITHDRAWALS_LOCKED;
     w->counts[COUNT_CONFIRMATION_WAITING] += expected == VERDICT_CONFIRMATION_WAITING;
     w->counts[COUNT_COMPLIANCE_LOCK] += expected == VERDICT_COMPLIANCE_LOCK;
+    w->counts[COUNT_BREAK] += expected == VERDICT_APPLIED && (c->sets & SET_LAPSES);
     w->counts[COUNT_WELCOME_OFFER] += booked && c->type == COMMAND_FREE_ROUNDS;
     w->counts[COUNT_SPIN_SETTLE] += booked && c->type == COMMAND_SETTLE && s->bonus != 0;
     w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;

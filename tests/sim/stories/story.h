@@ -27,6 +27,7 @@ struct slot {
     int64_t returned_minor;     /* of a refund or dispute */
     int64_t prepaid_minor;      /* of a win: what a settle had made available */
     int64_t bonus_minor, wagered_minor; /* its bonus part, and a bet's contribution */
+    uint64_t break_until_ms;            /* of a linked account */
 };
 
 struct story {
@@ -43,9 +44,9 @@ struct story {
     bool variant;    /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
-        ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
-    bool assigned;
-    char refused; /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
+        ended;     /* a round, and its void; a grant, and its cancellation; a payment has left */
+    bool assigned; /* a payment; the second account of a person */
+    char refused;  /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
     bool bank_tried, clerk_tried;               /* to confirm, in vain */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char approval[SHORT_ID_MAX + 1];
@@ -84,7 +85,8 @@ struct story_kind {
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
-    story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import;
+    story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import,
+    story_person;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
