@@ -153,7 +153,7 @@ static int limit_info(struct machine *m, struct slice player, const struct limit
         .currency = l->currency,
         .scale = currency->scale,
         .amount_minor = l->amount_minor,
-        .used_minor = purse_used(&purse, l->kind, l->period),
+        .used_minor = purse_used(&m->state, &purse, l->kind, l->period),
         .set_by = l->set_by,
         .needs_confirmation = l->pending && l->needs_confirmation,
         .pending = l->pending,

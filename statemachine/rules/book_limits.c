@@ -1,6 +1,4 @@
 /* What an applied command uses, or gives back, of the player's limits. */
-#include <sys/param.h>
-
 #include "statemachine/rules/book.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -78,21 +76,6 @@ static bool undoes_deposit(const struct money *m)
            slice_equal(r->id, foreign_id_derive(r->original, slice_of("replaced"), id));
 }
 
-/* An import may give net deposits alone. A payout that comes back can then exceed the known
- * payouts, and so shows that the deposits were that much higher. */
-static void return_payout(struct money *m)
-{
-    struct purse *p = &m->purse;
-
-    purse_pay_out(p, periods_of_original(m), -m->record.requested_minor);
-    for (enum limit_period period = 0; period < LIMIT_PERIODS; period++) {
-        if (p->paid_out[period] < 0 && !is_legacy(m->state, LEGACY_NO_IMPORTED_USAGE)) {
-            purse_use(p, LIMIT_DEPOSIT, 1U << period, -MAX(p->paid_out[period], -INT64_MAX));
-            p->paid_out[period] = 0;
-        }
-    }
-}
-
 /* Net deposits fall once money has left for the player. A hold can still be cancelled, and a
  * chargeback must not make room for another deposit, so neither counts. */
 static void count_payment(struct money *m, int64_t spent_minor)
@@ -110,7 +93,7 @@ static void count_payment(struct money *m, int64_t spent_minor)
         purse_pay_out(&m->purse, undoes_deposit(m) ? periods_of_original(m) : periods,
                       r->requested_minor);
     } else if (comes_back && !was_legacy(m->state, original->seq, LEGACY_NO_NET_DEPOSITS)) {
-        return_payout(m);
+        purse_pay_out(&m->purse, periods_of_original(m), -r->requested_minor);
     }
 }
 

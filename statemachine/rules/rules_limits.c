@@ -16,7 +16,7 @@ struct reached_limit rules_limit(const struct money *m, enum limit_kind kind)
     TRY(state_limits, m->state, r->player, &limits);
     for (const struct limit *l = limits.of; l < limits.of + limits.n; l++) {
         if (l->kind == kind && slice_equal(l->currency, r->currency) && limit_applies(&limits, l) &&
-            minor > l->amount_minor - purse_used(&m->purse, kind, l->period)) {
+            minor > l->amount_minor - purse_used(m->state, &m->purse, kind, l->period)) {
             return (struct reached_limit){true, l->kind, l->period};
         }
     }

@@ -223,7 +223,8 @@ int64_t purse_deficit(const struct purse *p);   /* the debt that the rest does n
 void purse_use(struct purse *p, enum limit_kind kind, unsigned periods, int64_t change_minor);
 void purse_pay_out(struct purse *p, unsigned periods, int64_t change_minor); /* likewise */
 /* What counts against a limit of any kind; never below zero. */
-int64_t purse_used(const struct purse *p, enum limit_kind kind, enum limit_period period);
+int64_t purse_used(const struct state *s, const struct purse *p, enum limit_kind kind,
+                   enum limit_period period);
 
 /* The number of the day's period; days count from 1970-01-01. */
 uint32_t period_of_day(enum limit_period period, uint32_t day);

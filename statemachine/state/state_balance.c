@@ -421,11 +421,17 @@ void purse_pay_out(struct purse *p, unsigned periods, int64_t change_minor)
     add_in_periods(p->paid_out, periods, change_minor);
 }
 
-int64_t purse_used(const struct purse *p, enum limit_kind kind, enum limit_period period)
+int64_t purse_used(const struct state *s, const struct purse *p, enum limit_kind kind,
+                   enum limit_period period)
 {
     bool net = kind == LIMIT_NET_DEPOSIT;
     int64_t used = p->used[net ? LIMIT_DEPOSIT : kind][period];
-    int64_t paid_out = net && p->paid_out[period] > 0 ? p->paid_out[period] : 0;
+    /* Payouts fall below zero when one comes back that an import has left out. */
+    bool subtracts = net && (p->paid_out[period] > 0 || s->level >= FEATURE_LEVEL_6);
+    int64_t paid_out = subtracts ? p->paid_out[period] : 0;
 
-    return used > paid_out ? used - paid_out : 0;
+    if (used <= paid_out) {
+        return 0;
+    }
+    return money_sub(used, paid_out, &used) ? used : INT64_MAX;
 }

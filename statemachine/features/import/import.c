@@ -61,13 +61,22 @@ static enum verdict check_original(const struct money *m)
                                                            : VERDICT_ALREADY_BOOKED;
 }
 
+/* Finds the round of a bet or win. A voided round would never take the win of an imported bet. */
+static bool is_in_voided_round(struct money *m)
+{
+    rules_find_round(m);
+    return rules_round_rejects(m);
+}
+
 static enum verdict import_win(struct money *m)
 {
     m->has_bet = TRY(settlement_find_bet, m->state, m->ids, &m->record, &m->original);
     if (m->has_bet && !m->original.record.imported) { /* the row would keep its real win unpaid */
         return VERDICT_ALREADY_BOOKED;
     }
-    rules_find_round(m);
+    if (is_in_voided_round(m)) {
+        return VERDICT_ALREADY_BOOKED;
+    }
     rules_link_win(m);
     return VERDICT_APPLIED;
 }
@@ -112,9 +121,8 @@ static enum verdict link_row(struct money *m)
     }
     switch (r->type) {
     case COMMAND_BET:
-        rules_find_round(m);
         TRY(settlement_early_wins, m->state, r, &m->transaction.wins);
-        return VERDICT_APPLIED;
+        return is_in_voided_round(m) ? VERDICT_ALREADY_BOOKED : VERDICT_APPLIED;
     case COMMAND_WIN:
         return import_win(m);
     case COMMAND_ROLLBACK:
@@ -269,10 +277,11 @@ void rules_import(struct state *s, const struct command *c, struct decision *d)
 
 /* Raises the usage of one period. A kind that is not given is -1. Net deposits are deposits less
  * payouts, so they are set through the payouts. */
-static void raise_usage(struct purse *p, enum limit_period period, const int64_t *minor)
+static void raise_usage(struct money *m, enum limit_period period, const int64_t *minor)
 {
+    struct purse *p = &m->purse;
     const int64_t net_minor = minor[LIMIT_NET_DEPOSIT];
-    const int64_t net_before = purse_used(p, LIMIT_NET_DEPOSIT, period);
+    const int64_t net_before = purse_used(m->state, p, LIMIT_NET_DEPOSIT, period);
     int64_t *deposits = &p->used[LIMIT_DEPOSIT][period];
 
     for (enum limit_kind kind = 0; kind < LIMIT_KINDS_LEVEL_1; kind++) {
@@ -299,7 +308,7 @@ static enum verdict import_usage(struct money *m, const struct command *c)
     }
     for (enum limit_period period = 0; period < LIMIT_PERIODS; period++) {
         if (is_current(m, period, c->until_ms)) {
-            raise_usage(&m->purse, period, minor[period]);
+            raise_usage(m, period, minor[period]);
         }
     }
     return VERDICT_APPLIED;

@@ -60,8 +60,7 @@ enum legacy {
     LEGACY_ANYONE_CLOSES = FEATURE_LEVEL_6, /* despite compliance's lock, and erasing its notes */
     LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6, /* a rate leaves that of the other direction */
     LEGACY_PAYS_BESIDE_SETTLES = FEATURE_LEVEL_6, /* a win that replaces nothing is never held */
-    LEGACY_UNLISTED_CANCELS = FEATURE_LEVEL_6,  /* a hold knows one confirmation, and lists none */
-    LEGACY_NO_IMPORTED_USAGE = FEATURE_LEVEL_6, /* payouts below zero are ignored */
+    LEGACY_UNLISTED_CANCELS = FEATURE_LEVEL_6, /* a hold knows one confirmation, and lists none */
 };
 
 /* Whether the command that is being decided has the difference. */
