@@ -2,7 +2,7 @@
  * player, counterpart and currency. fuzz_request has the API's side. */
 #include <assert.h>
 
-#include "cluster-config/ctl/files/transaction_file.h"
+#include "cluster-config/ctl/files/import/transaction_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* strcasestr */
-#include "cluster-config/ctl/files/player_file.h"
+#include "cluster-config/ctl/files/import/player_file.h"
 
 #include <ctype.h>
 #include <inttypes.h>

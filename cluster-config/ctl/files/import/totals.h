@@ -4,7 +4,7 @@
 #ifndef FLORIN_CTL_TOTALS_H
 #define FLORIN_CTL_TOTALS_H
 
-#include "cluster-config/ctl/files/player_file.h"
+#include "cluster-config/ctl/files/import/player_file.h"
 
 enum { TOTALS_TRAITS = 64 };
 

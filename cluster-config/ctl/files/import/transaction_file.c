@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/files/transaction_file.h"
+#include "cluster-config/ctl/files/import/transaction_file.h"
 
 #include <inttypes.h>
 

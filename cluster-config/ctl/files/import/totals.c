@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/files/totals.h"
+#include "cluster-config/ctl/files/import/totals.h"
 
 #include <inttypes.h>
 

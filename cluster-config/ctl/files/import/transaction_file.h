@@ -4,7 +4,7 @@
 #define FLORIN_CTL_TRANSACTION_FILE_H
 
 #include "api/codec/writer.h"
-#include "cluster-config/ctl/files/player_file.h"
+#include "cluster-config/ctl/files/import/player_file.h"
 
 extern const struct import_form transaction_form;
 extern const char *const transaction_types[IMPORT_TYPES];

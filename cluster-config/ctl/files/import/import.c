@@ -1,0 +1,188 @@
+/* florinctl import players and transactions: validates the whole file into a temporary one, then
+ * sends that. Every row is idempotent on the server, so the command keeps no state between runs. */
+#include "cluster-config/ctl/files/import/import.h"
+
+#include <inttypes.h>
+
+#include "api/files/scratch.h"
+#include "cluster-config/ctl/files/import/transaction_file.h"
+
+static int validate(struct import *im, const struct input *input)
+{
+    struct sorter *keys = sorter_open(&im->fault);
+
+    if (keys == NULL || (im->spool = scratch_open(&im->fault)) == NULL ||
+        (im->of_players ? import_check_players(im, keys, input->formatted)
+                        : import_check_transactions(im)) < 0) {
+        import_report_error(im);
+    }
+    sorter_close(keys);
+    ctl_progress_end(&im->progress);
+    if (im->file.request_error != CTL_OK) {
+        return im->file.request_error;
+    }
+    if (im->errors > 0) {
+        return ctl_fail(im->errors == im->other_segments ? CTL_REFUSED : CTL_USAGE,
+                        "%" PRIu64 " error%s; nothing was imported", im->errors,
+                        im->errors == 1 ? "" : "s");
+    }
+    return im->rows > 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s has no rows below its header", im->path);
+}
+
+/* Takes over `keys`, which say what the total is of. */
+static void add_total(json_t *list, json_t *keys, const char *counted,
+                      const struct control_total *t, unsigned scale)
+{
+    char text[3][NANOS_TEXT_MAX];
+
+    json_object_update_new(keys,
+                           json_pack("{sI ss ss ss}", counted, (json_int_t)t->rows, "total",
+                                     nanos_format(t->in_file, scale, text[0]), "imported",
+                                     nanos_format(t->imported, scale, text[1]), "already_imported",
+                                     nanos_format(t->already_imported, scale, text[2])));
+    json_array_append_new(list, keys);
+}
+
+static json_t *currency_totals(const struct import *im)
+{
+    const struct player_file *f = &im->file;
+    json_t *list = json_array();
+    char debt[NANOS_TEXT_MAX];
+
+    for (const struct import_currency *c = f->currencies; c < f->currencies + f->n_currencies;
+         c++) {
+        unsigned scale = (unsigned)c->scale;
+
+        if (im->of_players && c->scale >= 0) {
+            add_total(list,
+                      json_pack("{ss ss}", "currency", c->code, "debt",
+                                nanos_format(c->debt, scale, debt)),
+                      "balances", &c->balances, scale);
+        }
+        for (int i = 0; i < IMPORT_TYPES; i++) {
+            if (c->transactions[i].rows > 0) {
+                add_total(list,
+                          json_pack("{ss ss}", "currency", c->code, "type", transaction_types[i]),
+                          "rows", &c->transactions[i], scale);
+            }
+        }
+    }
+    return list;
+}
+
+static int show_totals(const struct import *im)
+{
+    const bool dry_run = im->dry_run, of_players = im->of_players;
+    const char *columns[7] = {"currency", of_players ? "balances" : "type",
+                              of_players ? "total" : "rows", of_players ? "debt" : "total"};
+    size_t n = of_players && im->file.columns[IMPORT_DEBT] == CSV_NO_COLUMN ? 3 : 4;
+    json_t *currencies = currency_totals(im);
+    json_t *totals =
+        json_pack(of_players ? "{sI sI sI sI sI sI}" : "{sI}", "rows", (json_int_t)im->rows,
+                  "players", (json_int_t)im->players, "self_excluded",
+                  (json_int_t)im->self_excluded, "blocked", (json_int_t)im->blocked,
+                  "ended_restrictions", (json_int_t)im->ended, "limits", (json_int_t)im->limits);
+    int rc;
+
+    columns[n] = dry_run ? NULL : "imported";
+    columns[n + 1] = "already_imported";
+    if (!dry_run && of_players) {
+        json_object_set_new(totals, "created", json_integer((json_int_t)im->created));
+    }
+    if (!dry_run) {
+        json_object_set_new(totals, "rejected", json_integer((json_int_t)im->errors));
+    }
+    if (im->ctl->options.json) {
+        json_object_set_new(totals, "dry_run", json_boolean(dry_run));
+        json_object_set(totals, "currencies", currencies);
+        rc = ctl_show_json(totals);
+    } else {
+        fputs(dry_run ? "Dry run: the file is valid. Nothing was imported.\n\n" : "", stdout);
+        ctl_show_fields(totals);
+        putchar('\n');
+        rc = ctl_show_rows(currencies, columns);
+    }
+    json_decref(totals);
+    json_decref(currencies);
+    return rc == CTL_OK && im->errors > 0 ? CTL_REFUSED : rc;
+}
+
+static int import_file(struct import *im, const struct input *input)
+{
+    if (player_file_open(&im->file, im->ctl, im->of_players ? &player_form : &transaction_form,
+                         input, &im->fault) != 0) {
+        return im->file.request_error != CTL_OK
+                   ? im->file.request_error
+                   : ctl_fail(CTL_USAGE, "%s: %s", im->path, im->fault.text);
+    }
+    int rc = validate(im, input);
+    if (rc != CTL_OK) {
+        return rc;
+    }
+    const char *encoding = csv_reader_encoding(im->file.table.reader);
+    if (!ctl_flag(im->ctl, "encoding") && strncmp(encoding, "UTF", 3) != 0) {
+        ctl_fail(CTL_OK, "the file is read as %s; --encoding selects another encoding", encoding);
+    }
+    if (im->file.empty_balances > 0) {
+        ctl_fail(CTL_OK, "empty balances, taken as zero: %" PRIu64, im->file.empty_balances);
+    }
+    rc = im->dry_run ? CTL_OK : import_send_rows(im);
+    return rc == CTL_OK ? show_totals(im) : rc;
+}
+
+static int import(struct ctl *ctl, const char *path, bool of_players)
+{
+    struct input input;
+    int rc = input_open(ctl, path, &input);
+
+    if (rc == CTL_OK) {
+        struct import im = {ctl, path, of_players, .dry_run = ctl_flag(ctl, "dry-run")};
+
+        rc = import_file(&im, &input);
+        if (im.spool != NULL) {
+            fclose(im.spool);
+        }
+        bytes_release(&im.json);
+        bytes_release(&im.batch);
+        player_file_close(&im.file);
+        input_close(&input);
+    }
+    return rc;
+}
+
+static int import_players(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return import(ctl, args[0], true);
+}
+
+static int import_transactions(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return import(ctl, args[0], false);
+}
+
+const struct ctl_command ctl_import_commands[] = {
+    {"import players",
+     "FILE [--dry-run] [--tz ZONE] [--usage-at TIME] [--last-row total|player] "
+     "[--dash zero|none] " INPUT_USAGE,
+     1, 1, CTL_PLATFORM, import_players,
+     "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
+     "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
+     "The fields are player, currency, balance, debt, status, until, self_excluded_until, "
+     "rule_set, time_zone, same_person_as, "
+     "limits such as deposit_limit_day, stake_limit_week or loss_limit_month, and their use at "
+     "--usage-at, such as deposit_used_day. The field segment is "
+     "read only with --map segment=COLUMN, and so is unit, a column that says with 2 or 100 that "
+     "amounts are in cents. --last-row says what a row is that could be a total, "
+     "and --dash what a dash means as a limit. See "
+     "docs/integrating/migration.md."},
+    {"import transactions", "FILE [--dry-run] [--tz ZONE] " INPUT_USAGE, 1, 1, CTL_PLATFORM,
+     import_transactions,
+     "Import the bets and deposits that are still open in another wallet, each with what has "
+     "followed it, from a CSV or xlsx file with the oldest row first. They move no money. Import "
+     "the players first. The whole file is validated first. Repeating the command is safe.\n"
+     "The fields are type, id, player, currency, amount, at, provider, gateway, bet, original, "
+     "reference, round, game, kind and spins. See docs/integrating/migration.md."},
+    {0},
+};

@@ -1,0 +1,309 @@
+/* Checks a file of players as a whole: its total rows, duplicates, segments and links. */
+#include <inttypes.h>
+#include <sys/param.h>
+#include <time.h>
+
+#include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/files/import/import.h"
+#include "cluster-config/ctl/files/workbook.h"
+
+enum {
+    NO_CURRENCY = UINT16_MAX - 1, /* in a sort key */
+    NAMED = UINT16_MAX,           /* likewise: not a row of the player, but one that names it */
+};
+
+/* A total that does not add up may be a player named "Total", or a sign of missing rows. */
+static void check_total_row(struct import *im, const struct player_row *row)
+{
+    const struct import_currency *c = row->currency;
+    char sum[NANOS_TEXT_MAX];
+
+    if (c == NULL || row->balance == c->balances.in_file) {
+        ctl_fail(CTL_OK, "line %" PRIu64 " is skipped as a total row", im->file.table.row.line);
+        return;
+    }
+    csv_cell_error(&im->file.table, im->file.columns[IMPORT_BALANCE], &im->fault,
+                   "is in a total row, but the rows above add up to %s; remove the row, or use "
+                   "--literal-ids if it is a player",
+                   nanos_format(c->balances.in_file, (unsigned)c->scale, sum));
+    import_report_error(im);
+}
+
+/* A sort key. Line 0 stands for a player that exists already, and sorts before the player's rows.
+ */
+static void write_key(struct bytes *key, struct slice player, uint16_t currency, uint64_t line,
+                      struct slice other, struct slice segment)
+{
+    bytes_clear(key);
+    bytes_append_u8(key, (uint8_t)player.len);
+    bytes_append(key, player.base, player.len);
+    bytes_append_u16(key, currency);
+    sorter_append_number(key, line);
+    bytes_append_u8(key, (uint8_t)other.len);
+    bytes_append(key, other.base, other.len);
+    bytes_append(key, segment.base, segment.len);
+}
+
+/* Adds the row to the control totals, and writes its sort key. */
+static void count_row(struct import *im, const struct player_row *row, struct bytes *key)
+{
+    bool ended = row->until_ms != 0 && row->until_ms / 1000 <= time(NULL);
+
+    im->ended += ended;
+    im->self_excluded += row->status == PLAYER_SELF_EXCLUDED && !ended;
+    im->blocked += row->status == PLAYER_BLOCKED && !ended;
+    for (int i = 0; i < IMPORT_LIMITS; i++) {
+        im->limits += row->limits[i] >= 0;
+    }
+    if (row->currency != NULL) {
+        row->currency->debt += row->debt;
+    }
+    write_key(key, row->player,
+              row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies) : NO_CURRENCY,
+              im->file.table.row.line, row->same_person_as, row->segment);
+}
+
+/* Writes a list of the amounts that are not -1. Without a currency, it leaves that member out. */
+static void put_limits(struct writer *w, const char *key, const nanos *amounts,
+                       const char *currency)
+{
+    char amount[NANOS_TEXT_MAX];
+
+    writer_key(w, key);
+    writer_open_list(w);
+    for (unsigned i = 0; i < IMPORT_LIMITS; i++) {
+        if (amounts[i] >= 0) {
+            writer_open_map(w);
+            writer_put_string(w, "kind", limit_kind_name(i / LIMIT_PERIODS));
+            writer_put_string(w, "period", limit_period_name(i % LIMIT_PERIODS));
+            writer_put_given(w, "currency", slice_of(currency));
+            writer_put_string(w, "amount", nanos_format(amounts[i], 0, amount));
+            writer_close_map(w);
+        }
+    }
+    writer_close_list(w);
+}
+
+static int spool_player(struct import *im, const struct player_row *row)
+{
+    struct import_currency *c = row->currency;
+    bool limited = false, used = false;
+    char amount[NANOS_TEXT_MAX];
+    struct writer w;
+
+    import_begin_row(im, &w);
+    writer_put_text(&w, "id", row->player);
+    writer_put_given(&w, "currency", slice_of(c != NULL ? c->code : ""));
+    writer_put_given(&w, "balance",
+                     slice_of(row->balance > 0 ? nanos_format(row->balance, 0, amount) : ""));
+    writer_put_given(&w, "debt", slice_of(row->debt > 0 ? nanos_format(row->debt, 0, amount) : ""));
+    writer_put_string(&w, "status", player_status_name(row->status));
+    writer_put_given(&w, "segment", row->segment);
+    writer_put_given(&w, "rule_set", row->rule_set);
+    writer_put_given(&w, "time_zone", row->time_zone);
+    writer_put_given(&w, "same_person_as", row->same_person_as);
+    import_put_time(&w, "until", row->until_ms);
+    for (unsigned i = 0; i < IMPORT_LIMITS; i++) {
+        limited |= row->limits[i] >= 0;
+        used |= row->used[i] >= 0;
+    }
+    if (limited) {
+        put_limits(&w, "limits", row->limits, c->code);
+    }
+    if (used) {
+        writer_key(&w, "usage");
+        writer_open_map(&w);
+        import_put_time(&w, "at", im->file.usage_at_ms);
+        put_limits(&w, "used", row->used, "");
+        writer_close_map(&w);
+    }
+    return import_spool_row(
+        im, &w, (struct spooled_row){.total = c != NULL ? &c->balances : NULL, row->balance});
+}
+
+static int check_rows(struct import *im, struct sorter *keys)
+{
+    struct bytes key = {0};
+    struct player_row row;
+    int rc = 0;
+
+    while (rc >= 0 && (rc = csv_table_next(&im->file.table, &im->fault)) == 1) {
+        if (player_file_row(&im->file, &row, &im->fault) != 0) {
+            if (im->file.request_error != CTL_OK) {
+                break;
+            }
+            import_report_error(im);
+            continue;
+        }
+        if (totals_check(&im->totals, &im->file, &row, &im->fault) != 0) {
+            import_report_error(im);
+        }
+        if (row.is_total) {
+            check_total_row(im, &row);
+        } else {
+            count_row(im, &row, &key);
+            rc = sorter_add(keys, &key, &im->fault) != 0 ? -1 : spool_player(im, &row);
+        }
+        if (rc >= 0 && row.same_person_as.len > 0) {
+            write_key(&key, row.same_person_as, NAMED, im->file.table.row.line, slice_of(""),
+                      slice_of(""));
+            rc = sorter_add(keys, &key, &im->fault);
+        }
+    }
+    bytes_release(&key);
+    return rc;
+}
+
+/* Two brands may each have a player 1001, and the server rejects the second one's row. A dry run
+ * sends no row, so it compares the file's segments with those of all players. Links need that
+ * list in every run, because an account that went to the wrong shard cannot move. */
+static int add_existing(struct import *im, struct sorter *keys)
+{
+    struct ctl_pager p = {"/v1/players?limit=1000", "after", .member = "players"};
+    struct bytes key = {0};
+    int rc = 0;
+
+    if (((!im->dry_run || im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN) &&
+         im->file.columns[IMPORT_PERSON] == CSV_NO_COLUMN) ||
+        im->file.request_error != CTL_OK) {
+        return 0;
+    }
+    while (rc == 0 && ctl_pager_next(im->ctl, &p)) {
+        for (size_t i = 0; rc == 0 && i < json_array_size(p.rows); i++) {
+            const json_t *player = json_array_get(p.rows, i);
+
+            write_key(&key, slice_of(ctl_text(player, "id")), 0, 0, slice_of(""),
+                      slice_of(ctl_text(player, "segment")));
+            rc = sorter_add(keys, &key, &im->fault);
+        }
+    }
+    im->file.request_error = ctl_pager_end(&p);
+    bytes_release(&key);
+    return rc;
+}
+
+static int check_duplicates(struct import *im, struct sorter *keys)
+{
+    char previous[UINT8_MAX + 1] = "", previous_other[sizeof previous] = "",
+                              segment[SHORT_ID_MAX + 1] = "";
+    uint16_t previous_currency = 0;
+    uint64_t first_line = 0, earliest = 0;
+    struct cursor key;
+    int rc;
+
+    while ((rc = sorter_next(keys, &key, &im->fault)) == 1) {
+        char player[sizeof previous] = "", other[sizeof previous] = "";
+
+        cursor_copy(&key, player, cursor_u8(&key));
+        uint16_t currency = cursor_u16(&key);
+        uint64_t line = sorter_take_number(&key);
+        cursor_copy(&key, other, cursor_u8(&key));
+        struct slice own = {(const char *)key.at, key.left};
+        bool same_player = strcmp(player, previous) == 0;
+
+        if (currency == NAMED) {
+            if (!same_player || earliest > line) {
+                fault_set(&im->fault,
+                          "line %" PRIu64 ": same_person_as: player '%s' does not exist, and has "
+                          "no earlier row; name the person's first account",
+                          line, player);
+                import_report_error(im);
+            }
+            continue;
+        }
+        earliest = same_player ? MIN(earliest, line) : line;
+        if (same_player && first_line == 0 && own.len > 0 && !slice_is(own, segment)) {
+            fault_set(&im->fault,
+                      "line %" PRIu64
+                      ": segment_fixed: player '%s' exists %s%s, and may be another "
+                      "person; give this player another id, or correct the segment",
+                      line, player, segment[0] != '\0' ? "in the segment " : "without a segment",
+                      segment);
+            import_report_error(im);
+            im->other_segments++;
+            continue;
+        }
+        same_player &= first_line != 0;
+        if (same_player && currency == previous_currency) {
+            fault_set(&im->fault,
+                      "line %" PRIu64
+                      ": player '%s' already has a row for this currency in line %" PRIu64
+                      "; keep one",
+                      line, player, first_line);
+            import_report_error(im);
+            continue;
+        }
+        if (same_player && (!slice_is(own, segment) || strcmp(other, previous_other) != 0)) {
+            fault_set(&im->fault,
+                      "line %" PRIu64 ": player '%s' has another %s in line %" PRIu64
+                      "; give each row the same one",
+                      line, player, slice_is(own, segment) ? "same_person_as" : "segment",
+                      first_line);
+            import_report_error(im);
+        }
+        snprintf(segment, sizeof segment, "%.*s", (int)own.len, own.base);
+        im->players += !same_player && line != 0;
+        memcpy(previous, player, sizeof previous);
+        memcpy(previous_other, other, sizeof other);
+        previous_currency = currency;
+        first_line = line;
+    }
+    return rc;
+}
+
+/* 1 if the player exists and has an opening balance, else 0; or -1 with the request's error set. */
+static int has_opening_balance(struct import *im, uint64_t player)
+{
+    char path[128];
+    struct ctl_pager p = {.path = path, .cursor = "before", .member = "transactions"};
+    bool found = false;
+
+    snprintf(path, sizeof path, "/v1/players/%" PRIu64 "/transactions?type=opening_balance",
+             player);
+    im->ctl->expected = "unknown_player";
+    while (!found && ctl_pager_next(im->ctl, &p)) {
+        found = json_array_size(p.rows) > 0;
+    }
+    im->ctl->expected = NULL;
+    bool unknown = ctl_is_problem(&p.reply, "unknown_player");
+    int rc = ctl_pager_end(&p);
+
+    im->file.request_error = unknown ? CTL_OK : rc;
+    return im->file.request_error != CTL_OK ? -1 : found;
+}
+
+/* A cell that shows 000123 stores 123, and release 0.2.0 imported it as that player.
+ * Importing the row under its other id would credit the balance twice. */
+static void check_formatted_ids(struct import *im, FILE *formatted)
+{
+    struct formatted_id id;
+
+    while (im->errors < IMPORT_ERRORS_SHOWN && im->file.request_error == CTL_OK &&
+           workbook_next_formatted(formatted, &id)) {
+        if (id.column == im->file.columns[IMPORT_PLAYER] &&
+            has_opening_balance(im, id.stored) == 1) {
+            fault_set(&im->fault,
+                      "line %" PRIu64 ": the id's cell stores %" PRIu64
+                      " but displays another id, and player %" PRIu64
+                      " has been imported. If this is that player, give the cell the format "
+                      "General; if not, enter the id as text",
+                      id.line, id.stored, id.stored);
+            import_report_error(im);
+        }
+    }
+}
+
+int import_check_players(struct import *im, struct sorter *keys, FILE *formatted)
+{
+    if (totals_survey(&im->totals, &im->file, &im->fault) != 0) {
+        import_report_error(im);
+    }
+    if (csv_table_rewind(&im->file.table, &im->fault) != 0 || check_rows(im, keys) < 0 ||
+        add_existing(im, keys) < 0 || check_duplicates(im, keys) < 0) {
+        return -1;
+    }
+    if (formatted != NULL) {
+        check_formatted_ids(im, formatted);
+    }
+    return 0;
+}

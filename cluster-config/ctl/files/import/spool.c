@@ -1,0 +1,167 @@
+/* Keeps the validated rows of an import in a temporary file, and sends them in batches, one after
+ * the other, so that the rows keep their order. */
+#include <inttypes.h>
+#include <time.h>
+
+#include "api/files/scratch.h"
+#include "cluster-config/ctl/files/import/import.h"
+
+enum {
+    PLAYER_BATCH_ROWS = 2000,
+    TRANSACTION_BATCH_ROWS = 7000,
+    BATCH_BYTES = 880 << 10, /* below the limit of a request body */
+    BAR_WIDTH = 30,
+};
+
+void import_report_error(struct import *im)
+{
+    if (++im->errors <= IMPORT_ERRORS_SHOWN && im->file.request_error == CTL_OK) {
+        ctl_progress_end(&im->progress);
+        ctl_fail(CTL_USAGE, "%s: %s", im->path, im->fault.text);
+    }
+}
+
+void import_put_time(struct writer *w, const char *key, int64_t ms)
+{
+    time_t seconds = (time_t)((ms + 999) / 1000);
+    char text[32];
+    struct tm tm;
+
+    if (ms != 0) {
+        strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &tm));
+        writer_put_string(w, key, text);
+    }
+}
+
+void import_begin_row(struct import *im, struct writer *w)
+{
+    bytes_clear(&im->json);
+    writer_init(w, &im->json, FORM_JSON);
+    writer_open_map(w);
+}
+
+int import_spool_row(struct import *im, struct writer *w, struct spooled_row row)
+{
+    import_put_time(w, "at", row.at_ms);
+    writer_close_map(w);
+    row.line = im->file.table.row.line;
+    row.len = im->json.len;
+    if (row.total != NULL) {
+        row.total->rows += row.amount > 0 || !im->of_players;
+        row.total->in_file += row.amount;
+    }
+    if (++im->rows % 65536 == 0) {
+        ctl_progress(&im->progress, "checked %" PRIu64 " rows", im->rows);
+    }
+    if (im->dry_run || im->errors > 0) {
+        return 0;
+    }
+    return scratch_write(im->spool, &im->spool_bytes, (struct slice){(char *)&row, sizeof row},
+                         &im->fault) != 0
+               ? -1
+               : scratch_write(im->spool, &im->spool_bytes, slice_of_bytes(&im->json), &im->fault);
+}
+
+static void count_result(struct import *im, const struct spooled_row *row, const json_t *result)
+{
+    const char *code = json_string_value(json_object_get(result, "code"));
+
+    im->created += json_is_true(json_object_get(result, "created"));
+    if (code != NULL) {
+        fault_set(&im->fault, "line %" PRIu64 ": %s: %s", row->line, code,
+                  ctl_text(result, "detail"));
+        import_report_error(im);
+    }
+    /* A row's balance may be booked although its link was refused. */
+    if (row->total != NULL && (code == NULL || json_object_get(result, "replayed") != NULL)) {
+        *(json_is_true(json_object_get(result, "replayed")) ? &row->total->already_imported
+                                                            : &row->total->imported) += row->amount;
+    }
+}
+
+static void show_progress(struct import *im)
+{
+    char bar[BAR_WIDTH + 1] = "";
+
+    for (uint64_t i = 0; i < BAR_WIDTH; i++) {
+        bar[i] = i < im->sent * BAR_WIDTH / im->rows ? '#' : '-';
+    }
+    ctl_progress(&im->progress, "[%s] %3" PRIu64 "%%  %" PRIu64 " of %" PRIu64 " rows", bar,
+                 im->sent * 100 / im->rows, im->sent, im->rows);
+}
+
+static int batch_send(struct import *im)
+{
+    const struct spooled_row *rows = (const struct spooled_row *)im->batch.base;
+    size_t n = im->batch.len / sizeof *rows;
+    struct ctl_reply reply = {0};
+
+    bytes_append(&im->json, "]}", sizeof "]}");
+    int rc = ctl_send_text(im->ctl, "POST",
+                           im->of_players ? "/v1/imports/players" : "/v1/imports/transactions",
+                           (const char *)im->json.base, &reply);
+    const json_t *results = json_object_get(reply.body, "results");
+
+    if (rc == CTL_OK && json_array_size(results) != n) {
+        rc = ctl_fail(CTL_UNKNOWN, "the response does not have one result for each row");
+    }
+    if (rc == CTL_OK) {
+        for (size_t i = 0; i < n; i++) {
+            count_result(im, &rows[i], json_array_get(results, i));
+        }
+        im->sent += n;
+        show_progress(im);
+    }
+    ctl_reply_release(&reply);
+    bytes_clear(&im->batch);
+    bytes_clear(&im->json);
+    return rc;
+}
+
+/* Adds the row whose head has just been read. False if the temporary file ends early. */
+static bool batch_add(struct import *im, const struct spooled_row *row)
+{
+    const char *start = im->of_players ? "{\"players\":[" : "{\"transactions\":[";
+    const struct slice before = slice_of(im->batch.len == 0 ? start : ",");
+
+    bytes_append(&im->json, before.base, before.len);
+    bytes_append(&im->batch, row, sizeof *row);
+    uint8_t *text = bytes_room(&im->json, row->len);
+
+    im->json.len += row->len;
+    return fread(text, row->len, 1, im->spool) == 1;
+}
+
+int import_send_rows(struct import *im)
+{
+    size_t rows_max = im->of_players ? PLAYER_BATCH_ROWS : TRANSACTION_BATCH_ROWS;
+    bool readable = fseek(im->spool, 0, SEEK_SET) == 0;
+    struct spooled_row row;
+    int rc = CTL_OK;
+
+    bytes_clear(&im->json);
+    for (uint64_t i = 0; rc == CTL_OK && i < im->rows; i++) {
+        size_t n = im->batch.len / sizeof row;
+
+        readable = readable && fread(&row, sizeof row, 1, im->spool) == 1;
+        /* A batch may grow by an eighth for the rest of a list of rollbacks, which shares an id. */
+        size_t eighths = readable && row.follows ? 9 : 8;
+
+        if (readable &&
+            (n >= rows_max * eighths / 8 || im->json.len >= BATCH_BYTES * eighths / 8)) {
+            rc = batch_send(im);
+        }
+        if (!readable || !batch_add(im, &row)) {
+            rc = ctl_fail(CTL_USAGE, "cannot use a temporary file; free space or set TMPDIR");
+        }
+    }
+    rc = rc == CTL_OK ? batch_send(im) : rc;
+    ctl_progress_end(&im->progress);
+    if (rc != CTL_OK && im->sent > 0) {
+        return ctl_fail(rc == CTL_UNAVAILABLE ? CTL_UNKNOWN : rc,
+                        "stopped after %" PRIu64 " of %" PRIu64
+                        " rows; repeat the command to finish",
+                        im->sent, im->rows);
+    }
+    return rc;
+}
