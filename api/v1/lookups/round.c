@@ -66,13 +66,15 @@ static int identify(struct round_view *v)
     return 0;
 }
 
-/* Totals follow the provider's account, so a rollback counts in full even with a shortfall. */
+/* Totals follow the provider's account, so a rollback counts in full even with a shortfall. An
+ * imported entry has no postings, so it counts as the one that it stands for. */
 static void add_to_totals(struct round_view *v, const struct record *r)
 {
     bool rollback = r->type == COMMAND_ROLLBACK;
+    const struct posting imported = {r->debit, r->credit, .amount_minor = r->amount_minor};
 
-    for (unsigned i = 0; i < r->n_postings; i++) {
-        const struct posting *p = &r->postings[i];
+    for (unsigned i = 0; i < (r->imported ? 1U : r->n_postings); i++) {
+        const struct posting *p = r->imported ? &imported : &r->postings[i];
 
         if (posting_is_provisional(r, p)) {
             v->won_minor += rollback ? p->amount_minor : -p->amount_minor;
