@@ -26,17 +26,20 @@ static void read_rows(struct player_file *f)
 
     /* It has the cluster's answers already, and after a failed request it makes no other. */
     f->currencies[f->n_currencies++] = (struct import_currency){"EUR", .scale = 2};
-    json_object_set_new(f->known, "/v1/providers/slots", json_true());
-    json_object_set_new(f->known, "/v1/gateways/cards", json_true());
+    json_object_set_new(f->known, "/v1/providers/live", json_string("evolution"));
+    json_object_set_new(f->known, "/v1/gateways/cards", json_string(""));
+    json_object_set_new(f->known, "/v1/gateways/stripe", json_string("stripe"));
+    json_object_set_new(f->known, "/v1/providers/slots", json_string(""));
     f->request_error = CTL_UNAVAILABLE;
     while (csv_table_next(&f->table, &fault) == 1) {
         struct spooled_row row = {0};
+        struct row_links links;
         struct writer w;
 
         bytes_clear(&text);
         writer_init(&w, &text, FORM_JSON);
         writer_open_map(&w);
-        if (transaction_file_row(f, &w, &row, &fault) == 0 && row.total != NULL) {
+        if (transaction_file_row(f, &w, &row, &links, &fault) == 0 && row.total != NULL) {
             writer_close_map(&w);
             check_row(&text, &row);
         }

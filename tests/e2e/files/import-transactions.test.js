@@ -8,11 +8,17 @@ import { buffer } from 'node:stream/consumers';
 
 import { hire } from '../staff/desk.js';
 import { BUILD, startCluster } from '../support/cluster.js';
+import { Evolution } from '../support/providers/evolution.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
+import { Stripe } from '../support/providers/stripe.js';
 import { HEADER as STATEMENT_HEADER, brief, reconcile } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
 await cluster.ctlOk('gateway', 'add', 'cards', '--shared-ids', 'yes');
+
+const stripe = await new Stripe(cluster).create({}, { shared_ids: true });
+const evolution = await new Evolution(cluster).create();
 
 const HEADER = 'type,id,player,currency,amount,provider,original,round';
 const run = (what, lines, ...flags) =>
@@ -35,11 +41,15 @@ test('a player file carries debts, time zones and the use of limits', async () =
     'ben,EUR,,30,,,',
   ];
   assert.match((await run('players', lines)).stderr, /line 2.*needs --usage-at/);
-  assert.match((await run('players', [lines[0], 'x,EUR,1,1'])).stderr, /column debt.*beside a balance/);
-  assert.match((await run('players', [lines[0], 'x,EUR,1,,CEST+2'])).stderr, /not a time zone/);
-  await imported('players', [lines[0], 'x,EUR,1,1,CEST+2'], '--dry-run', '--ignore', 'debt', '--ignore', 'time_zone');
+  const maps = ['--map', 'debt=debt', '--map', 'time_zone=time_zone'];
+  assert.match((await run('players', [lines[0], 'x,EUR,1,1'], ...maps)).stderr, /column debt.*beside a balance/);
+  assert.match((await run('players', [lines[0], 'x,EUR,1,,CEST+2'], ...maps)).stderr, /not a time zone/);
+  // Release 0.5.0 imported this file without those two columns.
+  const unmapped = await run('players', [lines[0], 'x,EUR,1,1,CEST+2', 'y,EUR,0,1'], '--dry-run', '--json');
+  assert.match(unmapped.stderr, /--map debt=COLUMN/);
+  assert.deepEqual([unmapped.code, Number(JSON.parse(unmapped.stdout).currencies[0].debt)], [0, 0]);
   for (const created of [2, 0]) {
-    const totals = await imported('players', lines, '--usage-at', new Date().toISOString());
+    const totals = await imported('players', lines, ...maps, '--usage-at', new Date().toISOString());
     assert.deepEqual([totals.created, ...numbers(totals.currencies[0], 'total', 'debt')], [created, 90, 30]);
   }
   const ann = await cluster.ok('platform', 'GET', '/v1/players/ann');
@@ -63,7 +73,7 @@ test('imported entries are marked, and count only as open stakes', async () => {
     'Bet;b2;ann;EUR;7,50;demo;;r2',
     'Bet;b3;ann;EUR;1;demo;;r3',
     'Win;w3;ann;EUR;1.234,50;demo;b3;r3',
-    'Rollback;x4;ann;EUR;;demo;b4',
+    'Rollback;x4;ann;EUR;0;demo;b4',
     'Deposit;d1;ann;EUR;100;cards',
     'Refund;f1;ann;EUR;40;cards;d1',
     'Total;;;;1.393,00',
@@ -85,8 +95,12 @@ test('imported entries are marked, and count only as open stakes', async () => {
   assert.deepEqual(await reports(), before);
   assert.deepEqual(numbers((await report('liability'))[0], 'open_stakes', 'closing'), [17.5, 90]);
 
+  const round = async (id) => numbers(await cluster.ok('platform', 'GET', `/v1/rounds/${id}`), 'bet', 'won');
+  assert.deepEqual([await round('r2'), await round('r3')], [[7.5, 0], [1, 1234.5]]);
+
   await cluster.ctlOk('win', 'w1', 'ann', 'EUR', 25, '--bet', 'b1', '--round', 'r1');
   await cluster.ok('provider', 'POST', '/v1/rollbacks', { id: 'x2', player: 'ann', currency: 'EUR', original: 'b2' });
+  assert.deepEqual([await round('r1'), await round('r2')], [[10, 25], [0, 0]]);
   assert.deepEqual(numbers((await report('ggr'))[0], 'bets', 'wins', 'ggr', 'bet_count'), [-7.5, 25, -32.5, 0]);
   assert.deepEqual(numbers((await report('liability'))[0], 'open_stakes', 'closing'), [0, 122.5]);
   const statement = await report('statement', '&player=ann');
@@ -100,6 +114,7 @@ test('imported entries are marked, and count only as open stakes', async () => {
 test('a file with an error or a doubtful column imports nothing', async () => {
   const entries = (await cluster.ledger()).length;
   const good = 'bet,g1,ann,EUR,1,demo,,';
+  const dispute = ['deposit,p,ann,EUR,9,cards', 'chargeback,dp,ann,EUR,9,cards,p', 'reversal,,ann,EUR,9,cards,dp'];
   for (const [lines, message] of [
     [[HEADER, good, 'stake,s,ann,EUR,1,demo'], /line 3, column type: 'stake' is not a type/],
     [[HEADER, good, 'bet,s,ann,EUR,-1,demo'], /line 3.*is negative/],
@@ -112,6 +127,19 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     [[`${HEADER},external`, `${good},a81f`], /'a81f' could be the id.*--map id=COLUMN/],
     [[`${HEADER},decimals`, ...Array(5).fill(`${good},2`)], /could be the unit/],
     [[`${HEADER},status`, `${good},Failed`], /column 'status' would not be imported/],
+    [[HEADER, 'rollback,x,ann,EUR,1,demo,g1', good], /line 2: no earlier row of this player has 'g1'/],
+    [[HEADER, 'rollback,x,ann,EUR,0,demo,g1', good], /line 3: 'g1' follows its rollback in line 2/],
+    [[HEADER, good, 'rollback,x,ann,EUR,,demo,17'], /line 3: no earlier row .* '17'/],
+    [[HEADER, good, 'win,w,ann,EUR,5,demo,17'], /line 3: no earlier row .* '17'/],
+    [[HEADER, good, 'win,w,ben,EUR,5,demo,g1'], /line 3: no earlier row .* 'g1'/],
+    [[HEADER, good, good], /line 3: 'g1' is also in line 2/],
+    [[HEADER, ...dispute, dispute[1]], /line 5: 'dp' is also in line 3/],
+    [[HEADER, ...dispute, 'chargeback,dp:2,ann,EUR,9,cards,p', dispute[2]], /line 6: 'dp' is also in line 4/],
+    [[HEADER, 'bet,17,ann,EUR,1,demo,ticket-4'], /line 2: a bet of 'demo' cannot have a bet or original/],
+    [[`${HEADER},reference`, 'deposit,17,ann,EUR,1,cards,,,tx-4'], /line 2.*cannot have a reference; use --map id=/],
+    [[HEADER, `deposit,ch_4,ann,EUR,1,${stripe.id}`], /line 2.*not the id of a payment intent/],
+    [[HEADER, `bet,17,ann,EUR,1,${evolution.id}`], /line 2: the bet lacks reference/],
+    [[`${HEADER},reference`, `win,17,ann,EUR,1,${evolution.id},,,f`], /line 2: no earlier row .* 'f'/],
     [['id,player,currency,amount', 'g1,ann,EUR,1'], /no column 'type'/],
   ]) {
     const { code, stderr } = await run('transactions', lines);
@@ -123,6 +151,22 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     '--map', 'id=external', '--map', 'unit=decimals', '--ignore', 'at');
   const entry = (await cluster.ledger()).at(-1);
   assert.deepEqual([entry.id, Number(entry.amount)], ['a81f', 2.5]);
+});
+
+test('rows may share an id where their protocol does', async () => {
+  const slots = await new Slotegrator(cluster).create();
+  const rows = [
+    [evolution, 'bet,D1,10,,f1', 'bet,D2,10,,f2', 'rollback,D1,10,D1,f1', 'win,C2,5,,f2', 'rollback,D3,0,D3,f3'],
+    [slots, 'bet,b,10,0,b', 'win,w,25,b', 'rollback,x,10,b', 'rollback,x,25,w', 'bet,c,3,c', 'rollback,y,3,c', 'rollback,z,3,y'],
+    [stripe, 'deposit,pi_1,9', 'chargeback,dp,9,pi_1', 'reversal,dp,9,dp', 'chargeback,dp:2,9,pi_1', 'reversal,dp,9,dp:2'],
+  ].flatMap(([{ id }, ...lines]) => lines.map((line) => `${id},ann,EUR,table,${line}`));
+  const totals = await imported('transactions', ['provider,player,currency,round,type,id,amount,original,reference', ...rows]);
+  assert.deepEqual([totals.rows, totals.rejected], [17, 0]);
+  const round = await cluster.ok('platform', 'GET', `/v1/rounds/table?provider=${slots.id}&player=ann`);
+  assert.deepEqual(numbers(round, 'bet', 'won'), [3, 0]);
+
+  await imported('transactions', [`${HEADER},reference`, `deposit,17,ann,EUR,1,${stripe.id},,,pi_2`], '--map', 'id=reference');
+  assert.equal((await cluster.ledger()).at(-1).id, 'pi_2');
 });
 
 test('each row has its own result', async () => {

@@ -13,7 +13,7 @@ static int validate(struct import *im, const struct input *input)
 
     if (keys == NULL || (im->spool = scratch_open(&im->fault)) == NULL ||
         (im->of_players ? import_check_players(im, keys, input->formatted)
-                        : import_check_transactions(im)) < 0) {
+                        : import_check_transactions(im, keys)) < 0) {
         import_report_error(im);
     }
     sorter_close(keys);
@@ -172,8 +172,8 @@ const struct ctl_command ctl_import_commands[] = {
      "The fields are player, currency, balance, debt, status, until, self_excluded_until, "
      "rule_set, time_zone, same_person_as, "
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month, and their use at "
-     "--usage-at, such as deposit_used_day. The field segment is "
-     "read only with --map segment=COLUMN, and so is unit, a column that says with 2 or 100 that "
+     "--usage-at, such as deposit_used_day. The fields segment, debt and time_zone are "
+     "read only with --map, and so is unit, a column that says with 2 or 100 that "
      "amounts are in cents. --last-row says what a row is that could be a total, "
      "and --dash what a dash means as a limit. See "
      "docs/integrating/migration.md."},

@@ -27,7 +27,7 @@ struct import {
 /* Each reads the whole file into the spool, and reports the errors of its rows. `keys` is empty.
  * -1 with im->fault set if the check could not finish. */
 int import_check_players(struct import *im, struct sorter *keys, FILE *formatted);
-int import_check_transactions(struct import *im);
+int import_check_transactions(struct import *im, struct sorter *keys);
 
 /* Counts im->fault as an error, and prints the first IMPORT_ERRORS_SHOWN. */
 void import_report_error(struct import *im);

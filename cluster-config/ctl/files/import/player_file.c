@@ -26,15 +26,19 @@ const struct import_form player_form = {
     .id = IMPORT_PLAYER,
 };
 
-/* NULL if the field is not read. A column named `segment` is often a marketing segment, and a
- * player's segment cannot be corrected, so it is read only with --map. So is a unit, which
- * may describe the currency and not the amounts. */
+/* A column with such a name may mean something else, and a wrong value is hard to take back. A
+ * segment may be marketing's, a unit the currency's, and a debt a flag or a sum booked elsewhere.
+ */
+static bool needs_map(int field)
+{
+    return field == IMPORT_SEGMENT || field == IMPORT_UNIT || field == IMPORT_TIME_ZONE ||
+           field == IMPORT_DEBT;
+}
+
+/* NULL if the field is not read. */
 static const char *names_of(const struct player_file *f, int field)
 {
-    if (f->mapped[field] != NULL || field == IMPORT_SEGMENT || field == IMPORT_UNIT) {
-        return f->mapped[field];
-    }
-    return f->form->names[field];
+    return f->mapped[field] != NULL || needs_map(field) ? f->mapped[field] : f->form->names[field];
 }
 
 static bool is_column(const void *context, struct slice name)
@@ -94,6 +98,10 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
     return ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
                     is_field(f, IMPORT_SEGMENT, name)
                         ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
+                    : is_field(f, IMPORT_DEBT, name)
+                        ? "; if the player owes this amount, use --map debt=COLUMN"
+                    : is_field(f, IMPORT_TIME_ZONE, name)
+                        ? "; if the periods of limits run in it, use --map time_zone=COLUMN"
                         : "");
 }
 
@@ -292,8 +300,8 @@ int player_file_currency(struct player_file *f, struct import_currency **out, st
     return 0;
 }
 
-int player_file_check_known(struct player_file *f, int field, const char *thing,
-                            struct fault *fault)
+const char *player_file_known(struct player_file *f, int field, const char *thing,
+                              struct fault *fault)
 {
     const char *noun = field == IMPORT_RULE_SET ? "rule set" : thing;
     size_t max = field == IMPORT_RULE_SET ? IMPORT_RULE_SETS_MAX : IMPORT_COUNTERPARTS_MAX;
@@ -304,19 +312,27 @@ int player_file_check_known(struct player_file *f, int field, const char *thing,
     snprintf(path, sizeof path, "/v1/%ss/%s", thing, id_valid(id) ? id.base : "");
     if (id_valid(id) && json_object_get(f->known, path) == NULL && f->request_error == CTL_OK) {
         if (json_object_size(f->known) >= max) {
-            return fault_set(fault, "the file names more than %zu %ss; split it", max, noun);
+            fault_set(fault, "the file names more than %zu %ss; split it", max, noun);
+            return NULL;
         }
         f->request_error = ctl_look(f->ctl, path, &reply);
         if (f->request_error == CTL_OK && reply.status != 200 && reply.status != 404) {
             f->request_error = ctl_call(f->ctl, path, NULL, &reply); /* prints the error */
         }
-        json_object_set_new(f->known, path, json_boolean(reply.status == 200));
+        json_object_set_new(
+            f->known, path,
+            reply.status == 200
+                ? json_string(ctl_text(json_object_get(reply.body, "dialect"), "name"))
+                : json_null());
         ctl_reply_release(&reply);
     }
-    return json_is_true(json_object_get(f->known, path))
-               ? 0
-               : csv_cell_error(&f->table, f->columns[field], fault,
-                                "is not a %s; see `florinctl %s list`", noun, thing);
+    const char *dialect = json_string_value(json_object_get(f->known, path));
+
+    if (dialect == NULL) {
+        csv_cell_error(&f->table, f->columns[field], fault, "is not a %s; see `florinctl %s list`",
+                       noun, thing);
+    }
+    return dialect;
 }
 
 /* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */
@@ -504,8 +520,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                               "is not a segment; expected " SHORT_ID_RULE);
     }
     row->rule_set = text(f, IMPORT_RULE_SET);
-    if (row->rule_set.len > 0 &&
-        player_file_check_known(f, IMPORT_RULE_SET, "rule-set", fault) != 0) {
+    if (row->rule_set.len > 0 && player_file_known(f, IMPORT_RULE_SET, "rule-set", fault) == NULL) {
         return -1;
     }
     if (!has_balance && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN &&

@@ -97,7 +97,7 @@ struct player_file {
     int columns[IMPORT_FIELDS];
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
-    json_t *known;           /* by path: whether the cluster has a rule set, provider or gateway */
+    json_t *known;           /* by path: what player_file_known returns, or null */
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     int request_error;       /* the exit code of a failed look-up, already printed */
@@ -113,11 +113,12 @@ void player_file_close(struct player_file *f);
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault);
 
 /* Its steps. The first leaves *out NULL for a row without a currency, and the second leaves *out
- * unchanged for an empty cell. The third fails unless the cell is the id of one of `/v1/THINGs`. */
+ * unchanged for an empty cell. The third returns NULL unless the cell is the id of one of
+ * `/v1/THINGs`; else the name of its dialect, or an empty string. */
 int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault);
-int player_file_check_known(struct player_file *f, int field, const char *thing,
-                            struct fault *fault);
+const char *player_file_known(struct player_file *f, int field, const char *thing,
+                              struct fault *fault);
 
 #endif

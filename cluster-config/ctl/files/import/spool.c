@@ -1,5 +1,6 @@
 /* Keeps the validated rows of an import in a temporary file, and sends them in batches, one after
  * the other, so that the rows keep their order. */
+#include <assert.h>
 #include <inttypes.h>
 #include <time.h>
 
@@ -83,6 +84,7 @@ static void show_progress(struct import *im)
 {
     char bar[BAR_WIDTH + 1] = "";
 
+    assert(im->rows > 0);
     for (uint64_t i = 0; i < BAR_WIDTH; i++) {
         bar[i] = i < im->sent * BAR_WIDTH / im->rows ? '#' : '-';
     }

@@ -33,9 +33,47 @@ static int either(const struct slice *cells, int field, int other)
     return cells[field].len > 0 || cells[other].len == 0 ? field : other;
 }
 
+/* An export often has the old wallet's own number as `id`, and the counterpart's id in a column
+ * that the row has no use for. A retry would then be booked again. */
+static int check_ids(const struct player_file *f, int type, struct row_links *row,
+                     const char *dialect, struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+    const bool has_references = strcmp(dialect, "evolution") == 0;
+    const bool begins = type == BET || type == DEPOSIT;
+
+    /* An export may say "none" by repeating the id, or with 0. */
+    if (begins && (slice_equal(row->target, row->id) || slice_is(row->target, "0"))) {
+        row->target.len = 0;
+    }
+    if (!has_references && slice_equal(row->reference, row->id)) {
+        row->reference.len = 0;
+    }
+    const char *stray = !has_references && row->reference.len > 0 ? "a reference"
+                        : begins && row->target.len > 0           ? "a bet or original"
+                                                                  : NULL;
+
+    if (stray != NULL) {
+        return fault_set(fault,
+                         "line %" PRIu64 ": a %s of '%s' cannot have %s; use --map id=COLUMN if "
+                         "that is the id that it sent, or else empty the cell",
+                         t->row.line, transaction_types[type], row->counterpart.base, stray);
+    }
+    if (type == BET && has_references && row->reference.len == 0) {
+        return fault_set(fault, "line %" PRIu64 ": the bet lacks reference, Evolution's refId",
+                         t->row.line);
+    }
+    if (type == DEPOSIT && strcmp(dialect, "stripe") == 0 && !t->options.literal_ids &&
+        strncmp(row->id.base, "pi_", 3) != 0) {
+        return csv_cell_error(t, f->columns[IMPORT_ID], fault,
+                              "is not the id of a payment intent; expected pi_...");
+    }
+    return 0;
+}
+
 /* Writes the cells that mean something in a row of this type. `cells` is indexed by field. */
 static int write_cells(struct player_file *f, int type, const struct slice *cells, struct writer *w,
-                       struct fault *fault)
+                       struct row_links *links, struct fault *fault)
 {
     const bool plays = type <= ROLLBACK, undoes = type == ROLLBACK || type == REVERSAL;
     const char *role = plays ? "provider" : "gateway";
@@ -65,15 +103,21 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
         return csv_cell_error(&f->table, f->columns[IMPORT_KIND], fault,
                               "is not a kind; expected jackpot, promo, freespin or nothing");
     }
+    const char *dialect = player_file_known(f, owner, role, fault);
+
+    *links = (struct row_links){cells[owner],     cells[IMPORT_PLAYER], cells[IMPORT_ID],
+                                .target = target, type == BET,          undoes};
+    links->reference = cells[IMPORT_REFERENCE];
+    if (dialect == NULL || check_ids(f, type, links, dialect, fault) != 0) {
+        return -1;
+    }
     writer_put_string(w, "type", transaction_types[type]);
     writer_put_given(w, "id", cells[IMPORT_ID]);
     writer_put_text(w, "player", cells[IMPORT_PLAYER]);
     writer_put_text(w, role, cells[owner]);
-    if (type != BET && type != DEPOSIT) {
-        writer_put_given(w, type == WIN ? "bet" : "original", target);
-    }
+    writer_put_given(w, type == WIN ? "bet" : "original", links->target);
     if (plays) {
-        writer_put_given(w, "reference", cells[IMPORT_REFERENCE]);
+        writer_put_given(w, "reference", links->reference);
         writer_put_given(w, "round", cells[IMPORT_ROUND]);
         writer_put_given(w, "game", cells[IMPORT_GAME]);
     }
@@ -81,11 +125,11 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
         writer_put_given(w, "kind", slice_of(kind != WIN_PLAIN ? win_kind_name(kind) : ""));
         writer_put_given(w, "spins", cells[IMPORT_SPINS]);
     }
-    return player_file_check_known(f, owner, role, fault);
+    return 0;
 }
 
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
-                         struct fault *fault)
+                         struct row_links *links, struct fault *fault)
 {
     struct csv_table *t = &f->table;
     struct slice cells[IMPORT_FIELDS];
@@ -121,7 +165,7 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
             return csv_cell_error(t, f->columns[i], fault, "has over %d bytes", CELL_BYTES_MAX);
         }
     }
-    if (write_cells(f, type, cells, w, fault) != 0 ||
+    if (write_cells(f, type, cells, w, links, fault) != 0 ||
         player_file_currency(f, &currency, fault) != 0 ||
         player_file_amount(f, IMPORT_BALANCE, currency, &amount, fault) != 0) {
         return -1;
@@ -129,6 +173,7 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
     if (currency == NULL) {
         return fault_set(fault, "line %" PRIu64 " has no currency; see --currency", t->row.line);
     }
+    links->may_bar = type == ROLLBACK && amount == 0;
     writer_put_string(w, "currency", currency->code);
     writer_put_given(w, "amount", slice_of(amount < 0 ? "" : nanos_format(amount, 0, text)));
     *row = (struct spooled_row){&currency->transactions[type], amount < 0 ? 0 : amount,

@@ -9,9 +9,17 @@
 extern const struct import_form transaction_form;
 extern const char *const transaction_types[IMPORT_TYPES];
 
+/* What ties a row to others. The texts are valid until the next row, and may be empty. */
+struct row_links {
+    struct slice counterpart, player, id, reference;
+    struct slice target; /* the bet or original */
+    bool is_bet, undoes; /* undoes: a rollback or reversal */
+    bool may_bar;        /* a rollback of 0, whose original need not exist */
+};
+
 /* Validates the row that csv_table_next has read, and writes its members as the API takes them.
  * 0, or -1 with the fault set. A total row gets no `total`. */
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
-                         struct fault *fault);
+                         struct row_links *links, struct fault *fault);
 
 #endif
