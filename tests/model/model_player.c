@@ -261,12 +261,14 @@ int64_t model_counted(struct model *m, struct slice player, struct slice currenc
 int64_t model_used(struct model *m, struct slice player, struct slice currency,
                    enum limit_kind kind, enum limit_period period)
 {
-    const int64_t used = kind != LIMIT_NET_DEPOSIT
-                             ? model_counted(m, player, currency, kind, period)
-                             : model_used(m, player, currency, LIMIT_DEPOSIT, period) -
-                                   model_used(m, player, currency, PAID_OUT, period);
+    const bool is_net = kind == LIMIT_NET_DEPOSIT;
+    const int64_t paid_out = is_net ? model_counted(m, player, currency, PAID_OUT, period) : 0;
+    /* From level 6, a payout that an import has left out may come back. */
+    const wide_sum used =
+        (wide_sum)model_counted(m, player, currency, is_net ? LIMIT_DEPOSIT : kind, period) -
+        (m->level_6 || paid_out > 0 ? paid_out : 0);
 
-    return used > 0 ? used : 0;
+    return used < 0 ? 0 : used > INT64_MAX ? INT64_MAX : (int64_t)used;
 }
 
 bool model_over_limit(struct model *m, struct deed *d)

@@ -182,9 +182,7 @@ void model_forfeit_all(struct model *m, const struct command *c)
     for (uint64_t i = 0; m->bonuses.n > 0 && i < m->seq; i++) {
         const struct record r = m->records[i];
 
-        if (!slice_equal(r.player, c->player) || r.verdict != VERDICT_APPLIED ||
-            (r.amount_minor == 0 && !r.imported && r.type != COMMAND_BET &&
-             r.type != COMMAND_BONUS_GRANT)) {
+        if (!slice_equal(r.player, c->player) || !opens_balance(&r)) {
             continue;
         }
         expire_own(m, c->player, r.currency);

@@ -35,9 +35,7 @@ static struct slice default_currency(struct model *m, const struct command *c)
     for (uint64_t i = 0; i < m->seq; i++) { /* the player's oldest balance */
         const struct record *r = &m->records[i];
 
-        if (slice_equal(r->player, c->player) && r->verdict == VERDICT_APPLIED &&
-            (r->amount_minor > 0 || r->imported || r->type == COMMAND_BET ||
-             r->type == COMMAND_BONUS_GRANT)) {
+        if (slice_equal(r->player, c->player) && opens_balance(r)) {
             return r->currency;
         }
     }

@@ -68,7 +68,8 @@ void model_follow_funds(struct model *m, struct deed *d)
     account->review_minor += d->review_minor;
     account->has_opening_balance |= d->c->type == COMMAND_OPENING_BALANCE;
     /* A free spin's win must be payable. */
-    account->used |= d->c->type == COMMAND_BET || d->c->type == COMMAND_BONUS_GRANT;
+    account->used |= d->c->type == COMMAND_BET || d->c->type == COMMAND_BONUS_GRANT ||
+                     d->c->type == COMMAND_OPENING_BALANCE;
     if (debt > 0) {
         model_move(m, d, player_account(player), debt_account(player),
                    smaller(debt, not_held(m, player, d->currency)));

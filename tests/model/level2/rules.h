@@ -22,6 +22,14 @@ static inline bool takes_back_deposit(enum command_type type)
     return type == COMMAND_CHARGEBACK || type == COMMAND_REFUND;
 }
 
+/* Whether the player has a balance in the record's currency from then on. */
+static inline bool opens_balance(const struct record *r)
+{
+    return r->imported || (r->verdict == VERDICT_APPLIED &&
+                           (r->amount_minor > 0 || r->type == COMMAND_OPENING_BALANCE ||
+                            r->type == COMMAND_BET || r->type == COMMAND_BONUS_GRANT));
+}
+
 static inline struct slice provider_of(const struct command *c)
 {
     return c->provider.len > 0 ? c->provider : c->principal;

@@ -42,18 +42,17 @@ static unsigned periods_of_row(struct model *m, const struct command *c)
     return periods;
 }
 
-static void set_counted(struct model *m, const struct command *c, const struct limit_change *name,
-                        enum limit_kind kind, int64_t minor)
+static void add_usage(struct model *m, struct slice player, struct slice currency,
+                      enum limit_kind kind, enum limit_period period, int64_t minor)
 {
-    struct m_account *account = model_account(m, player_account(c->player), c->currency);
-    struct m_brought *brought = &account->brought[name->period];
-    const uint32_t now = model_period(model_today(m, c->player, c->currency), name->period);
-    const int64_t change = minor - model_counted(m, c->player, c->currency, kind, name->period);
+    struct m_brought *brought =
+        &model_account(m, player_account(player), currency)->brought[period];
+    const uint32_t now = model_period(model_today(m, player, currency), period);
 
     if (brought->period != now) {
         *brought = (struct m_brought){.period = now};
     }
-    brought->minor[kind] += change;
+    brought->minor[kind] += minor;
 }
 
 /* Net deposits are deposits less payouts, so they may raise the one and set the other. */
@@ -61,13 +60,13 @@ static void raise_usage(struct model *m, const struct command *c, const struct l
                         int64_t minor, int64_t net_before)
 {
     const enum limit_kind kind = name->kind == LIMIT_NET_DEPOSIT ? LIMIT_DEPOSIT : name->kind;
+    const int64_t before = model_counted(m, c->player, c->currency, kind, name->period);
+    const int64_t paid_out = model_counted(m, c->player, c->currency, PAID_OUT, name->period);
 
-    set_counted(m, c, name, kind,
-                MAX(minor, model_counted(m, c->player, c->currency, kind, name->period)));
+    add_usage(m, c->player, c->currency, kind, name->period, MAX(minor - before, 0));
     if (name->kind == LIMIT_NET_DEPOSIT) {
-        set_counted(m, c, name, PAID_OUT,
-                    model_counted(m, c->player, c->currency, LIMIT_DEPOSIT, name->period) -
-                        MAX(minor, net_before));
+        add_usage(m, c->player, c->currency, PAID_OUT, name->period,
+                  MAX(minor, before) - MAX(minor, net_before) - paid_out);
     }
 }
 
@@ -164,7 +163,7 @@ static enum verdict decide_rollback(struct model *m, struct m_row *row)
     struct policy *policy = &model_principal(m, row->c.principal)->policy;
     const struct policy own = *policy;
 
-    if (original != NULL) {
+    if (original != NULL && t->items == 0) { /* else it names an atomic call */
         const enum verdict verdict = check_original(m, row, t);
 
         if (verdict != VERDICT_APPLIED) {
@@ -244,6 +243,11 @@ static enum verdict check_wallet(struct model *m, const struct m_row *row)
                                                             : VERDICT_APPLIED;
 }
 
+static bool is_voided(struct model *m, const struct command *c, struct slice round)
+{
+    return model_round(m, c->principal, c->player, round)->voided;
+}
+
 static enum verdict decide(struct model *m, struct m_row *row)
 {
     const struct command *c = &row->c;
@@ -265,7 +269,8 @@ static enum verdict decide(struct model *m, struct m_row *row)
         (row->d.asked == 0 && c->gateway.len > 0)) {
         return VERDICT_BAD_AMOUNT;
     }
-    if (bet != NULL && !bet->imported) {
+    if ((bet != NULL && (!bet->imported || is_voided(m, c, bet->round))) ||
+        (c->type != COMMAND_ROLLBACK && is_voided(m, c, c->round))) {
         return VERDICT_ALREADY_BOOKED;
     }
     return c->type == COMMAND_ROLLBACK   ? decide_rollback(m, row)
