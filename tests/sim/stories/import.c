@@ -92,17 +92,21 @@ static void write_message(const struct story *s, unsigned number, struct command
     }
 }
 
-static enum verdict decide_row(struct story *story, unsigned slot)
+static enum verdict decide_row(const struct turn *t, unsigned slot)
 {
+    struct story *story = t->story;
     struct slot *s = &story->slots[slot], *original = &story->slots[transactions[slot].original];
 
     if (s->decided || s->barred) {
         return s->imported ? VERDICT_APPLIED : VERDICT_ALREADY_BOOKED;
     }
-    if ((slot == DISPUTE || slot == UNDO_BET) && original->decided && !original->imported) {
+    if (original->decided && !original->imported &&
+        (slot != WIN || original->verdict == VERDICT_APPLIED)) {
         return VERDICT_ALREADY_BOOKED;
     }
-    if (slot == DISPUTE && !original->decided) {
+    /* Until a restored cluster opens, the bet of a rollback may still be resent. */
+    if ((slot == DISPUTE || (slot == UNDO_BET && !t->is_open && !original->barred)) &&
+        !original->decided) {
         return VERDICT_UNKNOWN_TRANSACTION;
     }
     original->barred |= slot == UNDO_BET && !original->decided;
@@ -148,7 +152,7 @@ static enum verdict decide(struct turn *t, unsigned number)
         return story_create(t, PLAYER);
     }
     if (m.slot < TRANSACTIONS) {
-        return m.is_row ? decide_row(t->story, m.slot) : decide_request(t, m.slot);
+        return m.is_row ? decide_row(t, m.slot) : decide_request(t, m.slot);
     }
     if (m.slot == OPENING && !s->decided) {
         t->position.net_minor += t->story->variant ? -s->amount_minor : s->amount_minor;

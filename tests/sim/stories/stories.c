@@ -418,7 +418,8 @@ static void check_command(struct world *w, struct node *n, struct request *r,
                      c,
                      o,
                      w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
-                         s->expires_at_ms <= o->at_ms};
+                         s->expires_at_ms <= o->at_ms,
+                     w->check->phase == CLUSTER_OPEN};
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;

@@ -72,6 +72,7 @@ struct turn {
      * when the log entry began. It shows no funds, takes no part in a bet and cannot be forfeited.
      * Never set in the resend phase, where a resent command may precede the expiry. */
     bool bonus_is_due;
+    bool is_open; /* the cluster is neither closed nor resending */
 };
 
 struct story_kind {
