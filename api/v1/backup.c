@@ -42,37 +42,42 @@ static int refuse(struct exchange *x, enum vault_result result, const char *what
     }
 }
 
-/* Until this node has applied all that was acknowledged anywhere before the request, unless the
- * client takes what is here (`consistency=stale`): without a majority nobody knows more. */
-int reads_catch_up(struct exchange *x, enum ticket_kind kind)
+int reads_await_seq(struct exchange *x, uint64_t seq)
 {
-    const struct query q = {.type = QUERY_HEAD};
     const struct timespec moment = {0, MOMENT_MS * 1000000L};
     struct gate_view view;
-    struct ticket *held;
-    struct answer a;
     unsigned waited_ms = 0;
 
-    if (kind == TICKET_STALE_QUERY) {
-        return 0;
-    }
-    if (reads_ask(x, kind, &q, &held, &a) != 0) {
-        return -1;
-    }
-    ticket_release(held);
     gate_view(x->api->gate, &view);
-    while (view.applied_seq < a.seq) {
+    while (view.applied_seq < seq) {
         if (waited_ms >= x->timeout_ms) {
             return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
                                "This node has not caught up yet: seq %llu of %llu. Retry later or "
                                "on another node.",
-                               (unsigned long long)view.applied_seq, (unsigned long long)a.seq);
+                               (unsigned long long)view.applied_seq, (unsigned long long)seq);
         }
         nanosleep(&moment, NULL);
         waited_ms += MOMENT_MS;
         gate_view(x->api->gate, &view);
     }
     return 0;
+}
+
+/* Until this node has applied all that was acknowledged anywhere before the request, unless the
+ * client takes what is here (`consistency=stale`): without a majority nobody knows more. */
+int reads_catch_up(struct exchange *x, enum ticket_kind kind)
+{
+    struct ticket *held;
+    struct answer a;
+
+    if (kind == TICKET_STALE_QUERY) {
+        return 0;
+    }
+    if (reads_ask(x, kind, &(struct query){.type = QUERY_HEAD}, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    return reads_await_seq(x, a.seq);
 }
 
 /* Puts down that the state is taken, or read through. Without a majority nothing can be put down;

@@ -27,6 +27,8 @@ int handle_rounds(struct exchange *x);
 int reads_consistency(struct exchange *x, enum ticket_kind *kind);
 /* Waits until this node has applied every acknowledged entry, unless `kind` is a stale query. */
 int reads_catch_up(struct exchange *x, enum ticket_kind kind);
+/* Waits until this node has applied the record `seq` of its own shard. */
+int reads_await_seq(struct exchange *x, uint64_t seq);
 
 /* stream.c */
 int handle_stream(struct exchange *x);

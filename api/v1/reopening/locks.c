@@ -3,6 +3,7 @@
 #include <glib.h>
 
 #include "api/request/submit.h"
+#include "api/v1/handlers.h"
 #include "api/v1/reopening/own_shard.h"
 #include "statemachine/types/reopening/rejection.h"
 
@@ -198,6 +199,9 @@ int locks_pass(struct locks *l, bool apply)
         return -1;
     }
     ticket_release(held);
+    if (reads_await_seq(l->x, head.seq) != 0) {
+        return -1;
+    }
     GHashTable *players = new_set();
 
     l->missing = 0;

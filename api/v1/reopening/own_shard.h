@@ -1,7 +1,7 @@
 /* Reads of this node's own shard, which need no other shard and are not refused under load.
  *
- * A stale read is at least as new as an earlier linearizable one. Worker threads. Functions that
- * return int return 0, or -1 with the problem set. */
+ * The leader answers a linearizable read, so a follower's next stale read may be older. Worker
+ * threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_REOPENING_OWN_SHARD_H
 #define FLORIN_REOPENING_OWN_SHARD_H
 

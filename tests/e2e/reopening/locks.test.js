@@ -4,7 +4,8 @@ import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { assertFails, PATIENT, plan, restoreAll } from '../restore/support.js';
-import { BUILD, startCluster } from '../support/cluster.js';
+import { BUILD, createCluster, startCluster } from '../support/cluster.js';
+import { fakeDisks } from '../support/disk.js';
 import { startShards } from '../support/shards.js';
 import { run, waitFor } from '../support/util.js';
 import { auditEvents, balance, CONFIG, money, payment } from './support.js';
@@ -165,4 +166,28 @@ test('a recovered shard shows its lost tail, needs a history for a plan, and loc
   const opened = await home.ctlOk('cluster', 'open', ...PATIENT);
   assert.deepEqual(opened.match(/(?<=locked_players +)\d+/g), ['0', '1']);
   assert.deepEqual([(await locks(home, 'ann')).length, (await locks(home, 'bob')).length], [0, 1]);
+});
+
+test('an opening through a follower that lags locks the players who were listed last', async (t) => {
+  const cluster = await createCluster({ config: CONFIG });
+  t.after(() => cluster.stop());
+  const disks = fakeDisks(cluster);
+  await cluster.start();
+  await cluster.seed();
+  for (const player of ['cem', 'plain']) await cluster.addPlayer(player, '10');
+  await grant(cluster, 'cem');
+  await restoreAndResend(cluster);
+  const leader = await cluster.leader();
+  const follower = cluster.nodes.find((node) => node !== leader);
+  const betAtLeader = (player) =>
+    waitFor('the bet', async () => (await leader.request('provider', 'POST', '/v1/bets', money(player, player, '1', { round: player }))).body.seq);
+
+  // After a slow sync, a main loop leaves the next ones to the log's thread, and goes on forwarding.
+  disks.slow(follower, 500);
+  const seq = await betAtLeader('plain');
+  await waitFor('the slow sync', async () => (await follower.request('operator', 'GET', '/v1/cluster')).body.applied_seq >= seq);
+  await betAtLeader('cem');
+  await waitFor('the opening', async () => (await follower.request('operator', 'POST', '/v1/cluster/open', {})).status === 200);
+  disks.recover(follower);
+  assert.equal((await locks(cluster, 'cem')).length, 1);
 });
