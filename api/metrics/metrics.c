@@ -388,7 +388,7 @@ static void write_work(const struct cluster_status *s, struct bytes *out)
     metrics_one(out, "florin_log_bytes_written_total", "counter", "Bytes written to the log.",
                 s->log_bytes_written);
     metrics_one(out, "florin_log_syncs_total", "counter", "Syncs of the log.", s->log_syncs);
-    metrics_one(out, "florin_reads_total", "counter", "Linearizable reads.", s->reads);
+    metrics_one(out, "florin_reads_total", "counter", "Reads answered, stale ones too.", s->reads);
     metrics_one(out, "florin_barriers_total", "counter",
                 "Barriers proposed for reads that could not use the read index.", s->barriers);
     metrics_one(out, "florin_forwarded_total", "counter", "Requests forwarded to the leader.",
