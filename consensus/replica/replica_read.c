@@ -73,12 +73,13 @@ static bool voters_know_probes(const struct replica *r)
     return true;
 }
 
-/* /readyz and the other shards take an answered read as a sign that this cluster can commit. */
+/* /readyz and the other shards take an answered read as a sign that this cluster can commit. A
+ * shard sends such a read once its command has waited 250 ms (api/shard/health.h). */
 static bool commit_overdue(const struct replica *r)
 {
-    uint64_t limit_us = r->options.driver.election_timeout_ms * UINT64_C(1000);
+    enum { OVERDUE_US = 200000 };
 
-    return r->group_first != NULL && replica_now_us(r) > r->group_first->proposed_us + limit_us;
+    return r->group_first != NULL && replica_now_us(r) > r->group_first->proposed_us + OVERDUE_US;
 }
 
 /* Such a request is judged after the whole log, which may hold the activation. */

@@ -69,6 +69,24 @@ test('requests for a shard whose disks hang are refused, and few wait', async (t
   });
 });
 
+test('hung disks are noticed without waiting for an election timeout', async (t) => {
+  let disks;
+  const { home, s2 } = await start(t, { config: { election_timeout: '60s' }, prepare: (cluster) => (disks = fakeDisks(cluster)) });
+  // After a slow sync, the main loop leaves the next one to the log's thread, and can still answer reads.
+  disks.slow(s2.nodes[0], 500);
+  await home.ok('provider', 'POST', '/v1/bets', bet('of-s2'));
+  disks.hang(s2.nodes[0]);
+  let booked;
+  const hung = send(home, bet('of-s2')).then(() => (booked = true));
+  await waitFor('a refusal', async () => {
+    const { headers } = await home.nodes[0].request('platform', 'GET', '/v1/players/of-s2/balances');
+    return booked || headers['florin-shard-down'];
+  });
+  assert.ok(!booked, 'the shard counted as healthy until the bet ran out of time');
+  disks.recover(s2.nodes[0]);
+  await hung;
+});
+
 test('a provider that fills the calls to a shard leaves room for another', async (t) => {
   const site = await startShards(1, { nodes: 1, config: { http_threads: 32 } });
   t.after(() => site.stop());

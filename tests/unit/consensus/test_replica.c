@@ -156,7 +156,7 @@ static void test_reads_pass_a_slow_commit_but_not_an_overdue_one(void **state)
     expect(bet, RESULT_OK);
     bet = host_hand_in(h, TICKET_COMMANDS, 1, "a");
     expect(pumped(h, TICKET_QUERY, "count"), RESULT_OK);
-    h->now_ms += 1001; /* more than the election timeout */
+    h->now_ms += 201;
     struct ticket *read = pumped(h, TICKET_QUERY, "count");
 
     assert_false(ticket_is_done(read));
