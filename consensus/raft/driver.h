@@ -76,8 +76,7 @@ int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fau
 
 /* The state up to `index` (applicable, durable in the store) is a snapshot now: write its manifest,
  * tell the core, cut the log `trailing` entries behind it, or less while a peer gets the state.
- * Does nothing when the time is bad (an install or another manifest is under way): the next
- * checkpoint will do. */
+ * Does nothing during an install, or after a later change of members: a newer snapshot follows. */
 int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
                         struct fault *fault);
 

@@ -81,7 +81,7 @@ struct driver {
     struct bytes scratch; /* an entry read back */
 
     struct log_snapshot snapshot; /* the last durable manifest */
-    bool snapshot_writing;
+    uint64_t snapshot_writing;    /* the index of the newest manifest under way; 0: none is */
     int install;
     struct raft_message install_message; /* owned while fetching */
     uint64_t install_peer;

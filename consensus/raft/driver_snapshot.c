@@ -108,7 +108,7 @@ int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
     struct log_entry e;
 
     /* The configuration as of `index` is only known when none was committed after it. */
-    if (d->snapshot_writing || d->install != INSTALL_NONE || index <= d->snapshot.index ||
+    if (d->install != INSTALL_NONE || index <= MAX(d->snapshot.index, d->snapshot_writing) ||
         index > driver_applicable(d) || index < d->raft.configuration_committed_index) {
         return 0;
     }
@@ -126,7 +126,7 @@ int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
     if (w->cut_before > d->first_index) {
         d->first_index = w->cut_before;
     }
-    d->snapshot_writing = true;
+    d->snapshot_writing = index;
     driver_submit_write(d, w);
     return 0;
 }
@@ -140,7 +140,7 @@ int driver_manifest_written(struct driver *d, struct storage_write *w, struct fa
 {
     struct raft_event event = {.type = RAFT_SNAPSHOT};
 
-    d->snapshot_writing = false;
+    d->snapshot_writing = d->snapshot_writing > w->snapshot.index ? d->snapshot_writing : 0;
     log_snapshot_copy(&d->snapshot, &w->snapshot);
     event.snapshot.metadata.index = w->snapshot.index;
     event.snapshot.metadata.term = w->snapshot.term;

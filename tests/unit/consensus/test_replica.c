@@ -144,6 +144,31 @@ static void test_only_the_first_read_of_a_term_writes(void **state)
     host_free(h);
 }
 
+/* On an idle cluster, no further checkpoint would follow. */
+static void test_a_checkpoint_counts_while_the_last_manifest_is_written(void **state)
+{
+    struct host *h = host_new(1);
+    struct fault fault;
+
+    (void)state;
+    for (int i = 0; i < 2; i++) {
+        struct ticket *bet = pumped(h, TICKET_COMMANDS, "a");
+
+        host_write_all(h);
+        expect(bet, RESULT_OK);
+    }
+    uint64_t last = replica_applied_index(h->replica);
+
+    for (uint64_t index = last - 1; index <= last; index++) {
+        assert_int_equal(replica_checkpointed(h->replica, index, slice_of("a manifest"), &fault),
+                         0);
+    }
+    host_write_all(h);
+    assert_int_equal(log_snapshot(h->log)->index, last);
+    assert_int_equal(driver_snapshot_index(replica_driver(h->replica)), last);
+    host_free(h);
+}
+
 static void test_reads_pass_a_slow_commit_but_not_an_overdue_one(void **state)
 {
     struct host *h = host_new(1);
@@ -607,6 +632,7 @@ int main(void)
         cmocka_unit_test(test_a_slow_commit_is_pressure),
         cmocka_unit_test(test_a_read_waits_for_what_was_proposed_after_it),
         cmocka_unit_test(test_only_the_first_read_of_a_term_writes),
+        cmocka_unit_test(test_a_checkpoint_counts_while_the_last_manifest_is_written),
         cmocka_unit_test(test_reads_pass_a_slow_commit_but_not_an_overdue_one),
         cmocka_unit_test(test_what_is_malformed_is_said_to_be),
         cmocka_unit_test(test_a_command_that_cannot_be_decoded_never_enters_the_log),
