@@ -28,7 +28,6 @@ void episode_write(struct world *w, struct ticket *t)
     } else if (w->check->phase == CLUSTER_CLOSED) {
         add(w, t, COMMAND_OPEN, OPENING_RESEND);
     } else {
-        add(w, t, COMMAND_OPEN, OPENING_WAIVE);
         add(w, t, COMMAND_OPEN, OPENING_PLAIN);
         add(w, t, COMMAND_OPEN, OPENING_FORCED);
     }

@@ -1,5 +1,6 @@
 /* Takes the cluster through the phases of a restore, one ticket at a time, so that the other
- * clients and the faults meet each phase. A waiver lasts only within the last ticket. */
+ * clients and the faults meet each phase. It sends no waiver: another client's resent bet may come
+ * between a ticket's commands, and the simulator's ledger does not know waived checks. */
 #ifndef FLORIN_SIM_REOPENING_EPISODE_H
 #define FLORIN_SIM_REOPENING_EPISODE_H
 
