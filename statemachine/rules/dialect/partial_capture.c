@@ -162,18 +162,21 @@ static void confirm_platform_report(const struct search *s)
 }
 
 /* A release is made with the capture, so before a platform can report the payment. Only the
- * gateway's report can tell such a refund from the release. */
+ * gateway's report can tell such a refund from the release. A refund from before its payment's
+ * import always waits, because the other wallet has consumed the events that would identify it. */
 static bool awaits_payment(const struct search *s, const struct capture_note *refund)
 {
     struct event *e = s->event;
     char id[ID_MAX + 1];
     struct entry_ref deposit;
 
-    if (refund->made_s == 0 || !find_platform_report(s, &deposit)) {
+    if (refund->made_s == 0 || e->is_unallocated || !event_find(e, s->payment, &deposit) ||
+        refund->made_s >= deposit.record.at_ms / 1000) {
         return false;
     }
-    return refund->made_s < deposit.record.at_ms / 1000 &&
-           !TRY(state_outcome, e->state, e->command->principal, confirmation_id(s, id));
+    return deposit.record.imported ||
+           (find_platform_report(s, &deposit) &&
+            !TRY(state_outcome, e->state, e->command->principal, confirmation_id(s, id)));
 }
 
 /* A repeated event adds nothing, as the payment may have been handed over. Nor does one for a

@@ -20,7 +20,8 @@ struct cap {
     int64_t payment_minor, event_minor;
     uint8_t scale;
     bool by_staff; /* they booked or decided the deposit, so the gateway's amount may be higher */
-    int64_t imported_minor; /* of an imported deposit: all that is taken, imported refunds too */
+    bool is_imported;
+    int64_t all_taken_minor; /* from the deposit, imported refunds too */
 };
 
 /* Reads the amounts of the payment and the event. Returns false after a rejection. */
@@ -46,7 +47,8 @@ static bool read_amounts(struct cap *cap)
             hook_amend_deposit(e->state, deposit.record.seq, &decided_minor);
         }
         cap->payment_minor = MAX(cap->payment_minor + MIN(decided_minor, 0), 0);
-        cap->imported_minor = deposit.record.imported ? deposit.transaction.taken_minor : 0;
+        cap->is_imported = deposit.record.imported;
+        cap->all_taken_minor = deposit.transaction.taken_minor;
         cap->by_staff = deposit.record.actor.len > 0 || decided_minor != 0;
     }
     return event_read_amount(e, currency, cap->scale, &cap->event_minor);
@@ -130,6 +132,20 @@ static bool is_outdated(const struct cap *cap)
     return false;
 }
 
+/* Whether an imported deposit may already reflect the event. The other wallet may have credited
+ * only what was captured, and the notes lack the refunds that were imported. */
+static bool may_repeat_import(const struct cap *cap, int64_t minor)
+{
+    const struct command *c = cap->event->command;
+
+    if (event_is_booked(cap->event, c->id)) {
+        return false;
+    }
+    return !slice_is(c->reason, CAPPED_REFUND_REASON) ||
+           (cap->all_taken_minor > taken_minor(cap) &&
+            minor > cap->payment_minor - cap->all_taken_minor);
+}
+
 static void add_refund(const struct cap *cap, bool failed)
 {
     struct event *e = cap->event;
@@ -141,10 +157,7 @@ static void add_refund(const struct cap *cap, bool failed)
     bool exceeds = !failed && cap->event_minor > left_minor;
     bool in_doubt = exceeds && (cap->by_staff || is_outdated(cap));
 
-    /* The notes lack the refunds that were imported. */
-    in_doubt |= cap->imported_minor > taken_minor(cap) &&
-                refund.taken_minor > cap->payment_minor - cap->imported_minor && !failed &&
-                !event_is_booked(e, refund.id);
+    in_doubt |= cap->is_imported && !failed && may_repeat_import(cap, refund.taken_minor);
     if (in_doubt || notes->doubted || notes->n_capped == CAPPED_REFUNDS_MAX) {
         event_conclude(e, VERDICT_NEEDS_REVIEW);
         return;

@@ -13,6 +13,8 @@ enum { CAPTURE_REFUNDS_MAX = 16, CAPPED_REFUNDS_MAX = 32 };
 
 /* The reason of the reversal that bars or undoes the release. */
 #define CAPTURE_REASON "uncaptured"
+/* The reason of a capped refund of captured money. Any other may end an authorization instead. */
+#define CAPPED_REFUND_REASON "REFUND"
 
 /* May follow PAYMENT_RECEIVED or PAYMENT_REFUNDED in the payload. A refund matches its payment if
  * it has the uncaptured amount, and is automatic or names the payment's request. */

@@ -120,6 +120,43 @@ for (const [name, Client, payment, dispute, reinstated] of [
   });
 }
 
+test('Stripe: the release of an old partial capture takes nothing', async () => {
+  const gateway = await new stripe.Stripe(home).create({}, { shared_ids: true });
+  const wallet = await moveIn('s2', { balance: '60' });
+  const nowS = Math.floor(Date.now() / 1000);
+  const made = (event, created, more) => stripe.amended(event, { created, ...more });
+  const created = made(stripe.refundCreated('re_rest', 'pi_part', 4000, 'req_capture'), nowS - 3600);
+  const updated = made(stripe.refund('re_rest', 'pi_part', 4000), nowS - 3600);
+  const real = (more) => made(stripe.refund('re_real', 'pi_part', 500), nowS - 60, more);
+  await imported(wallet, { gateway: gateway.id }, { type: 'deposit', id: 'pi_part', amount: '60' });
+  for (const [event, ...expected] of [
+    [created, 503, 60],
+    [updated, 503, 60],
+    [stripe.partialCapture('pi_part', wallet.player, 6000, 10000, 'req_capture'), 200, 60],
+    [updated, 503, 60],
+    [created, 200, 60],
+    [updated, 200, 60],
+    [real(), 503, 60],
+    [real({ metadata: { florin_refund: 'yes' } }), 200, 55],
+    [made(stripe.refundCreated('re_new', 'pi_part', 4000, 'req_new'), nowS + 3600), 200, 15],
+  ]) {
+    assert.deepEqual([await gateway.deliver(event), await net(wallet)], expected, JSON.stringify(event));
+  }
+});
+
+test('Adyen: the end of an old authorization is kept for staff, and a refund is booked', async () => {
+  const gateway = await new adyen.Adyen(home).create({}, { shared_ids: true });
+  const wallet = await moveIn('s2', { balance: '60' });
+  const codes = ['EXPIRE', 'CANCELLATION', 'TECHNICAL_CANCEL', 'CANCEL_OR_REFUND', 'CAPTURE_FAILED'];
+  await imported(wallet, { gateway: gateway.id }, { type: 'deposit', id: 'part', amount: '60' });
+  for (const code of [...codes, 'REFUND']) {
+    const status = await gateway.deliver(adyen.event(code, `id-${code}`, 'part', 4000));
+    assert.deepEqual([status, await net(wallet)], [200, code === 'REFUND' ? 20 : 60], code);
+  }
+  const { events } = await home.ok('auditor', 'GET', `/v1/kept-events?gateway=${gateway.id}`);
+  assert.deepEqual(events.map(({ cause }) => cause), codes.map(() => 'needs_review'));
+});
+
 test('a payment id gets one shard, also in a batch of several pages', async () => {
   await home.ctlOk('gateway', 'add', 'cards', '--shared-ids', 'yes');
   const wallets = [await moveIn('home'), await moveIn('s2')];

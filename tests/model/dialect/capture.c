@@ -106,16 +106,20 @@ static bool *is_confirmed(struct model *m, struct slice gateway, struct slice id
     return model_has_outcome(m, gateway, model_derived_id(m, id, "confirmed"));
 }
 
-/* A refund from before that deposit waits for the gateway's own report. */
+/* A refund from before that deposit waits for the gateway's own report, and one from before an
+ * imported deposit waits in any case. */
 static bool overtakes(struct model *m, const struct command *c, const struct capture *all)
 {
-    const struct record *deposit = reported_first(m, c->principal, c->original);
+    const struct m_transaction *t = known(m, c->principal, c->original);
+    const struct record *own = t != NULL ? model_evidence(m, t) : NULL;
+    const bool imported = own != NULL && own->imported;
+    const struct record *deposit = imported ? own : reported_first(m, c->principal, c->original);
     struct capture alone = {0};
     const struct capture_note *note = alone.refunds;
 
     return deposit != NULL &&
            model_principal(m, c->principal)->policy.ids_scope != IDS_PER_PLAYER &&
-           !*is_confirmed(m, c->principal, c->original) &&
+           (imported || !*is_confirmed(m, c->principal, c->original)) &&
            take_hint(m, c, &alone, &(unsigned){0}) && note->made_s != 0 &&
            (note->made_s + UINT64_C(1)) * 1000 <= deposit->at_ms && !fits(all->payment, *note) &&
            known(m, c->principal, c->id) == NULL && stands(m, c->principal, c->id);

@@ -105,6 +105,7 @@ static void add_flags(struct generator *g, struct command *c)
     } else if (payload[0] == PAYMENT_REFUNDED) {
         payload[1] = (char)(payload[1] | PAYMENT_CAPPED |
                             (generator_percent(g, 20) ? PAYMENT_UNCAPTURED : 0));
+        c->reason = slice_of(c->origin % 4 != 0 ? "REFUND" : "EXPIRE");
     } else if (payload[0] == PAYMENT_REFUND_FAILED) {
         payload[1] |= PAYMENT_CAPPED;
     } else if (of_dispute && payload[1] != 0 && generator_percent(g, 10)) {

@@ -85,7 +85,8 @@ static enum verdict check_undo(struct model *m, const struct command *c, int64_t
                                                 : VERDICT_NEEDS_REVIEW;
 }
 
-/* Whether a new refund exceeds an imported deposit, of which more is taken than the cap knows. */
+/* Whether a new refund of an imported deposit is a cancellation, or exceeds a deposit of which more
+ * is taken than the cap knows. */
 static bool may_repeat_import(struct model *m, const struct command *c, int64_t capped_minor,
                               int64_t minor)
 {
@@ -98,7 +99,8 @@ static bool may_repeat_import(struct model *m, const struct command *c, int64_t 
     }
     const int64_t taken = model_taken_from(m, t->seq);
 
-    return taken > capped_minor && minor > model_evidence(m, t)->requested_minor - taken;
+    return !slice_is(c->reason, "REFUND") ||
+           (taken > capped_minor && minor > model_evidence(m, t)->requested_minor - taken);
 }
 
 enum verdict model_capped_event(struct model *m, const struct command *c, struct outcome *o)
