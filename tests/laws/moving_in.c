@@ -145,7 +145,7 @@ static void imported_as_booked(struct trial *t)
     struct story s;
 
     upgrade(t);
-    /* Exception: under other policies, a reversal depends on the balance and on repaid debt. */
+    /* Exception: the shortfall of an imported credit is debt under the other policies too. */
     submit(t, "policy provider game shortfall debt");
     submit(t, "policy gateway psp shared_ids yes");
     submit(t, "deposit d ann @ 150 via bank");
@@ -186,5 +186,5 @@ static void imported_as_booked(struct trial *t)
 const struct law law_moving_in = {
     "an imported transaction moves no money",
     {MUTANT_EMPTY_IMPORT},
-    {PROPERTY_AT(FEATURE_LEVEL_6, imported_as_booked)},
+    {PROPERTY_AT(FEATURE_LEVEL_6, imported_as_booked), PROPERTY_AT(FEATURE_LEVEL_6, merged_import)},
 };
