@@ -66,10 +66,11 @@ void money_repaid(const struct state *s, const struct record *credit, int64_t pa
     if (!money_add(paid_minor, bonus_paid_to_player(credit), &paid_minor)) {
         paid_minor = INT64_MAX;
     }
-    /* The balance in an imported record says nothing about the other wallet's debts. */
-    *repaid_minor = credit->imported || MUTANT(s, MUTANT_FORGIVE_DEBT)
-                        ? 0
-                        : MAX(paid_minor - (credit->balance_minor - row.unavailable_minor), 0);
+    /* All of an imported credit may have repaid debt. Staff can forgive a debt, but they could not
+     * tell that a write-off has erased one. */
+    const int64_t kept_minor = credit->imported ? 0 : credit->balance_minor - row.unavailable_minor;
+
+    *repaid_minor = MUTANT(s, MUTANT_FORGIVE_DEBT) ? 0 : MAX(paid_minor - kept_minor, 0);
 }
 
 void money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict)

@@ -135,8 +135,8 @@ static const struct verdict_entry verdicts[] = {
      "release the win without missing_win."},
     {VERDICT_ALREADY_BOOKED, 409, "already_booked", "The row conflicts with what is booked.",
      "Florin has booked or rolled back its id, its reference or its original, or staff have "
-     "settled a round for the player. Compare the player's history, and book any difference as a "
-     "correction."},
+     "voided its round or settled a round for the player. Compare the player's history, and book "
+     "any difference as a correction."},
     {VERDICT_SHARED_IDS_REQUIRED, 409, "shared_ids_required", "The gateway lacks shared_ids.",
      "Without it, the platform's retry of an imported payment would be credited again. Set the "
      "gateway's shared_ids policy, then repeat the import."},

@@ -9,7 +9,7 @@ int64_t model_repaid_by(struct model *m, const struct record *r)
                                                   : r->amount_minor - note->prepaid_minor;
     int64_t gain = own + note->bonus_paid_minor;
 
-    return r->imported ? 0 : gain - smaller(gain, note->available_minor);
+    return gain - smaller(gain, r->imported ? 0 : note->available_minor);
 }
 
 enum verdict model_take_credit(struct model *m, struct deed *d, const struct record *credit,
@@ -17,7 +17,7 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
 {
     const struct m_note *note = &m->notes[credit->seq - 1];
     int64_t cash = minor + note->bonus_paid_minor,
-            repaid = credit->imported ? 0 : cash - smaller(cash, note->available_minor);
+            repaid = cash - smaller(cash, credit->imported ? 0 : note->available_minor);
 
     return model_take(m, d, (struct m_claim){credit->seq, minor, repaid, 0, 0});
 }

@@ -82,7 +82,7 @@ const slotegrator = {
 
 const beexar = {
   Client: Beexar,
-  // Under `clamp`, the rollback of a win owes the debt that the win repaid. No row has that amount.
+  // Under `clamp`, the rollback of a spent win is written off, but that of an imported one is debt.
   policies: { shortfall: 'debt' },
   canReverse: ({ type }) => type !== 'rollback',
   booked: ['ok'],
