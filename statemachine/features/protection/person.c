@@ -93,8 +93,8 @@ static void exclude(struct state *s, struct command *copy, struct span span)
     write_event(s, copy);
 }
 
-/* Gives the exclusion of `source` to each account whose own does not cover it. A break leaves any
- * excluded account as it is. */
+/* Gives the exclusion of `source` to each account whose own does not cover it. A break never spares
+ * an account its request to return. */
 static void cover(struct state *s, const struct command *c, const struct person *person,
                   struct slice source, struct span span, bool is_break)
 {
@@ -106,14 +106,13 @@ static void cover(struct state *s, const struct command *c, const struct person 
         copy.player = slice_of(person->accounts[i]);
         const struct span own = span_of(s, copy.player), both = span_longest(own, span);
 
-        if ((is_break && own.until_ms != 0) ||
-            (both.until_ms == own.until_ms && both.on_request == own.on_request &&
-             both.return_wait_s == own.return_wait_s)) {
+        if (both.until_ms == own.until_ms && both.on_request == own.on_request &&
+            both.return_wait_s == own.return_wait_s) {
             continue;
         }
         copy.until_ms = both.until_ms == PERMANENT ? 0 : both.until_ms;
-        copy.sets =
-            SET_STATUS | (is_break ? SET_LAPSES : 0) | (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
+        copy.sets = SET_STATUS | (is_break && !both.on_request ? SET_LAPSES : 0) |
+                    (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
         exclude(s, &copy, both);
     }
 }

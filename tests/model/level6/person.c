@@ -108,13 +108,13 @@ static void copy_bar(struct model *m, const struct command *c, struct slice sour
     const bool is_stricter = bar.until_ms > own.until_ms || bar.awaits_return > own.awaits_return ||
                              bar.return_wait_s > own.return_wait_s;
 
-    if (!is_stricter || own.until_ms == UINT64_MAX || (bar.is_break && own.until_ms != 0)) {
+    if (!is_stricter || own.until_ms == UINT64_MAX) {
         return;
     }
-    const bool ends = bar.until_ms != UINT64_MAX;
+    const bool ends = bar.until_ms != UINT64_MAX, lapses = bar.is_break && !own.awaits_return;
     struct command copy = {
         COMMAND_PLAYER_UPDATE,          .player = account,
-        .same_person_as = source,       .sets = SET_STATUS | (bar.is_break ? SET_LAPSES : 0),
+        .same_person_as = source,       .sets = SET_STATUS | (lapses ? SET_LAPSES : 0),
         .status = PLAYER_SELF_EXCLUDED, .until_ms = ends ? MAX(bar.until_ms, own.until_ms) : 0};
 
     if (own.until_ms == 0 || !ends) {
@@ -124,7 +124,7 @@ static void copy_bar(struct model *m, const struct command *c, struct slice sour
         p->block_until_ms = block_until_ms;
     }
     /* A new exclusion withdraws a request to return, and the account's own terms apply again. */
-    const bool awaited = own.until_ms != 0 && p->awaits_return;
+    const bool awaited = own.until_ms != 0 && p->awaits_return && !lapses;
 
     p->return_wait_s = MAX(awaited ? p->return_wait_s : 0, bar.return_wait_s);
     p->awaits_return = ends && (awaited || bar.awaits_return);

@@ -83,7 +83,7 @@ static enum verdict take_break(struct turn *t, unsigned account)
     for (unsigned i = 0; i < ACCOUNTS; i++) {
         bool covered = accounts[i] == account || (belongs(s, account) && belongs(s, accounts[i]));
 
-        if (covered && running_break(t, accounts[i]) == 0) {
+        if (covered && running_break(t, accounts[i]) < t->command->until_ms) {
             s->slots[accounts[i]].break_until_ms = t->command->until_ms;
         }
     }
