@@ -36,7 +36,7 @@ static int was_overtaken(const struct feed_window *w, const struct record *bet,
             return -1;
         }
         if (r.at_ms < round->opened_at_ms) {
-            break;
+            return round_has_win;
         }
         if (r.verdict != VERDICT_APPLIED || !slice_equal(r.principal, bet->principal) ||
             !slice_equal(r.round, bet->round)) {
@@ -47,7 +47,7 @@ static int was_overtaken(const struct feed_window *w, const struct record *bet,
         }
         round_has_win |= r.type == COMMAND_WIN && win_settles(&r);
     }
-    return round_has_win;
+    return round_has_win && seq == 0; /* else an earlier bet may lie further back */
 }
 
 static enum stakes_change change_without_leg(const struct record *r, const struct record *subject)

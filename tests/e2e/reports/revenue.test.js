@@ -98,6 +98,15 @@ test('ggr shows what clamp wrote off', async () => {
   }
 });
 
+test('a bet after a win is open, however long ago its round began', async () => {
+  const { player, play } = await newPlayer('100');
+  await play('bets', { amount: '10', round: 'r' });
+  await Promise.all(Array.from({ length: 70 }, () => play('bets', { amount: '1' })));
+  await play('wins', { amount: '5', round: 'r' });
+  await play('bets', { amount: '3', round: 'r' });
+  assert.deepEqual(await figures(player, 'liability', ['open_stakes']), [3]);
+});
+
 /** A main bet of 100 and a side bet of 5. Only the side bet has its credit. */
 async function sideBet(gameWise) {
   const evolution = await new Evolution(home).create();
