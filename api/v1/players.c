@@ -255,6 +255,10 @@ int handle_player_update(struct exchange *x)
         return -1;
     }
     if (commands_run(x, &c, &held, &o) != 0) {
+        if (x->problem.verdict == VERDICT_FORBIDDEN_CHANGE && (c.sets & SET_LAPSES)) {
+            x->problem.advice = "The account is already self-excluded, perhaps by an earlier "
+                                "attempt, and cannot bet or deposit. Read the player for the end.";
+        }
         return person_explain(x, c.same_person_as);
     }
     ticket_release(held);
