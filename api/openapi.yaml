@@ -1679,7 +1679,7 @@ paths:
       description: |
         Safe to repeat: a player is created once, gets one opening balance for each currency, and
         keeps any stricter status or limit, and any rule set. A malformed row fails the request with
-        400 and `item`, and an unknown `rule_set` with 404. A request may name 64 rule sets.
+        400 and `item`, and an unknown `rule_set` or `same_person_as` with 404. A request may name 64 rule sets.
         Otherwise each row has its own result. Balances, statuses and limits need feature level 2.
       x-florin-roles: [platform]
       x-florin-scopes: [imports]
@@ -4088,7 +4088,7 @@ components:
         until: {type: string, format: date-time, description: "Without it, the status is permanent."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
-        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link is refused. Feature level 6."}
+        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link gets `shard_conflict` or `too_many_accounts`. Feature level 6."}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
     ImportedUsage:
       type: object

@@ -2,11 +2,11 @@
 
 #include "statemachine/base/alloc.h"
 
-static int refuse_link(struct exchange *x)
+int person_refuse_link(struct problem *problem)
 {
-    problem_set(&x->problem, PROBLEM_SHARD_CONFLICT, "%s", "");
-    x->problem.advice = "The accounts are on different shards, and cannot be linked. Send a "
-                        "self-exclusion to each of them.";
+    problem_set(problem, PROBLEM_SHARD_CONFLICT, "%s", "");
+    problem->advice = "The accounts are on different shards, and cannot be linked. Send a "
+                      "self-exclusion to each of them.";
     return -1;
 }
 
@@ -24,7 +24,7 @@ int person_follow(struct exchange *x, struct slice other)
         return -1;
     }
     ticket_release(held);
-    return selected == SHARD_NONE || selected == x->shard ? 0 : refuse_link(x);
+    return selected == SHARD_NONE || selected == x->shard ? 0 : person_refuse_link(&x->problem);
 }
 
 int person_explain(struct exchange *x, struct slice other)
@@ -32,47 +32,68 @@ int person_explain(struct exchange *x, struct slice other)
     if (x->problem.verdict != VERDICT_UNKNOWN_ACCOUNT || x->topology == NULL) {
         return -1;
     }
-    return person_follow(x, other) != 0 ? -1 : refuse_link(x);
+    return person_follow(x, other) != 0 ? -1 : person_refuse_link(&x->problem);
 }
 
-/* Gives the group of row `i` the name of the group that `other` is in. */
-static void join(const struct placement *rows, struct placement *groups, size_t n, size_t i,
-                 struct slice other)
+static struct slice named_by(const struct value *row)
 {
+    return value_text(value_get(row, "same_person_as"));
+}
+
+/* Gives the group of row `i` the name of the group that `other` is in. Fails if `other` is neither
+ * a row nor a player: the row's account would be unprotected, and might be on the wrong shard. */
+static int join(struct exchange *x, const struct placement *rows, struct placement *groups,
+                size_t n, size_t i, struct slice other)
+{
+    const struct query q = {QUERY_PLAYER, .player = other};
     const struct slice from = groups[i].player;
+    struct ticket *held;
+    struct answer a;
     size_t named = 0;
 
     while (named < n && !slice_equal(rows[named].player, other)) {
         named++;
+    }
+    if (named == n) {
+        /* Players are never removed, so a stale read that finds one is right, and is cheaper. */
+        if (reads_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0 &&
+            reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+            x->problem.has_item = true;
+            x->problem.item = (unsigned)i;
+            return -1;
+        }
+        x->problem = (struct problem){0};
+        ticket_release(held);
     }
     const struct slice to = named < n ? groups[named].player : other;
 
     for (size_t j = 0; j < n; j++) {
         groups[j].player = slice_equal(groups[j].player, from) ? to : groups[j].player;
     }
+    return 0;
 }
 
 int person_place_rows(struct exchange *x, const struct value *list)
 {
     struct placement *rows = xcalloc(2 * (size_t)list->n, sizeof *rows), *groups = rows + list->n;
     size_t i = 0;
+    int rc = 0;
 
     for (const struct value *row = list->first; row != NULL; row = row->next, i++) {
         groups[i].player = rows[i].player = value_text(value_get(row, "id"));
     }
     i = 0;
-    for (const struct value *row = list->first; row != NULL; row = row->next, i++) {
-        if (person_named(row).len > 0) {
-            join(rows, groups, list->n, i, person_named(row));
+    for (const struct value *row = list->first; rc == 0 && row != NULL; row = row->next, i++) {
+        rc = named_by(row).len > 0 ? join(x, rows, groups, list->n, i, named_by(row)) : 0;
+    }
+    if (rc == 0 && x->topology != NULL) {
+        /* A group is named after one of its accounts, which is placed first unless it exists. */
+        rc = routing_place(x, groups, list->n);
+        for (i = 0; i < list->n; i++) {
+            rows[i].shard = groups[i].shard;
         }
+        rc = rc == 0 ? routing_place(x, rows, list->n) : rc;
     }
-    /* A group is named after one of its accounts. That one is placed first, unless it exists. */
-    int rc = routing_place(x, groups, list->n);
-
-    for (i = 0; i < list->n; i++) {
-        rows[i].shard = groups[i].shard;
-    }
-    rc = rc == 0 ? routing_place(x, rows, list->n) : rc;
     free(rows);
     return rc;
 }

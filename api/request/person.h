@@ -13,13 +13,11 @@ int person_follow(struct exchange *x, struct slice other);
  * the true cause. Returns -1. */
 int person_explain(struct exchange *x, struct slice other);
 
-static inline struct slice person_named(const struct value *row)
-{
-    return value_text(value_get(row, "same_person_as"));
-}
+/* Says that two accounts are on different shards. Returns -1. */
+int person_refuse_link(struct problem *problem);
 
-/* Places the players of an import's valid rows, each on the shard of the account that it names.
- * That may be the player of any row. 0, or -1 with the problem set. */
+/* Checks that each of an import's valid rows names a player or a row, and then places the row's
+ * player on that account's shard. 0, or -1 with the problem set. */
 int person_place_rows(struct exchange *x, const struct value *list);
 
 #endif

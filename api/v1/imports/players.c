@@ -297,7 +297,7 @@ static int submit(struct exchange *x, struct import *im)
 }
 
 static int write_result(struct exchange *x, struct cursor *players, struct cursor *changes,
-                        unsigned steps, struct slice other)
+                        unsigned steps)
 {
     struct problem rejection = {0};
     struct outcome o = {0};
@@ -325,11 +325,8 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
                        o.verdict != VERDICT_UPGRADE_REQUIRED;
         }
     }
-    if (rejection.verdict == VERDICT_UNKNOWN_ACCOUNT) {
-        x->problem = rejection;
-        person_explain(x, other);
-        rejection = x->problem.verdict == VERDICT_UNKNOWN_PLAYER ? rejection : x->problem;
-        x->problem = (struct problem){0};
+    if (rejection.verdict == VERDICT_UNKNOWN_ACCOUNT) { /* it exists, but not on this shard */
+        person_refuse_link(&rejection);
     }
     if (rejection.code != NULL) {
         writer_put_string(&x->w, "code", rejection.code);
@@ -420,16 +417,11 @@ static int import(struct exchange *x, struct import *im, const struct value *lis
             return -1;
         }
     }
-    if (check_level(x, im) != 0 || check_rule_sets(x, list) != 0) {
+    if (check_level(x, im) != 0 || check_rule_sets(x, list) != 0 ||
+        (im->n_links > 0 && person_place_rows(x, list) != 0)) {
         return -1;
     }
-    if (im->n_links == 0) {
-        exchange_drop_body(x);
-    } else if (x->topology != NULL && person_place_rows(x, list) != 0) {
-        return -1;
-    }
-    const struct value *row = im->n_links > 0 ? list->first : NULL;
-
+    exchange_drop_body(x);
     if (im->n_rows > 0 && submit(x, im) != 0) {
         return -1;
     }
@@ -440,10 +432,9 @@ static int import(struct exchange *x, struct import *im, const struct value *lis
     writer_key(&x->w, "results");
     writer_open_list(&x->w);
     for (unsigned i = 0; i < im->n_rows; i++) {
-        if (write_result(x, &players, &changes, im->steps[i], person_named(row)) != 0) {
+        if (write_result(x, &players, &changes, im->steps[i]) != 0) {
             return -1;
         }
-        row = row != NULL ? row->next : NULL;
     }
     writer_close_list(&x->w);
     writer_close_map(&x->w);

@@ -81,6 +81,9 @@ test('the panic button ends by itself under the manual\'s German rule set', asyn
     assert.equal((await deposit(id, '500')).body.code, 'self_excluded');
     assert.equal((await eventsOf(id, 'player.status_changed'))[0].lapses, true);
   }
+  const retry = await update('greta', { status: 'self_excluded', until, lapses: true });
+  assert.equal(outcome(retry), '409 self_excluded');
+  assert.match(retry.body.detail, /already self-excluded.*cannot bet or deposit/);
   assert.equal(outcome(await update('greta', { status: 'active' })), '409 self_excluded');
 
   // The same with an end that the test can wait for. Only the break ends without a request.
@@ -154,10 +157,14 @@ test('an import links rows in any order, and applies a row whose link is refused
     assert.deepEqual([accounts.toSorted(), until], [ids, FAR]);
   }
   await Promise.all([create('old-h', { shard: 'home' }), create('old-s', { shard: 's2' })]);
-  const results = await importRows({ id: 'new', same_person_as: 'old-s' }, { id: 'lost', same_person_as: 'nobody', status: 'blocked' },
+  const typo = await home.request('platform', 'POST', '/v1/imports/players', { players: [{ id: 'first' }, { id: 'new', same_person_as: 'old-z' }] });
+  assert.deepEqual([outcome(typo), typo.body.item], ['404 unknown_player', 1]);
+  assert.match(typo.body.detail, /"old-z"/);
+  assert.equal((await create('first', { shard: 's2' })).status, 201, 'the request has created and placed nothing');
+  const results = await importRows({ id: 'new', same_person_as: 'old-s' },
     { id: 'old-h', same_person_as: 'old-s', status: 'self_excluded', currency: 'EUR', balance: '7' });
-  assert.deepEqual(results.map(({ code }) => code), [undefined, 'unknown_player', 'shard_conflict']);
-  assert.deepEqual(await Promise.all(['new', 'lost', 'old-h'].map(async (id) => (await read(id)).status)), ['active', 'blocked', 'self_excluded']);
+  assert.deepEqual(results.map(({ code }) => code), [undefined, 'shard_conflict']);
+  assert.deepEqual(await Promise.all(['new', 'old-h'].map(async (id) => (await read(id)).status)), ['active', 'self_excluded']);
   assert.equal(await balance(home, 'old-h'), 7);
 });
 
