@@ -67,6 +67,7 @@ struct check {
     uint64_t cap_leaders;
     struct ledger *rules;
     enum cluster_phase phase; /* in which the newest command was applied */
+    bool has_waiver;          /* some resent transaction has one */
     uint64_t restore;         /* the origin of the newest restore, or 0 */
     uint64_t failover_index;  /* the first entry of the generation that sim_failover.h begins */
     uint64_t acknowledged;    /* the highest seq that any client has been told of */

@@ -16,7 +16,7 @@ struct decided {
     uint32_t player;
     int64_t amount_minor;
     bool foreign;         /* not an id of the provider "games" */
-    bool won;             /* strict bet: it has a win that was not rolled back */
+    unsigned wins;        /* strict bet: those that were not rolled back */
     uint64_t original;    /* a chargeback's deposit, a strict win's bet */
     int64_t taken_minor;  /* deposit: chargebacks and refunds that were not reversed */
     int64_t repaid_minor; /* win: the part that repaid debt */
@@ -56,6 +56,7 @@ enum { OTHERS = sizeof others / sizeof *others };
 
 struct ledger {
     unsigned level;
+    bool has_waiver; /* a record may borrow missing funds, or pay a settled bet again */
     struct round rounds[SIM_ALL_PLAYERS][SIM_ROUNDS];
     int64_t players_minor[SIM_ALL_PLAYERS];
     int64_t debts_minor[SIM_ALL_PLAYERS]; /* the accounts: negative while in debt */
@@ -78,6 +79,7 @@ struct expected {
     int64_t to_player_minor; /* moves to the player; negative: from it */
     int64_t shortfall_minor; /* of the provider's, paid by the house */
     int64_t owed_minor;      /* becomes debt */
+    int64_t lent_minor;      /* of that, what a waiver adds to the record's amount */
 };
 
 struct ledger *ledger_new(void)
@@ -192,7 +194,8 @@ static void expect_rollback(struct ledger *l, uint32_t player, uint64_t own, uin
         if (o->type == COMMAND_WIN && there < o->amount_minor) {
             e->to_player_minor = -there;
             if (l->level >= FEATURE_LEVEL_3) {
-                e->owed_minor = smaller(o->amount_minor - there, o->repaid_minor);
+                e->owed_minor =
+                    smaller(o->amount_minor - there, l->has_waiver ? INT64_MAX : o->repaid_minor);
             }
             e->shortfall_minor = o->amount_minor - there - e->owed_minor;
         }
@@ -279,6 +282,16 @@ static struct expected take_or_owe(const struct ledger *l, uint32_t player, int6
     return (struct expected){.to_player_minor = -taken, .owed_minor = minor - taken};
 }
 
+static struct expected expect_debit(const struct ledger *l, uint32_t player, int64_t minor)
+{
+    struct expected e = take_or_owe(l, player, minor);
+
+    e.lent_minor = e.owed_minor;
+    return e.owed_minor == 0 || l->has_waiver
+               ? e
+               : (struct expected){.verdict = VERDICT_INSUFFICIENT_FUNDS};
+}
+
 static struct expected expect_chargeback(struct ledger *l, struct decided *deposit, int64_t minor)
 {
     if (minor > deposit->amount_minor - deposit->taken_minor) {
@@ -303,20 +316,24 @@ static struct expected expect_settlement(struct ledger *l, struct decided *named
 {
     bool wins = r->type == COMMAND_WIN;
 
+    if (wins && l->has_waiver && named->verdict == VERDICT_APPLIED) {
+        named->wins++;
+        return (struct expected){.to_player_minor = r->requested_minor};
+    }
     if (named->verdict != VERDICT_APPLIED) {
         return (struct expected){.verdict = wins ? VERDICT_INVALID_BET : VERDICT_TOMBSTONE};
     }
-    if (named->won || named->rolled) {
+    if (named->wins > 0 || named->rolled) {
         return (struct expected){.verdict = named->type == COMMAND_BET ? VERDICT_ALREADY_SETTLED
                                                                        : VERDICT_APPLIED};
     }
-    named->won = wins;
+    named->wins = wins;
     named->rolled = !wins;
     if (named->type == COMMAND_BET) {
         return (struct expected){.to_player_minor =
                                      wins ? r->requested_minor : named->amount_minor};
     }
-    l->ids[named->original].won = false;
+    l->ids[named->original].wins--;
     return take_or_owe(l, named->player, named->amount_minor);
 }
 
@@ -343,7 +360,7 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
         if (w->check->phase == CLUSTER_OPEN || hold_of(l, player, original) != NULL) {
             expect_end(l, player, original, r, &e);
         } else if (r->type == COMMAND_WITHDRAW_CONFIRM) { /* it has expired */
-            e.to_player_minor = -smaller(r->requested_minor, available(l, player));
+            e = expect_debit(l, player, r->requested_minor);
         }
         break;
     case COMMAND_DEPOSIT:
@@ -359,10 +376,8 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
             break;
         } else if (r->type == COMMAND_WIN) {
             e.to_player_minor = r->requested_minor;
-        } else if (available(l, player) < r->requested_minor) {
-            e.verdict = VERDICT_INSUFFICIENT_FUNDS;
         } else {
-            e.to_player_minor = -r->requested_minor;
+            e = expect_debit(l, player, r->requested_minor);
         }
     }
     return e;
@@ -430,7 +445,7 @@ static const char *compare(struct ledger *l, uint32_t player, const struct recor
     }
     if (l->players_minor[player] - before != e->to_player_minor - repaid ||
         shortfall - l->others_minor[SHORTFALL] != e->shortfall_minor ||
-        (e->verdict == VERDICT_APPLIED && r->amount_minor != moved && moved != 0)) {
+        (e->verdict == VERDICT_APPLIED && r->amount_minor != moved + e->lent_minor && moved != 0)) {
         return "another movement";
     }
     return l->players_minor[player] < 0                   ? "a balance below zero"
@@ -518,6 +533,7 @@ void sim_ledger_record(struct world *w, const struct record *r, bool of_refused,
 
     extend_chain(w, l, r);
     l->level = level;
+    l->has_waiver = w->check->has_waiver;
     (void)clients_number(r->id, &number);
     (void)clients_number(r->bet.len > 0 ? r->bet : r->original, &original);
     decided_of(l, number)->rolled &= !foreign;

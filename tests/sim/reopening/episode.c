@@ -27,7 +27,10 @@ void episode_write(struct world *w, struct ticket *t)
         add(w, t, COMMAND_RESTORE, 0);
     } else if (w->check->phase == CLUSTER_CLOSED) {
         add(w, t, COMMAND_OPEN, OPENING_RESEND);
+    } else if (!w->calm && random_chance(&w->random, 500)) {
+        add(w, t, COMMAND_OPEN, OPENING_WAIVE);
     } else {
+        add(w, t, COMMAND_OPEN, OPENING_WAIVE);
         add(w, t, COMMAND_OPEN, OPENING_PLAIN);
         add(w, t, COMMAND_OPEN, OPENING_FORCED);
     }
@@ -66,6 +69,7 @@ void episode_check(struct world *w, struct node *n, struct slice command, const 
                    verdict_code(o->verdict), cluster_phase_name(phase));
     }
     w->check->phase = phase;
+    w->check->has_waiver = phase == CLUSTER_RESEND && machine_reopening(n->machine)->waived > 0;
     w->check->restore = c.type == COMMAND_RESTORE ? c.origin : w->check->restore;
     w->counts[COUNT_DEFERRAL] += o->verdict == VERDICT_DEFERRED;
 }

@@ -1,6 +1,6 @@
 /* Takes the cluster through the phases of a restore, one ticket at a time, so that the other
- * clients and the faults meet each phase. It sends no waiver: another client's resent bet may come
- * between a ticket's commands, and the simulator's ledger does not know waived checks. */
+ * clients and the faults meet each phase. Another client's command may come between those of one
+ * ticket. The checker knows whether a waiver is in force, but not which transactions have it. */
 #ifndef FLORIN_SIM_REOPENING_EPISODE_H
 #define FLORIN_SIM_REOPENING_EPISODE_H
 

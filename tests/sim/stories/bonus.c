@@ -181,11 +181,11 @@ static enum verdict bet(struct turn *t, unsigned slot)
     int64_t funds = t->bonus_is_due ? 0 : p->bonus_minor;
     bool qualifies = s->bonus == BONUS_ACTIVE && !t->bonus_is_due && p->net_minor >= 0;
 
-    if (lacking > (qualifies ? funds : 0)) {
+    if (lacking > (qualifies ? funds : 0) && !t->has_waiver) {
         return lacking > funds ? VERDICT_INSUFFICIENT_FUNDS : VERDICT_BONUS_RESTRICTED;
     }
     if (qualifies) {
-        own->bonus_minor = terms.bonus_first ? MIN(amount, funds) : lacking;
+        own->bonus_minor = MIN(terms.bonus_first ? amount : lacking, funds);
         own->wagered_minor = terms.counts_all ? amount : own->bonus_minor;
         if (own->wagered_minor + (stands(other) ? other->wagered_minor : 0) >=
             amount_of(s, BONUS) + (s->linked ? s->slots[WIN].bonus_minor : 0)) {

@@ -112,7 +112,8 @@ enum verdict story_transfer(struct turn *t, unsigned slot, int sign)
 {
     struct slot *s = &t->story->slots[slot];
 
-    if (!s->decided && sign < 0 && position_available(&t->position) < s->amount_minor) {
+    if (!s->decided && sign < 0 && !t->has_waiver &&
+        position_available(&t->position) < s->amount_minor) {
         s->verdict = VERDICT_INSUFFICIENT_FUNDS;
     } else if (!s->decided) {
         t->position.net_minor += sign * s->amount_minor;
@@ -419,7 +420,8 @@ static void check_command(struct world *w, struct node *n, struct request *r,
                      o,
                      w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
                          s->expires_at_ms <= o->at_ms,
-                     w->check->phase == CLUSTER_OPEN};
+                     w->check->phase == CLUSTER_OPEN,
+                     w->check->has_waiver};
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;
