@@ -248,7 +248,8 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     struct slice name = round_of(m, c);
     const struct m_round *round = model_round(m, c->principal, c->player, name);
     bool has_stake = bet != NULL && bet->amount_minor > 0;
-    bool named = has_stake && slice_equal(bet->round, name);
+    bool is_for_round = m->level_4 && (m->call.flags & PLAY_SETTLES_ROUND);
+    bool named = has_stake && !is_for_round && slice_equal(bet->round, name);
     bool once = named && model_principal(m, c->principal)->policy.settlement == SETTLEMENT_ONCE;
     bool staked = has_stake || (slice_equal(round->currency, c->currency) &&
                                 (model_leg(m, c->principal, c->player, name).stake_minor > 0 ||
