@@ -194,7 +194,9 @@ static uint8_t past_periods(const struct money *m, uint64_t at_ms)
         for (enum limit_kind kind = 0; kind < LIMIT_KINDS_LEVEL_1; kind++) {
             has_usage |= m->purse.used[kind][period] != 0;
         }
-        past |= has_usage && is_current(m, period, at_ms) ? 0 : 1 << period;
+        if (!has_usage || !is_current(m, period, at_ms)) {
+            past |= (uint8_t)(1U << period);
+        }
     }
     return past;
 }
