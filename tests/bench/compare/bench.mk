@@ -7,7 +7,7 @@ BUILD_BASE = set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}'
     mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
     env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind build/florinctl >/dev/null;
 
-bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/bench_ledger ## compare with another commit: BASE=REV PAIRS=5 SECONDS=5 N=players LEDGER_PAIRS=3 T=entries
+bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/bench_ledger ## compare with another commit: BASE=REV PAIRS=5 SECONDS=5 LOAD=batches N=players LEDGER_PAIRS=3 T=entries
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))
 	@$(BUILD_BASE) \
 	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000) \

@@ -9,7 +9,7 @@ import { BUILD } from '../../e2e/support/cluster.js';
 import { median } from '../reports/support.js';
 import { results, rounded } from './results.js';
 
-const LOADS = 'bets, 1 connection|bets, 64|bets, 256|batches of 1,024, JSON';
+const LOADS = process.env.LOAD || 'bets, 1 connection|bets, 64|bets, 256|batches of 1,024, JSON';
 const MEASURES = { per_second: 'bets/s', cpu_us: 'CPU µs/bet', p50_us: 'median µs' };
 const LEDGER_PLAYERS = '100000';
 
