@@ -57,7 +57,7 @@ static const struct {
     [COMMAND_WITHDRAW_CANCEL] = {rules_hold_end, .adoptable = true},
     [COMMAND_WITHDRAW_RETURN] = {.rule = rules_return},
     [COMMAND_ROUND_CLOSE] = {rules_round_close, .adoptable = true},
-    [COMMAND_IMPORT] = {rules_import, .adoptable = true},
+    [COMMAND_IMPORT] = {.rule = rules_import},
     [COMMAND_IMPORT_USAGE] = {.rule = rules_import_usage},
     [COMMAND_ATOMIC] = {.rule = rules_atomic},
     [COMMAND_CURRENCY_CREATE] = {.rule = rules_currency_create},

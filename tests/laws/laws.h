@@ -38,7 +38,7 @@ void merged_settle(struct trial *t);
 void settle_after_decision(struct trial *t);
 void settle_beside_earlier_decision(struct trial *t);
 void merged_void(struct trial *t);
-void merged_import(struct trial *t);
+void stray_imports_nothing(struct trial *t);
 void merged_release(struct trial *t);
 void merged_payment(struct trial *t);
 void merged_after_lost_handover(struct trial *t);

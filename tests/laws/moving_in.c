@@ -186,5 +186,6 @@ static void imported_as_booked(struct trial *t)
 const struct law law_moving_in = {
     "an imported transaction moves no money",
     {MUTANT_EMPTY_IMPORT},
-    {PROPERTY_AT(FEATURE_LEVEL_6, imported_as_booked), PROPERTY_AT(FEATURE_LEVEL_6, merged_import)},
+    {PROPERTY_AT(FEATURE_LEVEL_6, imported_as_booked),
+     PROPERTY_AT(FEATURE_LEVEL_6, stray_imports_nothing)},
 };

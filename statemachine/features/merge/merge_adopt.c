@@ -6,7 +6,6 @@
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/types/import.h"
 
 static bool is_void(const struct record *r)
 {
@@ -128,7 +127,7 @@ void merge_reject(struct adoptee *a)
     }
     r.verdict =
         r.type == COMMAND_WIN && r.round.len > 0 ? VERDICT_ROUND_CLOSED : VERDICT_ROLLED_BACK;
-    r.held = r.reinstates = r.imported = false;
+    r.held = r.reinstates = false;
     const struct mode *outer = mode_set(
         a->state, &(struct mode){MODE_ADOPTED, .adoption = &(struct adoption){
                                                    r.verdict, .counted = true, .at_ms = r.at_ms}});
@@ -263,41 +262,8 @@ static bool book_step(struct adoptee *a)
     return true;
 }
 
-/* The owner imports the row too, since the rule of its type would move money. */
-static enum adoption_result adopt_imported(struct adoptee *a)
-{
-    const struct record *r = a->record;
-    const char type = (char)r->type;
-    struct command row = a->step;
-
-    if (r->type == COMMAND_OPENING_BALANCE) { /* it only carries imported usage */
-        return ADOPTION_KNOWN;
-    }
-    row.type = COMMAND_IMPORT;
-    row.payload = (struct slice){&type, 1};
-    row.bet = r->type == COMMAND_WIN ? r->bet : slice_of(NULL);
-    row.id = record_id_stem(r); /* of a whole reversal, its original's */
-    row.amount.digits = slice_equal(row.id, r->original) ? 0 : r->requested_minor;
-    row.amount.after_point = r->scale;
-    if (import_row_error(&row) != NULL) {
-        return ADOPTION_DIFFERS;
-    }
-    decided_run(rule_of(row.type), a->state, &row, &a->decision);
-    if (!verdict_is_success(a->decision.verdict)) {
-        return ADOPTION_DIFFERS;
-    }
-    if (a->decision.replayed) {
-        return ADOPTION_KNOWN;
-    }
-    complete(a);
-    return ADOPTION_BOOKED;
-}
-
 static enum adoption_result adopt_record(struct adoptee *a)
 {
-    if (a->record->imported) {
-        return adopt_imported(a);
-    }
     const uint64_t seq_before = a->state->seq;
     const enum adoption_result screened = screen(a);
 
