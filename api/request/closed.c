@@ -7,21 +7,19 @@ static bool is_closed_locally(const struct exchange *x)
     return x->api->phase != NULL && x->api->phase->closed_locally;
 }
 
-static int ask_own_shard(struct exchange *x, enum query_type type, struct reopening *r)
+static int ask_own_shard(struct exchange *x, struct reopening *r)
 {
     const struct asker asker = {x->request_id, x->timeout_ms, .exempt = true};
     struct ticket *held;
     struct answer a;
 
-    if (ask_query(x->api->gate, TICKET_QUERY, &(struct query){.type = type}, &asker, &held, &a,
-                  &x->problem) != 0) {
+    if (ask_query(x->api->gate, TICKET_QUERY, &(struct query){.type = QUERY_REOPENING}, &asker,
+                  &held, &a, &x->problem) != 0) {
         return -1;
     }
-    if (type == QUERY_REOPENING) {
-        struct cursor in = cursor_of(a.payload.base, a.payload.len);
+    struct cursor in = cursor_of(a.payload.base, a.payload.len);
 
-        *r = reopening_take(&in);
-    }
+    *r = reopening_take(&in);
     ticket_release(held);
     return 0;
 }
@@ -39,11 +37,8 @@ int closed_read_phase(struct exchange *x, struct reopening *r, bool *replicated)
     bool closed_locally = is_closed_locally(x);
 
     *r = (struct reopening){0};
-    if (!is_level_3(x) && ask_own_shard(x, QUERY_HEAD, r) != 0) { /* this node may lag */
-        return -1;
-    }
     *replicated = is_level_3(x);
-    if (*replicated && ask_own_shard(x, QUERY_REOPENING, r) != 0) {
+    if (*replicated && ask_own_shard(x, r) != 0) {
         return -1;
     }
     if (closed_locally && strcmp(r->cluster, x->api->phase->cluster_id) != 0) {

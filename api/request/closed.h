@@ -16,7 +16,7 @@ int closed_check_command(struct exchange *x, const struct command *c);
 int closed_check_ticket(struct exchange *x, const struct ticket *t);
 
 /* The phase of this node's shard by a linearizable read, or closed if this node is closed locally.
- * Below level 3 *replicated is false and the rest of *r is zero. */
+ * While this node is below level 3, *replicated is false and the rest of *r is zero. */
 int closed_read_phase(struct exchange *x, struct reopening *r, bool *replicated);
 
 #endif

@@ -63,8 +63,52 @@ int reads_await_seq(struct exchange *x, uint64_t seq)
     return 0;
 }
 
-/* Until this node has applied all that was acknowledged anywhere before the request, unless the
- * client takes what is here (`consistency=stale`): without a majority nobody knows more. */
+/* 0 if there is no audit event yet. */
+static int read_last_action(struct exchange *x, enum ticket_kind kind, uint64_t *number)
+{
+    const struct query q = {QUERY_ACTIONS_BEFORE, .limit = 1};
+    const struct asker asker = {x->request_id, x->timeout_ms, .exempt = true};
+    struct action last;
+    struct ticket *held;
+    struct fault fault;
+    struct answer a;
+
+    if (ask_query(x->api->gate, kind, &q, &asker, &held, &a, &x->problem) != 0) {
+        return -1;
+    }
+    int found = answer_next_action(&a, &last, &fault);
+
+    *number = found == 1 ? last.number : 0;
+    ticket_release(held);
+    return found >= 0 ? 0 : problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
+}
+
+int reads_await_audit(struct exchange *x)
+{
+    const struct timespec moment = {0, MOMENT_MS * 1000000L};
+    const uint64_t deadline_us = time_steady_us() + UINT64_C(1000) * x->timeout_ms;
+    uint64_t wanted, applied;
+
+    if (read_last_action(x, TICKET_QUERY, &wanted) != 0) {
+        return -1;
+    }
+    while (read_last_action(x, TICKET_STALE_QUERY, &applied) == 0) {
+        if (applied >= wanted) {
+            return 0;
+        }
+        if (time_steady_us() >= deadline_us) {
+            return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                               "This node has not caught up yet: audit event %llu of %llu. Retry "
+                               "later or on another node.",
+                               (unsigned long long)applied, (unsigned long long)wanted);
+        }
+        nanosleep(&moment, NULL);
+    }
+    return -1;
+}
+
+/* Until this node has applied all ledger entries that were acknowledged before the request, unless
+ * the client takes what is here (`consistency=stale`): without a majority nobody knows more. */
 int reads_catch_up(struct exchange *x, enum ticket_kind kind)
 {
     struct ticket *held;
@@ -115,7 +159,11 @@ static int prepare(struct exchange *x, const char *call, enum ticket_kind kind, 
     if (*full) {
         kind = TICKET_STALE_QUERY;
     }
-    return record(x, call, kind) != 0 ? -1 : reads_catch_up(x, kind);
+    if (record(x, call, kind) != 0) {
+        return -1;
+    }
+    /* The request's own audit event follows everything that was acknowledged before it. */
+    return kind == TICKET_STALE_QUERY ? 0 : reads_await_audit(x);
 }
 
 static void add_coverage_headers(struct exchange *x, const struct backup_seal *seal, bool full)

@@ -25,10 +25,13 @@ int handle_rounds(struct exchange *x);
 
 /* The parameter `consistency`, and no other: 0, or -1 and the problem. */
 int reads_consistency(struct exchange *x, enum ticket_kind *kind);
-/* Waits until this node has applied every acknowledged entry, unless `kind` is a stale query. */
+/* Waits until this node has applied every acknowledged ledger entry, unless `kind` is stale. */
 int reads_catch_up(struct exchange *x, enum ticket_kind kind);
 /* Waits until this node has applied the record `seq` of its own shard. */
 int reads_await_seq(struct exchange *x, uint64_t seq);
+/* Waits until this node has applied the last audit event of its own shard. A change of a player or
+ * a key has such an event, but no ledger entry. */
+int reads_await_audit(struct exchange *x);
 
 /* stream.c */
 int handle_stream(struct exchange *x);

@@ -199,7 +199,7 @@ int locks_pass(struct locks *l, bool apply)
         return -1;
     }
     ticket_release(held);
-    if (reads_await_seq(l->x, head.seq) != 0) {
+    if (reads_await_seq(l->x, head.seq) != 0 || reads_await_audit(l->x) != 0) {
         return -1;
     }
     GHashTable *players = new_set();

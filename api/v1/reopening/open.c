@@ -4,6 +4,7 @@
 #include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
+#include "api/v1/handlers.h"
 #include "api/v1/reopening/handlers.h"
 #include "api/v1/reopening/locks.h"
 #include "statemachine/types/command_spec.h"
@@ -145,7 +146,8 @@ int handle_cluster_open(struct exchange *x)
     if (x->api->phase == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
-    if (closed_read_phase(x, &before, &replicated) != 0) {
+    /* This node's feature level decides what the opening does, and an upgrade is an audit event. */
+    if (reads_await_audit(x) != 0 || closed_read_phase(x, &before, &replicated) != 0) {
         return -1;
     }
     bool resend = phase_after(opening) == CLUSTER_RESEND;

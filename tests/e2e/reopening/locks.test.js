@@ -8,7 +8,7 @@ import { BUILD, createCluster, startCluster } from '../support/cluster.js';
 import { fakeDisks } from '../support/disk.js';
 import { startShards } from '../support/shards.js';
 import { run, waitFor } from '../support/util.js';
-import { auditEvents, balance, CONFIG, money, payment } from './support.js';
+import { auditEvents, balance, CONFIG, money, payment, restore } from './support.js';
 
 const update = (cluster, player, change) => cluster.ok('platform', 'PATCH', `/v1/players/${player}`, change);
 const lock = (cluster, player, reason) => update(cluster, player, { withdrawals_locked: true, reason });
@@ -168,26 +168,60 @@ test('a recovered shard shows its lost tail, needs a history for a plan, and loc
   assert.deepEqual([(await locks(home, 'ann')).length, (await locks(home, 'bob')).length], [0, 1]);
 });
 
-test('an opening through a follower that lags locks the players who were listed last', async (t) => {
-  const cluster = await createCluster({ config: CONFIG });
+/** A cluster that is resending, in which cem has a bonus. `lag` makes the follower trail by a sync of 0.5 s. */
+async function withSlowFollower(t, config = CONFIG) {
+  const cluster = await createCluster({ config });
   t.after(() => cluster.stop());
   const disks = fakeDisks(cluster);
   await cluster.start();
   await cluster.seed();
   for (const player of ['cem', 'plain']) await cluster.addPlayer(player, '10');
   await grant(cluster, 'cem');
-  await restoreAndResend(cluster);
+  await cluster.ctlOk('backup', 'backup');
+  await restore(cluster);
+  await cluster.ctlOk('cluster', 'open', '--resend', ...PATIENT);
   const leader = await cluster.leader();
   const follower = cluster.nodes.find((node) => node !== leader);
   const betAtLeader = (player) =>
     waitFor('the bet', async () => (await leader.request('provider', 'POST', '/v1/bets', money(player, player, '1', { round: player }))).body.seq);
 
   // After a slow sync, a main loop leaves the next ones to the log's thread, and goes on forwarding.
-  disks.slow(follower, 500);
-  const seq = await betAtLeader('plain');
-  await waitFor('the slow sync', async () => (await follower.request('operator', 'GET', '/v1/cluster')).body.applied_seq >= seq);
+  async function lag() {
+    disks.slow(follower, 500);
+    const seq = await betAtLeader('plain');
+    await waitFor('the slow sync', async () => (await follower.request('operator', 'GET', '/v1/cluster')).body.applied_seq >= seq);
+  }
+  async function openAtFollower() {
+    await waitFor('the opening', async () => (await follower.request('operator', 'POST', '/v1/cluster/open', {})).status === 200);
+    disks.recover(follower);
+  }
+  return { cluster, leader, betAtLeader, lag, openAtFollower };
+}
+
+test('an opening through a follower that lags locks the players who were listed last', async (t) => {
+  const { cluster, betAtLeader, lag, openAtFollower } = await withSlowFollower(t);
+  await lag();
   await betAtLeader('cem');
-  await waitFor('the opening', async () => (await follower.request('operator', 'POST', '/v1/cluster/open', {})).status === 200);
-  disks.recover(follower);
+  await openAtFollower();
+  assert.equal((await locks(cluster, 'cem')).length, 1);
+});
+
+test('an opening through a follower that lags locks a player again who has just been unlocked', async (t) => {
+  const reason = "After a restore, the order of resent transactions may have changed this player's cash. Do not unlock until finance has checked it.";
+  const { cluster, leader, betAtLeader, lag, openAtFollower } = await withSlowFollower(t);
+  await betAtLeader('cem');
+  await lock(cluster, 'cem', reason); // as by an opening that failed afterwards
+  await lag();
+  await waitFor('the unlock', async () => (await leader.request('platform', 'PATCH', '/v1/players/cem', { withdrawals_locked: false })).status === 200);
+  await openAtFollower();
+  assert.equal((await locks(cluster, 'cem')).at(-1), reason);
+});
+
+test('an opening through a follower that has not applied the upgrade from level 3 still locks', async (t) => {
+  const { cluster, leader, betAtLeader, lag, openAtFollower } = await withSlowFollower(t, { ...CONFIG, initial_feature_level: 3 });
+  await lag();
+  await waitFor('the upgrade', async () => (await leader.request('operator', 'POST', '/v1/cluster/upgrade')).status === 200);
+  await betAtLeader('cem');
+  await openAtFollower();
   assert.equal((await locks(cluster, 'cem')).length, 1);
 });
