@@ -32,8 +32,8 @@ static int find_creation(const struct shard_call *call, unsigned shard, struct s
     if (rc != 0) {
         return -1;
     }
-    rc = shard_ask(call, shard, TICKET_STALE_QUERY,
-                   &(struct query){QUERY_HEAD, .seq = a.created_at_ms}, &held, &a);
+    rc = shard_ask(call, shard, TICKET_QUERY, &(struct query){QUERY_HEAD, .seq = a.created_at_ms},
+                   &held, &a);
     *seq = rc == 0 ? a.seq : UNKNOWN_SEQ;
     ticket_release(held);
     return rc;

@@ -158,7 +158,7 @@ int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_
                           unsigned flags, struct fault *fault)
 {
     uint64_t from = s->event > 0 ? s->event : 1;
-    /* A linearizable read adds an entry to the log, so a follower makes one only in doubt. */
+    /* A linearizable read may add an entry to the log, so a follower makes one only in doubt. */
     bool stale = ctl_flag(&a->ctl, "follow") && !(flags & SOURCE_CATCH_UP);
     struct events events;
 
