@@ -1,6 +1,7 @@
 /* Sends a load to local nodes, for benchmarks that are scripts, and prints the result as JSON.
  * A BATCH of 0 sends single bets, and any other sends rounds (LOAD_ROUNDS). The KEY "etcd" sends
- * single bets to etcd. With a RATE of requests a second the loop is open, and otherwise closed.
+ * single bets to etcd. With a RATE of requests a second the loop is open, with random arrivals like
+ * those of pgbench. Otherwise it is closed.
  *
  * usage: bench_send PORT[,PORT...] KEY PLAYERS CONNECTIONS BATCH SECONDS REQUESTS [RATE] */
 #include <stdio.h>
@@ -42,7 +43,8 @@ int main(int argc, char **argv)
                         .batch = (int)number(argv[5]),
                         .seconds = number(argv[6]),
                         .requests = number(argv[7]),
-                        .rate_per_s = argc == 9 ? number(argv[8]) : 0};
+                        .rate_per_s = argc == 9 ? number(argv[8]) : 0,
+                        .at_random = true};
     struct load_result r;
 
     load.key = load.work == LOAD_ETCD ? NULL : argv[2];

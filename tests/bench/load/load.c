@@ -4,6 +4,7 @@
 #include "tests/bench/load/load.h"
 
 #include <errno.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,6 +48,8 @@ struct generator {
     int told_first, n_told;
     uint64_t begin_ns, end_ns;
     uint64_t issued; /* open loop: how many were due and sent */
+    double gaps;     /* ... and when the next is due, in mean gaps since begin_ns */
+    unsigned short chance[3];
     uint64_t last_ns;
 };
 
@@ -309,6 +312,12 @@ static void close_connection(struct connection *c)
 
 /* ---- the loop ---- */
 
+static void count_issued(struct generator *g)
+{
+    g->issued++;
+    g->gaps += g->load->at_random ? -log(1 - erand48(g->chance)) : 1;
+}
+
 /* What has been due for too long; returns whether there was any. */
 static bool give_up(struct generator *g, uint64_t due_ns, uint64_t now_ns)
 {
@@ -318,7 +327,7 @@ static bool give_up(struct generator *g, uint64_t due_ns, uint64_t now_ns)
         due_ns + patience_ns > now_ns) {
         return false;
     }
-    g->issued++;
+    count_issued(g);
     g->result->unsent++;
     return true;
 }
@@ -334,7 +343,7 @@ static uint64_t issue(struct generator *g)
         uint64_t due = now;
 
         if (rate > 0) {
-            due = g->begin_ns + (uint64_t)((double)g->issued * 1e9 / rate);
+            due = g->begin_ns + (uint64_t)(g->gaps * 1e9 / rate);
         }
         if (give_up(g, due, now)) {
             continue;
@@ -344,7 +353,8 @@ static uint64_t issue(struct generator *g)
             return g->n_idle == 0 || due >= g->end_ns ? now + IDLE_WAIT_NS : due;
         }
         begin_request(g, g->idle[--g->n_idle], due, now);
-        if (++g->issued == g->load->requests) {
+        count_issued(g);
+        if (g->issued == g->load->requests) {
             g->end_ns = now;
         }
     }

@@ -38,6 +38,7 @@ struct load {
     int batch;         /* bets a request; 0: single ones */
     bool msgpack;      /* else JSON */
     double rate_per_s; /* requests; 0: closed loop */
+    bool at_random;    /* open loop: Poisson arrivals instead of even ones */
     /* Open loop: a request that was due so long ago and found no connection idle is given up, as an
      * impatient client would. 0: never. */
     unsigned patience_ms;

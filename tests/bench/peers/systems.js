@@ -91,6 +91,7 @@ async function startPostgres(delays, defer) {
 listen_addresses = '127.0.0.1'
 max_connections = 300
 max_wal_size = 4GB
+shared_buffers = 512MB
 synchronous_commit = on
 synchronous_standby_names = 'ANY 1 (s1, s2)'
 wal_sync_method = fdatasync
