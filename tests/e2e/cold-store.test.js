@@ -12,6 +12,7 @@ const PATIENT = { 'Florin-Timeout-Ms': '30000' };
 const bet = (id, player) => ({ type: 'bet', id, player, currency: 'EUR', amount: '1' });
 
 let cluster, disks, page;
+let others = 0;
 
 before(async () => {
   cluster = await createCluster({ nodes: 3, config: { checkpoint_interval: '200ms', reports: 'no' } });
@@ -31,7 +32,7 @@ async function moveToStore(node) {
   const checkpoints = () => metric(node, 'florin_checkpoints_total');
   const first = await checkpoints();
   await waitFor('checkpoints', async () => {
-    await cluster.ok('operator', 'GET', '/v1/players/ann/balances');
+    await cluster.addPlayer(`other${others++}`, '1'); // a checkpoint needs a change
     return (await checkpoints()) > first + 3;
   });
 }
