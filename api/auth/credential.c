@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
+#include <sys/param.h>
+#include <time.h>
 
 #include "api/backend/ask.h"
 #include "api/auth/access.h"
@@ -185,6 +187,21 @@ static int look_up_latest(struct credentials *c, struct slice id, unsigned timeo
     return look_up(c, TICKET_QUERY, id, timeout_ms, key, problem);
 }
 
+/* A new cluster is ready a few commits before its leader has registered the first operator's key.
+ * Returns whether the ledger has got a key in time. */
+static bool await_first_key(struct credentials *c, unsigned timeout_ms)
+{
+    enum { WAIT_MAX_MS = 2000, STEP_MS = 5 };
+    struct gate_view view = {0};
+
+    for (unsigned ms = 0; view.directory_version == 0 && ms < MIN(timeout_ms, WAIT_MAX_MS);
+         ms += STEP_MS) {
+        nanosleep(&(struct timespec){0, STEP_MS * 1000000L}, NULL);
+        gate_view(c->gate, &view);
+    }
+    return view.directory_version != 0;
+}
+
 static int find_key(struct credentials *c, struct slice id, unsigned timeout_ms,
                     struct known_key *key, struct problem *problem)
 {
@@ -198,6 +215,9 @@ static int find_key(struct credentials *c, struct slice id, unsigned timeout_ms,
     found = look_up(c, TICKET_STALE_QUERY, id, timeout_ms, key, problem);
     if (found == 0) {
         found = look_up_latest(c, id, timeout_ms, key, problem);
+    }
+    if (found == 0 && view.directory_version == 0 && await_first_key(c, timeout_ms)) {
+        found = look_up(c, TICKET_QUERY, id, timeout_ms, key, problem);
     }
     if (found == 1) {
         remember(c, view.directory_version, key);

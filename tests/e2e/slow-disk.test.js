@@ -87,3 +87,18 @@ test('florinctl moves leadership off a hung disk before the leader would hand ov
   await old.ready();
   await cluster.ctlOk('verify', '--replicas');
 });
+
+test("a new cluster takes the operator's key as soon as it is ready", async (t) => {
+  const cluster = await createCluster();
+  t.after(() => cluster.stop());
+  const disks = fakeDisks(cluster);
+  for (const node of cluster.nodes) {
+    await node.format();
+    disks.slow(node, 60);
+  }
+  const responses = await Promise.all(cluster.nodes.map(async (node) => {
+    await node.start().ready();
+    return node.request('operator', 'GET', '/v1/keys');
+  }));
+  assert.deepEqual(responses.map(({ status }) => status), [200, 200, 200]);
+});
