@@ -37,7 +37,10 @@ for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
       const before = await counters(leader, seq);
       for (let i = 0; i < BETS; i++) await bet();
       const after = await counters(leader, seq + BETS);
-      assert.deepEqual(after.map((count, i) => count - before[i]), [BETS, BETS, 0]);
+      const [commits, commands, reads] = after.map((count, i) => count - before[i]);
+      assert.deepEqual([commits, commands], [BETS, BETS]);
+      // A sidecar's play reads its provider from the node's own state, and that node may lead.
+      if (name !== 'sportsbook') assert.equal(reads, 0);
       return true;
     });
   });

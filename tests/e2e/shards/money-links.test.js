@@ -392,7 +392,7 @@ test('the round and the approval of its settle show a voided win, but not to the
 const FOLLOW_UPS = {
   'The provider will still send the win.': [['win 100'], 100],
   'The provider will never send it.': [['final'], 100],
-  'It was paid under another round or bet.': [['promo 100', 'void'], 100],
+  'The win was paid under another round or bet.': [['promo 100', 'void'], 100],
   'There was no such win.': [['void'], 0],
   'The provider paid more.': [['win 120', 'void'], 120],
   'The provider paid less, and nothing more is owed.': [['win 60', 'void'], 60],
