@@ -25,22 +25,24 @@ function counters(leader, seq) {
 
 for (const [name, game] of Object.entries(ALL_PROVIDERS)) {
   test(`${name}: one commit for each bet`, async () => {
-    const client = await new game.Client(cluster).create();
+    // A sidecar's play reads its provider from its node's own state, so that node must not lead.
+    const [node] = cluster.nodes;
+    const client = await new game.Client(cluster).create(name === 'sportsbook' ? { endpoints: node.url } : undefined);
     const wallet = await client.newWallet();
     const bet = async () => assert.ok(game.accepted(await game.bet(client, wallet, randomUUID(), 1)));
 
     // An election, a retry or a clock tick adds commits, so a disturbed measurement is repeated.
     await waitFor(`${BETS} commits for ${BETS} bets`, async () => {
+      if (name === 'sportsbook' && (await cluster.leader()) === node) {
+        await cluster.ctlOk('cluster', 'transfer', cluster.nodes[1].id);
+      }
       const leader = await cluster.leader();
       const seq = (await cluster.ledger()).length + 1;
       await bet();
       const before = await counters(leader, seq);
       for (let i = 0; i < BETS; i++) await bet();
       const after = await counters(leader, seq + BETS);
-      const [commits, commands, reads] = after.map((count, i) => count - before[i]);
-      assert.deepEqual([commits, commands], [BETS, BETS]);
-      // A sidecar's play reads its provider from the node's own state, and that node may lead.
-      if (name !== 'sportsbook') assert.equal(reads, 0);
+      assert.deepEqual(after.map((count, i) => count - before[i]), [BETS, BETS, 0]);
       return true;
     });
   });
