@@ -23,6 +23,7 @@
 #include "jepsen/power/power.h"
 #include "jepsen/runner/reports.h"
 #include "jepsen/runner/workload.h"
+#include "statemachine/base/alloc.h"
 
 extern char **environ;
 
@@ -257,10 +258,7 @@ static void open_clients(struct run *run)
 {
     unsigned i;
 
-    run->clients = calloc(run->options.clients, sizeof *run->clients);
-    if (run->clients == NULL) {
-        abort();
-    }
+    run->clients = xcalloc(run->options.clients, sizeof *run->clients);
     for (i = 0; i < run->options.clients; i++) {
         struct client *c = &run->clients[i];
         *c = (struct client){
