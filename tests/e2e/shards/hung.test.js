@@ -100,7 +100,10 @@ test('a provider that fills the calls to a shard leaves room for another', async
   await waitFor('a bet beside a full pool', async () => {
     await balance(home, 'of-s2');
     signal(s2.nodes, 'SIGSTOP');
-    const flood = Array.from({ length: 18 }, () => send(home, { ...bet('of-s2'), amount: '0.01' }));
+    const small = () => send(home, { ...bet('of-s2'), amount: '0.01' });
+    const flood = Array.from({ length: 18 }, small);
+    // The 18th bet may overtake a shared call, which is then admitted whole.
+    while (flood.length < 24 && !(await Promise.race([...flood, sleep(100)]))) flood.push(small());
     const { text } = await Promise.race(flood);
     const other = home.nodes[0].request(quiet, 'POST', '/v1/bets', bet('of-s2'), PATIENT);
     const [held] = await Promise.all([other, sleep(200).then(() => signal(s2.nodes, 'SIGCONT')), ...flood]);
