@@ -376,6 +376,7 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     }
     if (message.type == RAFT_APPEND_ENTRIES_RESULT) {
         driver_hold_answered(d, peer);
+        driver_note_answer(d, peer);
     }
     return rv;
 }

@@ -69,18 +69,54 @@ void driver_note_commit(struct driver *d)
     }
 }
 
-/* For how long the oldest entry that only the followers have stored has been late; 0: it is not. */
+void driver_note_answer(struct driver *d, uint64_t peer)
+{
+    for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
+        if (d->raft.configuration.servers[i].id == peer) {
+            d->own_disk.answered_ms[i] = d->now_ms;
+        }
+    }
+}
+
+/* True if some voters have stored more than this node, and are a majority with the silent voters.
+ * A silent voter may have lost only its link to this node, so another leader might commit. */
+static bool may_block_majority(const struct driver *d)
+{
+    unsigned voters = 0, ahead = 0, silent = 0;
+
+    for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
+        const struct raft_server *s = &d->raft.configuration.servers[i];
+        raft_index match = 0;
+
+        voters += s->role == RAFT_VOTER;
+        if (s->id == d->options.id || s->role != RAFT_VOTER) {
+            continue;
+        }
+        raft_match_index(&d->raft, s->id, &match);
+        if (d->now_ms - d->own_disk.answered_ms[i] > d->options.election_timeout_ms) {
+            silent++;
+        } else if (match > d->raft.last_stored) {
+            ahead++;
+        }
+    }
+    return ahead > 0 && 2 * (ahead + silent) > voters;
+}
+
+/* For how long the oldest entry that only followers have stored has been late; 0: it is not. */
 static uint64_t late_ms(const struct driver *d)
 {
     const struct cache_entry *oldest = cache_get(d->cache, d->raft.last_stored + 1);
+    uint64_t grace_ms = (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
 
-    if (oldest == NULL || d->commit <= d->raft.last_stored) {
+    if (oldest == NULL) {
         return 0;
     }
+    if (d->commit <= d->raft.last_stored) {
+        return d->own_disk.blocking_ms > grace_ms ? d->own_disk.blocking_ms - grace_ms : 0;
+    }
     uint64_t took_ms = d->own_disk.commit_took_ms;
-    uint64_t most_ms =
-        took_ms + (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
-    uint64_t due_ms = oldest->appended_ms + MAX(LATE_MIN_MS, MIN(LATE_FACTOR * took_ms, most_ms));
+    uint64_t due_ms =
+        oldest->appended_ms + MAX(LATE_MIN_MS, MIN(LATE_FACTOR * took_ms, took_ms + grace_ms));
 
     return d->now_ms > due_ms ? d->now_ms - due_ms : 0;
 }
@@ -103,9 +139,13 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
 
     disk->judged_ms = d->now_ms;
     if (!driver_is_leader(d) || MUTANT(&d->options, MUTANT_KEEP_LEADING)) {
-        disk->debt_ms = 0;
+        disk->debt_ms = disk->blocking_ms = 0;
         return 0;
     }
+    bool blocks = disk->judged_stored == d->raft.last_stored && may_block_majority(d);
+
+    disk->blocking_ms = blocks ? disk->blocking_ms + passed_ms : 0;
+    disk->judged_stored = d->raft.last_stored;
     uint64_t late = MIN(late_ms(d), passed_ms);
 
     disk->debt_ms += late;

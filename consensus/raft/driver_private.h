@@ -48,7 +48,9 @@ struct forgetful {
 struct own_disk {
     uint64_t commit_took_ms; /* from append to commit, of the newest committed entry */
     uint64_t debt_ms; /* the time in which its writes were late, less the time they were not */
-    uint64_t judged_ms;
+    uint64_t judged_ms, judged_stored;
+    uint64_t blocking_ms; /* for how long one write may have kept a majority from committing */
+    uint64_t answered_ms[STATUS_MEMBERS_MAX]; /* in the order of the configuration */
     uint64_t handovers;
     uint64_t handover_term, handover_ms; /* of the last one */
 };
@@ -119,7 +121,8 @@ void driver_take_vote(struct driver *d); /* the core's term and vote are to be d
 int driver_start(struct driver *d, struct log *log, struct fault *fault);
 
 /* driver_lead.c */
-void driver_note_commit(struct driver *d); /* the commit index has moved */
+void driver_note_commit(struct driver *d);                /* the commit index has moved */
+void driver_note_answer(struct driver *d, uint64_t peer); /* to entries or a heartbeat */
 int driver_judge_own_disk(struct driver *d, struct fault *fault);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */

@@ -4,7 +4,7 @@
 #include "consensus/raft/message.h"
 #include "consensus/replica/replica_private.h"
 
-enum { STEP_MS = 10, NEVER = 1000000 };
+enum { STEP_MS = 10, NEVER = 1000000, SILENT };
 
 static void receive(struct host *h, uint64_t peer, const struct raft_message *m)
 {
@@ -74,10 +74,12 @@ static unsigned ms_until_transfer(struct host *h, struct disks disks, unsigned r
             host_pump(h);
         }
         acknowledge(h, 2, phase >= disks.second_ms ? driver_last_index(d) : before);
-        acknowledge(h, 3,
-                    disks.third_ms == NEVER   ? 1
-                    : phase >= disks.third_ms ? driver_last_index(d)
-                                              : before);
+        if (disks.third_ms != SILENT) {
+            acknowledge(h, 3,
+                        disks.third_ms == NEVER   ? 1
+                        : phase >= disks.third_ms ? driver_last_index(d)
+                                                  : before);
+        }
         host_forget_sent(h);
         if (driver_transferring(d)) {
             return at;
@@ -92,12 +94,15 @@ static void test_a_leader_hands_over_only_when_that_helps(void **state)
         struct disks disks;
         unsigned from_ms, to_ms;
     } cases[] = {
-        {{NEVER, 0, 0}, 1000, 1200},       /* its disk hangs */
-        {{900, 0, 0}, 1000, 2000},         /* ... or is slow */
-        {{NEVER, 0, 5000}, 9900, 10200},   /* ... while a follower is away for a while */
-        {{50, 0, 0}, NEVER, NEVER},        /* ... but not slow enough to matter */
-        {{900, 500, 500}, NEVER, NEVER},   /* all are slow */
-        {{NEVER, 0, NEVER}, NEVER, NEVER}, /* no majority is healthy */
+        {{NEVER, 0, 0}, 1000, 1200},            /* its disk hangs */
+        {{900, 0, 0}, 1000, 2000},              /* ... or is slow */
+        {{NEVER, 0, 5000}, 9900, 10200},        /* ... while a follower is away for a while */
+        {{50, 0, 0}, NEVER, NEVER},             /* ... but not slow enough to matter */
+        {{900, 500, 500}, NEVER, NEVER},        /* all are slow */
+        {{NEVER, 0, NEVER}, NEVER, NEVER},      /* no majority is healthy */
+        {{NEVER, 0, SILENT}, 4900, 5200},       /* the followers may still reach each other */
+        {{3500, 0, SILENT}, NEVER, NEVER},      /* ... but this node does commit */
+        {{NEVER, NEVER, SILENT}, NEVER, NEVER}, /* ... but no disk is known to be better */
     };
 
     (void)state;
