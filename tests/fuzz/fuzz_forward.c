@@ -57,7 +57,8 @@ static void take_news(const uint8_t *data, size_t size)
     bytes_release(&again);
 }
 
-/* An accepted advertisement encodes to the start of its frame. */
+/* An accepted advertisement encodes to the start of its frame. The exception is the byte of flags
+ * after a probe: it may be missing, and a later release may set more than its two low bits. */
 static void take_advertisement(const uint8_t *data, size_t size)
 {
     struct advertisement a;
@@ -68,7 +69,10 @@ static void take_advertisement(const uint8_t *data, size_t size)
     }
     bytes_init(&again);
     advertisement_encode(&a, &again);
-    must(again.len <= size && memcmp(again.base, data, again.len) == 0);
+    size_t exact = a.probe.sent_us != 0 ? again.len - 1 : again.len;
+
+    must(exact <= size && memcmp(again.base, data, exact) == 0);
+    must(exact == again.len || again.base[exact] == (exact < size ? data[exact] & 3 : 0));
     bytes_release(&again);
 }
 
