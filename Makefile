@@ -19,6 +19,10 @@ WARNINGS := -Wall -Wextra $(WERROR) -Wshadow -Wconversion -Wstrict-prototypes -W
             -Wpointer-arith -Wvla -Wformat=2 -Wno-format-nonliteral
 # What a compiler only suspects, by how it has put functions into each other, stops no other one.
 WARNINGS += $(if $(WERROR),$(addprefix -Wno-error=,maybe-uninitialized array-bounds stringop-overflow stringop-overread))
+# GCC checks these too. Clang extends them to every enum, and to partly designated initializers.
+ifneq ($(findstring clang,$(CC)),)
+WARNINGS += -Wno-sign-conversion -Wno-implicit-int-conversion -Wno-missing-field-initializers
+endif
 HARDEN   := -fstack-protector-strong -fPIE
 ifneq ($(filter x86_64 i686,$(shell uname -m)),)
 HARDEN += -fcf-protection
