@@ -114,7 +114,7 @@ test("the caller's options neither narrow a suite nor give it another node", asy
 });
 
 test('the real parts name make targets, and cover 3,000 seeds and every fuzz target', async () => {
-  const script = 'results=r; piece() { echo "${@:7}"; }; . tests/release/parts.sh; ls tests/fuzz/fuzz_*.c >&2';
+  const script = 'results=r; piece() { shift 4; while [[ $1 == -* ]]; do shift; done; echo "$@"; }; . tests/release/parts.sh; ls tests/fuzz/fuzz_*.c >&2';
   const { stdout, stderr } = await run('bash', ['-c', script], { cwd: ROOT });
   const help = (await run('make', ['help-all'], { cwd: ROOT })).stdout;
   for (const [target] of stdout.matchAll(/^\S+/gm)) assert.ok(help.includes(`make ${target} `), target);

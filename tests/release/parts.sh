@@ -16,20 +16,21 @@ has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/ins
 # Options of the calling make, or of the shell, must not narrow a suite or give it another program.
 unset MAKEFLAGS MFLAGS MAKELEVEL ONLY DIR DEV SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
 unset CLIENTS RATE EPISODE SKIP_TESTS FLORIND OPTIMIZE STORE
-make=(make --no-print-directory "-j$(nproc)")
+make=(make --no-print-directory)
+parallel=("${make[@]}" "-j$(nproc)") # for the targets that do not choose their own jobs
 
-piece upgrade-test 60m git_history "${make[@]}" upgrade-test GIT_HISTORY=yes
+piece upgrade-test 60m git_history "${parallel[@]}" upgrade-test GIT_HISTORY=yes
 
 for first in $(seq 1 250 3000); do
     seeds=$first..$((first + 249))
-    piece "sim/$seeds" 20m '' "${make[@]}" sim "SEEDS=$seeds"
+    piece "sim/$seeds" 20m '' "${parallel[@]}" sim "SEEDS=$seeds"
 done
 
 piece sim-mutants 60m '' "${make[@]}" sim-mutants
 piece laws-mutants 60m '' "${make[@]}" laws-mutants
 piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=${results:?}/jepsen-nodes"
 piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
-piece publish-test 30m rabbitmq "${make[@]}" publish-test
+piece publish-test 30m rabbitmq "${parallel[@]}" publish-test
 piece tsan 120m '' "${make[@]}" tsan
 
 while read -r targets; do
@@ -38,4 +39,4 @@ done < <(basename -s .c tests/fuzz/fuzz_*.c | sed 's/^fuzz_//' | xargs -n 4)
 
 piece deb-test 60m 'root namespaces' "${make[@]}" deb-test
 piece container-test 60m 'root namespaces' "${make[@]}" container-test
-piece kubernetes-test 90m 'root namespaces micromamba' "${make[@]}" kubernetes-test
+piece kubernetes-test 90m 'root namespaces micromamba' "${parallel[@]}" kubernetes-test
