@@ -144,7 +144,9 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
     }
     bool blocks = disk->judged_stored == d->raft.last_stored && may_block_majority(d);
 
-    disk->blocking_ms = blocks ? disk->blocking_ms + passed_ms : 0;
+    /* After a pause of this node, every voter whose answer is still unread looks silent. */
+    disk->blocking_ms =
+        blocks ? disk->blocking_ms + MIN(passed_ms, d->options.election_timeout_ms) : 0;
     disk->judged_stored = d->raft.last_stored;
     uint64_t late = MIN(late_ms(d), passed_ms);
 

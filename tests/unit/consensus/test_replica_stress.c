@@ -127,6 +127,19 @@ static void test_one_slow_sync_is_forgiven(void **state)
     host_free(h);
 }
 
+static void test_a_frozen_leader_does_not_blame_its_disk(void **state)
+{
+    struct host *h = leader_of_three();
+
+    (void)state;
+    assert_int_equal(ms_until_transfer(h, (struct disks){NEVER, 200, 200}, 100), NEVER);
+    h->now_ms += 10000;
+    acknowledge(h, 2, driver_last_index(h->replica->driver)); /* node 3's answer is next */
+    assert_true(driver_is_leader(h->replica->driver));
+    assert_false(driver_transferring(h->replica->driver));
+    host_free(h);
+}
+
 static void test_a_node_pauses_between_handovers(void **state)
 {
     const struct disks hung = {NEVER, 0, 0};
@@ -505,6 +518,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_leader_hands_over_only_when_that_helps),
         cmocka_unit_test(test_one_slow_sync_is_forgiven),
+        cmocka_unit_test(test_a_frozen_leader_does_not_blame_its_disk),
         cmocka_unit_test(test_a_node_pauses_between_handovers),
         cmocka_unit_test(test_a_transfer_to_anybody_avoids_a_follower_whose_disk_hangs),
         cmocka_unit_test(test_a_leader_that_cannot_apply_hands_over_if_another_can),
