@@ -234,8 +234,9 @@ static bool is_steady(struct world *w)
     }
     for (const struct node *n = first; n < w->nodes + w->n_nodes; n++) {
         const bool slow = n->slow_until_us > w->now_us || first->slow_until_us > w->now_us;
+        const bool alike = n->slow_until_us == first->slow_until_us && n->slow_us == first->slow_us;
 
-        if (!runs_well(w, n) || (slow && n->slow_until_us != first->slow_until_us)) {
+        if (!runs_well(w, n) || (slow && !alike)) {
             return false;
         }
     }
