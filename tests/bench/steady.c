@@ -83,9 +83,9 @@ struct steady_figures steady_end(struct steady *s, const char *name)
     if (missed > 0) {
         fprintf(stderr,
                 "WARNING: %s: %llu bets were not booked, and count as infinitely slow "
-                "(%llu got 503, %llu were not sent)\n",
+                "(%llu got 503, %llu failed otherwise, %llu were not sent)\n",
                 name, (unsigned long long)missed, (unsigned long long)s->result.overloaded,
-                (unsigned long long)s->result.unsent);
+                (unsigned long long)s->result.failed, (unsigned long long)s->result.unsent);
     }
     printf("%-44s %u times over 10 ms, %.0f ms in all, the longest %.1f%s\n",
            "    the machine paused", pauses.n, pauses.total_ms, pauses.longest_ms,
