@@ -1,4 +1,4 @@
-// For each release: three nodes go through `cluster rolling-restart` and the activation of level 6,
+// For each release: three nodes go through `cluster rolling-restart` and the activation of level 7,
 // under bets and reports. The release's data, archive, florinctl and TypeScript client keep working.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -171,7 +171,7 @@ for (const { version, binary, level } of RELEASES) {
     assert.deepEqual(await rolling.exit, [0, null], rolling.said);
     if (hasArchive) await oldCtl(cluster, ...archive);
     await upgrade(cluster);
-    for (const node of cluster.nodes) await until(node, 'at level 6', (s) => s.feature_level === 6);
+    for (const node of cluster.nodes) await until(node, 'at level 7', (s) => s.feature_level === 7);
     await stopBets();
     await bet();
     await stopReports();

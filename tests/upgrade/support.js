@@ -13,6 +13,7 @@ export const V2 = join(treeOf('0.2.0'), 'build/florind');
 export const V3 = join(treeOf('0.3.0'), 'build/florind');
 export const V4 = join(treeOf('0.4.0'), 'build/florind');
 export const V5 = join(treeOf('0.5.0'), 'build/florind');
+export const V6 = join(treeOf('0.6.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
 // `everyKey` is the sample config that names every setting.
@@ -22,6 +23,7 @@ export const RELEASES = [
   { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
   { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
   { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
+  { version: '0.6.0', binary: V6, level: 6, everyKey: 'florin.conf.example' },
 ];
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */

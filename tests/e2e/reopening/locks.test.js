@@ -43,14 +43,14 @@ async function restoreAndResend(cluster) {
   await cluster.ctlOk('cluster', 'open', '--resend');
 }
 
-for (const level of [4, 6]) {
+for (const level of [4, 7]) {
   test(`level ${level}: opening locks each listed player who has had a bonus, once`, async (t) => {
     const cluster = await started(t, level);
     const limit = { limits: [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '1' }] };
     for (const player of ['cem', 'aml', 'idle', 'hidden', 'plain']) await cluster.addPlayer(player, '10');
     for (const player of ['cem', 'aml', 'idle', 'hidden']) await grant(cluster, player);
     for (const player of ['hidden', 'plain']) await update(cluster, player, limit);
-    const officer = await staff(cluster, level === 6 ? 'compliance' : 'support');
+    const officer = await staff(cluster, level === 7 ? 'compliance' : 'support');
     await officer('player', 'lock-withdrawals', 'aml', '--reason', 'source of funds');
     await restoreAndResend(cluster);
 
@@ -84,7 +84,7 @@ for (const level of [4, 6]) {
     await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
     assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
     assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
-    if (level === 6) await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
+    if (level === 7) await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
     assert.equal((await officer('player', 'unlock-withdrawals', 'aml')).code, 0);
     await grant(cluster, 'plain');
     assert.equal((await open(cluster)).locked_players, 1);
