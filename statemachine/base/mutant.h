@@ -38,6 +38,15 @@ enum mutant {
     MUTANT_CERTAIN_ANSWER,   /* say "certainly not applied" of what may be in a log */
     MUTANT_CLOCK_BACK,       /* stamp entries with the leader's own clock, whatever was before */
     MUTANT_KEEP_LEADING,     /* go on leading with a disk that trails the followers' */
+    MUTANT_SICK_SUCCESSOR,   /* choose a successor by its link and its log alone */
+    MUTANT_ELECT_UNWRITTEN,  /* let an election time out while the own vote is unwritten */
+    MUTANT_SKIP_PRE_VOTE,    /* repeat a lost election without a pre-vote */
+    MUTANT_TRANSFER_EARLY,   /* send TimeoutNow to a target that has not stored the whole log */
+    MUTANT_FIXED_INFLIGHT,   /* bound what is on its way to a follower by a count alone */
+    MUTANT_PROMOTE_BY_COUNT, /* take a distant standby for one that has not caught up */
+    MUTANT_NEWS_BY_ARRIVAL,  /* date the leader's commit index by its arrival */
+    MUTANT_WAIT_FOR_AHEAD,   /* lead on with a hung disk until a majority has stored more */
+    MUTANT_FIRST_MESSAGE,    /* take a new leader's first message for the end of its log */
     MUTANT_IGNORE_SYNC,      /* go on after a sync of the log that failed */
     MUTANT_SKIP_DEDUPE,      /* decide an id that is known as if it were new */
     MUTANT_FORGET_FROZEN,    /* forget ids while a checkpoint with them is being written */
