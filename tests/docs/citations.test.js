@@ -56,6 +56,16 @@ test('source files cited by pages exist', () => {
   check(pages, (page) => captures(code(page), path), valid);
 });
 
+test('cited functions exist, in the file that the page names', () => {
+  const sources = files.filter((file) => /^(api|consensus|node|statemachine)\/.*\.c$/.test(file));
+  const defined = (cited) => {
+    const [, name, file] = cited.match(/`(\w+)\(\)`(?: in `(.*))?/);
+    const definition = new RegExp(`^\\w[^;(\\n]*\\b${name}\\([^;{]*\\n\\{`, 'm');
+    return (file ? [file] : sources).some((path) => definition.test(read(path)));
+  };
+  check(pages, (page) => captures(prose(page), /(`\w+\(\)`(?: in `[^`]+\.c)?)/g), defined);
+});
+
 test('cited make targets exist', () => {
   const rules = files.filter((file) => /^Makefile$|\.mk$/.test(file)).map(read).join('');
   const targets = (page) =>
