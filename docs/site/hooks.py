@@ -2,6 +2,7 @@
 
 A warning fails `make site`.
 """
+import json
 import logging
 import re
 from pathlib import Path
@@ -12,6 +13,8 @@ log = logging.getLogger("mkdocs.florin")
 LINK = re.compile(r"\[([^]]*)\]\(([^)#]+)[^)]*\)")
 LIST_ITEM = re.compile(r"(-|\d+\.) ")
 FENCE = re.compile(r"( *)(```\w*)")
+LIST_MAX = 15  # entries in one list of the sidebar
+UNSEARCHED = "reference/older-levels/"
 
 
 def slug(heading: str, separator: str) -> str:
@@ -19,26 +22,42 @@ def slug(heading: str, separator: str) -> str:
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", separator)
 
 
+def entry_for(docs: Path, label: str, page: str, listed: set[str]) -> Any:
+    """A folder's README brings those pages of its folder that the index does not list."""
+    index = docs / page
+    others = sorted({str(path.relative_to(docs)) for path in index.parent.glob("*.md")} - listed)
+    return {label: [page, *others]} if index.name == "README.md" and others else page
+
+
 def navigation(docs: Path) -> list[Any]:
-    """One section for each reader in the index. A folder's README brings its folder."""
-    sections: dict[str, list[Any]] = {}
+    """The index's readers, their topics, and each topic's pages. A page stands once."""
+    rows = re.findall(r"^\|.*", (docs / "README.md").read_text(), re.MULTILINE)
+    listed = {page for row in rows for _, page in LINK.findall(row)}
+    readers: dict[str, list[Any]] = {}
     seen = set()
     reader = ""
-    for row in re.findall(r"^\|.*", (docs / "README.md").read_text(), re.MULTILINE):
-        first = row.split("|")[1].strip()
-        if reader != "Reference":  # the last table is one section
-            reader = first or reader
-        for label, page in LINK.findall(row):
-            if page in seen:
-                continue
-            seen.add(page)
-            entry: Any = page
-            index = docs / page
-            others = sorted(set(index.parent.glob("*.md")) - {index})
-            if index.name == "README.md" and others:
-                entry = {label: [page, *(str(other.relative_to(docs)) for other in others)]}
-            sections.setdefault(reader, []).append(entry)
-    return [{"Overview": "README.md"}, *({name: pages} for name, pages in sections.items())]
+    for row in rows:
+        *labels, _ = [cell.strip() for cell in row.split("|")[1:-1]]
+        reader = (labels[0] or reader) if len(labels) == 2 else "Reference"
+        links = [(label, page) for label, page in LINK.findall(row) if page not in seen]
+        seen.update(page for _, page in links)
+        entries = [entry_for(docs, label, page, listed) for label, page in links]
+        if entries:
+            topic = entries[0] if LINK.match(labels[-1]) else {labels[-1]: entries}
+            readers.setdefault(reader, []).append(topic)
+    return [{"Overview": "README.md"}, *({name: topics} for name, topics in readers.items())]
+
+
+def check_lengths(items: list[Any]) -> None:
+    for item in items:
+        if item.children:
+            if len(item.children) > LIST_MAX:
+                log.warning("split %s in docs/README.md: over %d entries", item.title, LIST_MAX)
+            check_lengths(item.children)
+
+
+def on_nav(nav: Any, config: Any, files: Any) -> None:
+    check_lengths(nav.items)
 
 
 def on_config(config: Any) -> None:
@@ -84,8 +103,16 @@ def on_page_markdown(markdown: str, page: Any, config: Any, files: Any) -> str:
     return convert_blocks(LINK.sub(name_source_file, markdown))
 
 
+def trim_search(index: Path) -> None:
+    """Pages about older levels would outrank the pages about today's rules."""
+    search = json.loads(index.read_text())
+    search["docs"] = [doc for doc in search["docs"] if not doc["location"].startswith(UNSEARCHED)]
+    index.write_text(json.dumps(search))
+
+
 def on_post_build(config: Any) -> None:
     site = Path(config["site_dir"]).resolve()
+    trim_search(site / "search/search_index.json")
     pages = {path: path.read_text() for path in site.rglob("*.html")}
     for path, html in pages.items():
         for url in re.findall(r'(?:\ssrc|<link[^>]*\shref)="((?:\w+:)?//[^"]*)', html):

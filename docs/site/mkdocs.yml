@@ -6,6 +6,7 @@ use_directory_urls: false
 hooks: [hooks.py]
 theme:
   name: mkdocs # bookworm's readthedocs theme lacks two of its scripts
+  custom_dir: theme
   highlightjs: false # it would come from another host
   navigation_depth: 3
 extra_css: [site/site.css]
