@@ -118,7 +118,7 @@ COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance
 SLOW_DISK       := $(BUILD)/tests/e2e/support/slow_disk.so
 MODEL           := $(BUILD)/tests/model/model
 
-.PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
+.PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy tidy-changed lint unit scenarios model sim \
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
         fuzz fuzz-programs fuzz-regress bench bench-state bench-size count count-apply count-node count-renew chroot-test \
@@ -398,6 +398,9 @@ tests: $(CLUSTER_TESTS) $(SECURITY_TESTS) $(BENCHES) $(MODEL) $(if $(wildcard te
 tidy: ## check formatting, include layers, banned calls and file lengths
 	@cluster-config/tools/tidy.sh
 
+tidy-changed: | $(BUILD)/.checked
+	@cluster-config/tools/tidy.sh $(BUILD)/.tidied
+
 lint: $(NPM_TOOLS) ## static analysis of the files added since 0.1.0, or of FILES=
 ifeq ($(GIT_HISTORY)$(FILES),no)
 	@$(call say_skipped,finding the files added since 0.1.0)
@@ -405,8 +408,8 @@ else
 	@JOBS=$(JOBS) cluster-config/tools/lint.sh $(FILES)
 endif
 
-quick: ## unoptimized build, tidy, scenarios, and the unit tests of DIR=api
-	@$(MAKE) --no-print-directory -j$(JOBS) -O DEV=1 BUILD=$(BUILD)/dev all tidy scenarios $(if $(DIR),unit)
+quick: ## unoptimized build, tidy of changed files, scenarios (ONLY=chargebacks), unit tests of DIR=api
+	@$(MAKE) --no-print-directory -j$(JOBS) -O DEV=1 BUILD=$(BUILD)/dev all tidy-changed scenarios $(if $(DIR),unit)
 
 # DIR=api: only the tests of that top folder.
 CHOSEN_TESTS := $(filter $(BUILD)/tests/unit/$(firstword $(subst /, ,$(DIR:tests/unit/%=%)))%,$(UNIT_TESTS))
@@ -418,8 +421,11 @@ unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of
 	@TEST_LIMIT=420 TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
 	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
 
-scenarios: $(SCENARIOS) ## run the money rules in tests/scenarios/*.txt
-	@$(SCENARIOS) $(sort $(wildcard tests/scenarios/*.txt)) | sed '$$s/^/scenarios: /'
+CHOSEN_SCENARIOS = $(sort $(wildcard tests/scenarios/*$(basename $(notdir $(ONLY)))*.txt))
+
+scenarios: $(SCENARIOS) ## run the money rules in tests/scenarios/*.txt: ONLY=part of a file's name
+	$(if $(CHOSEN_SCENARIOS),,$(error no file name in tests/scenarios contains "$(ONLY)"))
+	@$(SCENARIOS) $(CHOSEN_SCENARIOS) | sed '$$s/^/scenarios: /'
 
 # SEED=n: other commands; EPISODE=n: only that part of them
 model: $(MODEL) ## compare the state machine with a reference model: N=commands SEED=n

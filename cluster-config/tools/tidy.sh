@@ -1,9 +1,19 @@
 #!/bin/bash
 # Style and structure of the sources: what a reviewer would otherwise have to say again and again.
 # Prints every finding and ends with one line; exit code 1 when there was one.
+#
+#   cluster-config/tools/tidy.sh [STAMP]
+#
+# With STAMP, it checks only the sources that are newer than that file, which a clean run renews.
 # shellcheck disable=SC2046,SC2086,SC2053 # lists of words, and patterns, on purpose
 set -u
 cd "$(dirname "$0")/../.." || exit 1
+
+stamp=${1:-} newer=() skipped=()
+if [ -n "$stamp" ]; then
+    touch "$stamp.begun"
+    [ ! -e "$stamp" ] || newer=(-newer "$stamp") skipped=("unchanged files" "folder sizes")
+fi
 
 findings=0
 found() {
@@ -13,9 +23,11 @@ found() {
 
 rooms="statemachine consensus api cluster-config node jepsen"
 below() { # PATTERN FOLDER...: the matching files at any depth
-    find "${@:2}" -name node_modules -prune -o -name "$1" -print | sort
+    find "${@:2}" -name node_modules -prune -o -name "$1" "${newer[@]}" -print | sort
+    echo /dev/null # without any file, a tool would read its input
 }
 mapfile -t sources < <(below '*.[ch]' $rooms tests)
+n_sources=$((${#sources[@]} - 1))
 
 # --- format. Versions of clang-format differ in details; 14 (bookworm's) is the one we use.
 version=$(clang-format --version 2>/dev/null | sed -n 's/.*version \([0-9]*\).*/\1/p')
@@ -25,7 +37,7 @@ if [ "$version" = 14 ]; then
         found "clang-format -i has something to do:" \
             "$(sed -n 's/^\([^:]*\):[0-9]*:[0-9]*: error:.*/\1/p' <<<"$said" | sort -u | paste -sd' ')"
 else
-    echo "tidy: format not checked: clang-format is '${version:-missing}', the sources' is 14"
+    skipped+=("formatting (needs clang-format 14, found ${version:-none})")
 fi
 
 # --- includes point one way: node -> api, consensus, cluster-config -> statemachine.
@@ -33,14 +45,12 @@ violations=$(cluster-config/tools/includes.sh) || found "forbidden includes:"$'\
 
 # --- each foreign library stays in the rooms that are built around it.
 # HEADER, then the rooms that may include it.
+mapfile -t foreign < <(grep -HnE '#[[:space:]]*include[[:space:]]+<' $(below '*.[ch]' $rooms))
 while read -r header allowed; do
-    for room in $rooms; do
-        case " $allowed " in
-        *" $room "*) continue ;;
-        esac
-        while IFS= read -r line; do
+    for line in "${foreign[@]}"; do
+        if [[ $line == *"<$header"* && " $allowed " != *" ${line%%/*} "* ]]; then
             found "$line: $header belongs to: $allowed"
-        done < <(grep -nE "#[[:space:]]*include[[:space:]]+<$header" $(below '*.[ch]' "$room") /dev/null)
+        fi
     done
 done <<'END'
 raft.h consensus
@@ -108,7 +118,7 @@ if command -v pmccabe >/dev/null; then
         found "$line; at most 15 on the ordinary path"
     done < <(pmccabe "${ordinary[@]}" | awk '$2 > 15 { print $6, $7 ": a complexity of " $2 }')
 else
-    echo "tidy: complexity not checked: pmccabe is missing"
+    skipped+=("complexity (needs pmccabe)")
 fi
 
 # --- no unbounded string functions.
@@ -148,8 +158,11 @@ while read -r count folder; do
     found "$folder: $count modules; at most 32, so make a subfolder"
 done < <(below '*.[ch]' $rooms | sed 's/\.[ch]$//' | sort -u | xargs dirname | sort | uniq -c | awk '$1 > 32')
 
+printf -v unchecked '%s, ' "${skipped[@]}"
+unchecked=${skipped[0]:+; not checked: ${unchecked%, }}
 if [ "$findings" != 0 ]; then
-    echo "tidy: $findings findings in ${#sources[@]} files"
+    echo "tidy: $findings findings in $n_sources files$unchecked"
     exit 1
 fi
-echo "tidy: ${#sources[@]} files, nothing to say"
+[ -z "$stamp" ] || mv "$stamp.begun" "$stamp"
+echo "tidy: $n_sources files, nothing to say$unchecked"

@@ -1,6 +1,6 @@
 // The checks behind `make tidy` and `make lint` must reject planted defects.
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -64,4 +64,22 @@ test('lint covers new files and exempts released files that have moved', async (
   const files = (await tool('lint.sh', '--list')).stdout.split('\n');
   assert.ok(files.includes('node/os/fatal.c'));
   assert.ok(!files.includes('node/os/crash.c'));
+});
+
+test('tidy with a stamp checks what has changed since its last clean run, and names what it skips', async () => {
+  const tree = (file, text) => plant(`tree/${file}`, text);
+  const script = tree('cluster-config/tools/tidy.sh', readFileSync(join(ROOT, 'cluster-config/tools/tidy.sh')));
+  chmodSync(tree('cluster-config/tools/includes.sh', '#!/bin/sh\n'), 0o755);
+  const other = tree('bin/clang-format', '#!/bin/sh\necho clang-format version 19.1\n');
+  chmodSync(other, 0o755);
+  const env = { PATH: `${dirname(other)}:${process.env.PATH}` };
+  const tidy = async () => (await run('bash', [script, join(dir, 'stamp')], { env })).stdout;
+  const date = (file, seconds) => utimesSync(file, seconds, seconds);
+
+  date(tree('node/old.c', 'int old;\n'), 1);
+  assert.match(await tidy(), /^tidy: 1 files, nothing to say; not checked: formatting .*found 19/m);
+  assert.match(await tidy(), /^tidy: 0 files, nothing to say; not checked: unchanged files/m);
+  date(join(dir, 'stamp'), 2);
+  tree('node/new.c', '#include <raft.h>\nstatic int counter;\n');
+  for (let i = 0; i < 2; i++) assert.match(await tidy(), /belongs to: consensus\n.*mutable state.*\ntidy: 2 findings in 1 files/);
 });
