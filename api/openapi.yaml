@@ -3947,6 +3947,7 @@ components:
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
@@ -3973,6 +3974,7 @@ components:
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
@@ -5233,6 +5235,7 @@ components:
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         dialect: {$ref: "#/components/schemas/Dialect"}
@@ -5252,6 +5255,7 @@ components:
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         dialect: {$ref: "#/components/schemas/Dialect"}

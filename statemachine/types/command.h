@@ -261,6 +261,7 @@ enum update_field {
     /* Level 6: player. */
     SET_PERSON = 1 << 24, /* links it to same_person_as; without that, unlinks it */
     SET_LAPSES = 1 << 25, /* the self-exclusion is a break: it ends by itself under any rule set */
+    SET_SILENT_LOSSES = 1 << 26, /* level 7: principal */
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -394,6 +395,9 @@ struct command {
     bool missing_win; /* release: it is the win that its round's settle has paid in advance */
     struct slice same_person_as;  /* player creation and update: another account of the person */
     struct decimal wagering_left; /* bonus grant: replaces amount times wagering; or zero */
+
+    /* Level 7. */
+    bool silent_losses; /* a policy */
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

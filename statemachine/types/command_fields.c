@@ -115,6 +115,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_STAFF] = FLAG(command, staff),
     [KEY_IF_SEQ] = NUMBER(command, if_seq, "if_seq", INT64_MAX),
     [KEY_REVIEW_SETTLES] = FLAG(command, review_settles),
+    [KEY_SILENT_LOSSES] = FLAG(command, silent_losses),
 };
 
 const struct field item_fields[KEY_COUNT] = {

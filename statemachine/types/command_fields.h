@@ -92,6 +92,8 @@ enum field_key {
     KEY_MISSING_WIN = 105,
     KEY_SAME_PERSON_AS = 106,
     KEY_WAGERING_LEFT = 107,
+    /* Level 7. */
+    KEY_SILENT_LOSSES = 108,
     KEY_COUNT,
 };
 

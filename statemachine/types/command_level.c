@@ -45,14 +45,14 @@ static bool has_level_3_control(const struct command *c)
     return (c->sets & SET_RULE_SET) != 0;
 }
 
-static bool has_level_3_policy(struct slice principal_row)
+static unsigned level_of_policy(struct slice principal_row)
 {
     struct cursor in = cursor_of(principal_row.base, principal_row.len);
     struct policy policy;
 
     cursor_take(&in, catalogue_disabled_offset(CATALOGUE_PRINCIPAL) + 1);
-    return in.left > 0 && policy_take(&in, &policy) == 0 &&
-           policy_level(&policy, 0) >= FEATURE_LEVEL_3;
+    return in.left > 0 && policy_take(&in, &policy) == 0 ? policy_level(&policy, 0)
+                                                         : FEATURE_LEVEL_1;
 }
 
 static bool has_level_3_entry(const struct command *c)
@@ -62,7 +62,7 @@ static bool has_level_3_entry(const struct command *c)
         struct catalogue_entry entry = catalogue_entry_take(&in);
 
         if (entry.kind > CATALOGUE_MAP ||
-            (entry.kind == CATALOGUE_PRINCIPAL && has_level_3_policy(entry.row)) ||
+            (entry.kind == CATALOGUE_PRINCIPAL && level_of_policy(entry.row) >= FEATURE_LEVEL_3) ||
             (entry.kind == CATALOGUE_DIALECT && dialect_settings_have_launch(entry.row))) {
             return true;
         }
@@ -70,7 +70,7 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
-static unsigned level_of_key_entries(const struct command *c)
+static unsigned level_of_later_entries(const struct command *c)
 {
     unsigned level = FEATURE_LEVEL_1;
 
@@ -80,6 +80,9 @@ static unsigned level_of_key_entries(const struct command *c)
 
         if (entry.kind == CATALOGUE_KEY) {
             level = MAX(level, key_row_level(entry.row));
+        } else if (entry.kind == CATALOGUE_PRINCIPAL &&
+                   level_of_policy(entry.row) > FEATURE_LEVEL_3) {
+            level = MAX(level, level_of_policy(entry.row));
         }
     }
     return level;
@@ -95,7 +98,7 @@ static unsigned level_of_later_values(const struct command *c)
         return rights_decode(c->rights, &rights) == 0 ? rights_level(&rights) : FEATURE_LEVEL_1;
     }
     if (c->type == COMMAND_CATALOGUE) {
-        return level_of_key_entries(c);
+        return level_of_later_entries(c);
     }
     if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
         return bonus_terms_level(&terms);
@@ -104,6 +107,9 @@ static unsigned level_of_later_values(const struct command *c)
         const struct free_rounds_terms rounds = free_rounds_terms_of(c);
 
         return free_rounds_terms_level(&rounds);
+    }
+    if (c->sets & SET_SILENT_LOSSES) {
+        return FEATURE_LEVEL_7;
     }
     if (c->sets & (SET_PERSON | SET_LAPSES)) {
         return FEATURE_LEVEL_6;

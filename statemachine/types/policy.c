@@ -10,7 +10,8 @@ enum {
     RULE_DENY_ADJUST = 4,
     RULE_SHARED_IDS = 8,
     RULE_REVIEW_SETTLES = 16,
-    RULE_ALL = 31,
+    RULE_SILENT_LOSSES = 32,
+    RULE_ALL = 63,
 };
 
 static void list_append(const struct slice *list, uint8_t n, struct bytes *out)
@@ -48,7 +49,8 @@ static uint8_t rule_flags(const struct policy *p)
                      (p->require_session ? RULE_SESSION : 0) |
                      (p->deny_adjust ? RULE_DENY_ADJUST : 0) |
                      (p->shared_ids ? RULE_SHARED_IDS : 0) |
-                     (p->review_settles ? RULE_REVIEW_SETTLES : 0));
+                     (p->review_settles ? RULE_REVIEW_SETTLES : 0) |
+                     (p->silent_losses ? RULE_SILENT_LOSSES : 0));
 }
 
 static uint8_t policy_flags(const struct policy *p)
@@ -122,6 +124,7 @@ static void take_extension(struct cursor *in, struct policy *p)
     p->deny_adjust = (flags & RULE_DENY_ADJUST) != 0;
     p->shared_ids = (flags & RULE_SHARED_IDS) != 0;
     p->review_settles = (flags & RULE_REVIEW_SETTLES) != 0;
+    p->silent_losses = (flags & RULE_SILENT_LOSSES) != 0;
     p->settlement = settlement;
     p->n_max_wins = n;
     for (uint8_t i = 0; i < n; i++) {

@@ -24,6 +24,7 @@ struct policy {
     bool require_session; /* bets need a live session; wins and reads need one at any time */
     bool deny_adjust;
     bool review_settles;  /* level 3: no credit is matched with a settle or told apart from it */
+    bool silent_losses;   /* level 7: it sends nothing for a lost round; only reports read this */
     bool shared_ids;      /* the gateway and the platforms use the same ids for its payments */
     uint8_t n_currencies; /* 0: all */
     uint8_t n_ip_allow;   /* 0: from anywhere */
@@ -50,6 +51,8 @@ struct policy {
     X("allow_adjust", deny_adjust, NEGATED, ROLE_PROVIDER, KEY_DENY_ADJUST, SET_DENY_ADJUST, 2)    \
     X("review_settles", review_settles, BOOL, ROLE_PROVIDER, KEY_REVIEW_SETTLES,                   \
       SET_REVIEW_SETTLES, 3)                                                                       \
+    X("silent_losses", silent_losses, BOOL, ROLE_PROVIDER, KEY_SILENT_LOSSES, SET_SILENT_LOSSES,   \
+      7)                                                                                           \
     X("shared_ids", shared_ids, BOOL, ROLE_GATEWAY, KEY_SHARED_IDS, SET_SHARED_IDS, 2)             \
     X("max_win", n_max_wins, MAX_WINS, ROLE_PROVIDER, KEY_MAX_WINS, SET_MAX_WINS, 2)
 

@@ -125,6 +125,9 @@ static bool read_rule(struct run *r, const char *name, const char *value, struct
     } else if (strcmp(name, "allow_adjust") == 0) {
         c->sets |= SET_DENY_ADJUST;
         c->deny_adjust = !yes;
+    } else if (strcmp(name, "silent_losses") == 0) {
+        c->sets |= SET_SILENT_LOSSES;
+        c->silent_losses = yes;
     } else if (strcmp(name, "review_settles") == 0) {
         c->sets |= SET_REVIEW_SETTLES;
         c->review_settles = yes;

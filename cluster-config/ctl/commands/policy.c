@@ -70,6 +70,7 @@ int ctl_put_policy(const struct ctl *ctl, json_t *body)
         {"require-session", "require_session", parse_switch, "yes or no"},
         {"allow-adjust", "allow_adjust", parse_switch, "yes or no"},
         {"review-settles", "review_settles", parse_switch, "yes or no"},
+        {"silent-losses", "silent_losses", parse_switch, "yes or no"},
         {"shared-ids", "shared_ids", parse_switch, "yes or no"},
         {"currencies", "currencies", parse_list, "a list"},
         {"ip-allow", "ip_allow", parse_list, "a list"},
