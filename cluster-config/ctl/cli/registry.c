@@ -6,6 +6,7 @@
     X(ctl_member_commands)                                                                         \
     X(ctl_rolling_commands)                                                                        \
     X(ctl_upgrade_commands)                                                                        \
+    X(ctl_doctor_commands)                                                                         \
     X(ctl_top_commands)                                                                            \
     X(ctl_shard_commands)                                                                          \
     X(ctl_money_commands)                                                                          \

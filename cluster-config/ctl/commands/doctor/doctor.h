@@ -1,0 +1,47 @@
+/* florinctl doctor: facts.c reads the deployment, and checks.c judges it from those facts alone.
+ * One thread.
+ *
+ * The facts are one JSON object, which a bundle saves whole. It must never hold a secret or a
+ * player's data, so facts.c keeps only responses that have neither.
+ *
+ *   time_seconds   this machine's clock
+ *   endpoints      each URL that was tried: url, given, certificate_end_seconds, and either node
+ *                  and shard, or error. With an error comes http_status if there was a response,
+ *                  or untrusted if a handshake succeeded only without verification
+ *   nodes          each node's GET /v1/cluster, with endpoint, clock_offset_seconds and metrics
+ *   shards         the rows of GET /v1/shards, with seq_a_day_ago
+ *   providers, gateways, currencies      those lists
+ *   errors         why a list is missing, and under "reports" why no node answered a report
+ *
+ * A member is absent if it could not be read. */
+#ifndef FLORIN_CTL_DOCTOR_H
+#define FLORIN_CTL_DOCTOR_H
+
+#include "cluster-config/ctl/client/client.h"
+
+enum { DOCTOR_DAY_S = 86400 };
+
+/* Sends only GET requests, each once, and prints nothing. The caller owns the result. */
+json_t *doctor_gather(const struct ctl *ctl);
+
+/* A list of {severity, check, shard, text, remedy}, which the caller owns. Pure. */
+json_t *doctor_check(const json_t *facts);
+
+/* Whether a node or an endpoint belongs to the shard. */
+bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shard);
+
+/* The node whose view of the shard counts: the newest leader, or else any node. Borrowed; NULL if
+ * no node of the shard answered. */
+json_t *doctor_witness(const json_t *facts, const json_t *shard);
+
+static inline json_int_t doctor_number(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+static inline bool doctor_flag(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+#endif

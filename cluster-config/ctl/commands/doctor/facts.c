@@ -1,0 +1,343 @@
+/* Reads a deployment for the doctor. It starts at the given endpoints, and goes on to those of the
+ * shard map and to the members' own URLs. */
+#define _GNU_SOURCE /* strptime, timegm */
+
+#include "cluster-config/ctl/commands/doctor/doctor.h"
+
+#include <time.h>
+
+#include "cluster-config/ctl/client/path.h"
+
+enum { ENDPOINTS_MAX = 1024, PAGES_MAX = 100 };
+
+struct survey {
+    struct ctl ctl; /* a copy, whose first endpoint is the URL being asked */
+    json_t *facts, *endpoints, *nodes, *errors;
+    enum ctl_try outcome; /* of the last request */
+    struct ctl_reply reply;
+    struct fault fault; /* why that request failed */
+};
+
+static bool get(struct survey *s, const char *url, const char *path)
+{
+    const struct ctl_request request = {.method = "GET", .path = path};
+
+    snprintf(s->ctl.endpoints[0], sizeof s->ctl.endpoints[0], "%s", url);
+    ctl_reply_release(&s->reply);
+    s->outcome =
+        ctl_http_try(&s->ctl, 0, &request, s->ctl.options.timeout_ms, &s->reply, &s->fault);
+    if (s->outcome != TRY_ANSWERED) {
+        return false;
+    }
+    ctl_reply_fault(&s->ctl, 0, &s->reply, &s->fault);
+    return s->reply.status == 200;
+}
+
+static void put_fault(const struct survey *s, json_t *object, const char *key)
+{
+    json_t *text = json_string(s->fault.text);
+
+    json_object_set_new(object, key, text != NULL ? text : json_string("an unreadable response"));
+}
+
+static bool is_https(const char *url)
+{
+    return strncmp(url, "https://", 8) == 0;
+}
+
+static bool is_loopback(const char *url)
+{
+    return strstr(url, "//127.") != NULL || strstr(url, "//[::1]") != NULL ||
+           strstr(url, "//localhost") != NULL;
+}
+
+static bool read_time(const json_t *object, const char *key, time_t *unix_s)
+{
+    struct tm utc = {0};
+    bool valid = strptime(ctl_text(object, key), "%Y-%m-%dT%H:%M:%S", &utc) != NULL;
+
+    *unix_s = timegm(&utc);
+    return valid;
+}
+
+/* A node's clock counts as right if it showed a time between the request and the response. */
+static void put_clock_offset(json_t *node, time_t asked_s)
+{
+    time_t clock_s, answered_s = time(NULL) + 1;
+
+    if (read_time(node, "system_clock", &clock_s)) {
+        time_t offset_s = clock_s < asked_s      ? clock_s - asked_s
+                          : clock_s > answered_s ? clock_s - answered_s
+                                                 : 0;
+
+        json_object_set_new(node, "clock_offset_seconds", json_integer(offset_s));
+    }
+}
+
+static bool agree(const json_t *a, const json_t *b, const char *key)
+{
+    return strcmp(ctl_text(a, key), ctl_text(b, key)) == 0;
+}
+
+/* Returns the node that answers, or NULL. Several URLs can lead to one node. */
+static json_t *read_node(struct survey *s, const char *url, const char *path)
+{
+    time_t asked_s = time(NULL);
+    json_t *known;
+    size_t i;
+
+    if (!get(s, url, path) || doctor_number(s->reply.body, "node") == 0) {
+        return NULL;
+    }
+    json_t *node = s->reply.body;
+
+    json_array_foreach(s->nodes, i, known)
+    {
+        if (doctor_number(known, "node") == doctor_number(node, "node") &&
+            agree(known, node, "shard") && agree(known, node, "started_at")) {
+            return known;
+        }
+    }
+    json_object_set_new(node, "endpoint", json_string(url));
+    put_clock_offset(node, asked_s);
+    json_array_append(s->nodes, node);
+    return node;
+}
+
+static void read_metrics(struct survey *s, const char *url, json_t *node)
+{
+    uint64_t id;
+
+    /* A balancer may pass this request to another node. */
+    if (json_object_get(node, "metrics") == NULL && get(s, url, "/metrics") &&
+        slice_number(slice_of(ctl_http_header(&s->ctl, "Florin-Node")), &id) == 0 &&
+        id == (uint64_t)doctor_number(node, "node")) {
+        struct slice text = ctl_http_answer(&s->ctl);
+
+        json_object_set_new(node, "metrics", json_stringn(text.base, text.len));
+    }
+}
+
+static void visit(struct survey *s, const char *url, bool given)
+{
+    json_t *endpoint;
+    int64_t end_s = 0;
+    size_t i;
+
+    json_array_foreach(s->endpoints, i, endpoint)
+    {
+        if (ctl_text_is(endpoint, "url", url)) {
+            return;
+        }
+    }
+    endpoint = json_pack("{ss sb}", "url", url, "given", given);
+    json_array_append_new(s->endpoints, endpoint);
+    if (is_https(url) && ctl_certificate_end(&s->ctl, url, &end_s)) {
+        json_object_set_new(endpoint, "certificate_end_seconds", json_integer(end_s));
+    }
+    json_t *node = read_node(s, url, "/v1/cluster");
+
+    if (node != NULL) {
+        json_object_set(endpoint, "node", json_object_get(node, "node"));
+        json_object_set(endpoint, "shard", json_object_get(node, "shard"));
+        read_metrics(s, url, node);
+        return;
+    }
+    put_fault(s, endpoint, "error");
+    if (s->reply.status != 0) {
+        json_object_set_new(endpoint, "http_status", json_integer(s->reply.status));
+    } else if (end_s > 0 && s->outcome == TRY_UNREACHED) {
+        json_object_set_new(endpoint, "untrusted", json_true());
+    }
+}
+
+/* Visits a URL that the node at `source` has named. The key must not travel in clear text unless
+ * it already does, and another host's loopback address would lead to this machine. */
+static void follow(struct survey *s, const char *url, const char *source)
+{
+    if (url != NULL && (is_https(url) || !is_https(source)) &&
+        (!is_loopback(url) || is_loopback(source)) &&
+        json_array_size(s->endpoints) < ENDPOINTS_MAX) {
+        visit(s, url, false);
+    }
+}
+
+/* Reads the list `name` from the first ready node that has it. Returns that node's URL, or NULL. */
+static const char *read_list(struct survey *s, const char *name)
+{
+    json_t *node;
+    size_t i;
+
+    fault_set(&s->fault, "no node is ready");
+    json_array_foreach(s->nodes, i, node)
+    {
+        const char *url = ctl_text(node, "endpoint");
+        json_t *rows = json_array();
+        char path[CTL_PATH_MAX];
+
+        snprintf(path, sizeof path, "/v1/%s", name);
+        for (int n = 0; n < PAGES_MAX && doctor_flag(node, "ready") && get(s, url, path); n++) {
+            const char *next = ctl_text_or(s->reply.body, "next", NULL);
+
+            json_array_extend(rows, json_object_get(s->reply.body, name));
+            if (next == NULL) {
+                json_object_set_new(s->facts, name, rows);
+                return url;
+            }
+            snprintf(path, sizeof path, "/v1/%s", name);
+            ctl_path_add(path, sizeof path, "after", next);
+        }
+        json_decref(rows);
+    }
+    put_fault(s, s->errors, name);
+    return NULL;
+}
+
+/* Without the shard map, the shards are those that the nodes name. */
+static void infer_shards(struct survey *s)
+{
+    json_t *shards = json_array(), *seen = json_object(), *node;
+    size_t i;
+
+    json_array_foreach(s->nodes, i, node)
+    {
+        const char *id = ctl_text_or(node, "shard", "home");
+
+        if (json_object_get(seen, id) == NULL) {
+            json_object_set_new(seen, id, json_true());
+            json_array_append_new(shards, json_pack("{ss}", "id", id));
+        }
+    }
+    json_decref(seen);
+    json_object_set_new(s->facts, "shards", shards);
+}
+
+static void read_shards(struct survey *s)
+{
+    const char *source = read_list(s, "shards");
+    json_t *shard, *url;
+    size_t i, k;
+
+    if (source == NULL) {
+        infer_shards(s);
+        return;
+    }
+    json_array_foreach(json_object_get(s->facts, "shards"), i, shard)
+    {
+        char path[CTL_PATH_MAX] = "/v1/cluster";
+
+        json_array_foreach(json_object_get(shard, "endpoints"), k, url)
+        {
+            follow(s, json_string_value(url), source);
+        }
+        /* The shard may be on a network that only the other shards reach. */
+        if (doctor_witness(s->facts, shard) == NULL && ctl_text_is(shard, "status", "up")) {
+            ctl_path_add(path, sizeof path, "shard", ctl_text(shard, "id"));
+            read_node(s, source, path);
+        }
+    }
+}
+
+static void read_growth(struct survey *s, json_t *shard, const json_t *witness)
+{
+    char path[CTL_PATH_MAX] = "/v1/ledger/position", before[32];
+    time_t at_s;
+
+    if (!doctor_flag(witness, "ready") || !read_time(witness, "system_clock", &at_s)) {
+        return;
+    }
+    at_s -= DOCTOR_DAY_S;
+    strftime(before, sizeof before, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&at_s, &(struct tm){0}));
+    ctl_path_add(path, sizeof path, "before", before);
+    ctl_path_add(path, sizeof path, "shard", ctl_text_or(witness, "shard", NULL));
+    if (get(s, ctl_text(witness, "endpoint"), path)) {
+        json_object_set(shard, "seq_a_day_ago", json_object_get(s->reply.body, "seq"));
+    }
+}
+
+/* A report on a day without entries costs nothing, but needs an index on every shard. */
+static void try_report(struct survey *s)
+{
+    json_t *node;
+    size_t i;
+
+    json_object_set_new(s->errors, "reports", json_string("no node is ready"));
+    json_array_foreach(s->nodes, i, node)
+    {
+        if (!doctor_flag(node, "ready")) {
+            continue;
+        }
+        if (get(s, ctl_text(node, "endpoint"), "/v1/reports/ggr?from=2000-01-01&to=2000-01-01")) {
+            json_object_del(s->errors, "reports");
+            return;
+        }
+        put_fault(s, s->errors, "reports");
+    }
+}
+
+json_t *doctor_gather(const struct ctl *ctl)
+{
+    struct survey s = {*ctl, .endpoints = json_array(), .nodes = json_array(),
+                       .errors = json_object()};
+    json_t *shard, *member;
+    size_t i, k;
+
+    s.facts = json_pack("{sI so so so}", "time_seconds", (json_int_t)time(NULL), "endpoints",
+                        s.endpoints, "nodes", s.nodes, "errors", s.errors);
+    for (unsigned n = 0; n < ctl->n_endpoints; n++) {
+        visit(&s, ctl->endpoints[n], true);
+    }
+    read_shards(&s);
+    json_array_foreach(json_object_get(s.facts, "shards"), i, shard)
+    {
+        const json_t *witness = doctor_witness(s.facts, shard);
+
+        json_array_foreach(json_object_get(witness, "members"), k, member)
+        {
+            follow(&s, ctl_text_or(member, "url", NULL), ctl_text(witness, "endpoint"));
+        }
+        read_growth(&s, shard, doctor_witness(s.facts, shard));
+    }
+    read_list(&s, "providers");
+    read_list(&s, "gateways");
+    read_list(&s, "currencies");
+    try_report(&s);
+    ctl_reply_release(&s.reply);
+    return s.facts;
+}
+
+bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shard)
+{
+    /* The nodes of a cluster without shards name none. */
+    return json_object_get(node, "shard") == NULL
+               ? json_array_size(json_object_get(facts, "shards")) == 1
+               : ctl_text_is(node, "shard", ctl_text(shard, "id"));
+}
+
+static bool knows_better(const json_t *a, const json_t *b)
+{
+    if (doctor_number(a, "generation") != doctor_number(b, "generation")) {
+        return doctor_number(a, "generation") > doctor_number(b, "generation");
+    }
+    if (ctl_text_is(a, "state", "leader") != ctl_text_is(b, "state", "leader")) {
+        return ctl_text_is(a, "state", "leader");
+    }
+    if (doctor_flag(a, "ready") != doctor_flag(b, "ready")) {
+        return doctor_flag(a, "ready");
+    }
+    return doctor_number(a, "commit_index") > doctor_number(b, "commit_index");
+}
+
+json_t *doctor_witness(const json_t *facts, const json_t *shard)
+{
+    json_t *best = NULL, *node;
+    size_t i;
+
+    json_array_foreach(json_object_get(facts, "nodes"), i, node)
+    {
+        if (doctor_in_shard(facts, node, shard) && (best == NULL || knows_better(node, best))) {
+            best = node;
+        }
+    }
+    return best;
+}
