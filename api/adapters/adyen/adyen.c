@@ -22,6 +22,8 @@ static const struct translation {
     enum payment_event event;
     unsigned flags;
     const char *id_suffix;
+    bool is_of_payout; /* the merchant's reference is the id of its withdrawal */
+    const char *name;  /* for staff, if the code would mislead them */
 } translations[] = {
     {"AUTHORISATION", .event = PAYMENT_RECEIVED},
     {"CAPTURE", .event = PAYMENT_CAPTURED},
@@ -36,7 +38,7 @@ static const struct translation {
     {"CHARGEBACK", .event = PAYMENT_DISPUTED},
     /* These two may lack originalReference. */
     {"CHARGEBACK_REVERSED", PAYMENT_REINSTATED, .flags = PAYMENT_OF_DISPUTE | PAYMENT_CHECKED},
-    {"SECOND_CHARGEBACK", PAYMENT_DISPUTED, PAYMENT_OF_DISPUTE, "second"},
+    {"SECOND_CHARGEBACK", PAYMENT_DISPUTED, PAYMENT_OF_DISPUTE, .id_suffix = "second"},
     {"PREARBITRATION_LOST", .event = PAYMENT_NOTICE},
     {"SCHEME_ARBITRATION_LOST", .event = PAYMENT_NOTICE},
     {"SCHEME_ARBITRATION_WON", .event = PAYMENT_NOTICE},
@@ -44,15 +46,23 @@ static const struct translation {
     {"VOID_PENDING_REFUND", .event = PAYMENT_NOTICE},
     {"SETTLED_REVERSED", .event = PAYMENT_NOTICE},
     {"PAIDOUT_REVERSED", .event = PAYMENT_NOTICE},
+    {"PAYOUT_DECLINE", PAYMENT_NOTICE, .is_of_payout = true},
+    {"PAYOUT_EXPIRE", PAYMENT_NOTICE, .is_of_payout = true},
     {"AUTHORISATION_ADJUSTMENT", .event = PAYMENT_NOTICE},
     {0},
 };
 
-/* The last row for a code that books nothing. */
-static const struct translation *translation_of(struct slice code)
-{
-    const struct translation *t = translations;
+/* Events without success. The player may already be debited for what Adyen has refused to send. */
+static const struct translation refusals[] = {
+    {"PAYOUT_THIRDPARTY", PAYMENT_NOTICE, .is_of_payout = true},
+    {"REFUND", PAYMENT_NOTICE, .name = "REFUND_REFUSED"},
+    {"CANCEL_OR_REFUND", PAYMENT_NOTICE, .name = "REFUND_REFUSED"},
+    {0},
+};
 
+/* The table's last row for a code that it lacks. */
+static const struct translation *translation_of(const struct translation *t, struct slice code)
+{
     while (t->code != NULL && !slice_is(code, t->code)) {
         t++;
     }
@@ -193,15 +203,20 @@ static void translate_follow_up(struct call *call, const struct notification *n,
         original = id;
     }
     if (original.len == 0 || !has_money(n) || (t.event == PAYMENT_REFUNDED && n->is_resubmitted)) {
-        t = (struct translation){t.code, .event = PAYMENT_NOTICE};
+        t.event = PAYMENT_NOTICE;
+        t.flags = 0;
+        t.id_suffix = NULL;
         original = n->fields[ORIGINAL];
+    }
+    if (t.is_of_payout && n->fields[REFERENCE].len > 0) {
+        original = n->fields[REFERENCE];
     }
     if (t.id_suffix != NULL) {
         id = foreign_id_derive(id, slice_of(t.id_suffix), derived);
     }
     call_payment(call, t.event, id, original);
     call_payment_flags(call, PAYMENT_KEEP | t.flags);
-    call->command.reason = slice_of(t.code);
+    call->command.reason = slice_of(t.name != NULL ? t.name : t.code);
 }
 
 /* Adyen sends its booleans as strings. */
@@ -236,9 +251,11 @@ static void parse_event(struct call *call, const struct value *body)
         return;
     }
     read_notification(call, &n);
-    const struct translation *t = translation_of(n.fields[CODE]);
+    const bool is_refusal = slice_is(n.fields[SUCCESS], "false");
+    const struct translation *t =
+        translation_of(is_refusal ? refusals : translations, n.fields[CODE]);
 
-    if (t->code == NULL || !is_true(call, "success", n.fields[SUCCESS])) {
+    if (t->code == NULL || (!is_refusal && !is_true(call, "success", n.fields[SUCCESS]))) {
         return;
     }
     if (!is_true(call, "live", call_text(call, body, "live", REQUIRED)) &&
@@ -273,7 +290,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
 /* Only a REFUND is certain to be of money that Adyen has settled. */
 static struct listed_id listed_id(const struct record *r)
 {
-    const struct translation *t = translation_of(r->reason);
+    const struct translation *t = translation_of(translations, r->reason);
     bool takes = (r->type == COMMAND_UNALLOCATED ? unallocated_entry_of(r).acts_as : r->type) ==
                  COMMAND_REFUND;
 

@@ -74,3 +74,27 @@ test('a payment waits for its currency on its own shard, and staff see all shard
   await c.drained();
   assert.equal(await c.net(c.player), 301);
 });
+
+test('a payout or refund that Adyen has not made is kept for staff, once', async () => {
+  const c = await open();
+  await c.deliver(payment('P', c.player, 100_00));
+  await c.post('withdrawals', { id: 'out:1', player: c.player, currency: 'EUR', amount: '60' });
+  await c.post('withdrawals/out:1/confirm', {});
+  const payout = (code, id, more) => ({ ...event(code, id, undefined, 60_00), merchantReference: 'out:1', ...more });
+  const refused = (code, id) => ({ ...event(code, id, 'P', 10_00), success: 'false' });
+  const events = [
+    payout('PAYOUT_THIRDPARTY', 'A', { success: 'false' }), payout('PAYOUT_DECLINE', 'B', { originalReference: 'A' }),
+    payout('PAYOUT_EXPIRE', 'C', { originalReference: 'A', merchantReference: '' }),
+    refused('REFUND', 'D'), refused('CANCEL_OR_REFUND', 'E'),
+  ];
+  await c.deliver(...events, ...events, payout('PAYOUT_THIRDPARTY', 'paid'), refused('CHARGEBACK', 'F'));
+  const kept = (await c.kept()).sort((a, b) => a.transaction.localeCompare(b.transaction));
+  assert.deepEqual(kept.map((each) => `${each.event} ${each.payment} ${Number(each.amount)} ${each.cause}`), [
+    'PAYOUT_THIRDPARTY out:1 60 needs_review', 'PAYOUT_DECLINE out:1 60 needs_review', 'PAYOUT_EXPIRE A 60 needs_review',
+    'REFUND_REFUSED P 10 needs_review', 'REFUND_REFUSED P 10 needs_review']);
+  assert.equal(await c.net(c.player), 40);
+
+  await c.post(`withdrawals/${kept[0].payment}/return`, { id: kept[0].transaction, amount: kept[0].amount });
+  for (const { id } of kept) await home.ok('platform', 'POST', `/v1/kept-events/${id}/dismiss`, { reason: 'Booked' });
+  assert.deepEqual([await c.net(c.player), await c.kept()], [100, []]);
+});
