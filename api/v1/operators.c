@@ -122,6 +122,21 @@ int handle_key(struct exchange *x)
     return 0;
 }
 
+/* A generated client sends null for every field that its caller has not set, and such a null must
+ * lift no restriction. It is known by `disabled: null`, or by naming every field. If its request
+ * sets nothing, the nulls must be the change. Returns the bits of `sets` that are meant. */
+static uint32_t without_unset(const struct value *body, uint32_t sets)
+{
+    const uint32_t given = (value_get(body, "scopes") != NULL ? SET_SCOPES : 0U) |
+                           (value_get(body, "allowance") != NULL ? SET_ALLOWANCE : 0U) |
+                           (value_get(body, "expires_at") != NULL ? SET_EXPIRY : 0U);
+
+    if (value_get(body, "disabled") != NULL) {
+        return sets == (SET_SCOPES | SET_ALLOWANCE | SET_EXPIRY) ? given : sets;
+    }
+    return value_member(body, "disabled") != NULL && given != 0 ? given : sets;
+}
+
 static int read_update(struct exchange *x, struct command *c, struct bytes *encoded)
 {
     static const struct field fields[] = {
@@ -135,6 +150,7 @@ static int read_update(struct exchange *x, struct command *c, struct bytes *enco
         key_rights_read(x->tree.root, &rights, &c->sets, &x->problem) != 0) {
         return -1;
     }
+    c->sets = without_unset(x->tree.root, c->sets);
     if (c->sets != 0) {
         c->sets |= sets_disabled ? SET_DISABLED : 0;
         rights_append(&rights, encoded);

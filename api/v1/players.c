@@ -147,11 +147,33 @@ int handle_player_create(struct exchange *x)
     return 0;
 }
 
+/* A generated client sends null for every field that its caller has not set. It is known by a null
+ * in a field that null cannot clear. If its request sets nothing, the nulls must be the change. */
+static bool nulls_are_absent(const struct exchange *x)
+{
+    bool has_idle_null = false, sets_field = false;
+
+    for (const struct value *v = value_first(x->tree.root); v != NULL; v = v->next) {
+        if (v->kind == VALUE_NULL) {
+            has_idle_null |= !slice_is(v->key, "rule_set") && !slice_is(v->key, "same_person_as");
+        } else {
+            sets_field |= !slice_is(v->key, "reason");
+        }
+    }
+    return has_idle_null && sets_field;
+}
+
+/* Whether the request sets the field, or clears it with null. */
+static bool changes(const struct exchange *x, const char *field)
+{
+    return (nulls_are_absent(x) ? value_get : value_member)(x->tree.root, field) != NULL;
+}
+
 static int read_person(struct exchange *x, struct command *c)
 {
     const struct value *flag = value_get(x->tree.root, "lapses");
     bool lapses = value_is(flag, VALUE_BOOL) && flag->boolean;
-    bool named = value_member(x->tree.root, "same_person_as") != NULL; /* null unlinks */
+    bool named = changes(x, "same_person_as");
 
     if (flag != NULL &&
         (!value_is(flag, VALUE_BOOL) || (lapses && (c->sets & SET_KEEPS_BLOCK) == 0))) {
@@ -199,8 +221,7 @@ static int read_sets(struct exchange *x, struct command *c)
     c->sets |=
         (given(x, "frozen") ? SET_FROZEN : 0U) | (given(x, "currencies") ? SET_CURRENCIES : 0U) |
         (given(x, "time_zone") ? SET_TIME_ZONE : 0U) | (given(x, "metadata") ? SET_METADATA : 0U);
-    c->sets |=
-        value_member(x->tree.root, "rule_set") != NULL ? SET_RULE_SET : 0U; /* null removes it */
+    c->sets |= changes(x, "rule_set") ? SET_RULE_SET : 0U;
     c->sets |= given(x, "withdrawals_locked") ? SET_WITHDRAWALS_LOCKED : 0U;
     if (read_person(x, c) != 0) {
         return -1;
