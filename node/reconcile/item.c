@@ -92,6 +92,7 @@ void item_encode(const struct item *item, bool key_has_player, struct bytes *out
         append_text(out, item->player);
     }
     append_text(out, item->currency);
+    append_text(out, item->payout);
     bytes_append(out, item, offsetof(struct item, in_file));
 }
 
@@ -110,6 +111,7 @@ struct slice item_decode(struct cursor in, bool key_has_player, struct item *ite
         take_text(&in, item->player);
     }
     take_text(&in, item->currency);
+    take_text(&in, item->payout);
     cursor_copy(&in, item, offsetof(struct item, in_file));
     return key;
 }

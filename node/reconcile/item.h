@@ -29,6 +29,7 @@ struct item {
     uint64_t position;               /* line or seq */
     char id[RECORD_ID_MAX + 1];      /* of the transaction or the round */
     char player[ID_MAX + 1];         /* may be empty */
+    char payout[RECORD_ID_MAX + 1];  /* of a booked payout or return: the withdrawal's id */
     char currency[SHORT_ID_MAX + 1]; /* in upper case */
 };
 

@@ -149,6 +149,9 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     if (r->type == COMMAND_UNALLOCATED) {
         return unallocated_item(run, r, item, id);
     }
+    if (r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_RETURN) {
+        snprintf(item->payout, sizeof item->payout, "%.*s", (int)r->original.len, r->original.base);
+    }
     if (item->type == ITEM_WITHDRAWAL || r->type == COMMAND_REVERSAL ||
         (original_ids && item->type != ITEM_DEPOSIT)) {
         *id = r->original;

@@ -308,6 +308,60 @@ static void deduct_unlisted(struct group *g)
     }
 }
 
+static int report_lone_entry(struct run *run, const struct side *ledger)
+{
+    return result_add(
+        run, &(struct comparison){ledger->near_edge ? CUT_OFF : MISSING_IN_FILE, .ledger = ledger});
+}
+
+/* Items sort by `id`, and a return may have another id than its withdrawal. */
+static struct item with_ids_swapped(const struct item *item)
+{
+    struct item swapped = *item;
+
+    memcpy(swapped.id, item->payout, sizeof swapped.id);
+    memcpy(swapped.payout, item->id, sizeof swapped.payout);
+    return swapped;
+}
+
+static int defer_payout(struct run *run, const struct item *item)
+{
+    const struct item swapped = with_ids_swapped(item);
+
+    item_encode(&swapped, true, &run->buffer);
+    return sorter_add(run->payouts, &run->buffer, &run->fault) == 0 ? 0 : run_storage_failed(run);
+}
+
+/* A gateway that refuses a payout lists neither the payout nor its return. Both must be of this
+ * period: if an earlier statement lists the payout, then the return's missing row matters. */
+static int finish_payout(struct group *g)
+{
+    bool one_currency = true;
+    nanos net = 0;
+    int rc = 0;
+
+    for (size_t i = 0; i < g->n_ledger; i++) {
+        net += g->ledger[i].inside.net;
+        one_currency &= strcmp(g->ledger[i].item.currency, g->ledger[0].item.currency) == 0;
+    }
+    for (size_t i = 0; rc == 0 && (net != 0 || !one_currency) && i < g->n_ledger; i++) {
+        rc = report_lone_entry(g->run, &g->ledger[i]);
+    }
+    g->n_ledger = 0;
+    return rc;
+}
+
+static int add_to_payout(struct group *g, struct item *swapped)
+{
+    const struct item item = with_ids_swapped(swapped);
+
+    if (g->n_ledger == GROUP_MAX && finish_payout(g) != 0) {
+        return -1;
+    }
+    g->ledger[g->n_ledger++] = side_of(g->run, &item);
+    return 0;
+}
+
 static int finish_group(struct group *g)
 {
     deduct_unlisted(g);
@@ -326,12 +380,16 @@ static int finish_group(struct group *g)
             continue;
         }
         const struct side *first = repeated(g->run, g->ledger, g->n_ledger, i);
-        struct comparison c = {ledger->near_edge ? CUT_OFF : MISSING_IN_FILE, .ledger = ledger};
+
         if (first != NULL) {
-            c = (struct comparison){DUPLICATED, .ledger = ledger, .first_line = first->partner,
-                                    .first_seq = first->item.position};
+            rc = result_add(g->run, &(struct comparison){DUPLICATED, .ledger = ledger,
+                                                         .first_line = first->partner,
+                                                         .first_seq = first->item.position});
+        } else if (ledger->item.payout[0] != '\0') {
+            rc = defer_payout(g->run, &ledger->item);
+        } else {
+            rc = report_lone_entry(g->run, ledger);
         }
-        rc = result_add(g->run, &c);
     }
     g->n_ledger = g->n_file = g->n_reported = 0;
     return rc;
@@ -404,28 +462,30 @@ static int add_to_group(struct group *g, struct item *item)
     return 0;
 }
 
-static int match_all(struct group *g)
+/* Adds each sorted item to the group, and finishes the group wherever the key changes. */
+static int match_all(struct group *g, struct sorter *items, bool key_has_player,
+                     int (*add)(struct group *g, struct item *item), int (*finish)(struct group *g))
 {
     struct run *run = g->run;
     struct cursor encoded;
     struct item item;
     int rc;
 
-    while ((rc = sorter_next(run->items, &encoded, &run->fault)) == 1) {
-        struct slice key = item_decode(encoded, run->key_has_player, &item);
+    while ((rc = sorter_next(items, &encoded, &run->fault)) == 1) {
+        struct slice key = item_decode(encoded, key_has_player, &item);
 
         if (!slice_equal(key, (struct slice){(const char *)g->key.base, g->key.len})) {
-            if (finish_group(g) != 0) {
+            if (finish(g) != 0) {
                 return -1;
             }
             bytes_clear(&g->key);
             bytes_append(&g->key, key.base, key.len);
         }
-        if (add_to_group(g, &item) != 0 || run->request->ledger->poll(run->request->ledger) != 0) {
+        if (add(g, &item) != 0 || run->request->ledger->poll(run->request->ledger) != 0) {
             return -1;
         }
     }
-    return rc == 0 ? finish_group(g) : run_storage_failed(run);
+    return rc == 0 ? finish(g) : run_storage_failed(run);
 }
 
 int match_items(struct run *run)
@@ -436,7 +496,11 @@ int match_items(struct run *run)
         return problem_set(run->request->problem, PROBLEM_OVERLOADED, "The node is out of memory.");
     }
     g->run = run;
-    int rc = match_all(g);
+    int rc = match_all(g, run->items, run->key_has_player, add_to_group, finish_group);
+
+    if (rc == 0) {
+        rc = match_all(g, run->payouts, true, add_to_payout, finish_payout);
+    }
     bytes_release(&g->key);
     free(g);
     return rc;

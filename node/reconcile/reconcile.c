@@ -118,7 +118,8 @@ int reconcile_run(const struct reconcile_request *request)
     run->request = request;
     run->items = sorter_open(&run->fault);
     run->differences = sorter_open(&run->fault);
-    if (run->items == NULL || run->differences == NULL) {
+    run->payouts = sorter_open(&run->fault);
+    if (run->items == NULL || run->differences == NULL || run->payouts == NULL) {
         run_storage_failed(run);
     } else if (load_statement(run) == 0 && load_ledger(run) == 0 && match_items(run) == 0) {
         rc = result_write(run);
@@ -126,6 +127,7 @@ int reconcile_run(const struct reconcile_request *request)
     statement_close(&run->statement);
     sorter_close(run->items);
     sorter_close(run->differences);
+    sorter_close(run->payouts);
     bytes_release(&run->buffer);
     bytes_release(&run->settles.found);
     free(run);

@@ -84,6 +84,7 @@ struct run {
     bool scanned_all;                 /* the ledger has nothing beyond the margins */
     bool key_has_player;
     struct sorter *items, *differences;
+    struct sorter *payouts; /* booked payouts and returns without a row, by their withdrawal */
     struct bytes buffer;
     char round[RECORD_ID_MAX + 1]; /* of the ledger record being translated */
     struct fault fault;
@@ -109,7 +110,7 @@ int ledger_find_distant(struct run *run, const struct item *row, struct item *it
 /* Whether the dialect may have accepted this row's transaction without a record. */
 bool ledger_may_omit(const struct run *run, const struct item *row);
 
-/* match.c. Consumes run->items. */
+/* match.c. Consumes run->items and run->payouts. */
 int match_items(struct run *run);
 
 /* settles.c. Every scanned record is noted. settles_find may start another scan of the ledger. */

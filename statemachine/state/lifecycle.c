@@ -57,3 +57,12 @@ enum lifecycle lifecycle_of_payment(const struct record *r, const struct transac
     }
     return row->taken_minor > 0 ? LIFECYCLE_PARTLY_REVERSED : LIFECYCLE_DEBITED;
 }
+
+enum lifecycle lifecycle_of_payout(const struct record *confirmation, const struct transaction *row)
+{
+    if (row->taken_minor == 0) {
+        return LIFECYCLE_DEBITED;
+    }
+    return row->taken_minor < confirmation->requested_minor ? LIFECYCLE_PARTLY_RETURNED
+                                                            : LIFECYCLE_RETURNED;
+}

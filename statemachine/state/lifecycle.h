@@ -17,4 +17,8 @@ enum lifecycle lifecycle_of_bet(const struct transaction *bet, const struct roun
 enum lifecycle lifecycle_of_payment(const struct record *r, const struct transaction *row,
                                     const struct unallocated *unallocated);
 
+/* Of a confirmed withdrawal, from its confirmation with that record's row. */
+enum lifecycle lifecycle_of_payout(const struct record *confirmation,
+                                   const struct transaction *row);
+
 #endif

@@ -60,6 +60,7 @@ static const char *const withdrawal_columns[] = {"at",
                                                  "expires_at",
                                                  "?confirmation_approval",
                                                  "?confirmation_refused",
+                                                 "?lifecycle",
                                                  NULL};
 
 /* Appends the command's options, apart from those of paging. */

@@ -45,6 +45,7 @@ static int describe_confirmation(struct step *step, const struct record *withdra
 static int withdrawal_state(struct step *step, struct id_space ids, const struct record *r,
                             struct list_item *item)
 {
+    struct transaction row = {0};
     struct record end;
     struct hold hold;
     int rc = state_hold(step->state, ids, r->id, &hold, step->fault);
@@ -54,13 +55,17 @@ static int withdrawal_state(struct step *step, struct id_space ids, const struct
     }
     if (hold.closed_by == 0) {
         item->state = hold.expires_at_ms <= step->state->clock_ms ? ITEM_EXPIRED : ITEM_PENDING;
+        item->lifecycle = item->state == ITEM_PENDING ? LIFECYCLE_OPEN : LIFECYCLE_REVERSED;
         item->ends_at_ms = hold.expires_at_ms == HOLD_NEVER ? 0 : hold.expires_at_ms;
         return hold.expires_at_ms == HOLD_NEVER ? describe_confirmation(step, r, &hold, item) : 0;
     }
-    if (state_record(step->state, hold.closed_by, &end, step->fault) != 0) {
+    if (state_record(step->state, hold.closed_by, &end, step->fault) != 0 ||
+        state_transaction_of(step->state, &end, &row, step->fault) < 0) {
         return -1;
     }
     item->state = end.type == COMMAND_WITHDRAW_CONFIRM ? ITEM_CONFIRMED : ITEM_CANCELLED;
+    item->lifecycle =
+        item->state == ITEM_CONFIRMED ? lifecycle_of_payout(&end, &row) : LIFECYCLE_REVERSED;
     return 0;
 }
 
@@ -148,8 +153,10 @@ static int read_lifecycle(const struct step *step, const struct record *r, enum 
 
 static int add_with_lifecycle(struct step *step, struct list_item item, const struct record *r)
 {
-    if (step->state->level >= FEATURE_LEVEL_3 && r->verdict == VERDICT_APPLIED &&
-        read_lifecycle(step, r, &item.lifecycle) != 0) {
+    if (step->state->level < FEATURE_LEVEL_3) {
+        item.lifecycle = LIFECYCLE_NONE; /* an older node could not decode a withdrawal's */
+    } else if (r->verdict == VERDICT_APPLIED && r->type != COMMAND_WITHDRAW &&
+               read_lifecycle(step, r, &item.lifecycle) != 0) {
         return -1;
     }
     return step_add_record(step, item, r->seq);
