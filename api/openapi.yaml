@@ -27,7 +27,9 @@ info:
 
     ## Data formats
     Amounts are decimal strings. Requests may use any RFC 3339 time; responses use UTC with
-    milliseconds. `null` in an optional field means absent, except in a self-exclusion's `until`.
+    milliseconds. `null` in an optional field means absent, except in a self-exclusion's `until`
+    and where a field says what null clears. Null clears nothing in a request that sets a field other than
+    `reason` and also has null in a field that null cannot clear, as generated clients send it.
     Unknown fields, unknown parameters and duplicate keys are rejected. `application/msgpack` works
     wherever JSON does, with the same field names.
 
@@ -2532,7 +2534,8 @@ paths:
       tags: [Access]
       summary: Disable, enable or restrict an API key
       description: |
-        A field that is left out stays as it is, and null lifts a restriction. A change of `scopes`,
+        A field that is left out stays as it is, and null lifts a restriction. If the request sets a field, and
+        has `disabled: null` or names all four fields, null means absent. A change of `scopes`,
         `allowance` or `expires_at` returns the whole key. One operator key must stay enabled and
         never expire (409 `last_operator`). A `service` key must keep scopes and cannot get an allowance (409 `invalid_state`).
       x-florin-roles: [operator]
@@ -3631,10 +3634,10 @@ components:
         status: {type: string, enum: [active, blocked, self_excluded, closed]}
         until: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
         lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. 409 `self_excluded` during a self-exclusion. Feature level 6."}
-        same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Null unlinks this account, and needs the scope `compliance` and a `reason`. Feature level 6."}
+        same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Null unlinks this account, and needs the scope `compliance` and a `reason`. If the request sets another field and has a null that clears nothing, such as in `status`, null here means absent. Feature level 6."}
         reminder_s: {type: integer, minimum: 0, maximum: 86400}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
-        rule_set: {type: string, nullable: true, description: "A rule set's id, or null for none. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
+        rule_set: {type: string, nullable: true, description: "A rule set's id, or null for none. Null means absent where it does in `same_person_as`. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
@@ -4868,6 +4871,8 @@ components:
       description: >-
         The current state of an applied transaction in lookups, search and rounds, from feature level 3.
         A bet is `open`, `settled` or `reversed`. A deposit is `credited`, `partly_returned` or `returned`.
+        A withdrawal is `open` while it is pending, and `reversed` once it is cancelled or has expired. A confirmed one is
+        `debited`, `partly_returned` or `returned`.
         A refund or chargeback is `debited`, `partly_reversed` or `reversed`. An unallocated payment is
         `open`, `assigned` or `refunded`. Other transactions have it only once they are `reversed`.
     RoundLifecycle:
@@ -5432,8 +5437,14 @@ components:
             not_paid: {type: boolean, description: "A cancellation states this against a refused confirmation."}
             missing_win: {type: boolean, description: "A release also voids the settle of its round."}
             paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
-            currency: {type: string, description: "This and the next two describe the grant of a bonus."}
-            bonus_amount: {$ref: "#/components/schemas/Amount"}
+            amount: {type: string, description: "The amount that the request names. It is negative in a debit."}
+            currency: {type: string}
+            expires_s: {type: integer, description: "This and the next two are those of a withdrawal."}
+            no_expiry: {type: boolean}
+            resent: {type: boolean}
+            if_seq: {type: integer, format: int64}
+            bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "This and the next two describe the grant of a bonus."}
+            wagering_left: {$ref: "#/components/schemas/Amount"}
             terms: {$ref: "#/components/schemas/BonusTerms"}
             free_rounds: {$ref: "#/components/schemas/FreeRoundsTerms"}
             category: {type: string}

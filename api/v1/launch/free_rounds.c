@@ -56,7 +56,6 @@ void free_rounds_put_operation(struct writer *w, const struct command *c)
 {
     const struct free_rounds_terms terms = free_rounds_terms_of(c);
 
-    writer_put_text(w, "currency", c->currency);
     writer_key(w, "free_rounds");
     writer_open_map(w);
     put_terms(w, &terms, c->amount);

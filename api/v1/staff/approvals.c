@@ -16,6 +16,47 @@
 
 enum { PAGE_DEFAULT = 100 };
 
+/* The amount as it was asked for. What the allowance counts can be more, such as a lost bonus. */
+static void write_amount(struct writer *w, const struct command *c)
+{
+    const char *name = c->type == COMMAND_WITHDRAW_CONFIRM ? "paid"
+                       : c->type == COMMAND_BONUS_GRANT    ? "bonus_amount"
+                                                           : "amount";
+
+    writer_put_given(w, "currency", c->currency);
+    if (c->type == COMMAND_BONUS_GRANT ||
+        (command_has_amount(c) && c->type != COMMAND_FREE_ROUNDS)) {
+        render_put_money(w, name, c->negative ? -c->amount.digits : c->amount.digits,
+                         c->amount.after_point);
+    }
+    if (c->wagering_left.digits > 0) {
+        render_put_money(w, "wagering_left", c->wagering_left.digits, c->wagering_left.after_point);
+    }
+}
+
+static void write_options(struct writer *w, const struct command *c)
+{
+    const struct {
+        const char *name;
+        bool is_set;
+    } flags[] = {{"not_paid", c->not_paid},
+                 {"missing_win", c->missing_win},
+                 {"no_expiry", c->no_expiry},
+                 {"resent", c->resent}};
+
+    for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
+        if (flags[i].is_set) {
+            writer_put_bool(w, flags[i].name, true);
+        }
+    }
+    if (c->expires_s != 0) {
+        writer_put_u64(w, "expires_s", c->expires_s);
+    }
+    if (c->if_seq != 0 && c->type != COMMAND_WITHDRAW_CANCEL) { /* there it counts confirmations */
+        writer_put_u64(w, "if_seq", c->if_seq);
+    }
+}
+
 static void write_operation(struct exchange *x, const struct command *c,
                             const struct charge *charge)
 {
@@ -40,23 +81,14 @@ static void write_operation(struct exchange *x, const struct command *c,
     writer_put_given(w, "gateway", c->type == COMMAND_PAYMENT ? c->principal : c->gateway);
     writer_put_given(w, "debit", slice_of(charge->debit));
     writer_put_given(w, "credit", slice_of(charge->credit));
-    if (c->type == COMMAND_WITHDRAW_CONFIRM && command_has_amount(c)) {
-        render_put_money(w, "paid", c->amount.digits, c->amount.after_point);
-    }
+    write_amount(w, c);
     if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
-        writer_put_text(w, "currency", c->currency);
-        render_put_money(w, "bonus_amount", c->amount.digits, c->amount.after_point);
         render_bonus_terms(w, "terms", &terms);
     }
     if (c->type == COMMAND_FREE_ROUNDS) {
         free_rounds_put_operation(w, c);
     }
-    if (c->not_paid) {
-        writer_put_bool(w, "not_paid", true);
-    }
-    if (c->missing_win) {
-        writer_put_bool(w, "missing_win", true);
-    }
+    write_options(w, c);
     writer_put_given(w, "category", c->category);
     writer_put_given(w, "reason", c->reason);
     render_put_metadata(w, c->metadata);
