@@ -1,7 +1,7 @@
 /* Reads the fields of a provider's request. */
 #include "api/dialect/dialect.h"
+#include "api/request/exponent.h"
 #include "api/request/parameters.h"
-#include "statemachine/base/split.h"
 
 #define AMOUNT_RULE "a decimal amount that is not negative, of at most 64 characters"
 
@@ -124,59 +124,14 @@ struct slice call_amount_scaled(struct call *call, const struct value *object, c
     return slice_of(call->storage.amount);
 }
 
-static bool parse_exponent(struct slice text, int *exponent)
-{
-    bool negative = text.len > 0 && text.base[0] == '-';
-    size_t sign = negative || (text.len > 0 && text.base[0] == '+');
-    uint64_t magnitude;
-
-    if (slice_number((struct slice){text.base + sign, text.len - sign}, &magnitude) != 0 ||
-        magnitude > PLAY_AMOUNT_TEXT_MAX) {
-        return false;
-    }
-    *exponent = negative ? -(int)magnitude : (int)magnitude;
-    return true;
-}
-
-/* Writes a valid amount times 10^exponent by moving its point. Empty if that is too long. */
-static struct slice shift_point(struct slice amount, int exponent,
-                                char out[static PLAY_AMOUNT_TEXT_MAX])
-{
-    struct slice fraction = amount;
-    int n_whole = (int)slice_cut(&fraction, '.').len;
-    int n_digits = n_whole + (int)fraction.len;
-    int point = n_whole + exponent;
-    int first = point > 0 ? 0 : point - 1;
-    int end = point > n_digits ? point : n_digits;
-    size_t len = 0;
-
-    if (end - first + (point < end) > PLAY_AMOUNT_TEXT_MAX) {
-        return slice_of("");
-    }
-    for (int i = first; i < end; i++) {
-        if (i == point) {
-            out[len++] = '.';
-        }
-        out[len++] = (char)(i < 0 || i >= n_digits ? '0' : amount.base[i + (i >= n_whole)]);
-    }
-    return (struct slice){out, len};
-}
-
-/* Java and PHP write large and small numbers with an exponent, such as 1.0E7. */
 static struct slice read_decimal(struct call *call, const char *name, const struct value *value)
 {
-    struct slice rest, mantissa, amount = slice_of("");
-    int exponent = 0;
-
     if (value == NULL) {
-        return amount;
+        return slice_of("");
     }
-    rest = (struct slice){value->text, value->n};
-    mantissa = slice_cut(&rest, memchr(rest.base, 'E', rest.len) != NULL ? 'E' : 'e');
-    if (play_amount_valid(mantissa) &&
-        (mantissa.len == value->n || parse_exponent(rest, &exponent))) {
-        amount = shift_point(mantissa, exponent, call->storage.amount);
-    }
+    struct slice amount =
+        exponent_expand((struct slice){value->text, value->n}, call->storage.amount);
+
     if (amount.len == 0) {
         call_expect(call, name, AMOUNT_RULE);
     }

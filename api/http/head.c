@@ -73,13 +73,15 @@ static const char *trace_id_of(const char *value)
     size_t i;
 
     for (i = 0; form[i] != '\0'; i++) {
-        if (form[i] == '-' ? value[i] != '-' : !isxdigit((unsigned char)value[i])) {
+        if (form[i] == '-' ? value[i] != '-' : strspn(value + i, "0123456789abcdef") == 0) {
             return NULL;
         }
     }
-    const char *id = value + strlen("xx-");
+    const char *id = value + strlen("xx-"), *parent = id + TRACE_ID_LEN + 1;
+    const bool ends = value[i] == '\0' || (value[i] == '-' && strncmp(value, "00", 2) != 0);
+    const bool has_ids = id[strspn(id, "0")] != '-' && parent[strspn(parent, "0")] != '-';
 
-    return (value[i] == '\0' || value[i] == '-') && strspn(id, "0") < TRACE_ID_LEN ? id : NULL;
+    return ends && has_ids && strncmp(value, "ff", 2) != 0 ? id : NULL;
 }
 
 /* Returns NULL, or the reason to reject the request. */
@@ -113,7 +115,8 @@ static const char *take_field(struct head *h, const char *name, const char *valu
     } else if (is_name(name, "Authorization") && h->headers.authorization != NULL) {
         return "Authorization: send this header only once.";
     } else if (is_name(name, "traceparent")) {
-        h->headers.trace_id = trace_id_of(value);
+        h->headers.trace_id = h->has_trace ? NULL : trace_id_of(value); /* two are invalid */
+        h->has_trace = true;
     } else {
         headers_take(&h->headers, name, value);
     }

@@ -50,7 +50,7 @@ struct parsed_head {
 struct head {
     struct request_headers headers;
     bool is_old; /* HTTP/1.0 */
-    bool has_host, has_connection, body_declared;
+    bool has_host, has_connection, has_trace, body_declared;
     bool chunked;
     bool expects; /* Expect: 100-continue */
     bool keep_alive;

@@ -108,7 +108,10 @@ int exchange_parse(struct exchange *x, enum form form)
     if (x->body.len > LARGE_BODY && take_turn(x) != 0) {
         return -1;
     }
-    return body_parse(x->body, form, &x->tree, &x->problem);
+    /* PHP encodes an empty object as []. */
+    const bool is_empty_list = form == FORM_JSON && slice_is(x->body, "[]");
+
+    return body_parse(is_empty_list ? slice_of("{}") : x->body, form, &x->tree, &x->problem);
 }
 
 void exchange_drop_body(struct exchange *x)

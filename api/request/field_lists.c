@@ -120,7 +120,8 @@ static int read_signed_amount(const struct field *f, const struct value *value,
 static int read_metadata(const struct field *f, const struct value *value, struct command *c,
                          struct problem *problem)
 {
-    bool valid = value_is(value, VALUE_MAP);
+    /* PHP encodes an empty object as []. */
+    bool valid = value_is(value, VALUE_MAP) || (value_is(value, VALUE_LIST) && value->n == 0);
 
     c->metadata_storage.len = 0;
     for (const struct value *pair = value_first(value); valid && pair != NULL; pair = pair->next) {
@@ -180,6 +181,8 @@ static const struct field bet_item[] = {
     ITEM_FIELDS,
     {"amount", FIELD_AMOUNT_OR_ZERO, offsetof(struct command_item, amount), true},
     {"kind", FIELD_WIN_KIND, offsetof(struct command_item, win_kind), false},
+    {"bet", FIELD_OF_OTHERS, 0, false},
+    {"original", FIELD_OF_OTHERS, 0, false},
 };
 
 static const struct field win_item[] = {
@@ -187,16 +190,23 @@ static const struct field win_item[] = {
     {"amount", FIELD_AMOUNT_OR_ZERO, offsetof(struct command_item, amount), true},
     {"bet", FIELD_LONG_ID, offsetof(struct command_item, bet), false},
     {"kind", FIELD_WIN_KIND, offsetof(struct command_item, win_kind), false},
+    {"original", FIELD_OF_OTHERS, 0, false},
 };
 
 static const struct field rollback_item[] = {
     ITEM_FIELDS,
     {"original", FIELD_LONG_ID, offsetof(struct command_item, original), true},
+    {"amount", FIELD_OF_OTHERS, 0, false},
+    {"kind", FIELD_OF_OTHERS, 0, false},
+    {"bet", FIELD_OF_OTHERS, 0, false},
 };
 
 static const struct field adjust_item[] = {
     ITEM_FIELDS,
     {"amount", FIELD_SIGNED_AMOUNT, 0, true},
+    {"kind", FIELD_OF_OTHERS, 0, false},
+    {"bet", FIELD_OF_OTHERS, 0, false},
+    {"original", FIELD_OF_OTHERS, 0, false},
 };
 
 static const struct {

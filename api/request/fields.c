@@ -5,6 +5,7 @@
 
 #include "api/auth/passwords.h"
 #include "api/codec/time.h"
+#include "api/request/exponent.h"
 #include "statemachine/types/protection/rule_set.h"
 
 enum { SECRET_MIN = 16, SECRET_MAX = 128, QUOTE_MAX = 64 };
@@ -141,6 +142,20 @@ static int quoted_length(struct slice text)
     return text.len < QUOTE_MAX ? (int)text.len : QUOTE_MAX;
 }
 
+/* Decimal types write the sign of an exponent, as in 0E-8 and 1E+2. 1e5 may be a slip. */
+static struct slice without_exponent(struct slice text, char out[static PLAY_AMOUNT_TEXT_MAX])
+{
+    if (text.len == 0 ||
+        (memchr(text.base, '-', text.len) == NULL && memchr(text.base, '+', text.len) == NULL)) {
+        return text;
+    }
+    text = exponent_expand(text, out);
+    while (text.len > 1 && text.base[0] == '0' && text.base[1] != '.') {
+        text = (struct slice){text.base + 1, text.len - 1};
+    }
+    return text;
+}
+
 /* The state machine rejects more decimal places than the scale, even zeros, so they are removed
  * here. A limit keeps them for scale_trim_limits. */
 static int parse_amount(struct slice text, bool keep_zeros, struct decimal *out)
@@ -173,7 +188,11 @@ int field_read_amount(const struct field *f, const struct value *value, struct d
         field_wrong(f, "a decimal string, such as \"12.50\"", problem);
         return append_value(value, problem);
     }
-    if (parse_amount(text, f->kind == FIELD_LIMIT_AMOUNT, out) != 0) {
+    const bool keep_zeros = f->kind == FIELD_LIMIT_AMOUNT;
+    char plain[PLAY_AMOUNT_TEXT_MAX];
+
+    if (parse_amount(text, keep_zeros, out) != 0 &&
+        parse_amount(without_exponent(text, plain), keep_zeros, out) != 0) {
         return problem_set(
             problem, PROBLEM_BAD_AMOUNT,
             "%s is \"%.*s\": expected a decimal such as 12.50 without leading zeros, exact at the "
@@ -376,6 +395,8 @@ static int read_field(const struct field *f, const struct value *value, void *ta
     case FIELD_LIST:
     case FIELD_SKIP:
         return read_plain(f, value, out, problem) == 0 ? 0 : append_value(value, problem);
+    case FIELD_OF_OTHERS:
+        return problem_set(problem, PROBLEM_UNKNOWN_FIELD, "unknown field: %s", f->name);
     case FIELD_CURRENCIES:
     case FIELD_IP_ALLOW:
     case FIELD_LIMITS:

@@ -43,6 +43,7 @@ enum field_kind {
     FIELD_NEGATED,        /* bool: the opposite of what is given */
     FIELD_LIST,           /* const struct value *: a list, borrowed */
     FIELD_SKIP,           /* read by somebody else */
+    FIELD_OF_OTHERS,      /* of the item's other types: generated clients send it as null */
 
     /* These fill their places in a struct command, which the target must begin with. */
     FIELD_CURRENCIES,

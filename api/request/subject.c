@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "statemachine/types/bonus/free_rounds.h"
+#include "statemachine/types/dialect/play.h"
 
 static void quote(struct problem *p, const char *field, struct slice value)
 {
@@ -83,6 +84,17 @@ static bool is_about_player(enum verdict verdict)
     }
 }
 
+/* The rejection of a play does not say which step caused it, so a play of several names none. */
+static struct play_step only_step(const struct command *c)
+{
+    struct cursor steps = cursor_of(c->payload.base, c->payload.len);
+
+    cursor_u8(&steps); /* the flags */
+    const struct play_step first = steps.left > 0 ? play_step_take(&steps) : (struct play_step){0};
+
+    return steps.left == 0 ? first : (struct play_step){0};
+}
+
 void subject_of_command(struct problem *p, const struct command *c)
 {
     bool of_item = p->has_item && p->item < c->n_items;
@@ -90,6 +102,12 @@ void subject_of_command(struct problem *p, const struct command *c)
     struct slice bet = of_item ? c->items[p->item].bet : c->bet;
     struct slice original = of_item ? c->items[p->item].original : c->original;
 
+    if (c->type == COMMAND_PLAY) {
+        id = only_step(c).id;
+        original = only_step(c).target;
+    } else {
+        id = either(id, either(c->name, c->player));
+    }
     explain_key(p, c);
     explain_grant(p, c);
     if (is_about_player(p->verdict)) {
@@ -142,7 +160,7 @@ void subject_of_command(struct problem *p, const struct command *c)
     case VERDICT_ALREADY_EXISTS:
     case VERDICT_UNKNOWN_KEY:
     case VERDICT_LAST_OPERATOR:
-        quote(p, "id", either(id, either(c->name, c->player)));
+        quote(p, "id", id);
         break;
     default:
         break;

@@ -11,13 +11,17 @@
 /* The functions of call.h read the fields that are skipped here. */
 #define NEEDS(name) name, FIELD_SKIP, 0, true
 #define MAY(name)   name, FIELD_SKIP, 0, false
+#define NO(name)    name, FIELD_OF_OTHERS, 0, false
 #define KIND        "kind", FIELD_WIN_KIND, offsetof(struct play_step, kind), false
 #define STEP(...)   {NEEDS("type")}, {NEEDS("id")}, __VA_ARGS__
 
 /* A step has no `reference`, which would turn the rollback of a win into one of its bet. */
-static const struct field bet_fields[] = {STEP({NEEDS("amount")}, {KIND})};
-static const struct field win_fields[] = {STEP({NEEDS("amount")}, {KIND}, {MAY("bet")})};
-static const struct field rollback_fields[] = {STEP({NEEDS("original")})};
+static const struct field bet_fields[] = {
+    STEP({NEEDS("amount")}, {KIND}, {NO("bet")}, {NO("original")})};
+static const struct field win_fields[] = {
+    STEP({NEEDS("amount")}, {KIND}, {MAY("bet")}, {NO("original")})};
+static const struct field rollback_fields[] = {
+    STEP({NEEDS("original")}, {NO("amount")}, {NO("kind")}, {NO("bet")})};
 
 static const struct step_form {
     enum command_type type;

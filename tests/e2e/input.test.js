@@ -63,6 +63,22 @@ test('an exact amount may have any number of trailing zeros', async () => {
   }
 });
 
+test('amounts, empty objects and unset fields as Java, PHP and generated clients write them', async () => {
+  for (const [amount, expected] of [['0E-8', 0], ['0E+2', 0], ['1E+2', 100], ['1.2E+3', 1200], ['2.50e-1', 0.25], ['1.000E-5', 0.00001]]) {
+    const won = await post('/v1/wins', { ...account, id: amount.replace('+', ''), amount, metadata: [] });
+    assert.equal(Number(won.amount), expected, won.detail);
+  }
+  for (const amount of ['1E-6', '1E+19', '1E+99', '-1E+2', 'E+2', '1E+', '1-2']) {
+    assert.equal((await post('/v1/wins', { ...account, id: 'inexact', amount })).code, 'bad_amount', amount);
+  }
+  assert.equal((await post('/v1/wins', { ...account, id: 'listed', amount: '1', metadata: ['a'] })).code, 'malformed');
+  assert.match((await post('/v1/wins', [])).detail, /missing field/);
+  const unset = { amount: null, kind: null, bet: null, original: null };
+  const items = [{ type: 'bet', id: 'f1', amount: '1' }, { type: 'win', id: 'f2', amount: '1' }, { type: 'adjust', id: 'f3', amount: '-1E+1' },
+    { type: 'rollback', id: 'f4', original: 'f2' }].map((item) => ({ ...unset, ...item }));
+  assert.equal((await cluster.request('provider', 'POST', '/v1/transactions', { ...account, id: 'flat', items })).status, 200);
+});
+
 test('the audit log shows a limit as it was written', async () => {
   await limit('1.00');
   const { actions } = await cluster.ok('operator', 'GET', '/v1/audit?limit=1');

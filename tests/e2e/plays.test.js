@@ -195,3 +195,19 @@ test('florinctl sends a play', async () => {
   assert.match(await cluster.ctlOk(...args, '--close-round', JSON.stringify([bet('b', '10')])), /90\.00000/);
   assert.match((await cluster.ctl(...args, '[{')).stderr, /STEPS: expected a JSON list/);
 });
+
+test("a step may have null in another type's field, but no value", async () => {
+  const { play } = await setUp();
+  const unset = { amount: null, kind: null, bet: null, original: null };
+  const steps = [bet('b', '10'), win('w', '25'), rollback('r', 'w')].map((step) => ({ ...unset, ...step }));
+  assert.equal((await play(steps)).available, '90.00000');
+  assert.equal((await play([{ ...rollback('r2', 'b'), amount: '1' }])).code, 'unknown_field');
+});
+
+test("an error quotes a step's id, and never the player as one", async () => {
+  const { play } = await setUp();
+  await play([bet('b', '10')]);
+  assert.match((await play([bet('b', '11')])).detail, /^id "b": /);
+  assert.match((await play([win('w', '1', { bet: 'late' })])).detail, /^transaction "late": /);
+  assert.doesNotMatch((await play([bet('c', '1'), bet('b', '11')])).detail, /^id "/);
+});

@@ -1,6 +1,6 @@
 // The example sidecar before two shards. tests/e2e/dialects also runs it beside the dialects.
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
+import { createHmac, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, test } from 'node:test';
@@ -55,6 +55,17 @@ test('an unsigned or wrong message moves nothing', async () => {
     assert.equal((await book.attempt(...request)).status, status, JSON.stringify(request).slice(0, 300));
   }
   assert.equal(await staff.net(w), 100);
+});
+
+test('a chunked body is read, up to the same limit', async () => {
+  const w = await walletOn('home', '100');
+  for (const [more, status] of [['', 200], ['x'.repeat(17_000), 413]]) {
+    const text = JSON.stringify({ ...w, ticket: 'chunked', stake: '10', more });
+    const headers = { 'x-signature': createHmac('sha256', book.secret).update(`/place\n${text}`).digest('hex') };
+    const body = new Blob([text]).stream();
+    assert.equal((await fetch(`${book.url}/place`, { method: 'POST', headers, body, duplex: 'half' })).status, status);
+  }
+  assert.equal(await staff.net(w), 90);
 });
 
 test('no result is abandoned over an obstacle that the operator can remove', async () => {

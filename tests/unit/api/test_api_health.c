@@ -212,6 +212,12 @@ static void a_failed_call_is_found_by_its_ids(void **state)
 {
     static const char *const invalid[] = {
         "traceparent: 00-" TRACE,
+        "traceparent: ff-" TRACE "-00f067aa0ba902b7-01",
+        "traceparent: 00-" TRACE "-00f067aa0ba902b7-01-later",
+        "traceparent: 00-" TRACE "-0000000000000000-01",
+        "traceparent: 00-" TRACE "-00F067AA0BA902B7-01",
+        "traceparent: 00-" TRACE "-00f067aa0ba902b7-01\ntraceparent: 00-" TRACE
+        "-00f067aa0ba902b8-01",
         "traceparent: 00-" TRACE "-00f067aa0ba902b7-011",
         "traceparent: 00-00000000000000000000000000000000-00f067aa0ba902b7-01",
         "traceparent: 00-4bf92f3577b34da6a3ce929d0e0e473\"-00f067aa0ba902b7-01",
@@ -224,6 +230,9 @@ static void a_failed_call_is_found_by_its_ids(void **state)
     rig_post(r, "/v1/transactions", "{" ATOMIC("alice", "bet") "}");
     assert_non_null(strstr(last_line(r), "request failed request=r1 trace=" TRACE " method="));
     assert_non_null(strstr(r->line, " ids=\"t,i1,i2\" "));
+    r->headers = "traceparent: 01-" TRACE "-00f067aa0ba902b7-01-later";
+    rig_post(r, "/v1/bets", ONE("b2", "alice"));
+    assert_non_null(strstr(last_line(r), " trace=" TRACE));
     for (size_t i = 0; i < sizeof invalid / sizeof *invalid; i++) {
         r->headers = invalid[i];
         rig_post(r, "/v1/bets", ONE("a\\\"\\n\\\\", "alice"));

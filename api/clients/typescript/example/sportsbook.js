@@ -96,9 +96,14 @@ function isSigned({ url, headers }, body) {
 async function serve(request) {
   const route = request.method === 'POST' && routes.get(request.url ?? '');
   if (!route) return [404, { error: 'not_found' }];
-  if (!(Number(request.headers['content-length']) <= BODY_BYTES_MAX)) return [413, { error: 'too_large' }];
   const chunks = [];
-  for await (const chunk of request) chunks.push(chunk);
+  let bytes = 0;
+  // A chunked body states no length. Leaving the loop early would close the socket before the 413.
+  for await (const chunk of request) {
+    bytes += chunk.length;
+    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
+  }
+  if (bytes > BODY_BYTES_MAX) return [413, { error: 'too_large' }];
   const body = Buffer.concat(chunks);
   if (!isSigned(request, body)) return [401, { error: 'bad_signature' }];
   return [200, await route(JSON.parse(body.toString()) ?? {})];
