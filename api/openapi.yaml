@@ -1535,6 +1535,7 @@ paths:
         - {$ref: "#/components/parameters/StatementZoneColumn"}
         - {$ref: "#/components/parameters/StatementUnitColumn"}
         - {$ref: "#/components/parameters/StatementIgnore"}
+        - {$ref: "#/components/parameters/StatementStrict"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -1602,6 +1603,7 @@ paths:
         - {$ref: "#/components/parameters/StatementZoneColumn"}
         - {$ref: "#/components/parameters/StatementUnitColumn"}
         - {$ref: "#/components/parameters/StatementIgnore"}
+        - {$ref: "#/components/parameters/StatementStrict"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -3311,7 +3313,8 @@ components:
     StatementCreditColumn: {name: credit_column, in: query, description: "The header of the credit column, or `-` for none.", schema: {type: string}}
     StatementZoneColumn: {name: zone_column, in: query, description: "The header of the zone column, or `-` for none.", schema: {type: string}}
     StatementUnitColumn: {name: unit_column, in: query, description: "The header of a column that gives each row's implied decimal places, such as 2, or its divisor, such as 100.", schema: {type: string}}
-    StatementIgnore: {name: ignore, in: query, description: "Headers of unused columns that are neither the currency nor the unit, separated by a vertical bar.", schema: {type: string}}
+    StatementIgnore: {name: ignore, in: query, description: "Headers of columns to leave out, or positions such as `column 3`, separated by a vertical bar.", schema: {type: string}}
+    StatementStrict: {name: strict, in: query, description: "Refuse the statement if a column is neither read nor named in `ignore`.", schema: {type: boolean}}
     StatementTypes: {name: types, in: query, description: "Values of the type column, such as `B:bet,W:win,*:skip`.", schema: {type: string}}
     StatementCurrency: {name: currency, in: query, description: "The currency of rows that have none.", schema: {type: string}}
     StatementAmountScale: {name: amount_scale, in: query, description: "Implied decimal places: 2 for amounts in cents.", schema: {type: integer, minimum: 0, maximum: 9}}
@@ -3352,10 +3355,10 @@ components:
     LongId: {type: string, minLength: 1, maxLength: 128, description: "The id of a transaction, player, round or game: 1 to 128 bytes of UTF-8 without control characters or surrounding spaces, percent-encoded in URLs. At feature level 1 it must match `Id`."}
     Amount:
       type: string
-      pattern: "^(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?$"
-      description: Must be exact at the currency's scale. Responses have exactly `scale` decimal places.
+      pattern: "^(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?$"
+      description: Must be exact at the currency's scale. A request may use an exponent with its sign, as in `0E-8`. Responses have exactly `scale` decimal places, and no exponent.
       example: "12.50"
-    SignedAmount: {type: string, pattern: "^[-+]?(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?$", example: "-0.75"}
+    SignedAmount: {type: string, pattern: "^[-+]?(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?$", example: "-0.75"}
     Moved:
       allOf: [{$ref: "#/components/schemas/Amount"}]
       description: The amount moved, or zero. It is unsigned, also for adjustments.

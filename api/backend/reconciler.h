@@ -55,6 +55,7 @@ struct ledger_source {
     X(win_column)                                                                                  \
     X(unit_column)                                                                                 \
     X(ignore)                                                                                      \
+    X(strict)                                                                                      \
     X(types)                                                                                       \
     X(currency)                                                                                    \
     X(amount_scale)                                                                                \

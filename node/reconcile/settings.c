@@ -263,6 +263,7 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
                                   o.date_order, o.header_line,     .is_column = is_column,
                                   .context = s, .ignore = o.ignore};
     s->currency = o.currency;
+    s->amount_scale_given = given->amount_scale != NULL;
     s->by_given = o.by != NULL;
     if (o.currency != NULL && !id_valid(slice_of(o.currency))) {
         return fault_set(fault, "currency is '%s'; expected a code such as EUR", o.currency);
@@ -276,6 +277,7 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
             0 ||
         read_choice("spreadsheet", o.spreadsheet, "false", "true", &s->csv.spreadsheet, fault) !=
             0 ||
+        read_choice("strict", o.strict, "false", "true", &s->csv.strict, fault) != 0 ||
         read_number("amount_scale", o.amount_scale, NANOS_SCALE, &s->amount_scale, fault) != 0 ||
         read_number("cutoff_s", o.cutoff_s, CUTOFF_S_MAX, &s->cutoff_s, fault) != 0 ||
         read_number("margin_h", o.margin_h, MARGIN_H_MAX, &s->margin_h, fault) != 0 ||

@@ -45,6 +45,7 @@ struct settings {
     const char *currency;           /* for rows without one, or NULL */
     uint64_t amount_scale;          /* amounts are in units of 10^-amount_scale */
     bool by_round, by_given;
+    bool amount_scale_given;
     bool signed_amounts; /* a positive amount pays the player, whatever its type */
     bool original_ids;   /* a row that reverses a transaction carries that transaction's id */
 

@@ -3,8 +3,12 @@
 
 #include <inttypes.h>
 
+#include "api/files/csv/headers.h"
+#include "api/files/csv/units.h"
 #include "api/files/csv/unused.h"
 #include "statemachine/types/dialect/foreign_id.h"
+
+enum { STRICT_LIST_BYTES_MAX = 170 }; /* the message must fit into a problem's detail */
 
 static int open_table(struct statement *s, const struct reconcile_request *request,
                       struct fault *fault)
@@ -146,7 +150,11 @@ static int check_assumptions(struct statement *s, struct fault *fault)
                            s->columns[s->has_round_totals ? COLUMN_WIN : COLUMN_CREDIT]},
         .places = (int)settings->amount_scale};
 
-    return csv_check_unused(&s->table, &assumed, fault);
+    csv_table_use(&s->table, s->payout_column);
+    csv_table_use(&s->table, s->has_round_totals ? s->status_column : CSV_NO_COLUMN);
+    return csv_check_strict(&s->table, STRICT_LIST_BYTES_MAX, fault) != 0
+               ? -1
+               : csv_check_unused(&s->table, &assumed, fault);
 }
 
 int statement_map(struct statement *s, struct fault *fault)
@@ -308,8 +316,10 @@ static int read_amount(struct statement *s, enum column c, const char *currency,
                        struct fault *fault)
 {
     nanos divisor = nanos_unit(NANOS_SCALE - (unsigned)s->settings.amount_scale);
+    const struct csv_unit unit = {s->columns[COLUMN_UNIT],
+                                  s->settings.amount_scale_given ? 0 : CSV_NO_UNIT};
 
-    if (csv_amount_in_unit(&s->table, s->columns[c], s->columns[COLUMN_UNIT], slice_of(currency),
+    if (csv_amount_in_unit(&s->table, s->columns[c], unit, slice_of(currency),
                            scale_of(s, currency), out, fault) != 0) {
         return -1;
     }

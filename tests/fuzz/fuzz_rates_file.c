@@ -22,7 +22,7 @@ static void check(FILE *file, struct rates_options options)
 {
     json_t *currencies = json_pack("[{ss}{ss}{ss}{ss}]", "code", "EUR", "code", "GBP", "code",
                                    "SEK", "code", "mBTC");
-    struct file_rates out = {json_object(), json_object(), 0};
+    struct file_rates out = {json_object(), json_object(), .n_blank_rows = 0};
     struct fault fault;
 
     options.currencies = currencies;

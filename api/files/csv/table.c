@@ -5,6 +5,12 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "api/files/csv/headers.h"
+
+static const char minor_units[] =
+    "(^|[ ]|amount|balance|in)(cents?|minor(units?)?|pence|pennies|subunits?|micros|millis|nanos|"
+    "sats|satoshis?|kopecks?|centavos|paise)( |$)";
+
 /* Takes the next character that matters in a name; 0 at the end. */
 static int next_letter(struct slice *s)
 {
@@ -253,8 +259,14 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
         open_at_header(t, &t->header_reader, &t->header, fault) != 0) {
         return -1;
     }
-    for (int i = 0; options->ignore != NULL && i < t->header.n_cells; i++) {
-        t->ignored[i] = csv_name_in(t->header.cells[i], options->ignore);
+    for (int i = 0; i < t->header.n_cells; i++) {
+        const char *ignore = options->ignore != NULL ? options->ignore : "";
+        char position[24];
+
+        snprintf(position, sizeof position, "column %d", i + 1);
+        t->ignored[i] =
+            csv_name_in(t->header.cells[i], ignore) || csv_name_in(slice_of(position), ignore);
+        t->names_minor_unit[i] = csv_header_matches(t->header.cells[i], minor_units);
     }
     return csv_table_rewind(t, fault);
 }

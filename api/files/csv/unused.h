@@ -1,19 +1,16 @@
-/* Judges the columns that a reader does not use, by their values. A file is refused if such a
- * column could be the player, the currency or the unit, and would change the result.
- * docs/reference/files.md states the rule. One thread. An int result is 0, or -1 with the fault
- * set.
- */
+/* Judges the columns that a reader does not use, by their values. A column is in doubt if it could
+ * be the player, the currency or the unit, and would change the result. docs/reference/files.md
+ * states the rule. One thread. An int result is 0, or -1 with the fault set. */
 #ifndef FLORIN_CSV_UNUSED_H
 #define FLORIN_CSV_UNUSED_H
 
-#include "api/files/csv/table.h"
-
-enum csv_role { CSV_PLAYER, CSV_CURRENCY, CSV_UNIT, CSV_ROLES };
+#include "api/files/csv/headers.h"
 
 /* What a reader takes for granted. Strings are borrowed, and a column may be CSV_NO_COLUMN. */
 struct csv_assumptions {
     /* The field that --map would fill. NULL if the reader assumes nothing about the role. */
     const char *fields[CSV_ROLES];
+    bool values_suffice; /* refuse a column in doubt, whatever its header */
     bool has_parameters; /* the API has FIELD_column and ignore, so the error names these too */
 
     int player_column;
@@ -25,14 +22,11 @@ struct csv_assumptions {
     bool of_rates;         /* every row takes `currency`, and may have both a fraction and a unit */
 };
 
-/* Judges the columns that neither the option `ignore` nor csv_table_use has marked. Call it before
- * reading rows. It reads as much of the table as it needs, in bounded memory, and rewinds it. */
+/* Judges the columns that neither the option `ignore` nor csv_table_use has marked. A column in
+ * doubt is refused if its header points to the role too, or if the role is the currency. Any other
+ * one sets t->doubt. Call this before reading rows. It reads as much of the table as it needs, in
+ * bounded memory, and rewinds it. */
 int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struct fault *fault);
-
-/* Like csv_amount, for a row whose `unit_column` may say that its amounts are in minor units, as 2,
- * 100, 0.01 and "cents" do. */
-int csv_amount_in_unit(struct csv_table *t, int column, int unit_column, struct slice currency,
-                       int scale, nanos *out, struct fault *fault);
 
 /* True for a code of ISO 4217 or of a common coin, all in upper or all in lower case. */
 bool csv_is_currency_code(struct slice text);

@@ -125,7 +125,8 @@ static int read_row(struct import *im, const struct value *row, const struct val
             return problem_set(problem, PROBLEM_MALFORMED, "missing field: reference");
         }
     }
-    for (size_t i = 0; dialect != NULL && i < ROW_IDS; i++) {
+    /* A provider without a dialect may send plays, which take ids of any shape. */
+    for (size_t i = 0; (dialect != NULL || c.gateway.len == 0) && i < ROW_IDS; i++) {
         *ids[i] = foreign_id(*ids[i], storage[i]);
     }
     bytes_clear(&im->payload);

@@ -59,6 +59,7 @@ static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
 {
     struct weights_options options = {.csv.encoding = ctl_option(ctl, "encoding"),
                                       .csv.literal_ids = ctl_flag(ctl, "literal-ids"),
+                                      .csv.strict = ctl_flag(ctl, "strict"),
                                       .unit = ctl_option(ctl, "unit")};
     struct fault fault;
     struct input in;
@@ -72,8 +73,12 @@ static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
     if (rc != CTL_OK || (rc = input_open(ctl, path, &in)) != CTL_OK) {
         return rc;
     }
+    json_t *ignored = input_ignored(ctl);
+
+    options.csv.ignore = json_string_value(ignored);
     rc = in.spreadsheet ? fault_set(&fault, "%s", NO_WORKBOOK)
                         : weights_file_read(in.file, options, rules, &fault);
+    json_decref(ignored);
     input_close(&in);
     return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
 }
@@ -150,7 +155,7 @@ static int show(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_game_weight_commands[] = {
     {"game-weights add",
      "ID [FILE] --default PERCENT [--rule GAME=PERCENT]... [--map FIELD=COLUMN]... "
-     "[--unit percent|fraction] [--encoding NAME] [--literal-ids]",
+     "[--ignore COLUMN]... [--strict] [--unit percent|fraction] [--encoding NAME] [--literal-ids]",
      1, 2, CTL_OPERATOR, add,
      "Create a set of game weights, which says how much of a stake counts towards wagering and "
      "cannot be changed. GAME is PROVIDER/GAME, or PROVIDER for its other games. FILE holds up to "

@@ -6,7 +6,8 @@
 
 /* The options of every command that reads a table. */
 #define INPUT_USAGE                                                                                \
-    "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--currency CODE] [--decimal point|comma] "      \
+    "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--strict] [--currency CODE] [--decimal "        \
+    "point|comma] "                                                                                \
     "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] [--sheet "  \
     "NAME] [--literal-ids]"
 

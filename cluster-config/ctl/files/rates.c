@@ -47,7 +47,7 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
         .csv = {ctl_option(ctl, "encoding"), ctl_option(ctl, "separator"),
                 ctl_option(ctl, "decimal"), ctl_option(ctl, "date-order"),
                 ctl_option(ctl, "header-line"), .now_ms = (int64_t)time(NULL) * 1000,
-                .ignore = json_string_value(ignored)},
+                .ignore = json_string_value(ignored), .strict = ctl_flag(ctl, "strict")},
         .base = ctl_option(ctl, "base"),
         .currencies = currencies,
         .codes = json_string_value(codes),
@@ -64,6 +64,8 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
         options.csv.spreadsheet = in.spreadsheet;
         if (rates_file_read(in.file, options, rates, &fault) != 0) {
             rc = ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+        } else if (rates->doubt.text[0] != '\0') {
+            ctl_fail(CTL_OK, "note: %s", rates->doubt.text);
         }
         input_close(&in);
     }
@@ -158,7 +160,7 @@ static void name_skipped(json_t *skipped)
 static int import(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
-    struct file_rates rates = {json_object(), json_object(), 0};
+    struct file_rates rates = {json_object(), json_object(), .n_blank_rows = 0};
     json_t *result = json_pack("{si si si}", counts[0], 0, counts[1], 0, counts[2], 0);
     struct ctl_reply known = {0};
     int rc = ctl_pager_all(ctl, &pager, &known);
@@ -201,7 +203,7 @@ static int list(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_rate_commands[] = {
     {"rates import",
      "FILE [--base CODE] [--invert] [--from DATE] [--date DATE] [--dry-run] "
-     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--decimal point|comma] "
+     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--strict] [--decimal point|comma] "
      "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] "
      "[--sheet NAME]",
      1, 1, CTL_OPERATOR, import,

@@ -82,7 +82,7 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         "provider",     "gateway",      "tz",       "file-tz",  "by",      "types",      "currency",
         "amount-scale", "reversal-ids", "cutoff-s", "margin-h", "decimal", "date-order", "encoding",
         "separator",    "header-line",  "limit",    "format",   "save"};
-    static const char *const flags[] = {"literal-ids", "signed-amounts", "bom"};
+    static const char *const flags[] = {"literal-ids", "strict", "signed-amounts", "bom"};
     const char *value = ctl_option(ctl, "profile");
     struct ctl_period period;
 

@@ -1,5 +1,6 @@
 #include "cluster-config/ctl/files/weights_file.h"
 
+#include "api/files/csv/headers.h"
 #include "statemachine/base/id.h"
 #include "statemachine/types/bonus/weights.h"
 
@@ -93,7 +94,10 @@ static int find_columns(struct weights_file *f, struct fault *fault)
                                    fields[c]);
         }
     }
-    return 0;
+    for (int c = 0; c < COLUMNS; c++) {
+        csv_table_use(&f->table, f->columns[c]);
+    }
+    return csv_check_strict(&f->table, CSV_STRICT_LIST_BYTES_MAX, fault);
 }
 
 /* A new integer for 0.1 or 0,1; NULL unless that is a whole percentage. */

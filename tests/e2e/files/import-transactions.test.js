@@ -120,13 +120,16 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     [[HEADER, good, 'bet,s,ann,EUR,-1,demo'], /line 3.*is negative/],
     [[HEADER, good, 'bet,s,ann,EUR,,demo'], /line 3: the bet lacks amount/],
     [[HEADER, good, 'rollback,s,ann,EUR,,demo'], /line 3: the rollback lacks original/],
-    [[HEADER, good, 'refund,s,ann,EUR,1,demo,g1'], /line 3.*'demo' is not a gateway/],
+    [[HEADER, good, 'refund,s,ann,EUR,1,demo,g1'], /line 3.*'demo' is not a gateway.*the type rollback/],
     [[HEADER, good, 'bet,1.23E+17,ann,EUR,1,demo'], /line 3.*has rounded/],
     [[HEADER, good, 'rollback,s,ann,EUR,,demo,9001.0'], /line 3, column original.*formatted as a number/],
     [[HEADER, good, `bet,${'x'.repeat(513)},ann,EUR,1,demo`], /line 3.*over 512 bytes/],
     [[`${HEADER},external`, `${good},a81f`], /'a81f' could be the id.*--map id=COLUMN/],
     [[`${HEADER},decimals`, ...Array(5).fill(`${good},2`)], /could be the unit/],
-    [[`${HEADER},status`, `${good},Failed`], /column 'status' would not be imported/],
+    ...[['status', 'Failed'], ['rolled_back', 't'], ['isVoided', 1], ['payout', '25.00'], ['WinAmount', '2.50'], ['error', 'NO_FUNDS'],
+      ['cancelled_at', '2026-03-01']].map(([column, value]) =>
+      [[`${HEADER},${column}`, `${good},${value}`], RegExp(`'${column}' may say how.*Leave out the rejected rows.*row of its own`)]),
+    [[`${HEADER},parent`, `${good},`], /column 'parent' would not be imported/],
     [[HEADER, 'rollback,x,ann,EUR,1,demo,g1', good], /line 2: no earlier row of this player has 'g1'/],
     [[HEADER, 'rollback,x,ann,EUR,0,demo,g1', good], /line 3: 'g1' follows its rollback in line 2/],
     [[HEADER, good, 'rollback,x,ann,EUR,,demo,17'], /line 3: no earlier row .* '17'/],
@@ -153,6 +156,33 @@ test('a file with an error or a doubtful column imports nothing', async () => {
   assert.deepEqual([entry.id, Number(entry.amount)], ['a81f', 2.5]);
 });
 
+test('an option decides the case of UUIDs in capitals', async () => {
+  const [player, bet, win] = ['A', 'B', 'C'].map((first) => `${first}B8E7C1A-55F1-4C1E-9A55-3E1F0C2D4B6A`);
+  const players = ['player,currency,balance', `${player},EUR,115`];
+  assert.match((await run('players', players, '--strict')).stderr, /line 2.*--player-uuid-case/);
+  await imported('players', players, '--strict', '--player-uuid-case', 'keep');
+  const lines = [HEADER, `bet,bet:${bet},${player},EUR,10,demo`, `win,${win},${player},EUR,25,demo,bet:${bet}`];
+  const flags = ['--player-uuid-case', 'keep'];
+  for (const [code, ...more] of [[0, '--dry-run'], [2, '--strict']]) {
+    const result = await run('transactions', lines, ...flags, ...more);
+    assert.deepEqual([result.code, /line 2, column id.*--uuid-case/.test(result.stderr)], [code, true]);
+  }
+  await imported('transactions', lines, ...flags, '--strict', '--uuid-case', 'lower');
+  const retry = { id: win.toLowerCase(), bet: `bet:${bet.toLowerCase()}`, player, currency: 'EUR', amount: '25' };
+  const { replayed, balance } = await cluster.ok('provider', 'POST', '/v1/wins', retry);
+  assert.deepEqual([replayed, Number(balance)], [true, 115]);
+});
+
+test('a ticket with a long id is imported, and its result finds it', async () => {
+  const ticket = `티켓 ${'7'.repeat(200)}`;
+  await imported('players', ['player,currency,balance', 'punter,EUR,90']);
+  await imported('transactions', [HEADER.replace('amount', 'cents'), `bet,bet:${ticket},punter,EUR,1000,demo,,${ticket}`],
+    '--map', 'amount=cents', '--amount-scale', 2);
+  const steps = [{ type: 'bet', id: `bet:${ticket}`, amount: '10' }, { type: 'win', id: `win:${ticket}`, bet: `bet:${ticket}`, amount: '25' }];
+  const play = await cluster.ok('provider', 'POST', '/v1/plays', { player: 'punter', currency: 'EUR', round: ticket, steps });
+  assert.deepEqual([Number(play.available), play.steps[0].replayed], [115, true]);
+});
+
 test('rows may share an id where their protocol does', async () => {
   const slots = await new Slotegrator(cluster).create();
   const rows = [
@@ -175,7 +205,8 @@ test('each row has its own result', async () => {
     [7, 'malformed'],
     [{ ...bet, type: 'withdrawal' }, 'malformed'],
     [{ ...bet, amount: undefined }, 'malformed'],
-    [{ ...bet, id: 'x'.repeat(129) }, 'malformed'],
+    [{ ...bet, id: 'x'.repeat(1025) }, 'malformed'],
+    [{ ...bet, type: 'deposit', id: 'x'.repeat(129), provider: undefined, gateway: 'cards' }, 'malformed'],
     [{ ...bet, gateway: 'cards' }, 'malformed'],
     [{ ...bet, note: 'x' }, 'unknown_field'],
     [bet, undefined],

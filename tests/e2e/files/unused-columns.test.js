@@ -1,4 +1,4 @@
-// An unused column stops a file if its values could be the player, the currency or the unit.
+// An unused column stops a file if it could be the player, the currency or the unit. tests/upgrade/files.test.js has --strict.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -27,20 +27,58 @@ async function refused(lines, place, field, ...flags) {
 }
 
 test('beside id, a column that could be the player is refused', async () => {
-  for (const [column, value] of [['holder_id', 501], ['Inhaber', 501], ['holder', '501.0'], ['owner', 'alice'], ['user', 'Alice'], ['ref', 'U-77'],
-    ['guid', '0b8e7c1a-55f1-4c1e-9a55-3e1f0c2d4b6a']]) {
+  for (const [column, value] of [['holder_id', 501], ['Inhaber', 501], ['holder', '501.0'], ['owner', 'alice'], ['user', 'Alice'], ['uid', 'U-77'],
+    ['CustomerGUID', '0b8e7c1a-55f1-4c1e-9a55-3e1f0c2d4b6a']]) {
     await refused([`id,${column},currency,balance`, `1,${value},USD,50`], `line 2, column ${column}`, 'player');
   }
   const header = 'id,holder,currency,balance';
   await refused([header, ...times(1500, (i) => `${i},${i < 1200 ? i : i + 1},USD,5`)], 'line 1202', 'player');
   await refused([header, ...times(40, (i) => `${i},${500 + (i >> 1)},USD,5`)], 'line 2', 'player');
   await refused(['id,customer_id,currency,balance', ...times(8, (i) => `${i},${500 + (i >> 2)},USD,5`)], 'line 2', 'player');
-  await refused(['id,Nr,currency,balance', '1,501,USD,5'], 'line 2', 'player');
   const wallet = [header, '1,501,USD,50'];
   assert.deepEqual(await totals(wallet, '--ignore', 'holder'), ['50.00']);
   assert.deepEqual(await totals(wallet, '--map', 'player=id'), ['50.00']);
   assert.equal((await run(wallet, '--map', 'player=holder')).code, 0);
   assert.deepEqual(await balances(501), ['50.00']);
+});
+
+test('values alone give a note, and the file is read', async () => {
+  for (const [column, value, note] of [['username', 'alice', 'player'], ['games_played', 17, 'player'], ['referral_code', 'R7X', 'player'],
+    ['client', 'Ann Lee', 'player'], ['brand', 2, 'unit']]) {
+    const { code, stdout, stderr } = await run([`id,${column},currency,balance`, `1,${value},USD,50`], '--dry-run');
+    assert.deepEqual([code, JSON.parse(stdout).currencies[0].total], [0, '50.00']);
+    assert.match(stderr, new RegExp(`note: .*--map ${note}=COLUMN`));
+  }
+  assert.doesNotMatch((await run(['id,username', '1,alice'], '--dry-run', '--map', 'player=id')).stderr, /note/);
+});
+
+test('a header such as balance_cents needs a scale', async () => {
+  for (const column of ['balance_cents', 'BalanceInPence', 'AMOUNTMINOR']) {
+    const lines = [`player,currency,${column}`, 'a,USD,1000', 'b,USD,250', 'Total,USD,1250'];
+    const map = ['--map', `balance=${column}`];
+    assert.match((await run(lines, ...map)).stderr, /line 2.*minor units; set --amount-scale/);
+    assert.deepEqual(await totals(lines, ...map, '--amount-scale', 2), ['12.50']);
+    assert.deepEqual(await totals(lines, ...map, '--amount-scale', 0), ['1250.00']);
+    assert.deepEqual(await totals([lines[0], 'a,JPY,1000'], ...map), ['1000']);
+  }
+  for (const [message, ...flags] of [[/has a fraction/, 2], [/expected 0 to 9/, 10], [/either/, 2, '--map', 'unit=u']]) {
+    assert.match((await run(['player,balance,u', 'a,35.50,2'], ...usd, '--amount-scale', ...flags)).stderr, message);
+  }
+});
+
+test('--strict counts the columns that its message has no room for', async () => {
+  const names = times(60, (i) => `attribute_${i}`);
+  const { code, stderr } = await run([`player,${names}`, 'a'], '--strict');
+  assert.equal(code, 2);
+  assert.match(stderr, /for: attribute_0, .* and \d+ more/);
+  assert.deepEqual(stderr.match(/(?<=column ')\w+/g), names);
+});
+
+test('--strict also reads game weights', async () => {
+  const add = (...flags) => cluster.ctl('game-weights', 'add', 'w', cluster.write('w.csv', 'provider,game,percent,rtp\ndemo,g,10,96'),
+    '--default', 100, '--strict', ...flags);
+  assert.match((await add()).stderr, /for: rtp/);
+  assert.equal((await add('--ignore', 'rtp')).code, 0);
 });
 
 test('names, addresses, dates and categories stay warnings', async () => {
@@ -117,6 +155,11 @@ test('a statement follows the same rule, with the same remedies', async () => {
   assert.equal(await agrees(crowns, { ignore: 'iso|other' }), true);
   assert.equal(await agrees(cents, { unit_column: 'exp' }), true);
   assert.equal(await agrees(cents, { amount_scale: 2 }), true);
+  const batch = await reconcile(cluster, psp, ['id,amount,batch', 'd1,35,7']);
+  assert.deepEqual([batch.agrees, /column batch.*unit_column/.test(batch.warning)], [true, true]);
+  const mapped = [['id,amount_cents', 'd1,3500'], { ...psp, amount_column: 'amount_cents' }];
+  assert.match((await upload(cluster, mapped[1], mapped[0])).body.detail, /minor units.*amount_scale/);
+  assert.equal(await agrees(mapped[0], { ...mapped[1], amount_scale: 2 }), true);
   assert.equal(await agrees(['id,currency,amount,fee_currency,customer,exp', 'd1,USD,35.00,EUR,77,2']), true);
   await cluster.ctlOk('reconcile', cluster.write('s.csv', crowns.join('\n')), '--gateway', 'psp', ...usd, '--ignore', 'iso', '--ignore', 'other');
 });

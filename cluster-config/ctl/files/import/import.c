@@ -16,6 +16,10 @@ static int validate(struct import *im, const struct input *input)
                         : import_check_transactions(im, keys)) < 0) {
         import_report_error(im);
     }
+    if (im->file.capitals.text[0] != '\0' && im->file.table.options.strict) {
+        im->fault = im->file.capitals;
+        import_report_error(im);
+    }
     sorter_close(keys);
     ctl_progress_end(&im->progress);
     if (im->file.request_error != CTL_OK) {
@@ -123,6 +127,9 @@ static int import_file(struct import *im, const struct input *input)
     if (!ctl_flag(im->ctl, "encoding") && strncmp(encoding, "UTF", 3) != 0) {
         ctl_fail(CTL_OK, "the file is read as %s; --encoding selects another encoding", encoding);
     }
+    if (im->file.capitals.text[0] != '\0') {
+        ctl_fail(CTL_OK, "note: %s", im->file.capitals.text);
+    }
     if (im->file.empty_balances > 0) {
         ctl_fail(CTL_OK, "empty balances, taken as zero: %" PRIu64, im->file.empty_balances);
     }
@@ -165,7 +172,7 @@ static int import_transactions(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_import_commands[] = {
     {"import players",
      "FILE [--dry-run] [--tz ZONE] [--usage-at TIME] [--last-row total|player] "
-     "[--dash zero|none] " INPUT_USAGE,
+     "[--dash zero|none] [--amount-scale N] [--player-uuid-case lower|keep] " INPUT_USAGE,
      1, 1, CTL_PLATFORM, import_players,
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
@@ -174,15 +181,20 @@ const struct ctl_command ctl_import_commands[] = {
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month, and their use at "
      "--usage-at, such as deposit_used_day. The fields segment, debt and time_zone are "
      "read only with --map, and so is unit, a column that says with 2 or 100 that "
-     "amounts are in cents. --last-row says what a row is that could be a total, "
+     "amounts are in cents. --amount-scale 2 says so for all rows. --strict refuses a column "
+     "that is neither read nor ignored. --last-row says what a row is that could be a total, "
      "and --dash what a dash means as a limit. See "
      "docs/integrating/migration.md."},
-    {"import transactions", "FILE [--dry-run] [--tz ZONE] " INPUT_USAGE, 1, 1, CTL_PLATFORM,
-     import_transactions,
+    {"import transactions",
+     "FILE [--dry-run] [--tz ZONE] [--amount-scale N] [--uuid-case lower|keep] "
+     "[--player-uuid-case lower|keep] " INPUT_USAGE,
+     1, 1, CTL_PLATFORM, import_transactions,
      "Import the bets and deposits that are still open in another wallet, each with what has "
      "followed it, from a CSV or xlsx file with the oldest row first. They move no money. Import "
      "the players first. The whole file is validated first. Repeating the command is safe.\n"
      "The fields are type, id, player, currency, amount, at, provider, gateway, bet, original, "
-     "reference, round, game, kind and spins. See docs/integrating/migration.md."},
+     "reference, round, game, kind and spins. --strict refuses a column that is neither read nor "
+     "ignored. --uuid-case says whether providers and gateways send in lower case the UUIDs that "
+     "the file has in capitals. See docs/integrating/migration.md."},
     {0},
 };

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <time.h>
 
+#include "api/files/csv/headers.h"
 #include "api/files/csv/unused.h"
 #include "cluster-config/ctl/client/pager.h"
 
@@ -80,7 +81,26 @@ static int read_mappings(struct player_file *f, struct fault *fault)
     return 0;
 }
 
-static int check_unused_column(const struct player_file *f, struct slice name, struct fault *fault)
+/* Dropping such a column could pay a win twice, or return a stake that was never taken. */
+static int check_outcomes(const struct player_file *f, struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+
+    for (int i = 0; f->form->outcomes != NULL && i < t->header.n_cells; i++) {
+        const struct slice name = t->header.cells[i];
+
+        if (!t->ignored[i] && csv_header_matches(name, f->form->outcomes)) {
+            return fault_set(fault,
+                             "line %" PRIu64 ": column '%.*s' may say how a transaction ended, and "
+                             "is not imported. Leave out the rejected rows, and give each win and "
+                             "rollback a row of its own. Only then remove or ignore the column",
+                             t->header.line, csv_excerpt(name, 64), name.base);
+        }
+    }
+    return 0;
+}
+
+static int check_sensitive(const struct player_file *f, struct slice name, struct fault *fault)
 {
     char word[16];
     int len;
@@ -95,25 +115,37 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
                 f->table.header.line, csv_excerpt(name, 64), name.base);
         }
     }
-    return ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
-                    is_field(f, IMPORT_SEGMENT, name)
-                        ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
-                    : is_field(f, IMPORT_DEBT, name)
-                        ? "; if the player owes this amount, use --map debt=COLUMN"
-                    : is_field(f, IMPORT_TIME_ZONE, name)
-                        ? "; if the periods of limits run in it, use --map time_zone=COLUMN"
-                        : "");
+    return 0;
+}
+
+static void note_unused(const struct player_file *f, struct slice name)
+{
+    ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
+             is_field(f, IMPORT_SEGMENT, name)
+                 ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
+             : is_field(f, IMPORT_DEBT, name)
+                 ? "; if the player owes this amount, use --map debt=COLUMN"
+             : is_field(f, IMPORT_TIME_ZONE, name)
+                 ? "; if the periods of limits run in it, use --map time_zone=COLUMN"
+                 : "");
 }
 
 /* A column named `id` may number wallets, while another one names their owners. Or it may be the
  * old wallet's own number of a transaction, while another one has the provider's. */
+static bool guesses_id(const struct player_file *f)
+{
+    const enum player_field id = f->form->id;
+
+    return f->mapped[id] == NULL &&
+           (id == IMPORT_ID || csv_name_in(f->table.header.cells[f->columns[id]], "id"));
+}
+
 static int check_assumptions(struct player_file *f, struct fault *fault)
 {
     const int *columns = f->columns;
     const char *currency = ctl_option(f->ctl, "currency");
     enum player_field id = f->form->id;
-    bool guessed = f->mapped[id] == NULL &&
-                   (id == IMPORT_ID || csv_name_in(f->table.header.cells[columns[id]], "id"));
+    bool guessed = guesses_id(f);
     bool unscaled = columns[IMPORT_BALANCE] != CSV_NO_COLUMN && f->mapped[IMPORT_UNIT] == NULL;
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
     struct ctl_reply known = {0};
@@ -125,16 +157,54 @@ static int check_assumptions(struct player_file *f, struct fault *fault)
                    : id == IMPORT_ID ? "id"
                                      : "player",
                    currency != NULL ? "currency" : NULL, unscaled ? "unit" : NULL},
+        .values_suffice = id == IMPORT_ID,
         .player_column = columns[id],
         .currency_column = columns[IMPORT_CURRENCY],
         .currency = currency,
         .codes = json_string_value(codes),
-        .amount_columns = {columns[IMPORT_BALANCE], CSV_NO_COLUMN}};
+        .amount_columns = {columns[IMPORT_BALANCE], CSV_NO_COLUMN},
+        .places = f->unit.places > 0 ? f->unit.places : 0};
     int rc = f->request_error == CTL_OK ? csv_check_unused(&f->table, &assumed, fault) : -1;
 
     json_decref(codes);
     ctl_reply_release(&known);
     return rc;
+}
+
+static int check_unused(struct player_file *f, struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+    struct fault advice;
+    int n_unused = 0;
+
+    if (csv_table_check_header(t, &advice) != 0) {
+        ctl_fail(CTL_OK, "%s", advice.text);
+    }
+    for (int i = 0; i < t->header.n_cells; i++) {
+        if (!t->ignored[i] && t->header.cells[i].len > 0) {
+            note_unused(f, t->header.cells[i]);
+            n_unused++;
+        }
+    }
+    if (csv_check_strict(t, CSV_STRICT_LIST_BYTES_MAX, fault) != 0) {
+        return check_outcomes(f, &advice) != 0 ? ctl_fail(-1, "%s", advice.text) : -1;
+    }
+    if (check_outcomes(f, fault) != 0 || check_assumptions(f, fault) != 0) {
+        return -1;
+    }
+    for (int i = 0; i < t->header.n_cells; i++) {
+        if (!t->ignored[i] && check_sensitive(f, t->header.cells[i], fault) != 0) {
+            return -1;
+        }
+    }
+    if (n_unused > 0 && f->form == &player_form && guesses_id(f)) {
+        ctl_fail(CTL_OK, "note: the player is read from the column 'id'; --map player=COLUMN "
+                         "confirms that column or chooses another");
+    }
+    if (t->doubt.text[0] != '\0') {
+        ctl_fail(CTL_OK, "note: %s", t->doubt.text);
+    }
+    return 0;
 }
 
 static int find_columns(struct player_file *f, struct fault *fault)
@@ -174,19 +244,8 @@ static int find_columns(struct player_file *f, struct fault *fault)
     for (int field = 0; field < IMPORT_FIELDS; field++) {
         csv_table_use(t, f->columns[field]);
     }
-    if (check_assumptions(f, fault) != 0) {
-        return -1;
-    }
-    if (csv_table_check_header(t, fault) != 0) {
-        ctl_fail(CTL_OK, "%s", fault->text);
-    }
-    for (int i = 0; i < t->header.n_cells; i++) {
-        if (!t->ignored[i] && t->header.cells[i].len > 0 &&
-            check_unused_column(f, t->header.cells[i], fault) != 0) {
-            return -1;
-        }
-    }
-    return 0;
+    f->unit.column = f->columns[IMPORT_UNIT];
+    return check_unused(f, fault);
 }
 
 static int check_choice(const struct ctl *ctl, const char *name, const char *first,
@@ -197,6 +256,20 @@ static int check_choice(const struct ctl *ctl, const char *name, const char *fir
     return value == NULL || strcmp(value, first) == 0 || strcmp(value, second) == 0
                ? 0
                : fault_set(fault, "--%s is '%s'; expected %s or %s", name, value, first, second);
+}
+
+static int read_amount_scale(struct player_file *f, struct fault *fault)
+{
+    const char *value = ctl_option(f->ctl, "amount-scale");
+    uint64_t places = 0;
+
+    if (value != NULL && (slice_number(slice_of(value), &places) != 0 || places > NANOS_SCALE)) {
+        return fault_set(fault, "--amount-scale is '%s'; expected 0 to %d", value, NANOS_SCALE);
+    }
+    f->unit.places = value != NULL ? (int)places : CSV_NO_UNIT;
+    return places > 0 && f->mapped[IMPORT_UNIT] != NULL
+               ? fault_set(fault, "use either --map unit=COLUMN or --amount-scale")
+               : 0;
 }
 
 int player_file_open(struct player_file *f, struct ctl *ctl, const struct import_form *form,
@@ -218,6 +291,7 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct import
         .is_column = is_column,
         .context = f,
         .ignore = json_string_value(ignored),
+        .strict = ctl_flag(ctl, "strict"),
     };
 
     *f = (struct player_file){ctl, form, .zone = zone_open(slice_of(tz)), .ignored = ignored,
@@ -231,7 +305,9 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct import
     f->usage_at_ms = usage_at != NULL ? csv_date_start_ms(at, f->zone) / 1000 * 1000 : 0;
     if (check_choice(ctl, "dash", "zero", "none", fault) != 0 ||
         check_choice(ctl, "last-row", "total", "player", fault) != 0 ||
-        read_mappings(f, fault) != 0 ||
+        check_choice(ctl, "uuid-case", "lower", "keep", fault) != 0 ||
+        check_choice(ctl, "player-uuid-case", "lower", "keep", fault) != 0 ||
+        read_mappings(f, fault) != 0 || read_amount_scale(f, fault) != 0 ||
         csv_table_open(&f->table, input->file, &options, fault) != 0) {
         return -1;
     }
@@ -249,6 +325,50 @@ void player_file_close(struct player_file *f)
 static struct slice text(const struct player_file *f, int field)
 {
     return csv_text(&f->table, f->columns[field]);
+}
+
+static const char uuid_form[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+
+static bool starts_with_uuid(const char *text)
+{
+    size_t i = 0;
+
+    while (uuid_form[i] == 'x' ? isxdigit((unsigned char)text[i])
+                               : uuid_form[i] == '-' && text[i] == '-') {
+        i++;
+    }
+    return uuid_form[i] == '\0';
+}
+
+/* SQL Server exports UUIDs in capitals, whatever the counterpart sent, and ids are compared as
+ * bytes. The platform and a provider may differ in case, so each has an option. */
+int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault)
+{
+    const char *option = field < IMPORT_TYPE ? "player-uuid-case" : "uuid-case";
+    const char *choice = ctl_option(f->ctl, option);
+    char *lowered = f->lowered[field];
+
+    if (csv_id(&f->table, f->columns[field], out, fault) != 0) {
+        return -1;
+    }
+    if (out->len < strlen(uuid_form) || out->len > IMPORT_CELL_BYTES_MAX) {
+        return 0;
+    }
+    snprintf(lowered, sizeof *f->lowered, "%.*s", (int)out->len, out->base);
+    for (char *at = lowered; *at != '\0'; at++) {
+        for (size_t i = starts_with_uuid(at) ? strlen(uuid_form) : 0; i-- > 0;) {
+            at[i] = (char)tolower((unsigned char)at[i]);
+        }
+    }
+    if (choice != NULL && strcmp(choice, "lower") == 0) {
+        *out = slice_of(lowered);
+    } else if (choice == NULL && f->capitals.text[0] == '\0' && !slice_is(*out, lowered)) {
+        csv_cell_error(&f->table, f->columns[field], &f->capitals,
+                       "has a UUID in capitals, which is another id than in lower case; set --%s "
+                       "to lower if requests send it in lower case, or else to keep",
+                       option);
+    }
+    return 0;
 }
 
 /* The cluster's currency with exactly this code, or NULL. Results are cached. */
@@ -371,8 +491,7 @@ int player_file_amount(struct player_file *f, int field, const struct import_cur
         return csv_cell_error(t, column, fault,
                               "has no currency; add a currency column or use --currency");
     }
-    if (csv_amount_in_unit(t, column, f->columns[IMPORT_UNIT], slice_of(c->code), c->scale, out,
-                           fault) != 0) {
+    if (csv_amount_in_unit(t, column, f->unit, slice_of(c->code), c->scale, out, fault) != 0) {
         return -1;
     }
     nanos unit = nanos_unit((unsigned)c->scale);
@@ -476,7 +595,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
     int label = csv_total_label(t), column = f->columns[IMPORT_PLAYER];
 
     *row = (struct player_row){0};
-    if (csv_id(t, column, &row->player, fault) != 0) {
+    if (player_file_id(f, IMPORT_PLAYER, &row->player, fault) != 0) {
         return -1;
     }
     bool has_balance = text(f, IMPORT_BALANCE).len > 0;
@@ -499,7 +618,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
             row->currency = NULL;
         }
         return row->currency != NULL
-                   ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->columns[IMPORT_UNIT],
+                   ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->unit,
                                         slice_of(row->currency->code), row->currency->scale,
                                         &row->balance, fault)
                    : 0;
@@ -508,7 +627,8 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
     }
     column = f->columns[IMPORT_PERSON];
-    if (column != CSV_NO_COLUMN && csv_id(t, column, &row->same_person_as, fault) != 0) {
+    if (column != CSV_NO_COLUMN &&
+        player_file_id(f, IMPORT_PERSON, &row->same_person_as, fault) != 0) {
         return -1;
     }
     if (row->same_person_as.len > 0 && !long_id_valid(row->same_person_as)) {

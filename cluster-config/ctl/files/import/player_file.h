@@ -4,7 +4,7 @@
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
 
-#include "api/files/csv/table.h"
+#include "api/files/csv/units.h"
 #include "cluster-config/ctl/files/input.h"
 
 enum {
@@ -12,7 +12,8 @@ enum {
     IMPORT_CURRENCIES_MAX = 512,
     IMPORT_RULE_SETS_MAX = 64,
     IMPORT_COUNTERPARTS_MAX = 256,
-    IMPORT_TYPES = 7, /* of transactions */
+    IMPORT_CELL_BYTES_MAX = 512, /* of an id */
+    IMPORT_TYPES = 7,            /* of transactions */
 };
 
 enum player_field {
@@ -49,7 +50,9 @@ enum player_field {
 struct import_form {
     const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
     const char *sensitive; /* an unused column with one of these words in its name is an error */
-    enum player_field id;  /* the field that a column named `id` is taken for */
+    const char
+        *outcomes; /* for csv_header_matches: columns that may say how a row ended; or NULL */
+    enum player_field id; /* the field that a column named `id` is taken for */
 };
 
 extern const struct import_form player_form;
@@ -100,7 +103,10 @@ struct player_file {
     json_t *known;           /* by path: what player_file_known returns, or null */
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
-    int request_error;       /* the exit code of a failed look-up, already printed */
+    struct csv_unit unit;
+    struct fault capitals; /* about the first UUID in capitals that no option covers, or empty */
+    char lowered[IMPORT_FIELDS][IMPORT_CELL_BYTES_MAX + 1]; /* for player_file_id */
+    int request_error; /* the exit code of a failed look-up, already printed */
 };
 
 /* Borrows its arguments; *f must not move. Close it whether or not this succeeds. */
@@ -112,8 +118,12 @@ void player_file_close(struct player_file *f);
  * rule set. */
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault);
 
-/* Its steps. The first leaves *out NULL for a row without a currency, and the second leaves *out
- * unchanged for an empty cell. The third returns NULL unless the cell is the id of one of
+/* Like csv_id, but applies the options for UUIDs in capitals. */
+int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
+
+/* The steps of player_file_row. The first leaves *out NULL for a row without a currency, and the
+ * second leaves *out unchanged for an empty cell. The third returns NULL unless the cell is the id
+ * of one of
  * `/v1/THINGs`; else the name of its dialect, or an empty string. */
 int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 
-enum { CELL_BYTES_MAX = 512 };
 enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 
 const char *const transaction_types[IMPORT_TYPES] = {"bet",    "win",        "rollback", "deposit",
@@ -14,8 +13,13 @@ const struct import_form transaction_form = {
               [IMPORT_UNIT] = "unit", [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id",
               "provider", "gateway", "bet|bet_id", "original|original_id", "reference|ref_id",
               "round|round_id", "game|game_id", "kind", "spins"},
-    /* A rejected bet, or one that has lost its link to its win, could be rolled back for money. */
-    .sensitive = "status state result ref parent related original round bet free",
+    /* A bet that has lost its link to its win could be rolled back for money. */
+    .sensitive = "ref parent related original round bet free",
+    .outcomes = "status|state|result|outcome|roll(ed)? ?back|revers|revert|cancel|refund|settle|"
+                "charge(d)? ?back|dispute|pay ?out|cash(ed)? ?out|error|reject|declin|succe|"
+                "(^| |is)(void(ed)?|fail(ed|ure)?|win(s|nings?|amount)?|won|paid|prize|returns?|"
+                "returned|undone|err|ok|accepted|approved|denied|refused|applied|committed|"
+                "processed|completed?|deleted|valid|response|profit|pnl|ggr)( |$)",
     .id = IMPORT_ID,
 };
 
@@ -108,6 +112,11 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
     *links = (struct row_links){cells[owner],     cells[IMPORT_PLAYER], cells[IMPORT_ID],
                                 .target = target, type == BET,          undoes};
     links->reference = cells[IMPORT_REFERENCE];
+    if (dialect == NULL && (type == REFUND || type == REVERSAL)) {
+        const struct fault unknown = *fault;
+
+        fault_set(fault, "%s. A provider's refund has the type rollback", unknown.text);
+    }
     if (dialect == NULL || check_ids(f, type, links, dialect, fault) != 0) {
         return -1;
     }
@@ -152,8 +161,7 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
     }
     for (int i = IMPORT_PLAYER; i < IMPORT_FIELDS; i = i == IMPORT_PLAYER ? IMPORT_ID : i + 1) {
         cells[i] = csv_text(t, f->columns[i]); /* NULL is no bet, even under --literal-ids */
-        if ((i <= IMPORT_ID || cells[i].len > 0) &&
-            csv_id(t, f->columns[i], &cells[i], fault) != 0) {
+        if ((i <= IMPORT_ID || cells[i].len > 0) && player_file_id(f, i, &cells[i], fault) != 0) {
             return -1;
         }
         if (i != IMPORT_PLAYER && !t->options.literal_ids && is_formatted_number(cells[i])) {
@@ -161,8 +169,9 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
                                   "is an id that was formatted as a number; export the column as "
                                   "text, or use --literal-ids if it is correct");
         }
-        if (cells[i].len > CELL_BYTES_MAX) {
-            return csv_cell_error(t, f->columns[i], fault, "has over %d bytes", CELL_BYTES_MAX);
+        if (cells[i].len > IMPORT_CELL_BYTES_MAX) {
+            return csv_cell_error(t, f->columns[i], fault, "has over %d bytes",
+                                  IMPORT_CELL_BYTES_MAX);
         }
     }
     if (write_cells(f, type, cells, w, links, fault) != 0 ||

@@ -1,0 +1,60 @@
+#include "api/files/csv/units.h"
+
+enum { PLACES_MAX = 18 };
+
+struct slice csv_without_point_zero(struct slice text)
+{
+    text.len -= text.len > 2 && strcmp(text.base + text.len - 2, ".0") == 0 ? 2 : 0;
+    return text;
+}
+
+int csv_implied_places(struct slice text)
+{
+    const char *s = text.base;
+    uint64_t n;
+
+    if (csv_name_in(text, "cent|cents")) {
+        return 2;
+    }
+    if (text.len > 3 && text.len <= PLACES_MAX + 2 && s[0] == '0' && (s[1] == '.' || s[1] == ',')) {
+        return strcmp(s + 2 + strspn(s + 2, "0"), "1") == 0 ? (int)text.len - 2 : CSV_NO_UNIT;
+    }
+    text = csv_without_point_zero(text);
+    if (slice_number(text, &n) != 0 || text.len > PLACES_MAX + 1) {
+        return CSV_NO_UNIT;
+    }
+    if (s[0] == '1' && strspn(s + 1, "0") == text.len - 1) {
+        return (int)text.len - 1;
+    }
+    return n <= NANOS_SCALE || n == PLACES_MAX ? (int)n : CSV_NO_UNIT;
+}
+
+int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
+                       int scale, nanos *out, struct fault *fault)
+{
+    int places =
+        unit.column == CSV_NO_COLUMN ? unit.places : csv_implied_places(csv_text(t, unit.column));
+
+    if (places == CSV_NO_UNIT && unit.column != CSV_NO_COLUMN) {
+        return csv_cell_error(t, unit.column, fault,
+                              "is not a unit; expected decimal places such as 2, or a divisor "
+                              "such as 100");
+    }
+    if (csv_amount(t, column, currency, scale, out, fault) != 0) {
+        return -1;
+    }
+    if (places == CSV_NO_UNIT && *out != 0 && scale > 0 && t->names_minor_unit[column]) {
+        return csv_cell_error(t, column, fault,
+                              "may be in minor units; set --amount-scale (amount_scale in a "
+                              "statement's request) to 2 for cents, or to 0 for whole units");
+    }
+    if (places > 0 && *out % nanos_unit(0) != 0) {
+        return csv_cell_error(t, column, fault, "has a fraction, so it is not in minor units");
+    }
+    for (; places > 0; places--, *out /= 10) {
+        if (*out % 10 != 0) {
+            return csv_cell_error(t, column, fault, "has more than 9 decimal places in its unit");
+        }
+    }
+    return 0;
+}

@@ -1,0 +1,26 @@
+/* Amounts that a table gives in minor units, such as cents. One thread for each table. */
+#ifndef FLORIN_CSV_UNITS_H
+#define FLORIN_CSV_UNITS_H
+
+#include "api/files/csv/table.h"
+
+enum { CSV_NO_UNIT = -1 };
+
+/* What the user has said about the unit of the amounts. */
+struct csv_unit {
+    int column; /* gives each row's unit; or CSV_NO_COLUMN */
+    int places; /* implied decimal places, without such a column; or CSV_NO_UNIT */
+};
+
+/* Some programs write every whole number as 2.0. */
+struct slice csv_without_point_zero(struct slice text);
+
+/* The decimal places that 2, 100, 0.01 or "cents" imply; or CSV_NO_UNIT. 1 is a factor. */
+int csv_implied_places(struct slice text);
+
+/* Like csv_amount, but converts minor units. If the user has named no unit, it refuses an amount
+ * under a header such as amount_cents. 0, or -1 with the fault set. */
+int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
+                       int scale, nanos *out, struct fault *fault);
+
+#endif

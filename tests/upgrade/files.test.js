@@ -1,0 +1,155 @@
+// Generated exports with further columns: what an earlier release read correctly, this build reads
+// alike, and --strict accepts no file with an unread column. SEED and N choose other and more files.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../e2e/support/cluster.js';
+import { run, seededRandom } from '../e2e/support/util.js';
+import { NEW, V5, V6 } from './support.js';
+
+const N = Number(process.env.N ?? 40);
+const { int, pick } = seededRandom(process.env.SEED ?? 1);
+const times = (length, make) => Array.from({ length }, (_, i) => make(i));
+
+// Headers and values are drawn independently. The refusals that docs/reference/files.md lists are
+// left out: these headers point to no field, and no value is a currency code.
+const HEADERS = `username,login,nickname,display name,email,referral code,promo code,games played,logins,brand,brand id,batch,
+  version,affiliate id,referrer user id,external id,stripe customer id,token,password hash,uuid,country,language,tier,points,
+  risk factor,two factor,business unit,bonus multiplier,bets per day,channel,source,site,shard,revision,quarter,sequence,score,
+  phone,zip,updated at,comment,category,priority,device,No.`.split(/,\s*/);
+const STYLES = [
+  (words) => words.replaceAll(' ', '_'),
+  (words) => words.replaceAll(' ', '_').toUpperCase(),
+  (words) => words.replace(/ (.)/g, (_, c) => c.toUpperCase()),
+  (words) => words.replace(/\b./g, (c) => c.toUpperCase()),
+];
+const VALUES = [
+  (n = int(13)) => () => n,
+  (n = pick([10, 100, 1000, 0.01])) => () => n,
+  (first = pick([1, 500, 70_000])) => (i) => first + i,
+  () => () => int(300),
+  () => () => int(2),
+  () => (i) => `${pick(['ann', 'kim', 'lee'])}${pick(['', '_', '.'])}${i}`,
+  () => () => `${int(2 ** 31).toString(16).padStart(8, '0')}-55f1-4c1e-9a55-3e1f0c2d4b6a`,
+  () => () => pick(['gold', 'silver', 'web', 'Ann Lee', '']),
+  () => () => pick(['DE', 'SWE', 'en-GB']),
+  () => (i) => `2026-03-${10 + (i % 18)}`,
+  () => () => `${int(90)}.${10 + int(90)}`,
+];
+
+async function release(binary) {
+  const cluster = await startCluster({ nodes: 1, binary });
+  after(() => cluster.stop());
+  for (const code of ['USD', 'SEK']) await cluster.ok('operator', 'POST', '/v1/currencies', { code, scale: 2 });
+  await cluster.addPlayer('ann', '1000');
+  for (let i = 0; i < 12; i++) {
+    await cluster.ok('provider', 'POST', '/v1/bets', { id: `b${i}`, player: 'ann', currency: 'EUR', amount: `${i + 1}` });
+  }
+  const ctl = (command, text, ...flags) =>
+    run(join(binary, '../florinctl'), ['--json', ...command, cluster.write('in.csv', text), ...flags], { env: cluster.env });
+  return { cluster, ctl };
+}
+
+const [v5, v6, current] = [await release(V5), await release(V6), await release(NEW)];
+let nextId = 1000;
+
+// Each kind makes a file's own columns, says what its rows mean, and reads what a release made of them.
+const KINDS = {
+  players(count) {
+    const rows = times(count, () => [nextId++, 'USD', `${100 + int(5000)}${pick(['', '', '', '.25'])}`]);
+    const balances = async ({ cluster }, id) => (await cluster.request('platform', 'GET', `/v1/players/${id}/balances`)).body.balances;
+    return {
+      command: ['import', 'players'],
+      header: [pick(['id', 'id', 'player']), 'currency', 'balance'],
+      rows,
+      meaning: rows.map((row) => Number(row[2])),
+      read: (_, from) => Promise.all(rows.map(async ([id]) => Number((await balances(from, id))?.[0]?.balance))),
+    };
+  },
+  statements: (count) => ({
+    command: ['reconcile'],
+    flags: ['--provider', 'demo', '--from', '2020-01-01', '--to', '2099-01-01'],
+    header: ['id', 'type', 'currency', 'amount'],
+    rows: times(count, (i) => [`b${i}`, 'bet', 'EUR', i + 1]),
+    meaning: count,
+    read: ({ summary }) => summary.matched,
+  }),
+  rates(count) {
+    const rows = times(count, (i) => [`2026-03-${10 + i}`, 'SEK', `1${int(3)}.${1 + int(9)}`]);
+    return {
+      command: ['rates', 'import'],
+      flags: ['--dry-run'],
+      header: ['date', 'currency', 'rate'],
+      rows,
+      meaning: rows.map((row) => row.join()),
+      read: ({ rates }) => rates.map((r) => [r.date, r.currency, Number(r.rate)].join()),
+    };
+  },
+  transactions: (count) => ({
+    command: ['import', 'transactions'],
+    flags: ['--dry-run'],
+    header: ['type', 'id', 'player', 'currency', 'amount', 'provider'],
+    rows: times(count, () => ['bet', nextId++, 'ann', 'USD', 5, 'demo']),
+    meaning: 5 * count,
+    read: ({ currencies }) => Number(currencies[0].total),
+  }),
+};
+
+function generate(kind, headers) {
+  const file = KINDS[kind](1 + int(12));
+  const table = [file.header, ...file.rows].map((row) => [...row]);
+  for (const header of headers) {
+    const [at, value] = [int(table[0].length + 1), pick(VALUES)()];
+    table.forEach((row, i) => row.splice(at, 0, i === 0 ? header : value(i - 1)));
+  }
+  return { flags: [], ...file, table, text: table.map((row) => row.join()).join('\n') };
+}
+
+const ordinaryHeaders = () => [...new Set(times(1 + int(4), () => pick(HEADERS)))].map(pick(STYLES));
+
+/** What the release made of the file, or its refusal. */
+async function outcome(from, file, ...flags) {
+  const { code, stdout, stderr } = await from.ctl(file.command, file.text, ...file.flags, ...flags);
+  return code < 2 ? file.read(JSON.parse(stdout), from) : stderr;
+}
+
+// Release 0.5.0 could not import transactions.
+for (const [kind, old] of [['players', v5], ['statements', v5], ['rates', v5], ['transactions', v6]]) {
+  test(`${kind} that an earlier release read correctly are read alike`, async () => {
+    const reached = { read: 0, refusedBy6: 0 };
+    for (let n = 0; n < N; n++) {
+      const file = generate(kind, ordinaryHeaders());
+      const before = await outcome(old, file);
+      if (String(before) !== String(file.meaning)) continue;
+      assert.deepEqual(await outcome(current, file), before, file.text);
+      reached.read++;
+      reached.refusedBy6 += old !== v6 && typeof (await outcome(v6, file)) === 'string';
+    }
+    assert.ok(reached.read >= N / 8 && (old === v6 || reached.refusedBy6 > 0), JSON.stringify(reached));
+  });
+}
+
+test('transactions that release 0.6.0 refused are still refused', async () => {
+  let refusals = 0;
+  for (let n = 0; n < N; n++) {
+    const file = generate('transactions', ordinaryHeaders());
+    if (typeof (await outcome(v6, file)) !== 'string') continue;
+    assert.equal(typeof (await outcome(current, file)), 'string', file.text);
+    refusals++;
+  }
+  assert.ok(refusals > 0);
+});
+
+test('--strict lists every unread column, and reads the file once they are ignored', async () => {
+  const odd = ['#', '%', 'a|b', '비고', 'x'.repeat(70), 'holder_id', 'decimals', 'rolled_back', 'segment'];
+  for (let n = 0; n < N; n++) {
+    const headers = [...ordinaryHeaders(), ...times(int(2), () => pick(odd))];
+    const file = generate(pick(Object.keys(KINDS)), headers);
+    const listed = /--ignore COLUMN for: (.*)/.exec(await outcome(current, file, '--strict'))?.[1].split(', ');
+    assert.equal(listed?.length, headers.length, file.text);
+    const ignoring = (names) => ['--strict', ...names.flatMap((name) => ['--ignore', name])];
+    assert.ok((await outcome(current, file, ...ignoring(listed.slice(1)))).includes(`for: ${listed[0]}\n`), file.text);
+    assert.deepEqual(await outcome(current, file, ...ignoring(listed)), file.meaning, file.text);
+  }
+});
