@@ -34,4 +34,7 @@ struct disk {
 /* POSIX files in `folder` (exists). Returns 0 or -errno. */
 int disk_posix_open(struct disk *disk, const char *folder);
 
+/* The same without the folder's lock, to read files that their owner replaces by a rename. */
+int disk_posix_peek(struct disk *disk, const char *folder);
+
 #endif

@@ -8,6 +8,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -203,7 +204,7 @@ static void posix_release(void *impl)
     free(d);
 }
 
-int disk_posix_open(struct disk *disk, const char *folder)
+static int open_folder(struct disk *disk, const char *folder, bool lock)
 {
     struct disk_posix *d = calloc(1, sizeof *d);
     int rv = -ENOMEM;
@@ -220,7 +221,7 @@ int disk_posix_open(struct disk *disk, const char *folder)
         rv = -errno;
         goto err_where;
     }
-    if (flock(d->folder_fd, LOCK_EX | LOCK_NB) != 0) {
+    if (lock && flock(d->folder_fd, LOCK_EX | LOCK_NB) != 0) {
         rv = errno == EWOULDBLOCK ? -EBUSY : -errno;
         goto err_folder;
     }
@@ -250,4 +251,14 @@ err_where:
 err_disk:
     free(d);
     return rv;
+}
+
+int disk_posix_open(struct disk *disk, const char *folder)
+{
+    return open_folder(disk, folder, true);
+}
+
+int disk_posix_peek(struct disk *disk, const char *folder)
+{
+    return open_folder(disk, folder, false);
 }

@@ -67,8 +67,7 @@ bool configuration_address(struct slice encoded, uint64_t id, char address[MEMBE
     return found;
 }
 
-size_t configuration_voters(struct slice encoded,
-                            struct configuration_voter voters[static STATUS_MEMBERS_MAX])
+static size_t list_members(struct slice encoded, bool voting, struct configuration_voter *voters)
 {
     struct raft_configuration c;
     size_t n = 0;
@@ -77,11 +76,23 @@ size_t configuration_voters(struct slice encoded,
         return 0;
     }
     for (unsigned i = 0; i < c.n && n < STATUS_MEMBERS_MAX; i++) {
-        if (c.servers[i].role == RAFT_VOTER) {
+        if ((c.servers[i].role == RAFT_VOTER) == voting) {
             voters[n].id = c.servers[i].id;
             snprintf(voters[n++].address, MEMBER_ADDRESS_MAX, "%s", c.servers[i].address);
         }
     }
     raft_configuration_close(&c);
     return n;
+}
+
+size_t configuration_voters(struct slice encoded,
+                            struct configuration_voter voters[static STATUS_MEMBERS_MAX])
+{
+    return list_members(encoded, true, voters);
+}
+
+size_t configuration_standbys(struct slice encoded,
+                              struct configuration_voter standbys[static STATUS_MEMBERS_MAX])
+{
+    return list_members(encoded, false, standbys);
 }

@@ -28,4 +28,8 @@ struct configuration_voter {
 size_t configuration_voters(struct slice encoded,
                             struct configuration_voter voters[static STATUS_MEMBERS_MAX]);
 
+/* The same for the members that do not vote. */
+size_t configuration_standbys(struct slice encoded,
+                              struct configuration_voter standbys[static STATUS_MEMBERS_MAX]);
+
 #endif
