@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "node/runtime/check.h"
+#include "node/datadir/facts.h"
 #include "node/datadir/format.h"
 #include "node/os/crash.h"
 #include "node/os/logfmt.h"
@@ -15,6 +16,8 @@
 #include "node/datadir/restore_archive.h"
 #include "node/datadir/restore_planned.h"
 #include "statemachine/base/failpoint.h"
+#include "statemachine/base/generation.h"
+#include "statemachine/base/split.h"
 
 #ifdef FLORIN_FAILPOINTS
 static void list_failpoints(void)
@@ -35,6 +38,8 @@ static void usage(void)
           "      Run the node. SIGTERM stops it; SIGHUP reloads its certificates.\n"
           "  florind --config FILE --check\n"
           "      Validate the configuration and the files that it names, then exit.\n"
+          "  florind --config FILE --facts\n"
+          "      Print what the data directory says about the node, as JSON. The node may run.\n"
           "  florind --config FILE --format\n"
           "      Create the data directory of a founding member of a new cluster.\n"
           "  florind --config FILE --format --join\n"
@@ -56,6 +61,7 @@ static void usage(void)
           "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
           "      --verify-later copies nothing, and leaves the verification to the running node.\n"
           "      --archive DIR [--identity FILE] appends the entries that only that archive has.\n"
+          "      --tail NODE:DIR does so from DIR, a copy of that node's raft directory.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "      --overrule-leader continues from a node that differs from its faulty leader.\n"
           "      --lead keeps the nodes in --other as voters. It refuses while a majority of the\n"
@@ -64,6 +70,8 @@ static void usage(void)
           "      Keep this node's state, and join the lead. DIR is its before-recovery/lead.\n"
           "  florind --recover --config FILE --undo --yes [--verify-later]\n"
           "      Take back this node's part of a recovery whose generation has not committed.\n"
+          "  florind --recover --config FILE --replaced-by GENERATION --yes\n"
+          "      Record that this generation has replaced the node, so that it does not start.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -82,7 +90,7 @@ static void usage(void)
 struct arguments {
     const char *configs[CONFIG_MEMBERS_MAX];
     size_t n_configs;
-    bool format, join, check;
+    bool format, join, check, facts;
     const char *restore; /* the backup */
     const char *plan;
     bool force;
@@ -129,6 +137,28 @@ static int add_skip(struct skips *skips, const char *text)
     return 0;
 }
 
+static int take_tail(struct recover_options *o, const char *text)
+{
+    struct slice folder = slice_of(text);
+
+    if (slice_number(slice_cut(&folder, ':'), &o->tail_node) != 0 || folder.len == 0) {
+        fputs("florind: --tail takes NODE:DIR\n", stderr);
+        return -1;
+    }
+    o->tail = folder.base;
+    return 0;
+}
+
+static int take_successor(struct recover_options *o, const char *text)
+{
+    if (slice_number(slice_of(text), &o->replaced_by) != 0 || o->replaced_by == 0 ||
+        o->replaced_by > GENERATION_MAX) {
+        fputs("florind: --replaced-by takes the number of a generation\n", stderr);
+        return -1;
+    }
+    return 0;
+}
+
 static int take_archive_option(struct archive_options *o, int option)
 {
     const char **field = option == 'S'   ? &o->shard
@@ -143,6 +173,45 @@ static int take_archive_option(struct archive_options *o, int option)
     }
     *field = optarg;
     return 0;
+}
+
+static int take_recover_option(struct arguments *a, int option)
+{
+    switch (option) {
+    case 'r':
+        a->recover = true;
+        return 0;
+    case 'i':
+        a->recovery.cluster_id = optarg;
+        return 0;
+    case 'y':
+        a->recovery.yes = true;
+        return 0;
+    case 'o':
+        return add_other(&a->recovery, optarg);
+    case 'K':
+        return add_skip(&a->recovery.skips, optarg);
+    case 'L':
+        a->recovery.overrule_leader = true;
+        return 0;
+    case 'l':
+        a->recovery.lead = true;
+        return 0;
+    case 'u':
+        a->recovery.undo = true;
+        return 0;
+    case 'w':
+        a->recovery.follow = optarg;
+        return 0;
+    case 'O':
+        return add(a->other_configs, &a->n_other_configs, optarg);
+    case 't':
+        return take_tail(&a->recovery, optarg);
+    case 'R':
+        return take_successor(&a->recovery, optarg);
+    default:
+        return take_archive_option(&a->archive, option);
+    }
 }
 
 static int take_option(struct arguments *a, int option)
@@ -180,35 +249,11 @@ static int take_option(struct arguments *a, int option)
     case 'D':
         a->restoring.drill = true;
         return 0;
-    case 'r':
-        a->recover = true;
+    case 'a':
+        a->facts = true;
         return 0;
-    case 'i':
-        a->recovery.cluster_id = optarg;
-        return 0;
-    case 'y':
-        a->recovery.yes = true;
-        return 0;
-    case 'o':
-        return add_other(&a->recovery, optarg);
-    case 'K':
-        return add_skip(&a->recovery.skips, optarg);
-    case 'L':
-        a->recovery.overrule_leader = true;
-        return 0;
-    case 'l':
-        a->recovery.lead = true;
-        return 0;
-    case 'u':
-        a->recovery.undo = true;
-        return 0;
-    case 'w':
-        a->recovery.follow = optarg;
-        return 0;
-    case 'O':
-        return add(a->other_configs, &a->n_other_configs, optarg);
     default:
-        return take_archive_option(&a->archive, option);
+        return take_recover_option(a, option);
     }
 }
 
@@ -219,6 +264,9 @@ static const char *source_misfit(const struct arguments *a)
 
     if (a->recovery.archive != NULL && !a->recover) {
         return "--archive goes with --recover";
+    }
+    if (a->recovery.tail != NULL && !a->recover) {
+        return "--tail goes with --recover";
     }
     if (a->plan != NULL && (a->restore == NULL || a->n_configs > 1)) {
         return "--plan goes with --restore and one --config";
@@ -240,18 +288,22 @@ static const char *source_misfit(const struct arguments *a)
                : "--shard, " ARCHIVE_OPTIONS_MISPLACED;
 }
 
-/* What is wrong with --lead, --follow or --undo, or NULL. */
+/* What is wrong with --lead, --follow, --undo or --replaced-by, or NULL. */
 static const char *follow_misfit(const struct arguments *a)
 {
     const struct recover_options *r = &a->recovery;
 
-    if (!a->recover || r->cluster_id != NULL || r->skips.n > 0 || r->overrule_leader) {
+    bool alone = r->cluster_id != NULL || r->skips.n > 0 || r->overrule_leader;
+    bool plain = r->yes && !r->lead && !r->closed && r->archive == NULL && r->tail == NULL &&
+                 r->n_others + a->n_other_configs == 0;
+
+    if (r->replaced_by != 0 && (!a->recover || alone || !plain || r->follow != NULL || r->undo)) {
+        return "--replaced-by needs --recover and --yes, and takes no other option";
+    }
+    if (!a->recover || alone) {
         return "--lead, --follow and --undo go with --recover, without --cluster-id, --skip or "
                "--overrule-leader";
     }
-    bool plain = r->yes && !r->lead && !r->closed && r->archive == NULL &&
-                 r->n_others + a->n_other_configs == 0;
-
     if (r->follow != NULL && !plain) {
         return "--follow needs --yes, and takes only --verify-later: the lead decides the rest";
     }
@@ -272,6 +324,9 @@ static const char *misfit(const struct arguments *a, int n_left)
     }
     if (a->n_configs == 0) {
         return "--config FILE is missing";
+    }
+    if (a->facts && modes > 0) {
+        return "--facts takes only --config";
     }
     if (modes > 1) {
         return "--format, --check, --restore and --recover exclude each other";
@@ -301,13 +356,17 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
     }
-    return r->lead || r->follow != NULL || r->undo ? follow_misfit(a) : source_misfit(a);
+    return r->lead || r->follow != NULL || r->undo || r->replaced_by != 0 ? follow_misfit(a)
+                                                                          : source_misfit(a);
 }
 
 static int parse_arguments(int argc, char **argv, struct arguments *a)
 {
     static const struct option options[] = {
         {"config", required_argument, NULL, 'c'},
+        {"facts", no_argument, NULL, 'a'},
+        {"tail", required_argument, NULL, 't'},
+        {"replaced-by", required_argument, NULL, 'R'},
         {"format", no_argument, NULL, 'f'},
         {"join", no_argument, NULL, 'j'},
         {"check", no_argument, NULL, 'k'},
@@ -490,6 +549,10 @@ static int check(const char *path, const struct florin_config *config)
 
 static int act(struct arguments *a, const struct florin_config *configs)
 {
+    if (a->facts) {
+        node_print_facts(&configs[0]);
+        return 0;
+    }
     node_warn_about_files(&configs[0]);
     if (a->check) {
         return check(a->configs[0], &configs[0]);

@@ -269,10 +269,11 @@ static int check_repeated_lead(struct survivor *s, const struct recover_options 
         same = slice_number(slice_of(o->others[i].name), &id) == 0 &&
                configuration_address(slice_of_bytes(&s->members), id, address);
     }
-    if (!same || o->archive != NULL) {
-        return fault_set(fault, "this node leads already, and it is too late to add a node, "
-                                "--closed or --archive; nothing was done. Go on, or undo the "
-                                "recovery; see docs/operating/warm-failover.md");
+    if (!same || o->archive != NULL || o->tail != NULL) {
+        return fault_set(fault,
+                         "this node leads already, and it is too late to add a node, "
+                         "--closed, --tail or --archive; nothing was done. Go on, or undo the "
+                         "recovery; see docs/operating/warm-failover.md");
     }
     return 0;
 }
@@ -323,7 +324,7 @@ static int choose_and_recover(struct survivor *s, const struct recover_options *
     const struct recover_options *o = &options;
 
     choice_print_survivor(s);
-    if (o->archive != NULL && recover_append_archive(s, o, scratch, copy, fault) != 0) {
+    if (recover_append(s, o, scratch, copy, fault) != 0) {
         return -1;
     }
     options.skips.overruled = s->tried.divergence; /* check_asked demands the operator's consent */
@@ -382,6 +383,32 @@ static int open_survivor(struct survivor *s, const struct recover_options *o, st
     return survivor_open(s, o->config, KEPT_LOG, o->verify_later, fault);
 }
 
+static int mark_replaced(const struct recover_options *o, struct fault *fault)
+{
+    char raft[PATH_BYTES];
+    struct lineage lineage;
+    struct disk disk;
+
+    node_folder(o->config, "raft", raft, sizeof raft);
+    if (open_folder(raft, &disk, fault) != 0) {
+        return -1;
+    }
+    int rv = lineage_read(&disk, &lineage, fault);
+
+    if (rv == 0 && o->replaced_by <= lineage.generation) {
+        rv = fault_set(fault,
+                       "this node has generation %" PRIu64 ", which only a later one "
+                       "can replace; nothing was done",
+                       lineage.generation);
+    }
+    if (rv == 0 && o->replaced_by > lineage.successor) {
+        lineage.successor = o->replaced_by;
+        rv = lineage_write(&disk, lineage, fault);
+    }
+    disk.release(disk.impl);
+    return rv;
+}
+
 int node_recover(const struct recover_options *o, struct fault *fault)
 {
     char scratch[PATH_BYTES];
@@ -389,6 +416,9 @@ int node_recover(const struct recover_options *o, struct fault *fault)
     struct fault ignored; /* the next recovery removes it */
     struct survivor s;
 
+    if (o->replaced_by != 0) {
+        return mark_replaced(o, fault);
+    }
     if (open_survivor(&s, o, fault) != 0) {
         return -1;
     }

@@ -31,6 +31,9 @@ struct recover_options {
     const char *archive;    /* a directory whose newer entries are appended, or NULL */
     const char *identity;   /* the path of its private keys, or NULL */
     const char *follow;     /* a copy of the lead log (follow.h), or NULL */
+    const char *tail;       /* a copy of the log of another node of this generation, or NULL */
+    uint64_t tail_node;     /* that node's id */
+    uint64_t replaced_by;   /* only record that this generation has replaced the node; 0: no */
     bool lead;              /* the others stay members, and will follow */
     bool force;             /* lead although a majority of the old voters answers */
     bool undo;              /* take back a recovery whose generation has not committed */

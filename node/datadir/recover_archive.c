@@ -162,27 +162,93 @@ static int read_archive(struct search *s, const char *dir, struct fault *fault)
     return rc;
 }
 
-int recover_append_archive(struct survivor *survivor, const struct recover_options *o,
-                           const char *folder, struct disk *copy, struct fault *fault)
+static int take_log(struct search *s, struct log *log, struct fault *fault)
+{
+    struct bytes data = {0};
+    struct log_entry entry;
+    int rc = 0;
+
+    for (uint64_t i = MAX(log_first_index(log), s->agreed + 1); rc == 0 && i <= log_last_index(log);
+         i++) {
+        rc = log_read(log, i, &entry, &data, fault);
+        if (rc == 0) {
+            struct log_page_entry taken = {.index = i, .term = entry.term};
+
+            if (entry.type == LOG_COMMAND) {
+                taken.payload = (struct slice){(const char *)entry.data, entry.len};
+            }
+            rc = take_entry(s, &taken, fault);
+        }
+    }
+    bytes_release(&data);
+    return rc;
+}
+
+/* A log that ends later, by term and then by index, has every committed entry of the other one. So
+ * its entries replace the survivor's as an archive's do. */
+static int read_tail(struct search *s, const struct recover_options *o, struct fault *fault)
+{
+    uint64_t index = s->survivor->last_index, term = s->survivor->last_term;
+    struct florin_config config = *o->config;
+    struct survivor tail;
+    int rc = 0;
+
+    config.node_id = o->tail_node;
+    snprintf(config.data_dir, sizeof config.data_dir, "%s", o->tail);
+    if (s->longer != NULL) {
+        index = log_last_index(s->longer);
+        rc = log_term_at(s->longer, index, &term, fault);
+    }
+    if (rc != 0 || survivor_open_log(&tail, &config, ".", fault) != 0) {
+        return -1;
+    }
+    if (tail.lineage.generation != s->survivor->lineage.generation) {
+        rc = fault_set(fault, "%s is a log of cluster %s, and this node belongs to %s", o->tail,
+                       tail.cluster_name, s->survivor->cluster_name);
+    } else if (tail.last_term > term || (tail.last_term == term && tail.last_index > index)) {
+        rc = take_log(s, tail.log, fault);
+        printf(s->agreed == tail.last_index
+                   ? "\nThe log of node %" PRIu64 " continues this log to entry %" PRIu64 ".\n"
+                   : "\nThe log of node %" PRIu64 " cannot continue this log. Keep that node's "
+                     "data, which has entries up to %" PRIu64 ".\n",
+               o->tail_node, tail.last_index);
+    }
+    survivor_close(&tail);
+    return rc;
+}
+
+static int sync_longer(struct search *s, struct fault *fault)
+{
+    return s->longer == NULL ? 0 : log_sync(s->longer, fault);
+}
+
+int recover_append(struct survivor *survivor, const struct recover_options *o, const char *folder,
+                   struct disk *copy, struct fault *fault)
 {
     struct search s = {survivor, o->identity, folder, .copy = copy,
                        .agreed = survivor->applied_index};
     uint64_t own_end = survivor->last_index;
     char time[ARCHIVE_TIME_BYTES];
+    bool failed = o->archive != NULL &&
+                  (read_archive(&s, o->archive, fault) != 0 || sync_longer(&s, fault) != 0);
+    uint64_t archive_end = s.longer == NULL ? 0 : s.agreed;
 
-    if (read_archive(&s, o->archive, fault) != 0 ||
-        (s.longer != NULL && log_sync(s.longer, fault) != 0)) {
+    if (failed ||
+        (o->tail != NULL && (read_tail(&s, o, fault) != 0 || sync_longer(&s, fault) != 0))) {
         log_close(s.longer);
         return -1;
     }
-    if (s.longer == NULL) {
-        puts("\nThe archive has no entry that this node lacks.");
-        return 0;
-    }
-    if (survivor_adopt_log(survivor, s.longer, fault) != 0) {
+    if (s.longer != NULL && survivor_adopt_log(survivor, s.longer, fault) != 0) {
         return -1;
     }
-    printf("\nThe archive continues this log from entry %" PRIu64 " to entry %" PRIu64 ", at %s.\n",
-           own_end, survivor->last_index, archive_time(survivor->tried.clock_ms, time));
+    if (archive_end != 0 && archive_end == survivor->last_index) {
+        printf("\nThe archive continues this log from entry %" PRIu64 " to entry %" PRIu64
+               ", at %s.\n",
+               own_end, archive_end, archive_time(survivor->tried.clock_ms, time));
+    } else if (archive_end != 0) {
+        printf("\nThe archive continues this log to entry %" PRIu64 ".\n", archive_end);
+    } else if (o->archive != NULL) {
+        puts("\nThe archive has no entry that this node lacks.");
+    }
     return 0;
 }

@@ -52,11 +52,14 @@ static int find_last(struct survivor *s, struct fault *fault)
     return s->last_index == 0 ? 0 : log_term_at(s->log, s->last_index, &s->last_term, fault);
 }
 
-static bool note_members(void *members, const struct log_entry *e)
+static bool note_members(void *survivor, const struct log_entry *e)
 {
+    struct survivor *s = survivor;
+
     if (e->type == LOG_CHANGE) {
-        bytes_clear(members);
-        bytes_append(members, e->data, e->len);
+        bytes_clear(&s->members);
+        bytes_append(&s->members, e->data, e->len);
+        s->members_index = e->index;
     }
     return true;
 }
@@ -79,8 +82,8 @@ static int find_address(struct survivor *s, struct fault *fault)
     const struct log_snapshot *snapshot = log_snapshot(s->log);
 
     bytes_append(&s->members, snapshot->configuration.base, snapshot->configuration.len);
-    if (log_scan(s->log, snapshot->index + 1, log_last_index(s->log), note_members, &s->members,
-                 fault) < 0) {
+    s->members_index = snapshot->configuration_index;
+    if (log_scan(s->log, snapshot->index + 1, log_last_index(s->log), note_members, s, fault) < 0) {
         return -1;
     }
     if (!survivor_address_of(s, s->config->node_id, s->address)) {
@@ -188,6 +191,19 @@ int survivor_open(struct survivor *s, const struct florin_config *config, const 
         return -1;
     }
     if (open_state(s, fault) != 0 || survivor_examine(s, fault) != 0) {
+        survivor_close(s);
+        return -1;
+    }
+    return 0;
+}
+
+int survivor_open_log(struct survivor *s, const struct florin_config *config,
+                      const char *log_folder, struct fault *fault)
+{
+    if (open_survivor_log(s, config, log_folder, true, fault) != 0) {
+        return -1;
+    }
+    if (find_last(s, fault) != 0 || find_address(s, fault) != 0) {
         survivor_close(s);
         return -1;
     }

@@ -27,6 +27,7 @@ struct survivor {
     struct machine *machine;
     struct trial_findings tried;
     struct bytes members;             /* the newest configuration in its log */
+    uint64_t members_index;           /* of the entry that has it */
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
@@ -35,6 +36,10 @@ struct survivor {
 int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
                   bool verify_later, struct fault *fault);
 void survivor_close(struct survivor *s);
+
+/* Opens only the log, and finds its end and its members. Close it with survivor_close. */
+int survivor_open_log(struct survivor *s, const struct florin_config *config,
+                      const char *log_folder, struct fault *fault);
 
 /* The part of survivor_open that follows the opening of the log and the machine. */
 int survivor_examine(struct survivor *s, struct fault *fault);

@@ -45,6 +45,24 @@ static int apply_commands(struct machine *m, const struct log_entry *entry, stru
     return 0;
 }
 
+static void note_shards(struct machine *m, struct trial_findings *found)
+{
+    struct bytes query = {0}, encoded = {0};
+    struct answer answer;
+    struct fault ignored;
+    bool broken = false;
+
+    query_encode(&(struct query){.type = QUERY_SHARD}, &query);
+    if (machine_query(m, query.base, query.len, &encoded, &broken, &ignored) == 0 &&
+        answer_decode(encoded.base, encoded.len, &answer, &ignored) == 0 &&
+        answer.payload.len > 0 && answer.payload.len <= sizeof found->shards) {
+        found->shards_len = answer.payload.len;
+        memcpy(found->shards, answer.payload.base, answer.payload.len);
+    }
+    bytes_release(&query);
+    bytes_release(&encoded);
+}
+
 static _Noreturn void run_child(const struct skips *skips, struct machine *m, struct log *log,
                                 uint64_t last_index, struct trial *t)
 {
@@ -65,6 +83,7 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
         t->found.clock_ms = machine_clock_ms(m);
     }
     machine_head(m, t->found.head);
+    note_shards(m, &t->found);
     t->found.applies = true;
     _exit(0);
 }

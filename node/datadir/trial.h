@@ -6,6 +6,10 @@
 #define FLORIN_TRIAL_H
 
 #include "node/datadir/skip.h"
+#include "statemachine/types/shard/shard.h"
+
+/* More than an encoded struct shard_state can take. */
+enum { TRIAL_SHARDS_BYTES = (SHARDS_MAX + 1) * (SHARD_ENDPOINTS_MAX + 2) * (SHARD_URL_MAX + 8) };
 
 /* As far as the log can be applied. */
 struct trial_findings {
@@ -14,6 +18,8 @@ struct trial_findings {
     uint64_t clock_ms;            /* ledger time at the last entry that was applied */
     bool applies;                 /* to its end, with this chain head: */
     uint8_t head[MACHINE_CHECK_BYTES];
+    size_t shards_len; /* of the struct shard_state at that end; 0 at feature level 1 */
+    uint8_t shards[TRIAL_SHARDS_BYTES];
 };
 
 int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
