@@ -72,16 +72,19 @@ objects = $(patsubst %.c,$(BUILD)/%.o,$(call below,$(1),*.c))
 STATEMACHINE_OBJECTS := $(call objects,statemachine)
 CONSENSUS_OBJECTS    := $(call objects,consensus)
 API_OBJECTS          := $(call objects,api)
-CONFIG_OBJECTS       := $(filter-out %/ctl_main.o,$(call objects,cluster-config))
+CONFIG_OBJECTS       := $(filter-out %/ctl_main.o %/site_main.o,$(call objects,cluster-config))
 NODE_OBJECTS         := $(filter-out %/main.o,$(call objects,node))
 ALL_OBJECTS := $(STATEMACHINE_OBJECTS) $(CONSENSUS_OBJECTS) $(API_OBJECTS) $(CONFIG_OBJECTS) \
                $(NODE_OBJECTS)
 # florinctl decodes log entries to replay an archive, and resolves names and reads files as a node does.
-CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o \
+SITE_OBJECTS := $(call objects,cluster-config/site)
+CTL_OBJECTS := $(filter-out $(SITE_OBJECTS),$(CONFIG_OBJECTS)) $(STATEMACHINE_OBJECTS) \
+               $(BUILD)/consensus/replica/entry.o \
                $(BUILD)/consensus/os/resolver.o $(BUILD)/consensus/os/monotonic.o \
                $(BUILD)/api/http/resolve.o $(BUILD)/api/codec/writer.o $(call objects,api/files)
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
+SITE     := $(BUILD)/florin-site
 
 # Tests: every tests/unit/test_*.c, tests/cluster/test_*.c, tests/bench/bench_*.c is a program; what
 # else lies beside them is linked into them. The simulator's parts serve unit tests too.
@@ -126,7 +129,7 @@ MODEL           := $(BUILD)/tests/model/model
         asan-programs asan-untimed
 .SECONDARY:
 
-all: $(BINARIES) ## build florind and florinctl
+all: $(BINARIES) $(SITE) ## build florind, florinctl and florin-site
 	@: # says nothing when there is nothing to do
 
 HELP_RUN     := up play demo status down clean
@@ -174,6 +177,9 @@ $(BUILD)/florind: $(BUILD)/tests/tsan_close.o
 endif
 
 $(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CTL_OBJECTS)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+
+$(SITE): $(SITE_OBJECTS) $(call objects,cluster-config/config statemachine/base)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(ROOMS_ARCHIVE): $(ALL_OBJECTS)
@@ -290,15 +296,15 @@ MAN        := $(BUILD)/florind.8 $(BUILD)/florinctl.1 $(BUILD)/florin-site.1 $(B
 
 $(BUILD)/florind.8 $(BUILD)/florinctl.1: $(BUILD)/%: $(BINARIES) docs/man/page.sh
 	@docs/man/page.sh $(basename $*) $(VERSION) $(BUILD)/$(basename $*) >$@
-$(BUILD)/florin-site.1: cluster-config/site/florin-site.sh docs/man/page.sh
+$(BUILD)/florin-site.1: $(SITE) docs/man/page.sh
 	@docs/man/page.sh florin-site $(VERSION) $< >$@
 $(BUILD)/florin.conf.5: cluster-config/florin.conf.example docs/man/page.sh
 	@docs/man/page.sh florin.conf $(VERSION) >$@
 
-install: $(BINARIES) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
+install: $(BINARIES) $(SITE) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
 	install -D -m 755 $(BUILD)/florind $(DESTDIR)$(PREFIX)/sbin/florind
 	install -D -m 755 $(BUILD)/florinctl $(DESTDIR)$(PREFIX)/bin/florinctl
-	install -D -m 755 cluster-config/site/florin-site.sh $(DESTDIR)$(PREFIX)/bin/florin-site
+	install -D -m 755 $(SITE) $(DESTDIR)$(PREFIX)/bin/florin-site
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man8 $(BUILD)/florind.8
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man1 $(BUILD)/florinctl.1 $(BUILD)/florin-site.1
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/man/man5 $(BUILD)/florin.conf.5

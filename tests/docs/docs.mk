@@ -12,14 +12,14 @@ MAINTENANCE := $(BUILD)/release-0.1.0/build install upgrading membership
 docs-test: $(BUILD)/release-0.1.0/.built
 endif
 
-docs-test: $(BINARIES) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
+docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening standby" \
-	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns switchover" \
+	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover second-failover returning" \
 	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
 	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD) install wrong-leader differing-replicas" \

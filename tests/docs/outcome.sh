@@ -110,6 +110,11 @@ warm-failover)
     done
     florinctl verify
     ;;
+returning)
+    for shard in home eu; do
+        eventually get "/v1/cluster?shard=$shard" "[.members[] | select(.role == \"voter\").id - $LAST] == [1, 2, 3]"
+    done
+    ;;
 switchover)
     touch switched
     for player in ann bob; do

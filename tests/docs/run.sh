@@ -50,7 +50,7 @@ mkdir "$work/bin"
 for name in florind florinctl apt-get systemctl ssh scp runuser chown; do
     ln -s "$tests/stand_in.sh" "$work/bin/$name"
 done
-ln -s "$PWD/cluster-config/site/florin-site.sh" "$work/bin/florin-site"
+ln -s "$new/florin-site" "$work/bin/florin-site"
 for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26 34 35 36; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"

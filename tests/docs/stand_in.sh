@@ -35,8 +35,12 @@ start() { # UNIT
 case "${0##*/} $1" in
 florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
 "apt-get install") ln -sfn "${new:?}" "$host/package" ;;
-"systemctl start" | "systemctl enable") start "$last" ;;
-"systemctl stop" | "systemctl disable") stop "$last" ;;
+"systemctl start") start "$last" ;;
+"systemctl stop") stop "$last" ;;
+"systemctl enable") touch "$host/$last.enabled" && start "$last" ;;
+"systemctl disable") rm -f "$host/$last.enabled" && stop "$last" ;;
+"systemctl is-enabled") [ -e "$host/$last.enabled" ] ;;
+"systemctl is-active") [ -e "$host/$last.pid" ] && [ -e "/proc/$(cat "$host/$last.pid")/exe" ] ;;
 "systemctl restart")
     stop "$last"
     start "$last"
@@ -46,7 +50,7 @@ ssh*)
     while [[ $1 = -o* ]]; do shift; done
     HOST=${1##*.}
     shift
-    [ ! -e "$work/host$HOST/unplugged" ] || { echo "ssh: no route to host" >&2 && exit 255; }
+    [ ! -e "$work/host$HOST/unplugged" ] || { echo "ssh: connect to host $HOST port 22: No route to host" >&2 && exit 255; }
     set -- "${@/#"$work/host$HOST"/}"
     exec "${@/#\//$work/host$HOST/}"
     ;;

@@ -19,8 +19,8 @@ const hosts = standbys.map(hostOf);
 const archive = cluster.path('archive');
 
 let allows = () => true;
-const site = await siteOf(cluster, (host, words) => allows(host, words));
-const changes = (words) => words[0] === 'systemctl' || ['--yes', 'rm', '-xz'].some((word) => words.includes(word));
+const site = await siteOf(cluster, (host, step) => allows(host, step));
+const changes = (step) => !['peek', 'can-read', 'claim', 'look', 'pack', 'await'].includes(step);
 
 let bets = 0;
 const bet = () => cluster.ok('provider', 'POST', '/v1/bets', money(`bet-${++bets}`, 'ann', '1'));
@@ -47,15 +47,15 @@ async function assertFirstSiteServes() {
 
 test('a dry run, a refusal and a question without an answer change nothing', async () => {
   const made = [];
-  allows = (host, words) => !changes(words) || !made.push(words);
+  allows = (host, step) => step === 'peek' || !made.push(step);
   assert.match(await succeeds(site('failover', ...hosts, '--dry-run')), /node 3, standby, last entry at 20[^]*still serve[^]*dry run/);
   await assertFails(site('failover', ...hosts), /nothing was done/);
-  await assertFails(site('failover', ...hosts, '--yes', '--archiver', 'gone'), /cannot reach gone.*--fenced/);
+  await assertFails(site('failover', ...hosts, '--yes', '--archiver', 'gone'), /cannot reach gone.*--fenced=gone/);
   await assertFails(site('failover', hosts[0], '--yes'), /needs two standbys/);
   await assertFails(site('failover', ...hosts, hosts[0], '--yes'), /a second time/);
   await assertFails(site('failover', 'a;b'), /is no host/);
   await assertFails(site('undo'), /no failover is under way/);
-  await assertFails(site('undo', hosts[0]), /needs two standbys/);
+  await assertFails(site('failover', ...hosts, `--fenced=${hosts[0]}`), /cannot also be in --fenced/);
   assert.deepEqual(made, []);
   allows = () => true;
 });
@@ -79,26 +79,26 @@ test('a lead that was forced and has no majority stops nobody, and is chosen aga
   const archiving = cluster.ctl('archive', archive, '--endpoints', lead.url, '--timeout', '1s');
   await assertFails(archiving, /has not committed yet/);
   await bet();
-  const enabled = [];
-  allows = (host, words) => (words[1] !== 'enable' || enabled.push(words[3])) && host !== '127.0.0.1';
-  await assertFails(site('undo', ...hosts, '--archiver', hosts[0]), /all else is undone. Enable florind on 127/);
-  assert.deepEqual(enabled, ['florind', 'florin-archive']);
+  allows = (host) => host !== hostOf(old);
+  await assertFails(site('undo', ...hosts), /all else is undone, but not on 127/);
   allows = () => true;
   await succeeds(site('undo', ...hosts));
   await assertFirstSiteServes();
 });
 
 test('a failover that ends at any step before a majority runs is undone', async () => {
+  standbys[0].archiving = true;
   for (let steps = 0, started = false; !started; steps++) {
     let left = steps;
-    allows = (host, words) => {
-      if (!changes(words)) return true;
-      started ||= left > 0 && words[1] === 'start';
+    allows = (host, step) => {
+      if (!changes(step)) return true;
+      started ||= left > 0 && step === 'start';
       return left-- > 0;
     };
-    await assertFails(site('failover', ...hosts, '--yes'), /repeat the command/);
+    await assertFails(site('failover', ...hosts, '--yes', '--archiver', hosts[0], '--timeout', '60'), /repeat the command/);
     allows = () => true;
     await succeeds(site('undo'));
+    assert.ok(standbys[0].archiving);
     await assertFirstSiteServes();
   }
 });
@@ -133,8 +133,8 @@ test('a failover that is repeated after every step appends the archive, and fenc
   for (let steps = 0, code = 1; code !== 0; steps++) {
     let left = steps;
     assert.ok(steps < 20);
-    allows = (host, words) => !changes(words) || left-- > 0;
-    ({ code } = await site('failover', ...hosts, '--yes', '--archive', archive));
+    allows = (host, step) => !changes(step) || left-- > 0;
+    ({ code } = await site('failover', ...hosts, '--yes', '--archive', archive, '--fenced=127.0.0.1', '--via', 'via'));
   }
   allows = () => true;
   assert.equal(old.process, null);
@@ -144,7 +144,7 @@ test('a failover that is repeated after every step appends the archive, and fenc
   await assertFails(site('undo', ...hosts), /has committed/);
 
   await Promise.all(standbys.map((node) => node.kill()));
-  await assertFails(site('undo', ...hosts), /may have committed/);
+  await assertFails(site('undo', ...hosts), /has committed, or may have/);
   await assertFails(recover(standbys[0], '--undo', '--yes'), /nothing was done/);
   standbys[0].start(); // alone, and without a checkpoint
   assert.equal(await old.start().exited, 3);

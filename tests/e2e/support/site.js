@@ -1,39 +1,87 @@
-// Runs florin-site against a test's nodes. Node N's host is `nodeN`; the founders share `127.0.0.1`.
+// Runs florin-site against a test's nodes, with stand-ins for ssh, sudo, runuser and systemctl.
+// A node's host is that of its peer address; of nodes that share one, the others are `nodeN`.
 import { once } from 'node:events';
-import { chmodSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-import { BUILD, ROOT } from './cluster.js';
+import { BUILD } from './cluster.js';
 import { run, waitFor } from './util.js';
 
-export const hostOf = (node) => `node${node.id}`;
+export const hostOf = (node) => node.host ?? `node${node.id}`;
 
-/** `before(host, words)` sees each remote command, and fails it by returning false. */
-export async function siteOf(cluster, before = () => true) {
-  const server = createServer(async (request, response) => {
-    const [host, ...words] = Buffer.concat(await request.toArray()).toString().split(' ');
-    const nodes = host === '127.0.0.1' ? cluster.founders : cluster.nodes.filter((node) => hostOf(node) === host);
-    if (nodes.length === 0 || !before(host, words)) return response.writeHead(500).end();
-    for (const node of words[0] === 'systemctl' ? nodes : []) {
-      if (['stop', 'disable'].includes(words[1])) await node.stop();
-      else if (!node.process) await listening(node.start());
-    }
-    return response.end();
-  });
-  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  const via = cluster.write('via', `#!/bin/bash
-curl -fsS --noproxy '*' -d "$*" http://127.0.0.1:${server.address().port} </dev/null || exit
-[ "$2" = runuser ] || exit 0
-words=("\${@:6}")
-exec "\${words[@]/#\\/etc\\/florin\\/florin.conf/${cluster.dir}/$1.conf}"
-`);
-  chmodSync(via, 0o700);
-  const env = () => ({ ...cluster.env, PATH: `${BUILD}:${process.env.PATH}`, XDG_STATE_HOME: cluster.dir, no_proxy: '*' });
-  return (...args) => run(join(ROOT, 'cluster-config/site/florin-site.sh'), [...args, '--via', via], { env: env() });
+/** Gives a node that is not formatted yet a loopback address of its own. */
+export function onHost(node, host) {
+  node.host = host;
+  node.peerAddress = node.peerAddress.replace('127.0.0.1', host.includes(':') ? `[${host}]` : host);
+  return node;
 }
 
-const listening = (node) => waitFor(`node ${node.id} to listen`, () => !node.process || node.request(null, 'GET', '/healthz'), 600_000);
+// Each stand-in sends its words to the test, and runs the answer as a script.
+const standIn = (port) => `#!/bin/bash
+exec 3<>/dev/tcp/127.0.0.1/${port}
+body="\${0##*/} \${SITE_HOST:--} $*"
+printf 'POST / HTTP/1.0\\r\\nContent-Length: %d\\r\\n\\r\\n%s' \${#body} "$body" >&3
+while read -r line <&3 && [ "$line" != $'\\r' ]; do :; done
+read -r script <&3
+exec 3<&-
+eval "$script"
+`;
+
+const FAILURES = {
+  silent: 'echo "ssh: connect to host h port 22: No route to host" >&2; exit 255',
+  refused: 'echo "ssh: connect to host h port 22: Connection refused" >&2; exit 255',
+  hang: 'exec sleep 120',
+};
+
+/**
+ * Returns a function that runs florin-site. `before(host, step, command)` sees each remote step:
+ * it returns true, or `silent`, `refused` or `hang`; false is `refused`. `command()` runs that step
+ * at any later time. A node is enabled unless its `disabled` is set; `archiving` is its host's archiver.
+ */
+export async function siteOf(clusters, before = () => true) {
+  const [home] = [clusters].flat();
+  const bin = home.path('bin');
+  const env = () => ({ ...home.env, PATH: `${bin}:${BUILD}:${process.env.PATH}`, XDG_STATE_HOME: home.dir });
+  const nodeAt = (host) => [clusters].flat().flatMap(({ nodes }) => nodes)
+    .find((node) => hostOf(node) === host || node.peerAddress.startsWith(`${host}:`));
+  const configOf = (node) => node.cluster.path(`node${node.id}.conf`);
+  const execute = (node, [program, ...words]) => run(program, words, { env: { ...env(), SITE_HOST: hostOf(node) } });
+
+  async function login([target, ...given]) {
+    const node = nodeAt(target.replace(/.*@/, ''));
+    site.logins.add(`${target} ${given[0]}`);
+    if (!node) return FAILURES.silent;
+    const words = given.slice(given.indexOf('florin-site')).map((word) => word.replace('/etc/florin/florin.conf', configOf(node)));
+    const verdict = await before(hostOf(node), words[3], () => execute(node, words));
+    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : FAILURES[verdict || 'refused'];
+  }
+
+  async function systemctl(node, [verb, , unit]) {
+    if (verb.startsWith('is-')) {
+      const on = unit !== 'florind' ? node.archiving : verb === 'is-active' ? node.process : !node.disabled;
+      return on ? 'true' : 'false';
+    }
+    if (unit !== 'florind') node.archiving = verb === 'enable';
+    else if ((node.disabled = verb === 'disable')) await node.stop();
+    else if (!node.process) node.start();
+    return 'true';
+  }
+
+  const server = createServer(async (request, response) => {
+    const [program, host, ...words] = Buffer.concat(await request.toArray()).toString().split(' ');
+    response.end(await (program === 'systemctl' ? systemctl(nodeAt(host), words) : login(words.filter((word) => !/^-o/.test(word)))));
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  mkdirSync(bin, { recursive: true });
+  for (const name of ['ssh', 'via', 'systemctl']) writeFileSync(join(bin, name), standIn(server.address().port), { mode: 0o700 });
+  writeFileSync(join(bin, 'runuser'), '#!/bin/sh\nshift 3\nexec "$@"\n', { mode: 0o700 });
+
+  const site = (...args) => run(join(BUILD, 'florin-site'), args, { env: env() });
+  site.logins = new Set();
+  site.facts = async (node) => JSON.parse((await execute(node, ['florin-site', 'facts', '--config', configOf(node)])).stdout);
+  return site;
+}
 
 const applied = async (node) => (await node.request('operator', 'GET', '/v1/cluster')).body.applied_index;
 

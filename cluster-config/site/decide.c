@@ -1,0 +1,371 @@
+#include "cluster-config/site/decide.h"
+
+/* The exploration in tests/failover leaves out one refusal at a time, and must notice each. */
+#ifndef SITE_OMITS
+#define SITE_OMITS(refusal) false
+#endif
+
+/* What the reached nodes of a shard know together. */
+struct view {
+    const struct site_group *g;
+    node_set recovered; /* they keep the log of an earlier generation */
+    node_set tentative; /* recovered, and not known to have had a leader in the new generation */
+    struct site_members newest; /* of the newest generation that has or may have committed */
+    struct site_members origin; /* what a failover made it from; zero once it has had standbys */
+    node_set current;           /* readable, and in the newest generation */
+    node_set standbys;          /* those of the newest generation that can begin a failover */
+    node_set heirs;             /* the voters with which the failover from `origin` can finish */
+};
+
+static bool refuse(struct site_move *m, enum site_refusal refusal, node_set nodes)
+{
+    if (nodes == 0 || SITE_OMITS(refusal)) {
+        return false;
+    }
+    m->refusal = refusal;
+    m->nodes = nodes;
+    return true;
+}
+
+static bool take(struct site_move *m, enum site_step step, node_set nodes)
+{
+    if (nodes == 0) {
+        return false;
+    }
+    m->step = step;
+    m->nodes = nodes;
+    return true;
+}
+
+static node_set only_if(bool condition, node_set nodes)
+{
+    return condition ? nodes : 0;
+}
+
+static node_set first_of(node_set nodes)
+{
+    return nodes & -nodes;
+}
+
+static bool is_majority(node_set nodes, node_set voters)
+{
+    return set_size(nodes & voters) * 2 > set_size(voters);
+}
+
+static bool ends_later(const struct site_node *a, const struct site_node *b)
+{
+    return a->last_term != b->last_term ? a->last_term > b->last_term
+                                        : a->last_index > b->last_index;
+}
+
+/* The one of these nodes whose log ends last, or none of none. */
+static node_set latest(const struct site_group *g, node_set nodes)
+{
+    node_set best = first_of(nodes);
+
+    each_node(n, nodes)
+    {
+        best = ends_later(&g->nodes[n], &g->nodes[set_first(best)]) ? NODE_BIT(n) : best;
+    }
+    return best;
+}
+
+static node_set in_generation(const struct site_group *g, uint64_t generation)
+{
+    node_set found = 0;
+
+    each_node(n, g->readable)
+    {
+        found |= only_if(g->nodes[n].now.generation == generation, NODE_BIT(n));
+    }
+    return found;
+}
+
+/* The nodes that have this generation's data, or get it back with STEP_TAKE_BACK. */
+static node_set based_on(const struct view *v, uint64_t generation)
+{
+    node_set found = in_generation(v->g, generation) & ~v->tentative;
+
+    each_node(n, v->tentative & v->g->readable)
+    {
+        found |= only_if(v->g->nodes[n].before.generation == generation, NODE_BIT(n));
+    }
+    return found;
+}
+
+/* A node may have missed a change of the members, so the latest change counts. */
+static struct site_members members_of(const struct site_group *g, uint64_t generation)
+{
+    struct site_members best = {.generation = generation};
+
+    each_node(n, g->reached)
+    {
+        const struct site_node *node = &g->nodes[n];
+        const struct site_members *m =
+            node->now.generation == generation ? &node->now : &node->before;
+
+        if (m->generation == generation && m->all != 0 && m->index >= best.index) {
+            best = *m;
+        }
+    }
+    return best;
+}
+
+static void find_heirs(struct view *v)
+{
+    node_set made = v->current & v->recovered;
+
+    if (v->newest.all != v->newest.voters) {
+        return;
+    }
+    v->heirs = v->current;
+    if (made != 0) {
+        v->origin = members_of(v->g, v->g->nodes[set_first(made)].before.generation);
+        v->heirs |= only_if(v->current & v->g->lead_log, based_on(v, v->origin.generation));
+    }
+    v->heirs &= v->newest.voters;
+}
+
+static struct view look(const struct site_group *g)
+{
+    struct view v = {.g = g};
+    node_set had_leader = g->committed | (g->readable & ~g->running & ~g->pending);
+    uint64_t newest = 0;
+
+    each_node(n, g->reached)
+    {
+        const struct site_node *node = &g->nodes[n];
+
+        v.recovered |= only_if(node->before.all != 0, NODE_BIT(n));
+        v.tentative = v.recovered & ~had_leader;
+        uint64_t own = v.tentative & NODE_BIT(n) ? node->before.generation : node->now.generation;
+
+        newest = own > newest ? own : newest;
+        newest = node->successor > newest ? node->successor : newest;
+    }
+    v.newest = members_of(g, newest);
+    v.current = in_generation(g, newest);
+    v.tentative &= ~v.current;
+    v.standbys = based_on(&v, newest) & v.newest.all & ~v.newest.voters;
+    find_heirs(&v);
+    return v;
+}
+
+/* Every member that is left behind must be stopped or fenced. One standby may be neither, because
+ * a generation needs two nodes to commit. */
+static bool refuse_unfenced(const struct site_group *g, struct site_members old,
+                            struct site_move *m)
+{
+    node_set loose = old.all & ~g->reached & ~g->fenced;
+
+    return refuse(m, REFUSAL_UNFENCED,
+                  set_size(loose & ~old.voters) > 1 ? loose : loose & old.voters);
+}
+
+/* Brings every named node into the generation that `team` has, and starts it. */
+static bool join(const struct view *v, node_set team, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+    node_set outside = g->named & ~team;
+
+    m->source = first_of(team & g->lead_log);
+    return take(m, STEP_STOP, outside & ~g->stopped) ||
+           take(m, STEP_TAKE_BACK, outside & v->tentative) || take(m, STEP_FOLLOW, outside) ||
+           take(m, STEP_START, g->named & ~g->running) ||
+           take(m, STEP_AWAIT, g->named & ~(g->serving & g->committed));
+}
+
+/* The new generation has or may have committed, so only its own voters can go on. */
+static void finish(const struct site *site, const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+    node_set unmarked = 0;
+
+    m->old = v->origin.all & ~g->named & ~v->current;
+    each_node(n, m->old & g->readable)
+    {
+        unmarked |= only_if(g->nodes[n].successor < m->generation, NODE_BIT(n));
+    }
+    (void)(refuse(m, REFUSAL_STRANGER, g->named & ~v->heirs) ||
+           refuse(m, REFUSAL_TOO_FEW,
+                  only_if(!is_majority(g->named, v->newest.voters), g->named)) ||
+           refuse(m, REFUSAL_ARCHIVE, only_if(site->new_archive, g->named)) ||
+           refuse_unfenced(g, v->origin, m) ||
+           take(m, STEP_STOP_OLD, m->old & g->reached & ~g->stopped) || join(v, v->current, m) ||
+           take(m, STEP_MARK, unmarked) ||
+           take(m, STEP_ADMIT, only_if(!site->admitted, g->named)) ||
+           take(m, STEP_CLEAN, g->named & v->recovered));
+}
+
+/* The nodes of a recovery that has begun on the named nodes and suits all of them, or none. */
+static node_set begun_team(const struct view *v)
+{
+    const struct site_group *g = v->g;
+
+    each_node(n, g->named & v->tentative)
+    {
+        const struct site_node *node = &g->nodes[n];
+        node_set team = in_generation(g, node->now.generation), outside = g->named & ~team;
+        node_set ahead = latest(g, outside & ~v->tentative);
+        bool outdated = ahead != 0 && ends_later(&g->nodes[set_first(ahead)], node);
+
+        if ((g->named & ~node->now.voters) == 0 && is_majority(g->named, node->now.voters) &&
+            (outside == 0 || ((team & g->lead_log) != 0 && !outdated))) {
+            return team;
+        }
+    }
+    return 0;
+}
+
+/* The lead is the named node whose log ends last. An old member may have a tail for it. */
+static node_set choose_lead(const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+    node_set lead = latest(g, g->named), ahead = 0, continuing = 0;
+    const struct site_node *own = &g->nodes[set_first(lead)];
+
+    each_node(n, m->old & v->current)
+    {
+        ahead |= only_if(ends_later(&g->nodes[n], own), NODE_BIT(n));
+        continuing |= only_if(g->nodes[n].first_index <= own->last_index, NODE_BIT(n));
+    }
+    m->source = latest(g, ahead & continuing & ~g->fenced);
+    own = m->source != 0 ? &g->nodes[set_first(m->source)] : own;
+    each_node(n, ahead)
+    {
+        m->unsaved |= only_if(ends_later(&g->nodes[n], own), NODE_BIT(n));
+    }
+    return lead;
+}
+
+static bool refuse_beginning(const struct site *site, const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+
+    return refuse(m, REFUSAL_REPLACED, g->named & ~based_on(v, m->generation)) ||
+           refuse(m, REFUSAL_VOTERS, g->named & v->newest.voters) ||
+           refuse(m, REFUSAL_STRANGER, g->named & ~v->newest.all) ||
+           refuse(m, REFUSAL_TOO_FEW, only_if(set_size(g->named) < 2, g->named)) ||
+           refuse(m, REFUSAL_LEVEL, g->named & g->low_level) ||
+           refuse(m, REFUSAL_LEFTOVER, g->named & v->recovered & ~v->tentative) ||
+           refuse(m, REFUSAL_ARCHIVE, only_if(site->new_archive, g->named & v->tentative)) ||
+           refuse_unfenced(g, v->newest, m);
+}
+
+/* No new generation is known to have committed. A recovery that does not suit the named nodes is
+ * taken back. Only a stopped node can tell where its log ends, and that its recovery is pending. */
+static void begin(const struct site *site, const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+    node_set team = begun_team(v);
+
+    m->old = v->newest.all & ~g->named & ~team;
+    node_set lead = team == 0 ? choose_lead(v, m) : 0;
+
+    if (refuse_beginning(site, v, m) || take(m, STEP_STOP_OLD, m->old & g->reached & ~g->stopped) ||
+        take(m, STEP_STOP, only_if(g->named & ~team, g->named & ~g->stopped))) {
+        return;
+    }
+    if (team != 0) {
+        join(v, team, m);
+    } else if (!take(m, STEP_TAKE_BACK, g->named & v->tentative)) {
+        take(m, STEP_LEAD, lead);
+    }
+}
+
+static void fail_over(const struct site *site, const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+
+    if (refuse(m, REFUSAL_UNREADABLE, g->named & ~g->readable)) {
+        return;
+    }
+    if (v->origin.all != 0 && (g->named & v->current & v->recovered) != 0) {
+        finish(site, v, m);
+    } else if ((g->named & ~(v->current & v->newest.voters & g->serving)) != 0) {
+        begin(site, v, m);
+    }
+}
+
+/* A generation commits on at least two standbys. So none has, if all standbys but one show that
+ * they have had no leader in a later generation. The named hosts only lead to the others. */
+static void undo(const struct view *v, struct site_move *m)
+{
+    const struct site_group *g = v->g;
+    node_set standbys = v->newest.all & ~v->newest.voters, unknown = standbys & ~g->readable;
+    node_set wanted = (g->named | g->stopped | v->newest.voters) & v->newest.all;
+
+    (void)(refuse(m, REFUSAL_COMMITTED, g->named & g->readable & ~v->standbys) ||
+           refuse(m, REFUSAL_UNREADABLE, only_if((g->named & g->readable) == 0, g->named)) ||
+           refuse(m, REFUSAL_UNPROVEN, only_if(set_size(unknown) > 1, unknown)) ||
+           take(m, STEP_STOP, v->tentative & ~g->stopped) ||
+           take(m, STEP_TAKE_BACK, v->tentative & g->readable) ||
+           take(m, STEP_START, wanted & g->reached & ~v->tentative & ~g->running));
+    m->old = v->newest.all & (~g->reached | v->tentative);
+}
+
+static void decide_shard(const struct site *site, const struct site_group *g, struct site_move *m)
+{
+    struct view v = look(g);
+
+    *m = (struct site_move){.step = STEP_NONE, .generation = v.newest.generation};
+    m->instead = set_size(v.standbys) >= 2
+                     ? v.standbys
+                     : only_if(is_majority(v.heirs, v.newest.voters), v.heirs);
+    if (site->undo) {
+        undo(&v, m);
+    } else {
+        fail_over(site, &v, m);
+    }
+}
+
+/* Once the new generation is open, the archiver may rightly run again. */
+static void decide_archivers(const struct site *site, bool under_way, struct site_move *m)
+{
+    const struct site_group *g = &site->archivers;
+
+    *m = (struct site_move){.step = STEP_NONE};
+    if (site->undo) {
+        m->old = g->named & ~g->reached;
+        take(m, STEP_START_ARCHIVER, g->reached & g->stopped);
+    } else if (under_way && !refuse(m, REFUSAL_UNFENCED, g->named & ~g->reached & ~g->fenced)) {
+        take(m, STEP_STOP_ARCHIVER, g->reached & ~g->stopped);
+    }
+}
+
+static void include(struct site_plan *plan, const struct site_move *m)
+{
+    if (m->refusal != REFUSAL_NONE &&
+        (plan->refusal == REFUSAL_NONE || m->refusal < plan->refusal)) {
+        plan->refusal = m->refusal;
+    }
+    plan->step = m->step < plan->step ? m->step : plan->step;
+}
+
+void site_decide(const struct site *site, struct site_plan *plan)
+{
+    struct site_move whole = {.step = STEP_NONE};
+
+    plan->refusal = REFUSAL_NONE;
+    plan->step = STEP_NONE;
+    for (unsigned s = 0; s < site->n_shards; s++) {
+        decide_shard(site, &site->shards[s], &plan->shards[s]);
+        include(plan, &plan->shards[s]);
+    }
+    bool under_way = plan->step != STEP_NONE || plan->refusal == REFUSAL_UNFENCED;
+
+    decide_archivers(site, under_way, &plan->archivers);
+    include(plan, &plan->archivers);
+    (void)(refuse(&whole, REFUSAL_UNKNOWN_HOST,
+                  site->undo ? site->n_shards == 0 : site->unknown_host) ||
+           refuse(&whole, REFUSAL_MISSING_SHARD, site->missing_shard && (under_way || site->undo)));
+    include(plan, &whole);
+    if (site->undo && plan->refusal == REFUSAL_NONE && plan->step == STEP_NONE) {
+        for (unsigned s = 0; s <= site->n_shards; s++) {
+            struct site_move *m = s < site->n_shards ? &plan->shards[s] : &plan->archivers;
+
+            refuse(m, REFUSAL_INCOMPLETE, m->old);
+            include(plan, m);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+#define _GNU_SOURCE /* strcasestr */
+#include "cluster-config/site/remote.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "consensus/os/monotonic.h"
+#include "statemachine/base/alloc.h"
+
+enum {
+    SILENCE_MS = 30000,     /* of attempts, before a host counts as silent */
+    LAST_ATTEMPT_MS = 8000, /* more than ssh's ConnectTimeout */
+    RETRY_MS = 1000,
+    POLL_US = 5000,
+};
+
+struct job {
+    struct remote *host; /* NULL once it has ended */
+    pid_t pid;           /* 0 between attempts */
+    int messages;
+    uint64_t start_ms; /* of the next attempt, since the first */
+};
+
+bool remote_is_word(const char *text)
+{
+    const char *c = text;
+
+    while (isalnum((unsigned char)*c) || (*c != '\0' && strchr("/._:+-", *c) != NULL)) {
+        c++;
+    }
+    return *c == '\0' && c != text && text[0] != '-';
+}
+
+struct remote *remote_get(struct remotes *remotes, const char *login)
+{
+    const char *at = strchr(login, '@'), *name = at == NULL ? login : at + 1;
+    char user[REMOTE_NAME_BYTES];
+    size_t i = 0;
+
+    snprintf(user, sizeof user, "%.*s", at == NULL ? 0 : (int)(at - login), login);
+    if (strlen(login) >= REMOTE_NAME_BYTES || strchr(login, '/') != NULL || !remote_is_word(name) ||
+        (at != NULL && !remote_is_word(user))) {
+        return NULL;
+    }
+    while (i < remotes->n && strcmp(remotes->all[i]->name, name) != 0) {
+        i++;
+    }
+    if (i == REMOTES_MAX) {
+        return NULL;
+    }
+    if (i == remotes->n) {
+        remotes->all[remotes->n++] = xcalloc(1, sizeof(struct remote));
+        remotes->all[i]->input = remotes->all[i]->output = -1;
+        snprintf(remotes->all[i]->name, REMOTE_NAME_BYTES, "%s", name);
+    }
+    if (at != NULL) {
+        memcpy(remotes->all[i]->user, user, sizeof user);
+    }
+    return remotes->all[i];
+}
+
+static const char *user_of(const struct remotes *remotes, const struct remote *host)
+{
+    for (size_t i = 0; host->user[0] == '\0' && !host->named && i < remotes->n; i++) {
+        host = remotes->all[i]->named ? remotes->all[i] : host;
+    }
+    return host->user;
+}
+
+/* On disk, because it may get a whole Raft log. */
+static int scratch_file(void)
+{
+    const char *folder = getenv("TMPDIR");
+
+    return open(folder != NULL ? folder : "/var/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+}
+
+static void start(const struct remotes *remotes, struct job *job)
+{
+    struct remote *host = job->host;
+    const char *user = user_of(remotes, host);
+    char login[2 * REMOTE_NAME_BYTES], input[32] = "/dev/null";
+    struct words w = remotes->via;
+
+    if (w.n == 0) {
+        words_add(&w,
+                  WORDS("ssh", "-oBatchMode=yes", "-oConnectTimeout=5", "-oServerAliveInterval=5"));
+        user = user[0] == '\0' ? "root" : user;
+    }
+    snprintf(login, sizeof login, "%s%s%s", user, user[0] == '\0' ? "" : "@", host->name);
+    words_add(&w, WORDS(login, user[0] == '\0' || strcmp(user, "root") == 0 ? NULL : "sudo", "-n"));
+    words_add(&w, host->command.list);
+    if (host->input >= 0) { /* opened again, so that each reader has its own position */
+        snprintf(input, sizeof input, "/proc/self/fd/%d", host->input);
+    }
+    int in = open(input, O_RDONLY | O_CLOEXEC);
+
+    if (host->output >= 0) {
+        close(host->output);
+    }
+    host->output = scratch_file();
+    job->messages = scratch_file();
+    job->pid = words_spawn(&w, in, host->output, job->messages);
+    close(in);
+}
+
+/* Keeps the last messages, on one line. */
+static void read_error(struct job *job)
+{
+    char *text = job->host->error;
+    off_t size = lseek(job->messages, 0, SEEK_END);
+    ssize_t len =
+        pread(job->messages, text, REMOTE_ERROR_BYTES - 1, MAX(size - REMOTE_ERROR_BYTES + 1, 0));
+
+    while (len > 0 && isspace((unsigned char)text[len - 1])) {
+        len--;
+    }
+    text[MAX(len, 0)] = '\0';
+    for (char *c = text; *c != '\0'; c++) {
+        *c = iscntrl((unsigned char)*c) ? ' ' : *c;
+    }
+    if (job->messages < 0) {
+        snprintf(text, REMOTE_ERROR_BYTES, "cannot make a temporary file here; set TMPDIR");
+    }
+    close(job->messages);
+}
+
+/* ssh exits with 255 for all of its own failures, so only its message tells whether the port gave
+ * no answer. Any message but these counts as an answer, which is the safe side. */
+static bool is_silence(const struct remotes *remotes, int status, const char *error)
+{
+    static const char *const causes[] = {"timed out", "no route to host", "network is unreachable",
+                                         "host is down"};
+    bool found = strstr(error, "ssh: Could not resolve hostname") != NULL;
+
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
+        found |=
+            strstr(error, "ssh: connect to host") != NULL && strcasestr(error, causes[i]) != NULL;
+    }
+    return remotes->via.n > 0 || (found && WIFEXITED(status) && WEXITSTATUS(status) == 255);
+}
+
+/* Moves the job on, `now_ms` after its first attempt began. */
+static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms, uint64_t limit_ms,
+                 bool persists)
+{
+    struct remote *host = job->host;
+    int status = -1;
+
+    if (job->pid == 0) {
+        if (now_ms >= job->start_ms) {
+            start(remotes, job);
+        }
+        return;
+    }
+    bool late = now_ms > limit_ms;
+
+    if (late && job->pid > 0) {
+        kill(job->pid, SIGKILL);
+    }
+    if (job->pid > 0 && waitpid(job->pid, &status, late ? 0 : WNOHANG) == 0) {
+        return;
+    }
+    read_error(job);
+    bool silent = persists && job->pid > 0 && is_silence(remotes, status, host->error);
+
+    host->state = status == 0 ? REMOTE_REACHED : silent ? REMOTE_SILENT : REMOTE_FAILED;
+    if (late) {
+        snprintf(host->error, sizeof host->error, "no result after %u s; --timeout allows more",
+                 (unsigned)(limit_ms / 1000));
+    }
+    *job = (struct job){host->state == REMOTE_SILENT && now_ms < SILENCE_MS ? host : NULL,
+                        .start_ms = now_ms + RETRY_MS};
+}
+
+bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists)
+{
+    uint64_t begun_us = monotonic_us(), notice_ms = remotes->timeout_s * UINT64_C(1000);
+    uint64_t limit_ms = MAX(limit_s * UINT64_C(1000), persists ? SILENCE_MS + LAST_ATTEMPT_MS : 0);
+    struct job jobs[REMOTES_MAX];
+    bool busy = true, succeeded = true;
+
+    for (size_t i = 0; i < remotes->n; i++) {
+        jobs[i] = (struct job){.host = remotes->all[i]->command.n > 0 ? remotes->all[i] : NULL};
+    }
+    for (; busy; usleep(POLL_US)) {
+        uint64_t now_ms = (monotonic_us() - begun_us) / 1000;
+        bool tells = limit_s > remotes->timeout_s && now_ms > notice_ms;
+
+        busy = false;
+        notice_ms *= tells ? 2 : 1;
+        for (size_t i = 0; i < remotes->n; i++) {
+            if (jobs[i].host != NULL && tells) {
+                fprintf(stderr, "%s: no result yet, after %u s of at most %u s\n",
+                        jobs[i].host->name, (unsigned)(now_ms / 1000), limit_s);
+            }
+            if (jobs[i].host != NULL) {
+                tend(remotes, &jobs[i], now_ms, limit_ms, persists);
+                busy = true;
+            }
+        }
+    }
+    for (size_t i = 0; i < remotes->n; i++) {
+        struct remote *host = remotes->all[i];
+
+        if (host->command.n > 0 && host->state != REMOTE_REACHED) {
+            fprintf(stderr, "%s: %s\n", host->name,
+                    host->error[0] != '\0' ? host->error : "failed");
+            succeeded = false;
+        }
+        host->command = (struct words){0};
+        host->input = -1;
+    }
+    return succeeded;
+}
+
+void remotes_release(struct remotes *remotes)
+{
+    while (remotes->n > 0) {
+        struct remote *host = remotes->all[--remotes->n];
+
+        if (host->output >= 0) {
+            close(host->output);
+        }
+        json_decref(host->facts);
+        free(host);
+    }
+}

@@ -1,0 +1,342 @@
+/* florin-site: parses the command line, and keeps that of a failover for a later `undo`. */
+#include <errno.h>
+#include <sodium.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cluster-config/site/explain.h"
+#include "cluster-config/site/host.h"
+#include "statemachine/base/alloc.h"
+#include "statemachine/base/bytes.h"
+
+enum { TIMEOUT_DEFAULT_S = 30, TIMEOUT_MAX_S = 3600, VIA_WORDS_MAX = 32, PATH_BYTES = 4096 };
+
+static const char usage[] =
+    "florin-site: fail every shard over to its warm standby\n"
+    "\n"
+    "  florin-site failover HOST... [--archiver HOST] [--fenced=HOST,...] [--dry-run] [--yes]\n"
+    "      Make the standbys on these hosts the voters of their shards. It shows what will be "
+    "lost,\n"
+    "      and asks once. It stops and disables the old voters, recovers and starts the standbys, "
+    "and\n"
+    "      admits the shards. They stay closed until you reopen them. Repeat it after any "
+    "failure.\n"
+    "      USER@HOST logs in as that user, and uses sudo. Other hosts get the user of the first.\n"
+    "  florin-site undo [HOST...]\n"
+    "      Give up the failover that was begun from this account, if no shard has committed in its "
+    "new\n"
+    "      generation. The standbys are standbys again, and the old voters and archivers are "
+    "enabled.\n"
+    "      From elsewhere, give the hosts and the options of that failover.\n"
+    "  florin-site facts\n"
+    "      On a host, as root: print its node's generation, and what a failover has stopped, as "
+    "JSON.\n"
+    "\n"
+    "options:\n"
+    "  --archiver HOST  Also stop and disable florin-archive there. Can be repeated.\n"
+    "  --fenced=HOST,...  State that these old hosts have no power or no network.\n"
+    "  --fenced  State that of every old host that gives no answer for 30 seconds.\n"
+    "  --dry-run  Check every host and show the plan. Change nothing.\n"
+    "  --yes  Do not ask. It never implies --fenced.\n"
+    "  --archive DIR  Append the entries that only the archive has. DIR is a copy on each HOST.\n"
+    "  --identity FILE  The archive's private key, on each HOST.\n"
+    "  --force  Go on although something answers at the old voters' peer addresses.\n"
+    "  --timeout SECONDS  For a host's first answer. The default is 30. A step gets 20 times as "
+    "long.\n"
+    "  --via COMMAND  Run `COMMAND HOST WORD...` in place of `ssh root@HOST WORD...`.\n"
+    "  --config FILE  The nodes' configuration. The default is /etc/florin/florin.conf.\n"
+    "\n"
+    "environment:\n"
+    "  FLORIN_OPERATOR_KEY  An operator's key.\n"
+    "  FLORIN_CA  The authority of the nodes' HTTPS certificates.\n"
+    "  FLORIN_ENDPOINTS  The home shard, if it is not among the hosts.\n"
+    "\n"
+    "exit codes:\n"
+    "  0  Done.\n"
+    "  1  Refused or failed. The message says how to go on.\n"
+    "  2  Invalid command line.\n";
+
+struct arguments {
+    struct run *run;
+    json_t *texts; /* owns the parts of arguments that the run borrows */
+    const char *command;
+    size_t n_hosts;
+    bool help;
+    struct fault fault;
+};
+
+static const char *keep(struct arguments *a, const char *text, size_t len)
+{
+    json_t *kept = json_stringn_nocheck(text, len);
+
+    json_array_append_new(a->texts, kept);
+    return json_string_value(kept);
+}
+
+static struct remote *take_host(struct arguments *a, const char *login)
+{
+    struct remote *host = remote_get(&a->run->remotes, login);
+
+    if (host == NULL) {
+        fault_set(
+            &a->fault,
+            "'%.100s' is no host of letters, digits and . _ : + -, or there are more than %d hosts",
+            login, REMOTES_MAX);
+    }
+    return host;
+}
+
+/* Takes each word of --via, or each host of --fenced. */
+static int take_list(struct arguments *a, const char *list, bool via)
+{
+    const char *separators = via ? " \t" : ", ";
+
+    for (size_t len; *(list += strspn(list, separators)) != '\0'; list += len) {
+        len = strcspn(list, separators);
+        const char *word = keep(a, list, len);
+        struct remote *host = via ? NULL : take_host(a, word);
+
+        if (host != NULL) {
+            host->fenced = true;
+        } else if (!via) {
+            return -1;
+        } else if (a->run->remotes.via.n == VIA_WORDS_MAX) {
+            return fault_set(&a->fault, "--via takes at most %d words", VIA_WORDS_MAX);
+        } else {
+            words_add(&a->run->remotes.via, WORDS(word));
+        }
+    }
+    return 0;
+}
+
+static int take_value(struct arguments *a, struct slice name, const char *value)
+{
+    struct run *run = a->run;
+    const char **path = slice_is(name, "--archive")    ? &run->archive
+                        : slice_is(name, "--identity") ? &run->identity
+                        : slice_is(name, "--config")   ? &run->config
+                                                       : NULL;
+    uint64_t seconds;
+
+    if (path == NULL && !slice_is(name, "--via") && !slice_is(name, "--fenced") &&
+        !slice_is(name, "--archiver") && !slice_is(name, "--timeout")) {
+        return fault_set(&a->fault, "unknown option %.*s; see florin-site --help", (int)name.len,
+                         name.base);
+    }
+    if (value == NULL || value[0] == '\0') {
+        return fault_set(&a->fault, "%.*s needs a value", (int)name.len, name.base);
+    }
+    if (path != NULL) {
+        *path = value;
+        return remote_is_word(value)
+                   ? 0
+                   : fault_set(&a->fault, "'%.100s' is no path of letters, digits and / . _ : + -",
+                               value);
+    }
+    if (slice_is(name, "--timeout")) {
+        if (slice_number(slice_of(value), &seconds) != 0 || seconds == 0 ||
+            seconds > TIMEOUT_MAX_S) {
+            return fault_set(&a->fault, "--timeout takes 1 to %d seconds", TIMEOUT_MAX_S);
+        }
+        run->remotes.timeout_s = (unsigned)seconds;
+        return 0;
+    }
+    if (slice_is(name, "--archiver")) {
+        struct remote *host = take_host(a, value);
+
+        if (host != NULL) {
+            host->archiver = true;
+        }
+        return host == NULL ? -1 : 0;
+    }
+    if (slice_is(name, "--via")) {
+        run->remotes.via = (struct words){0};
+    }
+    return take_list(a, value, slice_is(name, "--via"));
+}
+
+static int take_word(struct arguments *a, const char *word)
+{
+    if (a->command == NULL) {
+        a->command = word;
+        return 0;
+    }
+    struct remote *host = take_host(a, word);
+
+    if (host == NULL || host->named) {
+        return host == NULL ? -1
+                            : fault_set(&a->fault, "%s names a node a second time", host->name);
+    }
+    host->named = true;
+    a->n_hosts++;
+    return 0;
+}
+
+/* `words` is a JSON list of texts, and outlives the run. */
+static int parse(struct arguments *a, const json_t *words)
+{
+    struct run *run = a->run;
+    const char *word;
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && (word = json_string_value(json_array_get(words, i))) != NULL;
+         i++) {
+        struct slice whole = slice_of(word), name = {word, strcspn(word, "=")};
+        bool *flag = slice_is(whole, "--fenced")                          ? &run->bare_fenced
+                     : slice_is(whole, "--dry-run")                       ? &run->dry_run
+                     : slice_is(whole, "--yes")                           ? &run->yes
+                     : slice_is(whole, "--force")                         ? &run->force
+                     : slice_is(whole, "--help") || slice_is(whole, "-h") ? &a->help
+                                                                          : NULL;
+
+        if (flag != NULL) {
+            *flag = true;
+        } else if (word[0] != '-') {
+            rc = take_word(a, word);
+        } else {
+            rc = take_value(a, name,
+                            name.len < whole.len ? word + name.len + 1
+                                                 : json_string_value(json_array_get(words, ++i)));
+        }
+    }
+    return rc;
+}
+
+/* What is wrong with a failover or undo whose options are each valid, or NULL. */
+static const char *misfit(const struct arguments *a)
+{
+    const struct run *run = a->run;
+
+    if (run->undo && run->dry_run) {
+        return "--dry-run goes with failover";
+    }
+    if (run->identity != NULL && run->archive == NULL) {
+        return "--identity goes with --archive";
+    }
+    for (size_t i = 0; i < run->remotes.n; i++) {
+        if (run->remotes.all[i]->named && run->remotes.all[i]->fenced) {
+            return "a standby's host cannot also be in --fenced";
+        }
+    }
+    if (a->n_hosts == 0) {
+        return "name the standbys' hosts; see florin-site --help";
+    }
+    return run->key == NULL ? "set FLORIN_OPERATOR_KEY" : NULL;
+}
+
+static const char *setting(const char *name, const char *otherwise)
+{
+    const char *value = getenv(name);
+
+    return value != NULL && value[0] != '\0' ? value : otherwise;
+}
+
+/* Without the record, an undo only needs its hosts named, so a failure stops nothing. */
+static void write_record(char *path, const json_t *record)
+{
+    for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        mkdir(path, 0700);
+        *slash = '/';
+    }
+    if (json_dump_file(record, path, 0) != 0) {
+        fprintf(stderr,
+                "florin-site: cannot write %s (%s), so an undo needs the hosts and options\n", path,
+                strerror(errno));
+    }
+}
+
+static int fail_usage(const char *message)
+{
+    site_fail(message);
+    return SITE_USAGE;
+}
+
+/* The record has the words of the failover under way, and whether it began with --archive. */
+static int fail_over_or_undo(struct arguments *a, json_t *words)
+{
+    struct run *run = a->run;
+    const char *state = setting("XDG_STATE_HOME", NULL);
+    char path[PATH_BYTES];
+    bool proceed = false;
+
+    snprintf(path, sizeof path, "%s%s/florin-site/failover",
+             state != NULL ? state : setting("HOME", "."), state != NULL ? "" : "/.local/state");
+    json_t *record = json_load_file(path, 0, NULL);
+
+    json_array_append_new(a->texts, record);
+    if (run->undo && a->n_hosts == 0 && !run->dry_run) {
+        a->command = NULL;
+        if (record == NULL || parse(a, json_object_get(record, "words")) != 0) {
+            return site_fail("no failover is under way from this account; see florin-site --help");
+        }
+    }
+    if (misfit(a) != NULL) {
+        return fail_usage(misfit(a));
+    }
+    run->bare_fenced &= !run->undo;
+    run->new_archive = run->archive != NULL && !json_is_true(json_object_get(record, "archive"));
+    int code = run_prepare(run, &proceed);
+
+    if (proceed && !run->undo) {
+        record = json_pack("{sO sb}", "words", words, "archive", run->archive != NULL);
+        write_record(path, record);
+        json_decref(record);
+        run->new_archive = false;
+    }
+    if (proceed && (code = run_steps(run)) == SITE_DONE) {
+        unlink(path);
+    }
+    return code;
+}
+
+static int act(struct arguments *a, json_t *words)
+{
+    if (parse(a, words) != 0) {
+        return fail_usage(a->fault.text);
+    }
+    struct slice command = slice_of(a->command == NULL ? "" : a->command);
+
+    if (a->help) {
+        fputs(usage, stdout);
+        return SITE_DONE;
+    }
+    if (slice_is(command, "facts") && a->n_hosts == 0) {
+        return host_facts(a->run->config, a->run->key, &a->fault) == 0 ? SITE_DONE
+                                                                       : site_fail(a->fault.text);
+    }
+    a->run->undo = slice_is(command, "undo");
+    if (!a->run->undo && !slice_is(command, "failover")) {
+        return fail_usage("give failover or undo, or facts without a host; see florin-site --help");
+    }
+    return fail_over_or_undo(a, words);
+}
+
+int main(int argc, char **argv)
+{
+    struct fault fault;
+
+    if (argc >= 6 && strcmp(argv[1], "step") == 0) {
+        return host_step(argv[2], argv + 3, &fault) == 0 ? SITE_DONE : site_fail(fault.text);
+    }
+    if (sodium_init() < 0) {
+        return site_fail("libsodium could not be set up");
+    }
+    struct arguments a = {.run = xcalloc(1, sizeof *a.run), .texts = json_array()};
+    json_t *words = json_array();
+
+    for (int i = 1; i < argc; i++) {
+        json_array_append_new(words, json_string_nocheck(argv[i]));
+    }
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    a.run->config = "/etc/florin/florin.conf";
+    a.run->remotes.timeout_s = TIMEOUT_DEFAULT_S;
+    a.run->key = setting("FLORIN_OPERATOR_KEY", setting("FLORIN_KEY", NULL));
+    int code = act(&a, words);
+
+    run_release(a.run);
+    free(a.run);
+    json_decref(a.texts);
+    json_decref(words);
+    return code;
+}

@@ -1,0 +1,27 @@
+/* Turns the facts that hosts have told into the input of site_decide. It asks no host. */
+#ifndef FLORIN_SITE_SURVEY_H
+#define FLORIN_SITE_SURVEY_H
+
+#include "cluster-config/site/decide.h"
+#include "cluster-config/site/remote.h"
+#include "statemachine/base/report.h"
+
+/* Who the nodes of one struct site_group are. It borrows from the hosts and their facts. */
+struct roll {
+    const char *cluster;
+    unsigned n;
+    uint64_t ids[SITE_NODES_MAX];
+    struct remote *hosts[SITE_NODES_MAX];
+};
+
+struct survey {
+    struct site site;
+    struct roll archivers, shards[SITE_SHARDS_MAX];
+};
+
+/* Fills in the groups and `unknown_host`, and clears the rest. A member's host that is not among
+ * the remotes yet is added, as unasked. Returns 0, or -1 with the fault if two named hosts have one
+ * node, or if the facts exceed a limit. */
+int survey_read(struct survey *survey, struct remotes *remotes, struct fault *fault);
+
+#endif
