@@ -142,6 +142,37 @@ static bool is_listed(const struct plan *p, const struct roster_node *node)
     return false;
 }
 
+static bool is_voter(const struct plan *p, const struct roster_node *node)
+{
+    for (uint32_t i = 0; i < p->status.n_members; i++) {
+        if (p->status.members[i].id == node->id) {
+            return p->status.members[i].role == MEMBER_VOTER;
+        }
+    }
+    return false;
+}
+
+/* In a full list, the first URL of a node that does not vote makes room. */
+static void make_room(struct plan *p)
+{
+    char full[ENDPOINTS_TEXT_MAX];
+    bool dropped = false;
+
+    memcpy(full, p->endpoints, sizeof full);
+    p->endpoints[0] = '\0';
+    p->count = 0;
+    for (struct slice rest = slice_of(full); rest.len > 0;) {
+        struct slice url = slice_cut(&rest, ',');
+        const struct roster_node *owner = owner_of(&p->roster, url);
+
+        if (!dropped && owner != NULL && !is_voter(p, owner)) {
+            dropped = true;
+        } else {
+            list_url(p, url);
+        }
+    }
+}
+
 static bool add_member(struct plan *p, const struct roster_node *node)
 {
     struct slice url = choose_url(p, node);
@@ -155,11 +186,15 @@ static bool add_member(struct plan *p, const struct roster_node *node)
     if (look_at(p, url, p->call->problem) != SEEN_THIS_CLUSTER) {
         return false;
     }
+    if (p->count == SHARD_ENDPOINTS_MAX) {
+        make_room(p);
+    }
     list_url(p, url);
     return true;
 }
 
-/* New members are added. One that the operator left out only fills the place of a removed one. */
+/* New members and all voters are added, because the other nodes may be stopped after a switchover.
+ * A standby that the operator left out only fills the place of a removed member. */
 static void add_members(struct plan *p, unsigned former_count)
 {
     uint64_t first_pending = UINT64_MAX;
@@ -169,9 +204,9 @@ static void add_members(struct plan *p, unsigned former_count)
         const struct roster_node *node = roster_find(&p->roster, id);
         bool is_new = p->roster.followed_id != 0 && id > p->roster.followed_id;
         bool done = node != NULL;
+        bool has_place = (is_new || p->count < former_count) && p->count < SHARD_ENDPOINTS_MAX;
 
-        if (done && (is_new || p->count < former_count) && p->count < SHARD_ENDPOINTS_MAX &&
-            !is_listed(p, node)) {
+        if (done && (has_place || is_voter(p, node)) && !is_listed(p, node)) {
             done = add_member(p, node);
             p->incomplete |= !done;
         }

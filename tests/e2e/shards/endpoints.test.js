@@ -72,7 +72,7 @@ describe('endpoints', { concurrency: true }, () => {
     assert.ok(actions.some((a) => a.call === 'shard_update' && a.principal === 'florind'));
   });
 
-  test('a load balancer, and a member that was left out, stay as the operator set them', async (t) => {
+  test('a load balancer, and a standby that was left out, stay as the operator set them', async (t) => {
     const { home, s2 } = await start(t, { nodes: 2 });
     const [first] = s2.nodes;
     const balancer = await startProxy(t, s2.basePort + 20, () => s2.running[0].port);
@@ -82,10 +82,24 @@ describe('endpoints', { concurrency: true }, () => {
     await waitFor('its report', async () => (await home.ok('auditor', 'GET', '/v1/secret-box')).consistent);
     assert.deepEqual((await listed(home, 's2')).endpoints, [balancer]);
 
+    await s2.ctlOk('cluster', 'demote', 2, '--shard', 's2', '--timeout', '90s');
     await home.ctlOk('shard', 'endpoints', 's2', balancer, third.url);
     const fourth = await startJoiner(s2);
     await s2.ctlOk('cluster', 'add', fourth.id, fourth.peerAddress, '--shard', 's2', '--timeout', '90s');
     await expectEndpoints(home, 's2', [balancer, third.url, fourth.url]); // without node 2
+  });
+
+  test('a standby that was left out is added when it begins to vote', async (t) => {
+    const { home, s2 } = await start(t, { nodes: 1 });
+    const [first] = home.nodes;
+    const standby = await startJoiner(home);
+    await home.ctlOk('cluster', 'add', standby.id, standby.peerAddress, '--shard', 'home', '--timeout', '90s');
+    await expectEndpoints(home, 'home', [first.url, standby.url]);
+    await home.ctlOk('shard', 'endpoints', 'home', first.url);
+    await home.ctlOk('cluster', 'switchover', standby.id, '--shard', 'home', '--timeout', '90s');
+    await first.stop();
+    await expectEndpoints(s2, 'home', [first.url, standby.url]);
+    await s2.ok('provider', 'POST', '/v1/bets', bet('of-home'));
   });
 
   test('HTTPS stays HTTPS, and advertise_url names a proxy', async (t) => {
