@@ -8,6 +8,7 @@
 #include "cluster-config/ctl/client/ctl_view.h"
 
 #include <string.h>
+#include <unistd.h>
 
 enum { LOOK_EVERY_MS = 300, ASK_EVERY_MS = 10000, PATH_BYTES = 96, TEXT_MAX = 160 };
 enum { MEMBERS_MAX = 16 };
@@ -359,23 +360,49 @@ static int demote_unless_named(struct ctl *ctl, const json_t *member, const json
     return rc;
 }
 
+static size_t count_voters(const struct ctl_view *v)
+{
+    const json_t *member;
+    size_t n = 0, i;
+
+    json_array_foreach(json_object_get(v->best, "members"), i, member)
+    {
+        n += role_is(member, "voter");
+    }
+    return n;
+}
+
+/* Naming only the new leader is an easy mistake. A script is warned, and goes on. */
+static int confirm_few_voters(const struct ctl_view *v, int n_voters)
+{
+    char answer[16];
+
+    if (n_voters >= 3 || count_voters(v) < 3) {
+        return CTL_OK;
+    }
+    fprintf(stderr,
+            "florinctl: warning: this leaves %d of %zu voters, so the loss of one node stops the "
+            "cluster. Name three to avoid that\n",
+            n_voters, count_voters(v));
+    if (isatty(STDIN_FILENO) != 1 || isatty(STDERR_FILENO) != 1) {
+        return CTL_OK;
+    }
+    fputs("Type \"yes\" to go on: ", stderr);
+    return fgets(answer, sizeof answer, stdin) != NULL && strcmp(answer, "yes\n") == 0
+               ? CTL_OK
+               : ctl_fail(CTL_REFUSED, "nothing was changed");
+}
+
 /* The endpoints may all be standbys by now, which learn of a change after the voters. */
 static void await_shown(struct ctl *ctl, struct ctl_view *v, size_t n_voters)
 {
     uint64_t deadline = ctl_now_ms() + ctl->options.timeout_ms;
 
-    for (size_t shown = 0, i; shown != n_voters && ctl_now_ms() < deadline;) {
-        const json_t *member;
-
+    do {
         ctl_pause_ms(LOOK_EVERY_MS);
         ctl_view_release(v);
         ctl_view_take(ctl, v);
-        shown = 0;
-        json_array_foreach(json_object_get(v->best, "members"), i, member)
-        {
-            shown += role_is(member, "voter");
-        }
-    }
+    } while (count_voters(v) != n_voters && ctl_now_ms() < deadline);
 }
 
 /* The leader is demoted last, so that leadership moves once, and to a node that keeps its vote. */
@@ -397,6 +424,7 @@ static int ctl_cluster_switchover(struct ctl *ctl, char **args, int n_args)
         return rc;
     }
     rc = await_targets(ctl, &v, ids, n_args);
+    rc = rc == CTL_OK ? confirm_few_voters(&v, n_args) : rc;
     for (int n = 0; rc == CTL_OK && n < n_args; n++) {
         rc = raise_new(ctl, &(struct replacement){.new = ids[n]});
     }
