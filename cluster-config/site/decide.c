@@ -1,5 +1,7 @@
 #include "cluster-config/site/decide.h"
 
+#include <sys/param.h>
+
 /* The exploration in tests/failover leaves out one refusal at a time, and must notice each. */
 #ifndef SITE_OMITS
 #define SITE_OMITS(refusal) false
@@ -126,23 +128,44 @@ static void find_heirs(struct view *v)
     v->heirs &= v->newest.voters;
 }
 
-static struct view look(const struct site_group *g)
+/* A generation that had a leader may have committed. But it has not, if another one that was made
+ * from the same data is known to have. */
+static uint64_t newest_generation(const struct view *v)
 {
-    struct view v = {.g = g};
-    node_set had_leader = g->committed | (g->readable & ~g->running & ~g->pending);
-    uint64_t newest = 0;
+    const struct site_group *g = v->g;
+    node_set doubtful = v->recovered & ~g->committed;
+    uint64_t known = 0;
 
     each_node(n, g->reached)
     {
         const struct site_node *node = &g->nodes[n];
 
-        v.recovered |= only_if(node->before.all != 0, NODE_BIT(n));
-        v.tentative = v.recovered & ~had_leader;
-        uint64_t own = v.tentative & NODE_BIT(n) ? node->before.generation : node->now.generation;
-
-        newest = own > newest ? own : newest;
-        newest = node->successor > newest ? node->successor : newest;
+        known = MAX(known, doubtful & NODE_BIT(n) ? node->before.generation : node->now.generation);
+        known = MAX(known, node->successor);
     }
+    uint64_t newest = known;
+
+    each_node(n, doubtful & ~v->tentative)
+    {
+        if (g->nodes[n].before.generation == known) {
+            newest = MAX(newest, g->nodes[n].now.generation);
+        }
+    }
+    return newest;
+}
+
+static struct view look(const struct site_group *g)
+{
+    struct view v = {.g = g};
+    node_set had_leader = g->committed | (g->readable & ~g->running & ~g->pending);
+
+    each_node(n, g->reached)
+    {
+        v.recovered |= only_if(g->nodes[n].before.all != 0, NODE_BIT(n));
+    }
+    v.tentative = v.recovered & ~had_leader;
+    uint64_t newest = newest_generation(&v);
+
     v.newest = members_of(g, newest);
     v.current = in_generation(g, newest);
     v.tentative &= ~v.current;
@@ -184,7 +207,11 @@ static void finish(const struct site *site, const struct view *v, struct site_mo
     m->old = v->origin.all & ~g->named & ~v->current;
     each_node(n, m->old & g->readable)
     {
-        unmarked |= only_if(g->nodes[n].successor < m->generation, NODE_BIT(n));
+        const struct site_node *node = &g->nodes[n];
+
+        /* A recovery that began later, and was left behind, stays disabled without a mark. */
+        unmarked |= only_if(node->now.generation < m->generation && node->successor < m->generation,
+                            NODE_BIT(n));
     }
     (void)(refuse(m, REFUSAL_STRANGER, g->named & ~v->heirs) ||
            refuse(m, REFUSAL_TOO_FEW,

@@ -227,7 +227,9 @@ static void explain_instead(const struct run *run, json_t *names)
             fprintf(
                 stderr,
                 "neither two standbys nor a majority of new voters answer in generation %" PRIu64
-                ". If its nodes only are stopped, start them. If they are lost, see " DISASTER,
+                ". If that generation has other hosts, name them. If its nodes are stopped, start "
+                "them. "
+                "If they are lost, see " DISASTER,
                 m->generation);
         }
     }
