@@ -1194,6 +1194,7 @@ paths:
       description: |
         Call this as the principal that placed the hold or, with `shared_ids`, as either side. While
         the player is frozen or locked it returns 422 `player_frozen` or `withdrawals_locked`, and can be repeated later.
+        Send `check_debt`, so that a debt stops it in the same way, with 422 `player_in_debt`.
         From feature level 4 the hold never expires after such an attempt, or one that awaits approval.
         Repeating the request returns the original
         result, which is also how to resolve a timeout. A cancelled or expired hold returns 409
@@ -3636,7 +3637,7 @@ components:
       properties:
         status: {type: string, enum: [active, blocked, self_excluded, closed]}
         until: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
-        lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. 409 `self_excluded` during a self-exclusion. Feature level 6."}
+        lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. Feature level 6. From level 7 it extends a self-exclusion from which the player could be back earlier. During any other it gets 409 `self_excluded`."}
         same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Null unlinks this account, and needs the scope `compliance` and a `reason`. If the request sets another field and has a null that clears nothing, such as in `status`, null here means absent. Feature level 6."}
         reminder_s: {type: integer, minimum: 0, maximum: 86400}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
@@ -3779,6 +3780,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
+        check_debt: {type: boolean, description: "Refuses the confirmation with 422 `player_in_debt` while the player has a debt in this currency. The refusal is not recorded, and the hold is kept. A replay, `paid` and resending after a restore skip the check. Feature level 7."}
         paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. With another amount than an earlier confirmation it gets 409 `idempotency_conflict`, and reconciliation shows the difference. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -4096,7 +4098,7 @@ components:
         until: {type: string, format: date-time, description: "Without it, the status is permanent."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
-        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link gets `shard_conflict` or `too_many_accounts`. Feature level 6."}
+        same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link gets `shard_conflict` or `too_many_accounts`. Feature level 6. From level 7, a running self-exclusion is copied despite `too_many_accounts`."}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
     ImportedUsage:
       type: object
@@ -5438,6 +5440,7 @@ components:
             debit: {type: string, description: "The account that pays, if all of its entries agree."}
             credit: {type: string}
             not_paid: {type: boolean, description: "A cancellation states this against a refused confirmation."}
+            check_debt: {type: boolean, description: "A confirmation waits while the player has a debt."}
             missing_win: {type: boolean, description: "A release also voids the settle of its round."}
             paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
             amount: {type: string, description: "The amount that the request names. It is negative in a debit."}

@@ -49,7 +49,8 @@ static const struct body bodies[] = {
         BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL), MAY(reason, REASON)),
     [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
                               MAY(no_expiry, BOOL), MAY(resent, BOOL), MAY(reason, REASON)),
-    [COMMAND_WITHDRAW_CONFIRM] = BODY(ENDS_PAYMENT, MAY(amount, AMOUNT), MAY(paid, BOOL)),
+    [COMMAND_WITHDRAW_CONFIRM] =
+        BODY(ENDS_PAYMENT, MAY(amount, AMOUNT), MAY(paid, BOOL), MAY(check_debt, BOOL)),
     [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT, MAY(not_paid, BOOL)),
     [COMMAND_WITHDRAW_RETURN] = BODY(NEEDS(id, LONG_ID), NEEDS(amount, AMOUNT), ENDS_PAYMENT),
     [COMMAND_CHARGEBACK] = BODY(TAKES_BACK),

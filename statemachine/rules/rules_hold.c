@@ -152,6 +152,18 @@ static bool is_locked(const struct money *m)
     return m->player.frozen || m->player.withdrawals_locked;
 }
 
+/* Whether the player may be paid. A resent confirmation may be older than the debt. */
+static enum verdict check_player(const struct money *m)
+{
+    if (is_locked(m)) {
+        return m->player.frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED;
+    }
+    if (m->command->check_debt && m->purse.debt_minor > 0 && !mode_is_late(m->state)) {
+        return VERDICT_PLAYER_IN_DEBT;
+    }
+    return VERDICT_APPLIED;
+}
+
 /* The checks of a confirmation without `paid`, and of a cancellation. */
 static enum verdict check_request(const struct money *m, const struct hold *h)
 {
@@ -165,9 +177,7 @@ static enum verdict check_request(const struct money *m, const struct hold *h)
         return VERDICT_APPLIED;
     }
     if (m->record.type == COMMAND_WITHDRAW_CONFIRM) {
-        return m->player.frozen ? VERDICT_PLAYER_FROZEN
-               : is_locked(m)   ? VERDICT_WITHDRAWALS_LOCKED
-                                : VERDICT_APPLIED;
+        return check_player(m);
     }
     if (m->state->approved != NULL && m->command->if_seq != h->attempts.count) {
         return VERDICT_APPROVAL_STALE;
@@ -208,7 +218,7 @@ static void end_hold(struct money *m, struct hold *h, struct decision *d)
     if (verdict == VERDICT_APPLIED && (!m->command->paid || MUTANT(m->state, MUTANT_IGNORE_PAID))) {
         verdict = check_request(m, h);
     }
-    if (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED) {
+    if (confirmation_is_delayed(verdict)) {
         money_decline(m, verdict, d);
         return;
     }

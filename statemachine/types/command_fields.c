@@ -96,6 +96,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_WITHDRAWALS_LOCKED] = FLAG(command, withdrawals_locked),
     [KEY_NOT_PAID] = FLAG(command, not_paid),
     [KEY_PAID] = FLAG(command, paid),
+    [KEY_CHECK_DEBT] = FLAG(command, check_debt),
     [KEY_MISSING_WIN] = FLAG(command, missing_win),
     [KEY_SAME_PERSON_AS] = LONG_ID(command, same_person_as),
     [KEY_WAGERING_LEFT] = AMOUNT(command, wagering_left),

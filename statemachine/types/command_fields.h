@@ -94,6 +94,7 @@ enum field_key {
     KEY_WAGERING_LEFT = 107,
     /* Level 7. */
     KEY_SILENT_LOSSES = 108,
+    KEY_CHECK_DEBT = 109,
     KEY_COUNT,
 };
 

@@ -138,6 +138,7 @@ static const struct command_spec specs[] = {
                                   .since[2] = WHY | BIT(KEY_GATEWAY),
                                   .since[3] = BIT(KEY_STAFF),
                                   .since[6] = BIT(KEY_PAID),
+                                  .since[7] = BIT(KEY_CHECK_DEBT),
                                   .flow = FLOW_FROM_PLAYER,
                                   .id_suffix = "confirm"},
     [COMMAND_WITHDRAW_CANCEL] = {.name = "withdrawal_cancel",

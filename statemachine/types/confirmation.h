@@ -17,4 +17,11 @@ void confirmation_append(struct bytes *out, const struct confirmation *c);
 /* Sets in->failed on malformed input. */
 struct confirmation confirmation_take(struct cursor *in);
 
+/* Whether a confirmation with this verdict can succeed later, once a restriction has ended. */
+static inline bool confirmation_is_delayed(enum verdict verdict)
+{
+    return verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED ||
+           verdict == VERDICT_PLAYER_IN_DEBT;
+}
+
 #endif

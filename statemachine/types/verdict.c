@@ -110,7 +110,8 @@ static const struct verdict_entry verdicts[] = {
      "The bet needs cash: it is above max_bet, its game has no weight, its round is missing or "
      "older than the bonus, or the player is in debt. Use a new id for another attempt."},
     {VERDICT_PLAYER_IN_DEBT, 422, "player_in_debt", "The player is in debt.",
-     "A player in debt gets no bonus. Once the debt is repaid, grant it under a new id."},
+     "Do not pay the withdrawal out: cancel it, or confirm it again once the debt is repaid. Grant "
+     "a bonus under a new id once the debt is repaid."},
     {VERDICT_WITHDRAWALS_LOCKED, 422, "withdrawals_locked", "The player's withdrawals are locked.",
      "Staff must unlock them first. Then repeat a confirmation, or use a new id for a withdrawal."},
     {VERDICT_WITHDRAWAL_PENDING, 422, "withdrawal_pending", "The player has a pending withdrawal.",

@@ -433,6 +433,9 @@ static void character(struct generator *g, size_t n)
     g->level_6_step =
         g->level_5_step +
         (generator_percent(g, 30) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
+    g->level_7_step =
+        g->level_6_step +
+        (generator_percent(g, 50) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

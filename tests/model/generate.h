@@ -29,11 +29,11 @@ struct generator {
 
     size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step; /* likewise; if equal, level 2 is skipped */
-    size_t level_4_step, level_5_step, level_6_step; /* likewise */
-    unsigned long_percent;                           /* ids that need level 2 */
-    unsigned reference_percent;                      /* steps of a play that have a reference */
-    unsigned disputes, staff, plays, payments;       /* weights; zero until level_2 */
-    unsigned bonuses;                                /* a weight from level_3 on */
+    size_t level_4_step, level_5_step, level_6_step, level_7_step; /* likewise */
+    unsigned long_percent;                                         /* ids that need level 2 */
+    unsigned reference_percent;                /* steps of a play that have a reference */
+    unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
+    unsigned bonuses;                          /* a weight from level_3 on */
     unsigned bonus_rounds; /* the first of a few rounds that are newer than most bonuses */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
     bool level_3, level_4, level_5, level_6; /* likewise */

@@ -360,6 +360,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_4 = m->level >= FEATURE_LEVEL_4;
         m->level_5 = m->level >= FEATURE_LEVEL_5;
         m->level_6 = m->level >= FEATURE_LEVEL_6;
+        m->level_7 = m->level >= FEATURE_LEVEL_7;
         if (rises) {
             model_keep_waiting_holds(m);
         }

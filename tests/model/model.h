@@ -282,8 +282,8 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4, level_5, level_6; /* or higher */
-    uint64_t level_1_seq, level_2_seq, level_3_seq;   /* the last record before each upgrade */
+    bool level_2, level_3, level_4, level_5, level_6, level_7; /* or higher */
+    uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool begins_entry;        /* the next command is the first of its log entry */

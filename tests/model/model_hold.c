@@ -205,6 +205,12 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         model_keep_hold(m, c, o->verdict);
         return;
     }
+    if (c->check_debt && !c->paid && !is_resending(m) &&
+        model_debt(m, h->player, h->currency) > 0) {
+        model_decline(m, &d, VERDICT_PLAYER_IN_DEBT, o);
+        model_keep_hold(m, c, o->verdict);
+        return;
+    }
     if (!confirms && m->call.is_approved && c->if_seq != h->n_tries) {
         o->verdict = VERDICT_APPROVAL_STALE;
         return;

@@ -178,7 +178,8 @@ static void say_level_2(FILE *out, const struct command *c)
     say(out, " provider ", c->provider);
     say(out, " zone ", c->time_zone);
     fputs(c->staff ? " staff" : "", out);
-    fprintf(out, "%s%s", c->paid ? " paid" : "", c->missing_win ? " missing_win" : "");
+    fprintf(out, "%s%s%s", c->paid ? " paid" : "", c->missing_win ? " missing_win" : "",
+            c->check_debt ? " check_debt" : "");
     fprintf(out, "%s%s%s", c->negative ? " negative" : "", c->no_expiry ? " no_expiry" : "",
             c->metadata.len > 0 ? " metadata" : "");
     if (c->type == COMMAND_SESSION_OPEN) {

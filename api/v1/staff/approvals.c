@@ -40,6 +40,7 @@ static void write_options(struct writer *w, const struct command *c)
         const char *name;
         bool is_set;
     } flags[] = {{"not_paid", c->not_paid},
+                 {"check_debt", c->check_debt},
                  {"missing_win", c->missing_win},
                  {"no_expiry", c->no_expiry},
                  {"resent", c->resent}};

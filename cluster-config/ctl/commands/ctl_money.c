@@ -171,6 +171,9 @@ static int follow_withdrawal(struct ctl *ctl, const char *id, const char *how, j
     if (ctl_flag(ctl, "paid")) {
         json_object_set_new(body, "paid", json_true());
     }
+    if (ctl_flag(ctl, "check-debt")) {
+        json_object_set_new(body, "check_debt", json_true());
+    }
     if (ctl_flag(ctl, "not-paid")) {
         json_object_set_new(body, "not_paid", json_true());
     }
@@ -230,9 +233,11 @@ const struct ctl_command ctl_money_commands[] = {
      5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
      "days). --resent books one that was accepted before a restore."},
-    {"withdrawal confirm", "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--paid] [--reason TEXT]",
-     1, 2, CTL_PLATFORM, ctl_withdrawal_confirm,
-     "Debit the withdrawal, or AMOUNT of it, before you pay it out. --paid reports a payout that "
+    {"withdrawal confirm",
+     "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--check-debt] [--paid] [--reason TEXT]", 1, 2,
+     CTL_PLATFORM, ctl_withdrawal_confirm,
+     "Debit the withdrawal, or AMOUNT of it, before you pay it out. --check-debt refuses that "
+     "while the player has a debt in its currency. --paid reports a payout that "
      "has already left, which is booked even under a lock or after its hold has ended. Use a key "
      "of the principal that "
      "created it, unless the gateway has shared ids. --player is required if ids are scoped by "

@@ -142,7 +142,7 @@ static bool asks_anew(const struct command *c, const struct approval *a,
                       const struct command *first)
 {
     bool differs = !slice_equal(c->reason, first->reason) || c->not_paid != first->not_paid ||
-                   differences(c, first) != 0;
+                   c->check_debt != first->check_debt || differences(c, first) != 0;
 
     return (differs && (!has_own_id(c) || c->gateway.len > 0)) ||
            (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);

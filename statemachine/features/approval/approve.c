@@ -109,11 +109,11 @@ static void apply(struct review *r, struct decision *d)
     r->state->approved = NULL;
 }
 
-/* A confirmation reports money that has left, so it outlasts a freeze or a lock. */
+/* A confirmation reports money that has left, so it outlasts a freeze, a lock or a debt. */
 static enum approval_status status_after(const struct review *r, enum verdict verdict)
 {
     bool is_delayed = r->operation.type == COMMAND_WITHDRAW_CONFIRM &&
-                      (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED) &&
+                      confirmation_is_delayed(verdict) &&
                       !is_legacy(r->state, LEGACY_FORGETS_REFUSALS);
 
     if (verdict_is_success(verdict)) {

@@ -47,6 +47,7 @@ void generator_pay_once(struct generator *g, struct command *c)
 {
     if (g->model.level_6 && c->type == COMMAND_WITHDRAW_CONFIRM) {
         c->paid = generator_percent(g, 30);
+        c->check_debt = g->model.level_7 && generator_percent(g, 60);
     } else if (g->model.level_6 && c->type == COMMAND_WIN_RELEASE) {
         c->missing_win = generator_percent(g, 10);
         if (generator_percent(g, 70)) {

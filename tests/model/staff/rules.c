@@ -287,7 +287,7 @@ static bool is_answered(struct model *m, const struct command *c, const struct m
     if (e->is_settled || (a->verdict == VERDICT_STALE && c->if_seq > a->if_seq) ||
         (status != APPROVAL_PENDING && may_rephrase &&
          (!slice_equal(c->reason, a->command->reason) || c->not_paid != a->command->not_paid ||
-          conflicts(c, a->command) != 0))) {
+          c->check_debt != a->command->check_debt || conflicts(c, a->command) != 0))) {
         return false;
     }
     o->conflicts = conflicts(c, a->command);
@@ -483,7 +483,8 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
     enum verdict verdict = rejects ? VERDICT_APPLIED : approve(rule, m, a, c);
     bool confirms = m->level_5 && a->command->type == COMMAND_WITHDRAW_CONFIRM;
 
-    if (confirms && (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED)) {
+    if (confirms && (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED ||
+                     verdict == VERDICT_PLAYER_IN_DEBT)) {
         return verdict;
     }
     if (verdict_status(verdict) < 500) {
