@@ -3,6 +3,7 @@
 
 #include "statemachine/types/import.h"
 #include "statemachine/types/zone_rules.h"
+#include "tests/model/reopening/rules.h"
 #include "tests/model/bonus/rules.h"
 #include "tests/model/dialect/rules.h"
 #include "tests/model/level6/rules.h"
@@ -366,6 +367,9 @@ void model_import(struct model *m, const struct command *c, struct outcome *o)
         const struct m_transaction *shared = model_payment(m, &row.c, c->id, false);
 
         first = record_of(m, shared) != NULL ? shared : first;
+    }
+    if (first->seq == 0 && c->gateway.len > 0 && row.c.type != COMMAND_REVERSAL) {
+        first = model_rebooked(m, &row.c, first);
     }
     if (first->seq == 0) {
         book(m, &row, o);
