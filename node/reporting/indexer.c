@@ -284,7 +284,7 @@ static void track_doubts(struct effect *e)
     const struct record *r = e->record;
     const bool confirms = r->type == COMMAND_WITHDRAW_CONFIRM;
 
-    if (record_is(r, CATEGORY_ANOTHER_WIN)) {
+    if (record_is(r, CATEGORY_ANOTHER_WIN) || record_is(r, CATEGORY_MISSING_WIN)) {
         flag(e, EXCEPTION_WIN_WITH_SETTLE, r->requested_minor);
     } else if (record_is(r, CATEGORY_IN_DOUBT)) {
         flag(e, EXCEPTION_WITHDRAWAL_IN_DOUBT,

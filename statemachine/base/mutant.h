@@ -82,6 +82,9 @@ enum mutant {
     MUTANT_HIDE_CANCEL,      /* a cancellation after a refused confirmation is not listed */
     MUTANT_EMPTY_IMPORT,     /* an imported record has no amount, so its rollback moves nothing */
     MUTANT_EXCLUDE_ONE,      /* a self-exclusion is not copied to the linked accounts */
+    MUTANT_NO_COVER,         /* a held win covers no reversal of its operation */
+    MUTANT_PAST_WIN,         /* the reversal of a win counts only in the period of the win */
+    MUTANT_ROOM_AT_RELEASE,  /* a held win that replaces another lowers the loss on its release */
 };
 
 #ifdef FLORIN_MUTANTS

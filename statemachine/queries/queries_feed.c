@@ -256,6 +256,30 @@ static int describe_another_win(const struct state *s, const struct record *win,
     return 0;
 }
 
+/* The record before this release has voided the settle. If other wins had replaced some of that,
+ * less than this win may have been missing. The doubt ends with the win's reversal. */
+static int describe_missing_win(const struct state *s, const struct record *win,
+                                struct feed_entry *entry, struct fault *fault)
+{
+    const struct record *release = &entry->record;
+    struct transaction row = {0};
+    struct record undo, settle;
+
+    if (is_legacy(s, LEGACY_UNLISTED_SURPLUS_WIN)) {
+        return 0;
+    }
+    if (state_record(s, release->previous, &undo, fault) != 0 ||
+        state_transaction_of(s, win, &row, fault) < 0) {
+        return -1;
+    }
+    const int rc = find_earlier(s, &undo, undo.original, &settle, fault);
+
+    entry->context.is_paid_twice = rc == 1 && row.rolled_by == 0 && row.settle_seq != settle.seq &&
+                                   undo.requested_minor < settle.amount_minor &&
+                                   undo.requested_minor < release->requested_minor;
+    return rc < 0 ? -1 : 0;
+}
+
 /* The doubt about a cancellation ends once the payout is booked after all. */
 static int describe_doubtful_end(const struct state *s, struct feed_entry *entry,
                                  struct fault *fault)
@@ -279,6 +303,9 @@ static int describe_double_payment(const struct state *s, const struct record *s
 {
     if (record_is(&entry->record, CATEGORY_ANOTHER_WIN)) {
         return describe_another_win(s, subject, entry, fault);
+    }
+    if (record_is(&entry->record, CATEGORY_MISSING_WIN)) {
+        return describe_missing_win(s, subject, entry, fault);
     }
     if (record_is(&entry->record, CATEGORY_IN_DOUBT)) {
         return describe_doubtful_end(s, entry, fault);

@@ -15,6 +15,7 @@
 #include "statemachine/rules/rules.h"
 #include "statemachine/types/command_spec.h"
 
+enum { ALL_PERIODS = (1 << LIMIT_PERIODS) - 1 };
 enum { PLANNED_MAX = 6 }; /* player, counterparty, house:shortfall, debt, bonus, house:bonus */
 
 struct planned {

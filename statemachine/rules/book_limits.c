@@ -1,8 +1,7 @@
 /* What an applied command uses, or gives back, of the player's limits. */
 #include "statemachine/rules/book.h"
+#include "statemachine/rules/netting.h"
 #include "statemachine/types/dialect/foreign_id.h"
-
-enum { ALL_PERIODS = (1 << LIMIT_PERIODS) - 1 };
 
 /* Bonus funds are never a loss, nor is the converted cash that a win's reversal takes or lacks. */
 static int64_t cash_lost(const struct money *m, enum command_type effect, int64_t spent_minor)
@@ -15,6 +14,14 @@ static int64_t cash_lost(const struct money *m, enum command_type effect, int64_
     return m->reverses && effect == COMMAND_WIN && minor < 0 && !m->is_netted ? 0 : minor;
 }
 
+static void lose(struct money *m, enum command_type effect, unsigned periods, int64_t lost_minor)
+{
+    purse_use(&m->purse, LIMIT_LOSS, periods, lost_minor);
+    if (m->options.netting != NULL && effect == COMMAND_WIN && periods == ALL_PERIODS) {
+        m->options.netting->lost_minor += lost_minor;
+    }
+}
+
 static void use(struct money *m, enum command_type effect, unsigned periods, int64_t spent_minor)
 {
     if (effect == COMMAND_DEPOSIT) {
@@ -24,8 +31,8 @@ static void use(struct money *m, enum command_type effect, unsigned periods, int
         purse_use(&m->purse, LIMIT_STAKE, periods, spent_minor);
     }
     if (effect == COMMAND_BET || effect == COMMAND_WIN || m->options.is_fee) {
-        purse_use(&m->purse, LIMIT_LOSS, periods,
-                  m->bonus.loss_minor == 0 ? spent_minor : cash_lost(m, effect, spent_minor));
+        lose(m, effect, periods,
+             m->bonus.loss_minor == 0 ? spent_minor : cash_lost(m, effect, spent_minor));
     }
 }
 
@@ -97,16 +104,37 @@ static void count_payment(struct money *m, int64_t spent_minor)
     }
 }
 
+/* The reversal of a win that was available is a loss of today, because a win that replaces it is a
+ * gain of today. */
+static unsigned periods_of_reversal(struct money *m)
+{
+    const bool is_loss = m->original.record.type == COMMAND_WIN && !entry_is_held(&m->original) &&
+                         !is_legacy(m->state, LEGACY_FORGETS_PAST_WINS) &&
+                         !MUTANT(m->state, MUTANT_PAST_WIN);
+
+    return is_loss ? periods_of_record(m, &m->transaction) : periods_of_original(m);
+}
+
+/* The end of a hold takes back what its credit has offset. A release then counts the whole credit.
+ */
+static void end_offset(struct money *m)
+{
+    if (m->record.type == COMMAND_WIN_RELEASE || (m->reverses && entry_is_held(&m->original))) {
+        lose(m, COMMAND_WIN, ALL_PERIODS, m->original.transaction.offset_minor);
+    }
+}
+
 void money_count_use(struct money *m)
 {
     const struct record *r = &m->record;
     int64_t spent_minor = r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : -r->amount_minor;
 
+    end_offset(m);
     if (m->is_netted) {
         /* A reversal counts now, because the release that pays the same money again will. */
         use(m, COMMAND_WIN, periods_of_record(m, &m->transaction), m->lost_minor);
     } else if (m->reverses) {
-        use(m, m->original.record.type, periods_of_original(m), spent_minor + m->borrowed_minor);
+        use(m, m->original.record.type, periods_of_reversal(m), spent_minor + m->borrowed_minor);
     } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {
         use(m, COMMAND_WIN, periods_of_record(m, &m->original.transaction), -r->requested_minor);
         money_put_original(m);

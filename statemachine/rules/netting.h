@@ -3,7 +3,11 @@
  * A reversal that finds too little money borrows the rest, because a later step may repay it. If
  * the operation then leaves new debt that the provider's shortfall policy does not allow, it is
  * decided once more, and that amount is written off or rejected. The final balance, debt and
- * shortfall therefore do not depend on the order of the steps. Loop thread. */
+ * shortfall therefore do not depend on the order of the steps.
+ *
+ * A credit that the operation leaves held is a part of that net. What its release would repay stays
+ * debt. It also offsets the loss that the operation's reversals of wins have added, so that its
+ * release on a later day gives no room for that amount. Loop thread. */
 #ifndef FLORIN_NETTING_H
 #define FLORIN_NETTING_H
 
@@ -15,9 +19,11 @@ struct net {
 };
 
 struct netting {
-    uint64_t first_seq; /* of the operation's records */
-    bool provisional;   /* a step has borrowed although its policy is not `debt` */
-    bool measured;      /* the second pass, which uses up the uncovered amounts */
+    uint64_t first_seq;  /* of the operation's records */
+    bool provisional;    /* a step has borrowed although its policy is not `debt` */
+    bool measured;       /* the second pass, which uses up the uncovered amounts */
+    bool has_held;       /* a step has held a credit */
+    wide_sum lost_minor; /* what its wins and their reversals have added to the loss */
     unsigned n_nets;
     struct net nets[BALANCES_MAX];
 };

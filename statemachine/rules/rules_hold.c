@@ -325,6 +325,26 @@ void rules_keep_hold(struct state *s, const struct command *c, enum verdict verd
     state_put_hold(s, m.original.ids, c->original, &h);
 }
 
+/* A first `paid` after the whole payout has returned may report a second payout. Its answer is a
+ * replay, so the hold keeps that for the reports. */
+static void note_paid(struct state *s, const struct command *c)
+{
+    struct transaction row = {0};
+    struct record confirmation;
+    struct money m;
+    struct hold h;
+
+    money_begin(&m, s, c);
+    if (!find_withdrawal(&m, &h) || h.paid_reported || h.closed_by == 0) {
+        return;
+    }
+    TRY(state_record, s, h.closed_by, &confirmation);
+    TRY(state_transaction_of, s, &confirmation, &row);
+    h.paid_reported = true;
+    h.paid_after_return = row.taken_minor == confirmation.requested_minor;
+    state_put_hold(s, m.original.ids, c->original, &h);
+}
+
 void rules_hold_end(struct state *s, const struct command *c, struct decision *d)
 {
     struct money m;
@@ -338,5 +358,7 @@ void rules_hold_end(struct state *s, const struct command *c, struct decision *d
     }
     if (d->verdict != VERDICT_APPLIED) {
         rules_keep_hold(s, c, d->verdict);
+    } else if (c->paid && !is_legacy(s, LEGACY_FORGETS_PAID)) {
+        note_paid(s, c);
     }
 }

@@ -44,6 +44,9 @@ void fees_bind(const struct fees *fees, struct state *s, const struct command *c
 /* Reverses m->original, an applied bet or win that stands, between the record's accounts. */
 enum verdict rules_reverse(struct money *m);
 
+/* Releases a held credit as a step of `netting`, for a draft that is dropped. */
+void rules_release_step(struct state *s, const struct entry_ref *credit, struct netting *netting);
+
 /* Undoes m->original, a rollback. */
 enum verdict rules_reinstate(struct money *m);
 

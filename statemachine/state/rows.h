@@ -69,6 +69,9 @@
  *   hold         that u8 is 2, and struct confirmation follows it, if the attempt is known
  * From level 6 on:
  *   hold         that u8 is 3, and struct attempts follows the confirmation, once there is one
+ * From level 7 on:
+ *   player       the status has bit 128 for a break
+ *   hold         that u8 has bit 4 for paid_reported, and bit 8 for paid_after_return
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -159,7 +162,8 @@ static inline bool key_is_lasting_operator(const struct key *k)
 struct player {
     enum player_status status; /* as set; see player_status_at */
     uint64_t until_ms;
-    bool blocked; /* beneath a self-exclusion: what is left when that is over */
+    bool is_break; /* level 7: the self-exclusion consists of breaks alone */
+    bool blocked;  /* beneath a self-exclusion: what is left when that is over */
     uint64_t blocked_until_ms;
     uint64_t created_at_ms;
     uint64_t origin;
@@ -233,6 +237,8 @@ struct hold {
     bool is_kept;                /* someone has tried to confirm it, so it never expires */
     struct confirmation attempt; /* level 5: who has, and why in vain */
     struct attempts attempts;
+    bool paid_reported;     /* level 7: a confirmation with `paid` was booked or replayed */
+    bool paid_after_return; /* level 7: the first of them came when the whole payout had returned */
 };
 
 /* Whether its money may have been paid out. An approver who rejects a confirmation says that it was
@@ -341,6 +347,8 @@ struct transaction {
     /* Level 3, of an adopted one: bit `1 << period` for each limit period that began after it. */
     uint8_t past_periods;
     struct bonus_balance bonus; /* level 3: right after it, for replays */
+    /* Level 7, of a held credit: the part that has lowered the loss already (netting.h). */
+    int64_t offset_minor;
 };
 
 #endif

@@ -19,6 +19,7 @@ enum {
     ROW_REINSTATED_BY = 512,  /* u64 */
     ROW_FEE = 1024,           /* i64 */
     ROW_SETTLE = 2048,        /* u64 seq, i64 prepaid */
+    ROW_OFFSET = 4096,        /* i64 */
     ROW_BONUS = 8192,         /* i64 funds */
     ROW_PAST_PERIODS = 32768, /* u8 */
 };
@@ -34,6 +35,7 @@ static uint16_t row_flags(const struct transaction *t)
                       (t->reinstated_by != 0 ? ROW_MORE_FLAGS | ROW_REINSTATED_BY : 0) |
                       (t->past_periods != 0 ? ROW_MORE_FLAGS | ROW_PAST_PERIODS : 0) |
                       (t->bonus.active ? ROW_MORE_FLAGS | ROW_BONUS : 0) |
+                      (t->offset_minor != 0 ? ROW_MORE_FLAGS | ROW_OFFSET : 0) |
                       (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0) |
                       (t->settle_seq != 0 ? ROW_MORE_FLAGS | ROW_SETTLE : 0));
 }
@@ -81,6 +83,9 @@ static void append_optional(const struct transaction *t, struct bytes *out)
         bytes_append_u64(out, t->settle_seq);
         bytes_append_u64(out, (uint64_t)t->prepaid_minor);
     }
+    if (flags & ROW_OFFSET) {
+        bytes_append_u64(out, (uint64_t)t->offset_minor);
+    }
     if (flags & ROW_BONUS) {
         bonus_balance_append(out, t->bonus);
     }
@@ -109,6 +114,7 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->fee_minor = flags & ROW_FEE ? (int64_t)cursor_u64(in) : 0;
     t->settle_seq = flags & ROW_SETTLE ? cursor_u64(in) : 0;
     t->prepaid_minor = flags & ROW_SETTLE ? (int64_t)cursor_u64(in) : 0;
+    t->offset_minor = flags & ROW_OFFSET ? (int64_t)cursor_u64(in) : 0;
     t->bonus = flags & ROW_BONUS ? bonus_balance_take(in) : (struct bonus_balance){0};
     t->past_periods = flags & ROW_PAST_PERIODS ? cursor_u8(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t));

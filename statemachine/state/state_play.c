@@ -251,6 +251,8 @@ void state_put_round(struct state *s, struct slice provider, struct slice player
 
 /* ---- holds ---- */
 
+enum { HOLD_MARK = 3, HOLD_PAID_REPORTED = 4, HOLD_PAID_AFTER_RETURN = 8, HOLD_BITS = 15 };
+
 int hold_decode(const struct state *s, struct slice value, struct hold *h, struct fault *fault)
 {
     struct cursor in = cursor_over(value);
@@ -262,8 +264,11 @@ int hold_decode(const struct state *s, struct slice value, struct hold *h, struc
     h->player = text_take(&in);
     h->currency = text_take(&in);
     h->gateway = text_take(&in);
-    unsigned mark = in.left != STAMP_BYTES ? take_mark(&in, 3) : 0;
+    const unsigned bits = in.left != STAMP_BYTES ? take_mark(&in, HOLD_BITS) : 0;
+    const unsigned mark = bits & HOLD_MARK;
 
+    h->paid_reported = (bits & HOLD_PAID_REPORTED) != 0;
+    h->paid_after_return = (bits & HOLD_PAID_AFTER_RETURN) != 0;
     h->is_kept = mark != 0;
     h->attempt = mark >= 2 ? confirmation_take(&in) : (struct confirmation){0};
     h->attempts = (struct attempts){0};
@@ -307,17 +312,20 @@ void state_put_hold(struct state *s, struct id_space ids, struct slice id, const
     text_append(&s->value, h->player);
     text_append(&s->value, h->currency);
     text_append(&s->value, h->gateway);
+    const uint8_t paid = (h->paid_reported ? HOLD_PAID_REPORTED : 0) |
+                         (h->paid_after_return ? HOLD_PAID_AFTER_RETURN : 0);
+
     if (h->attempts.count > 0) {
-        bytes_append_u8(&s->value, 3);
+        bytes_append_u8(&s->value, paid | 3);
         confirmation_append(&s->value, &h->attempt);
         bytes_append_u64(&s->value, h->attempts.count);
         bytes_append_u64(&s->value, (uint64_t)h->attempts.largest_minor);
         bytes_append_u8(&s->value, h->attempts.by_several);
     } else if (h->attempt.principal.len > 0) {
-        bytes_append_u8(&s->value, 2);
+        bytes_append_u8(&s->value, paid | 2);
         confirmation_append(&s->value, &h->attempt);
-    } else if (h->is_kept) {
-        bytes_append_u8(&s->value, 1);
+    } else if (h->is_kept || paid != 0) {
+        bytes_append_u8(&s->value, paid | h->is_kept);
     }
     rewinds_stamp(s);
     state_put(s, TABLE_HOLD, id_key(ids, id, buffer));

@@ -80,6 +80,7 @@ static void count_links(struct coverage *seen, struct model *m, const struct rec
         {"win after a final settle", record_final_settle(r).len > 0},
         {"missing win released", record_is(r, CATEGORY_MISSING_WIN)},
         {"another win released", record_is(r, CATEGORY_ANOTHER_WIN)},
+        {"held win offset a loss", note->offset_minor > 0},
         {"paid under a lock", record_is(r, CATEGORY_PAID_UNDER_LOCK)},
         {"paid after its hold",
          record_is(r, CATEGORY_PAID_AFTER_CANCEL) || record_is(r, CATEGORY_PAID_AFTER_EXPIRY)},

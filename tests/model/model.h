@@ -78,6 +78,7 @@ struct m_player {
     uint64_t returns_at_ms; /* 0: not requested */
     uint64_t person;        /* 0: not linked */
     unsigned place;         /* among that person's accounts */
+    bool only_breaks;       /* make up the self-exclusion */
     bool has_own_terms;     /* a linked account has passed on terms of return */
 };
 
@@ -180,7 +181,9 @@ struct m_note {
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
-    bool withheld; /* a credit that met a settle */
+    int64_t offset_minor;  /* of a held credit: what it has taken off the loss already */
+    int64_t offsets_minor; /* of an operation's last record: that of all its credits */
+    bool withheld;         /* a credit that met a settle */
     struct m_unmatched unmatched;
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
@@ -541,6 +544,9 @@ void model_sessions(struct model *m, const struct command *c, struct outcome *o)
 
 /* Notes how the newest record, an applied one, counts towards limits. */
 void model_note_usage(struct model *m);
+/* Lets the held credits after record `seq` offset the loss that reversals of wins have added since.
+ */
+void model_offset_loss(struct model *m, uint64_t seq);
 
 enum verdict model_limits_fit(struct model *m, const struct command *c,
                               int64_t minor[static LIMIT_CHANGES_MAX]);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "tests/model/level2/rules.h"
+#include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
 
 static bool holds_now(const struct model *m, const struct m_hold *h)

@@ -3,6 +3,7 @@
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/bonus/rules.h"
 #include "tests/model/level6/person.h"
 
 static bool lasts(const struct model *m, const struct m_player *p)
@@ -115,6 +116,10 @@ static bool shares_period(struct model *m, const struct record *original, enum l
     uint64_t seq = counted_with(m, original);
 
     seq = seq == 0 && m->notes[m->seq - 1].settle_seq != 0 ? original->seq : seq;
+    if (m->level_7 && original->type == COMMAND_WIN &&
+        (!original->held || model_end(m, original, "release")->transaction.seq != 0)) {
+        return true;
+    }
     if (!m->level_3) {
         return by_date == now;
     }
@@ -221,6 +226,47 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     return is_stake || minor > 0 ? minor : 0;
 }
 
+/* What the end of a hold adds to the loss again. */
+static int64_t ended_offset(struct model *m, const struct record *r)
+{
+    const uint64_t seq = m->notes[r->seq - 1].subject_seq;
+
+    if (seq == 0 || r->verdict != VERDICT_APPLIED || m->notes[seq - 1].offset_minor == 0) {
+        return 0;
+    }
+    const uint64_t release = model_end(m, &m->records[seq - 1], "release")->transaction.seq;
+
+    return release == 0 || release == r->seq ? m->notes[seq - 1].offset_minor : 0;
+}
+
+void model_offset_loss(struct model *m, uint64_t seq)
+{
+    wide_sum lost = 0;
+
+    for (const struct record *r = &m->records[seq]; r < m->records + m->seq; r++) {
+        const uint64_t subject = m->notes[r->seq - 1].subject_seq;
+
+        if ((subject != 0 ? &m->records[subject - 1] : r)->credit.kind == ACCOUNT_PLAYER) {
+            lost += (wide_sum)counts(m, r, LIMIT_LOSS, PERIOD_DAY) + ended_offset(m, r);
+        }
+    }
+    for (const struct record *r = &m->records[seq]; lost > 0 && r < m->records + m->seq; r++) {
+        const int64_t held = model_under_review(m, r), offset = lost < held ? (int64_t)lost : held;
+
+        m->notes[r->seq - 1].offset_minor = offset;
+        if (!money_add(m->notes[m->seq - 1].offsets_minor, offset,
+                       &m->notes[m->seq - 1].offsets_minor)) {
+            m->notes[m->seq - 1].offsets_minor = INT64_MAX;
+        }
+        lost -= offset;
+    }
+}
+
+static int64_t add_up_to_end(int64_t used, int64_t change)
+{
+    return money_add(used, change, &used) ? used : change > 0 ? INT64_MAX : INT64_MIN;
+}
+
 /* Newest first the player's link shows them, oldest first they are counted: a sum that an int64
  * does not hold stops at its end, and goes on from there. */
 int64_t model_counted(struct model *m, struct slice player, struct slice currency,
@@ -246,14 +292,13 @@ int64_t model_counted(struct model *m, struct slice player, struct slice currenc
         seq = r->previous;
     }
     while (seqs->len > 0) {
-        int64_t change;
+        const bool is_loss = kind == LIMIT_LOSS;
 
         seqs->len -= sizeof seq;
         memcpy(&seq, seqs->base + seqs->len, sizeof seq);
-        change = counts(m, &m->records[seq - 1], kind, period);
-        if (!money_add(used, change, &used)) {
-            used = change > 0 ? INT64_MAX : INT64_MIN;
-        }
+        used = add_up_to_end(used, is_loss ? ended_offset(m, &m->records[seq - 1]) : 0);
+        used = add_up_to_end(used, counts(m, &m->records[seq - 1], kind, period));
+        used = add_up_to_end(used, is_loss ? -m->notes[seq - 1].offsets_minor : 0);
     }
     return used;
 }
@@ -306,6 +351,14 @@ static bool forbidden(const struct model *m, const struct m_player *p, const str
         model_status(m, p) != PLAYER_SELF_EXCLUDED) {
         return false;
     }
+    if (m->level_7 && (c->sets & SET_LAPSES)) {
+        const uint64_t asks_ms = p->until_ms > m->clock_ms ? p->until_ms : m->clock_ms;
+
+        return p->until_ms == 0 ||
+               c->until_ms <= (p->returns_at_ms != 0 ? p->returns_at_ms
+                               : p->awaits_return    ? asks_ms + 1000ULL * p->return_wait_s
+                                                     : p->until_ms);
+    }
     if (c->status != PLAYER_SELF_EXCLUDED || (c->sets & SET_LAPSES)) {
         return c->status != PLAYER_ACTIVE || !p->awaits_return || p->until_ms > m->clock_ms;
     }
@@ -336,7 +389,8 @@ static void change_status(const struct model *m, struct m_player *p, const struc
 {
     enum player_status now = model_status(m, p);
     uint64_t until_ms = model_until(m, p);
-    struct terms terms = model_terms(m, p);
+    const bool is_break = (c->sets & SET_LAPSES) != 0;
+    struct terms terms = is_break ? terms_default() : model_terms(m, p);
     bool awaited = p->awaits_return && now == PLAYER_SELF_EXCLUDED;
 
     if (awaited && c->status == PLAYER_ACTIVE) {
@@ -344,8 +398,10 @@ static void change_status(const struct model *m, struct m_player *p, const struc
             p->returns_at_ms != 0 ? p->returns_at_ms : m->clock_ms + 1000ULL * p->return_wait_s;
         return;
     }
-    p->awaits_return = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
-                       !(c->sets & SET_LAPSES) && (awaited || terms.return_on_request);
+    p->awaits_return =
+        c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
+        (is_break ? awaited && p->returns_at_ms == 0 : awaited || terms.return_on_request);
+    p->only_breaks = m->level_7 && is_break && (p->only_breaks || now != PLAYER_SELF_EXCLUDED);
     p->return_wait_s =
         awaited && p->return_wait_s > terms.return_wait_s ? p->return_wait_s : terms.return_wait_s;
     p->returns_at_ms = 0;

@@ -122,7 +122,8 @@ static int append(struct exchange *x, struct bytes *frames, struct command *c)
 /* A command of its own, so that the row's restrictions apply even if the link is refused. */
 static int append_link(struct exchange *x, struct bytes *frames, const struct row *row)
 {
-    struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player, .sets = SET_PERSON,
+    struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player,
+                        .sets = SET_PERSON | SET_TIGHTEN_ONLY,
                         .same_person_as = row->same_person_as};
 
     return append(x, frames, &c);

@@ -14,6 +14,7 @@ struct span {
     uint64_t until_ms;
     bool on_request; /* it goes on after until_ms, until a return is requested and waited for */
     uint32_t return_wait_s;
+    bool is_exclusion; /* not only of breaks */
 };
 
 static struct span span_of(const struct state *s, struct slice account)
@@ -28,19 +29,19 @@ static struct span span_of(const struct state *s, struct slice account)
         return (struct span){0};
     }
     if (p.until_ms != 0) { /* it lapses, or the return has been requested */
-        return (struct span){.until_ms = p.until_ms};
+        return (struct span){.until_ms = p.until_ms, .is_exclusion = !p.is_break};
     }
-    return e->on_request ? (struct span){e->until_ms, true, e->return_wait_s}
-                         : (struct span){.until_ms = PERMANENT};
+    return e->on_request ? (struct span){e->until_ms, true, e->return_wait_s, true}
+                         : (struct span){.until_ms = PERMANENT, .is_exclusion = true};
 }
 
 static struct span span_longest(struct span a, struct span b)
 {
     if (a.until_ms == PERMANENT || b.until_ms == PERMANENT) {
-        return (struct span){.until_ms = PERMANENT};
+        return (struct span){.until_ms = PERMANENT, .is_exclusion = true};
     }
     return (struct span){MAX(a.until_ms, b.until_ms), a.on_request || b.on_request,
-                         MAX(a.return_wait_s, b.return_wait_s)};
+                         MAX(a.return_wait_s, b.return_wait_s), a.is_exclusion || b.is_exclusion};
 }
 
 static struct span longest_of(const struct state *s, const struct person *person)
@@ -83,7 +84,7 @@ static void exclude(struct state *s, struct command *copy, struct span span)
     NEED(state_player, s, copy->player, &p);
     const bool has_row = TRY(state_protection, s, copy->player, &protection);
 
-    status_change(&p, &protection.exclusion, copy, terms, s->clock_ms);
+    status_change(s, &p, &protection.exclusion, copy, terms);
     if (has_row || span.on_request) {
         state_put_protection(s, copy->player, &protection);
     }
@@ -93,10 +94,24 @@ static void exclude(struct state *s, struct command *copy, struct span span)
     write_event(s, copy);
 }
 
+/* The copy of an exclusion has the stricter terms of return of its source and of `account`. */
+static struct span span_for(const struct state *s, struct span span, struct slice account)
+{
+    struct protection protection;
+
+    if (!span.is_exclusion || is_legacy(s, LEGACY_COPIES_TERMS)) {
+        return span;
+    }
+    TRY(state_protection, s, account, &protection);
+    const struct terms terms = protection_terms_at(&protection, s->clock_ms);
+
+    return span_longest(span, (struct span){0, terms.return_on_request, terms.return_wait_s, true});
+}
+
 /* Gives the exclusion of `source` to each account whose own does not cover it. A break never spares
  * an account its request to return. */
 static void cover(struct state *s, const struct command *c, const struct person *person,
-                  struct slice source, struct span span, bool is_break)
+                  struct slice source, struct span span)
 {
     struct command copy;
 
@@ -104,14 +119,15 @@ static void cover(struct state *s, const struct command *c, const struct person 
     copy.status = PLAYER_SELF_EXCLUDED;
     for (unsigned i = 0; i < person->n_accounts; i++) {
         copy.player = slice_of(person->accounts[i]);
-        const struct span own = span_of(s, copy.player), both = span_longest(own, span);
+        const struct span own = span_of(s, copy.player),
+                          both = span_longest(own, span_for(s, span, copy.player));
 
         if (both.until_ms == own.until_ms && both.on_request == own.on_request &&
             both.return_wait_s == own.return_wait_s) {
             continue;
         }
         copy.until_ms = both.until_ms == PERMANENT ? 0 : both.until_ms;
-        copy.sets = SET_STATUS | (is_break && !both.on_request ? SET_LAPSES : 0) |
+        copy.sets = SET_STATUS | (!span.is_exclusion && !both.on_request ? SET_LAPSES : 0) |
                     (copy.until_ms != 0 ? SET_KEEPS_BLOCK : 0);
         exclude(s, &copy, both);
     }
@@ -122,7 +138,9 @@ void person_spread_exclusion(struct state *s, const struct command *c)
     struct person person;
 
     if (TRY(state_person, s, c->player, &person) && !MUTANT(s, MUTANT_EXCLUDE_ONE)) {
-        cover(s, c, &person, c->player, span_of(s, c->player), (c->sets & SET_LAPSES) != 0);
+        cover(s, c, &person, c->player,
+              c->sets & SET_LAPSES ? (struct span){.until_ms = c->until_ms}
+                                   : span_of(s, c->player));
     }
 }
 
@@ -185,6 +203,18 @@ static void unlink_account(struct state *s, struct slice account, const struct p
     state_put_person(s, &parts[1]);
 }
 
+void person_share_exclusions(struct state *s, const struct command *c)
+{
+    struct person own, other;
+
+    TRY(state_person, s, c->player, &own);
+    TRY(state_person, s, c->same_person_as, &other);
+    const struct span of_other = longest_of(s, &other);
+
+    cover(s, c, &other, c->player, longest_of(s, &own));
+    cover(s, c, &own, c->same_person_as, of_other);
+}
+
 void person_change_link(struct state *s, const struct command *c)
 {
     struct person own, other;
@@ -198,15 +228,13 @@ void person_change_link(struct state *s, const struct command *c)
     }
     TRY(state_person, s, c->same_person_as, &other);
     assert(own.n_accounts + other.n_accounts <= PERSON_ACCOUNTS_MAX);
-    const struct span of_other = longest_of(s, &other);
     struct command named;
 
     begin_update(&named, c, c->player);
     named.player = c->same_person_as;
     named.sets = SET_PERSON;
     write_event(s, &named);
-    cover(s, c, &other, c->player, longest_of(s, &own), false);
-    cover(s, c, &own, c->same_person_as, of_other, false);
+    person_share_exclusions(s, c);
     memcpy(other.accounts[other.n_accounts], own.accounts, own.n_accounts * sizeof *own.accounts);
     other.n_accounts += own.n_accounts;
     state_put_person(s, &other);

@@ -2,6 +2,7 @@
  * must not lift a restriction that the player or staff have added since. */
 #include <sys/param.h>
 
+#include "statemachine/features/protection/person.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/state/profile.h"
 
@@ -118,4 +119,8 @@ void rules_player_tighten(struct state *s, const struct command *c, struct decis
         }
     }
     rules_player_update(s, &update, d);
+    /* The import has created the account already, so it must not stay free to play. */
+    if (d->verdict == VERDICT_TOO_MANY_ACCOUNTS && !is_legacy(s, LEGACY_FREE_SURPLUS_ACCOUNT)) {
+        person_share_exclusions(s, c);
+    }
 }

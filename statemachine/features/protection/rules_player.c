@@ -172,7 +172,7 @@ static enum verdict check_update(const struct state *s, const struct command *c,
 {
     bool closes = sets_status(c, PLAYER_CLOSED);
 
-    if (status_is_forbidden(p, e, c, s->clock_ms)) {
+    if (status_is_forbidden(s, p, e, c)) {
         return VERDICT_FORBIDDEN_CHANGE;
     }
     if ((c->sets & SET_LAPSES) && c->until_ms > s->clock_ms + BREAK_MAX_MS) {
@@ -207,8 +207,7 @@ static void change_status(struct state *s, const struct command *c, struct playe
         p->has_password = false;
         p->closed = true;
     } else {
-        status_change(p, &protection->exclusion, c, rules_terms_of_update(s, c, protection),
-                      s->clock_ms);
+        status_change(s, p, &protection->exclusion, c, rules_terms_of_update(s, c, protection));
         p->closed = p->closed && c->status != PLAYER_ACTIVE;
     }
     if (!is_legacy(s, LEGACY_LASTING_SESSIONS) &&

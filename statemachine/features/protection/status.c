@@ -2,22 +2,41 @@
 
 #include <sys/param.h>
 
+#include "statemachine/rules/legacy/legacy.h"
+
 /* A block that is to follow a running self-exclusion. Only rules_player_tighten makes one. */
 static bool queues_block(const struct command *c)
 {
     return c->status == PLAYER_BLOCKED && (c->sets & SET_KEEPS_BLOCK) != 0;
 }
 
-bool status_is_forbidden(const struct player *p, const struct exclusion *e, const struct command *c,
-                         uint64_t clock_ms)
+/* The earliest end of a running self-exclusion. */
+static uint64_t earliest_return_ms(const struct player *p, const struct exclusion *e,
+                                   uint64_t clock_ms)
 {
+    if (p->until_ms != 0) {
+        return p->until_ms;
+    }
+    return e->on_request ? MAX(e->until_ms, clock_ms) + 1000 * (uint64_t)e->return_wait_s
+                         : UINT64_MAX;
+}
+
+bool status_is_forbidden(const struct state *s, const struct player *p, const struct exclusion *e,
+                         const struct command *c)
+{
+    const uint64_t clock_ms = s->clock_ms;
+
     if ((c->sets & SET_STATUS) == 0 || c->status == PLAYER_CLOSED || queues_block(c) ||
         player_status_if_open(p, clock_ms) != PLAYER_SELF_EXCLUDED) {
         return false;
     }
+    if (c->sets & SET_LAPSES) {
+        return is_legacy(s, LEGACY_FIXED_BREAKS) ||
+               c->until_ms <= earliest_return_ms(p, e, clock_ms);
+    }
     uint64_t until_ms = e->on_request ? e->until_ms : p->until_ms;
 
-    if (c->status != PLAYER_SELF_EXCLUDED || (c->sets & SET_LAPSES)) {
+    if (c->status != PLAYER_SELF_EXCLUDED) {
         return !(c->status == PLAYER_ACTIVE && e->on_request && until_ms <= clock_ms);
     }
     return c->until_ms != 0 && (until_ms == 0 || c->until_ms < until_ms);
@@ -39,9 +58,11 @@ static void set_status(struct player *p, const struct command *c, uint64_t clock
     p->until_ms = c->until_ms;
 }
 
-void status_change(struct player *p, struct exclusion *e, const struct command *c,
-                   struct terms terms, uint64_t clock_ms)
+void status_change(const struct state *s, struct player *p, struct exclusion *e,
+                   const struct command *c, struct terms terms)
 {
+    const uint64_t clock_ms = s->clock_ms;
+    const bool is_break = (c->sets & SET_LAPSES) != 0;
     bool running = player_returns_on_request(p, e, clock_ms);
 
     if (queues_block(c)) {
@@ -55,12 +76,17 @@ void status_change(struct player *p, struct exclusion *e, const struct command *
         }
         return;
     }
+    /* A break adds no terms of return, and spares no request that is still to be made. */
+    const bool on_request =
+        is_break ? running && p->until_ms == 0 : running || terms.return_on_request;
+
+    p->is_break = is_break && !is_legacy(s, LEGACY_FIXED_BREAKS) &&
+                  (p->is_break || player_status_if_open(p, clock_ms) != PLAYER_SELF_EXCLUDED);
     set_status(p, c, clock_ms);
-    e->on_request = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
-                    (c->sets & SET_LAPSES) == 0 && (running || terms.return_on_request);
+    e->on_request = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 && on_request;
     if (e->on_request) {
         e->until_ms = c->until_ms;
-        e->return_wait_s = MAX(running ? e->return_wait_s : 0, terms.return_wait_s);
+        e->return_wait_s = MAX(running ? e->return_wait_s : 0, is_break ? 0 : terms.return_wait_s);
         p->until_ms = 0;
     }
 }

@@ -61,6 +61,14 @@ enum legacy {
     LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6, /* a rate leaves that of the other direction */
     LEGACY_PAYS_BESIDE_SETTLES = FEATURE_LEVEL_6, /* a win that replaces nothing is never held */
     LEGACY_UNLISTED_CANCELS = FEATURE_LEVEL_6, /* a hold knows one confirmation, and lists none */
+
+    LEGACY_NETS_WITHOUT_HOLDS = FEATURE_LEVEL_7, /* a held credit offsets no reversal */
+    LEGACY_FORGETS_PAST_WINS = FEATURE_LEVEL_7,  /* their reversal is no loss in a later period */
+    LEGACY_FORGETS_PAID = FEATURE_LEVEL_7,       /* a hold does not know that `paid` was reported */
+    LEGACY_FIXED_BREAKS = FEATURE_LEVEL_7, /* one is refused during any exclusion, and not marked */
+    LEGACY_COPIES_TERMS = FEATURE_LEVEL_7, /* a copied exclusion ignores its account's rule set */
+    LEGACY_FREE_SURPLUS_ACCOUNT = FEATURE_LEVEL_7, /* an import excludes only what it can link */
+    LEGACY_UNLISTED_SURPLUS_WIN = FEATURE_LEVEL_7, /* a "missing win" for a replaced settle */
 };
 
 /* Whether the command that is being decided has the difference. */

@@ -29,30 +29,52 @@ static bool begin(struct money *m, struct state *s, const struct command *c, str
     return money_begin_derived(m, d);
 }
 
-void rules_win_release(struct state *s, const struct command *c, struct decision *d)
+static void release(struct money *m, struct decision *d)
 {
-    struct money m;
-    struct transaction *win = &m.original.transaction;
+    struct transaction *win = &m->original.transaction;
 
-    if (!begin(&m, s, c, d)) {
-        return;
-    }
-    m.record.requested_minor = hook_held_minor(&m);
-    if (m.record.requested_minor == 0 || win->rolled_by != 0 || hook_doubts_release(&m)) {
+    m->record.requested_minor = hook_held_minor(m);
+    if (m->record.requested_minor == 0 || win->rolled_by != 0 || hook_doubts_release(m)) {
         d->verdict = VERDICT_WIN_NOT_HELD;
         return;
     }
-    m.purse.review_minor -= m.record.requested_minor;
-    if (m.purse.has_had_bonus) {
-        bonus_release(&m, &d->verdict);
+    m->purse.review_minor -= m->record.requested_minor;
+    if (m->purse.has_had_bonus) {
+        bonus_release(m, &d->verdict);
     }
     if (d->verdict != VERDICT_APPLIED) {
         return;
     }
-    m.holds_changed = true;
-    win->released_by = money_seq(&m);
-    money_put_original(&m);
-    money_book(&m, VERDICT_APPLIED, d);
+    m->holds_changed = true;
+    win->released_by = money_seq(m);
+    money_put_original(m);
+    money_book(m, VERDICT_APPLIED, d);
+}
+
+void rules_win_release(struct state *s, const struct command *c, struct decision *d)
+{
+    struct money m;
+
+    if (begin(&m, s, c, d)) {
+        release(&m, d);
+    }
+}
+
+void rules_release_step(struct state *s, const struct entry_ref *credit, struct netting *netting)
+{
+    const struct record *r = &credit->record;
+    const struct step_options options = {.netting = netting};
+    const struct command c = {COMMAND_WIN_RELEASE, .principal = r->principal, .player = r->player,
+                              .original = r->id, .options = &options};
+    struct decision d = {.verdict = VERDICT_APPLIED};
+    struct money m;
+
+    assert(entry_is_held(credit));
+    money_begin(&m, s, &c);
+    m.original = *credit;
+    if (money_begin_derived(&m, &d)) {
+        release(&m, &d);
+    }
 }
 
 static bool can_be_voided(const struct state *s, const struct entry_ref *entry)

@@ -104,6 +104,8 @@ bool model_staff_known(struct model *m, const struct command *c);
 /* Whether the record is an applied bet, win or held adjustment that is not reversed. */
 bool model_stands(struct model *m, const struct record *r);
 bool model_win_is_held(struct model *m, const struct record *win);
+/* Releases a held win in a trial that is undone. */
+void model_try_release(struct model *m, const struct record *win);
 void model_review(struct model *m, const struct command *c, struct outcome *o); /* void, release */
 /* Appends the rollbacks of a round void: all of them, or none. */
 enum verdict model_void_round(struct model *m, const struct command *c);

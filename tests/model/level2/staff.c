@@ -120,6 +120,16 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
     }
 }
 
+void model_try_release(struct model *m, const struct record *win)
+{
+    const struct command c = {COMMAND_WIN_RELEASE, .principal = win->principal,
+                              .provider = win->principal, .player = win->player,
+                              .original = win->id};
+    struct outcome o = {.verdict = VERDICT_APPLIED};
+
+    release(m, &c, win->seq, &o);
+}
+
 void model_review(struct model *m, const struct command *c, struct outcome *o)
 {
     const struct m_transaction *t = model_transaction(m, c->provider, c->player, c->original);

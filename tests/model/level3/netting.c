@@ -91,6 +91,7 @@ enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
 bool model_net(struct model *m, struct slice player, bool (*steps)(struct model *m, void *context),
                void *context)
 {
+    const uint64_t seq_before = m->seq;
     size_t n = m->currencies.n;
 
     if (m->level_3) {
@@ -107,6 +108,11 @@ bool model_net(struct model *m, struct slice player, bool (*steps)(struct model 
             model_keep(m);
             return false;
         }
+        for (uint64_t i = seq_before, last = m->seq; m->level_7 && i < last; i++) {
+            if (model_win_is_held(m, &m->records[i])) {
+                model_try_release(m, &m->records[i]);
+            }
+        }
         for (size_t i = 0; i < n; i++) {
             struct m_currency *currency = m->currencies.list[i]->object;
             wide_sum net = currency->uncovered_minor +
@@ -117,5 +123,11 @@ bool model_net(struct model *m, struct slice player, bool (*steps)(struct model 
         model_undo(m, mark);
         m->call.netting = NETTING_KNOWN;
     }
-    return steps(m, context);
+    if (!steps(m, context)) {
+        return false;
+    }
+    if (m->level_7) {
+        model_offset_loss(m, seq_before);
+    }
+    return true;
 }

@@ -10,7 +10,7 @@
 struct bar {
     uint64_t until_ms; /* 0: there is none; UINT64_MAX: it is permanent */
     bool awaits_return;
-    bool is_break; /* one that is just being set */
+    bool is_break; /* below level 7, only one that is just being set */
     uint32_t return_wait_s;
 };
 
@@ -70,7 +70,7 @@ enum verdict model_check_link(struct model *m, const struct command *c)
 /* The strictest of the accounts' exclusions. One whose return is requested lasts until then. */
 static struct bar bar_of(struct model *m, const struct slice *names, unsigned n)
 {
-    struct bar bar = {0};
+    struct bar bar = {.is_break = true};
 
     for (unsigned i = 0; i < n; i++) {
         const struct m_player *p = model_player(m, names[i]);
@@ -81,6 +81,7 @@ static struct bar bar_of(struct model *m, const struct slice *names, unsigned n)
         if (p->until_ms == 0) {
             return (struct bar){.until_ms = UINT64_MAX};
         }
+        bar.is_break &= p->only_breaks;
         bar.until_ms = MAX(bar.until_ms, p->returns_at_ms != 0 ? p->returns_at_ms : p->until_ms);
         if (p->awaits_return && p->returns_at_ms == 0) {
             bar.awaits_return = true;
@@ -105,6 +106,11 @@ static void copy_bar(struct model *m, const struct command *c, struct slice sour
 {
     const struct bar own = bar_of(m, &account, 1);
     struct m_player *p = model_player(m, account);
+
+    if (m->level_7 && !bar.is_break && bar.until_ms != UINT64_MAX) {
+        bar.awaits_return |= model_terms(m, p).return_on_request;
+        bar.return_wait_s = MAX(bar.return_wait_s, model_terms(m, p).return_wait_s);
+    }
     const bool is_stricter = bar.until_ms > own.until_ms || bar.awaits_return > own.awaits_return ||
                              bar.return_wait_s > own.return_wait_s;
 
@@ -128,6 +134,7 @@ static void copy_bar(struct model *m, const struct command *c, struct slice sour
 
     p->return_wait_s = MAX(awaited ? p->return_wait_s : 0, bar.return_wait_s);
     p->awaits_return = ends && (awaited || bar.awaits_return);
+    p->only_breaks = m->level_7 && lapses && (p->only_breaks || own.until_ms == 0);
     p->has_own_terms |= p->awaits_return;
     p->returns_at_ms = 0;
     p->status = PLAYER_SELF_EXCLUDED;
@@ -167,9 +174,9 @@ void model_update_person(struct model *m, const struct command *c)
     struct accounts rest = {.n = 0};
 
     if (c->status == PLAYER_SELF_EXCLUDED) {
-        struct bar bar = bar_of(m, &c->player, 1);
+        const struct bar bar = c->sets & SET_LAPSES ? (struct bar){c->until_ms, .is_break = true}
+                                                    : bar_of(m, &c->player, 1);
 
-        bar.is_break = (c->sets & SET_LAPSES) != 0;
         copy_to_all(m, c, c->player, bar, &own);
     }
     if (c->same_person_as.len > 0 && !are_linked(m, c->player, c->same_person_as)) {

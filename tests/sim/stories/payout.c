@@ -98,6 +98,7 @@ static void write_message(const struct story *s, unsigned message, struct comman
         c->staff = message == ASK;
         c->original = slice_of(s->ids[WITHDRAW]);
     }
+    c->check_debt = (message == CONFIRM || message == ASK) && s->checks_debt;
     c->paid = message == CONFIRM && s->may_report && s->slots[CONFIRM].amount_minor % 2 == 0;
     if (message == RETURN) {
         c->id = slice_of(s->ids[RETURN]);

@@ -1,5 +1,5 @@
 /* Three accounts of one person, without money. The second is linked and unlinked, and the third is
- * created with a link. A break shows on the other accounts in that they refuse their own break, and
+ * created with a link. A break shows on the other accounts in that they refuse a shorter one, and
  * that the person cannot open the third account. */
 #include <sys/param.h>
 
@@ -71,7 +71,9 @@ static enum verdict take_break(struct turn *t, unsigned account)
 {
     struct story *s = t->story;
 
-    if (running_break(t, account) != 0) {
+    const uint64_t running_ms = running_break(t, account);
+
+    if (running_ms != 0 && (t->level < FEATURE_LEVEL_7 || t->command->until_ms <= running_ms)) {
         return VERDICT_FORBIDDEN_CHANGE;
     }
     if (t->command->until_ms <= t->outcome->at_ms) {

@@ -163,6 +163,7 @@ static void begin_story(struct world *w, unsigned number)
         random_chance(&w->random, 200)) {
         s->linked = upgrade_level(w) >= FEATURE_LEVEL_4 && random_chance(&w->random, 750);
         s->is_recent = upgrade_level(w) >= FEATURE_LEVEL_5;
+        s->checks_debt = upgrade_level(w) >= FEATURE_LEVEL_7;
         s->may_report = upgrade_level(w) >= FEATURE_LEVEL_6;
         t.kind = s->linked && random_chance(&w->random, 500) ? &story_payout : &story_bonus;
         t.kind = s->may_report && random_chance(&w->random, 300) ? &story_import : t.kind;

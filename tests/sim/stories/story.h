@@ -35,13 +35,14 @@ struct story {
     char settle_id[STORY_NAME_MAX + 8];       /* what a settle in slot 1 is recorded as */
     char held_settle_id[STORY_NAME_MAX + 16]; /* of the settle that the ledger books itself */
     uint32_t player;
-    bool reviewed;   /* the provider of its settle has the policy review_settles */
-    bool corrected;  /* between its bet and its settle, a correction may have paid the win */
-    bool linked;     /* its bonus names a deposit and free spins */
-    bool is_recent;  /* it began at level 5, and may send the fields of that level */
-    bool may_report; /* it began at level 6, and its gateway may send `paid` */
-    bool locked;     /* its player's withdrawals */
-    bool variant;    /* a round that plays close; a payment that names no player */
+    bool reviewed;    /* the provider of its settle has the policy review_settles */
+    bool corrected;   /* between its bet and its settle, a correction may have paid the win */
+    bool linked;      /* its bonus names a deposit and free spins */
+    bool is_recent;   /* it began at level 5, and may send the fields of that level */
+    bool checks_debt; /* it began at level 7, and its confirmations send `check_debt` */
+    bool may_report;  /* it began at level 6, and its gateway may send `paid` */
+    bool locked;      /* its player's withdrawals */
+    bool variant;     /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
         ended;     /* a round, and its void; a grant, and its cancellation; a payment has left */
