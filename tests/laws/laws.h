@@ -67,6 +67,7 @@ void stakes_count_together(struct trial *t);
 void paid_out_stays_held(struct trial *t);
 
 extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection,
-    law_allowance, law_wagering, law_win_once, law_payout_once, law_moving_in;
+    law_allowance, law_wagering, law_win_once, law_payout_once, law_moving_in, law_hold,
+    law_correction;
 
 #endif

@@ -8,9 +8,9 @@
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
 
 static const struct law *const laws[] = {
-    &law_undo,        &law_netting,   &law_delivery, &law_owed,
-    &law_protection,  &law_allowance, &law_wagering, &law_win_once,
-    &law_payout_once, &law_moving_in, NULL};
+    &law_undo,      &law_netting,    &law_delivery, &law_owed,        &law_protection,
+    &law_allowance, &law_wagering,   &law_win_once, &law_payout_once, &law_moving_in,
+    &law_hold,      &law_correction, NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)
@@ -176,6 +176,7 @@ int main(int argc, char **argv)
         fprintf(stderr, "laws: unknown property '%s'\n", argv[3]);
         return 2;
     }
+    tally_print_pairs(&tally);
     if (only != NULL) {
         tally_print(&tally);
     } else if (full && failures == 0) {

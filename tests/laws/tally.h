@@ -7,11 +7,37 @@
 
 enum { TALLY_CASES_MAX = 256 };
 
+/* What the trials of mix/ draw. */
+enum feature {
+    /* Three choices among three: `shortfall`, `settlement` and the route. */
+    FEATURE_CLAMP,
+    FEATURE_REJECT,
+    FEATURE_LEND,
+    FEATURE_UNCHECKED,
+    FEATURE_CHECKED,
+    FEATURE_ONCE,
+    FEATURE_NATIVE,
+    FEATURE_PLAY,
+    FEATURE_ATOMIC,
+    /* Each of these is on or off. */
+    FEATURE_MAX_WIN,
+    FEATURE_REVIEW,
+    FEATURE_SETTLE,
+    FEATURE_LIMITS,
+    FEATURE_BONUS,
+    FEATURE_DEBT,
+    FEATURE_IMPORT,
+    FEATURE_LINKED,
+    FEATURE_NEW_PERIOD,
+    FEATURES,
+};
+
 struct tally {
     uint64_t checks;
     /* What a property has applied. Random history does not count. */
     bool types[UINT8_MAX + 1], payment_events[UINT8_MAX + 1];
     unsigned play_flags;
+    uint64_t met[FEATURES][FEATURES]; /* applied transactions with both features in force */
     unsigned n_cases;
     struct {
         const char *name;
@@ -20,11 +46,16 @@ struct tally {
 };
 
 void tally_command(struct tally *tally, const struct command *c);
+/* `features` has the bit `1 << feature` for each that was in force. */
+void tally_features(struct tally *tally, unsigned features);
 /* Keeps the pointer `name`. */
 void tally_case(struct tally *tally, const char *name, bool happened);
 
-/* Prints each case and money command that never occurred, and returns their number. */
+/* Prints each case, money command and possible pair of features that never occurred, and returns
+ * their number. */
 unsigned tally_report_gaps(const struct tally *tally);
 void tally_print(const struct tally *tally);
+/* Prints nothing unless some features have met. */
+void tally_print_pairs(const struct tally *tally);
 
 #endif
