@@ -94,6 +94,10 @@ check_chart() {
     # A rollback replaces node.sh in running pods, so only their command may depend on it.
     expect "uses of node.sh" 1 "$("${render[@]}" -s templates/nodes.yaml | grep -c /node.sh)"
     "${render[@]}" --set tools=null -s templates/tools.yaml | grep 'memory: 32Mi'
+    # A name that the chart, `env` and a client's `env` all set appears once in each container.
+    "${render[@]}" --set archiver.enabled=true --set-json 'env=[{"name":"TMPDIR","value":"/all"}]' \
+        --set-json 'archiver.env=[{"name":"TMPDIR","value":"/own"}]' >rendered
+    expect "values of TMPDIR" '/all /all /own' "$(grep TMPDIR rendered | grep -o '/[a-z/]*' | sort | xargs)"
     refused minimum "${render[@]}" --set shards.home=2
     refused bootstrap "${render[@]}" --set bootstrap=true
     refused member "${render[@]}" --set config.member=9

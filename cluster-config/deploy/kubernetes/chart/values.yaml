@@ -27,7 +27,8 @@ tolerations: []
 podAnnotations: {}
 priorityClassName: ""
 serviceAccount: {create: false, name: "", annotations: {}}
-# As in a container, such as [{name: TZ, value: UTC}].
+# As in a container, such as [{name: TZ, value: UTC}]. An entry replaces the chart's variable of that
+# name, and the `env` of the archiver or of a publisher replaces both.
 env: []
 
 # The pod in which florin-kube.sh runs florinctl.

@@ -36,10 +36,18 @@ terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 {{- end }}
 
-{{/* Continues a list of environment variables. */}}
+{{/* Takes the chart's variables as a dict, and then lists from the values. Kubernetes lets the last
+entry of a name win, but server-side apply rejects a repeated name, so only that entry is kept. */}}
 {{- define "florin.env" -}}
-{{- range . }}
-- {{ toJson . }}
+{{- $all := list }}
+{{- range $name, $value := first . }}{{ $all = dict "name" $name "value" $value | append $all }}{{ end }}
+{{- range rest . }}{{ $all = concat $all (. | default list) }}{{ end }}
+{{- $last := dict }}
+{{- range $i, $entry := $all }}{{ $_ := set $last $entry.name $i }}{{ end }}
+{{- range $i, $entry := $all }}
+{{- if eq $i (get $last $entry.name) }}
+- {{ toJson $entry }}
+{{- end }}
 {{- end }}
 {{- end }}
 

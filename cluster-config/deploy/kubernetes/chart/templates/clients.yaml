@@ -24,12 +24,8 @@ spec:
           {{- include "florin.container" $ | nindent 10 }}
           command: [florinctl, {{ $command }}, /var/lib/florin/{{ $command }}, --follow, --key-file, /etc/florin/extra/florin.key]
           args: {{ toJson .args }}
-          env:
-            - {name: FLORIN_ENDPOINTS, value: {{ include "florin.endpoints" $ | quote }}}
-            - {name: FLORIN_CA, value: /etc/florin/extra/florin-ca.crt}
-            - {name: RCLONE_CONFIG, value: /etc/florin/extra/rclone.conf}
-            - {name: TMPDIR, value: /var/lib/florin}
-            {{- include "florin.env" (concat ($.Values.env | default list) (.env | default list)) | indent 12 }}
+          {{- $env := dict "FLORIN_ENDPOINTS" (include "florin.endpoints" $) "FLORIN_CA" "/etc/florin/extra/florin-ca.crt" "RCLONE_CONFIG" "/etc/florin/extra/rclone.conf" "TMPDIR" "/var/lib/florin" }}
+          env: {{- list $env $.Values.env .env | include "florin.env" | trim | nindent 12 }}
           resources: {{ .resources | default dict | toJson }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}, {name: extra, mountPath: /etc/florin/extra}]
       volumes:

@@ -33,10 +33,7 @@ spec:
         - name: florind
           {{- include "florin.container" $ | nindent 10 }}
           command: [bash, /etc/florin/chart/node.sh, run]
-          env:
-            - {name: SERVICE, value: {{ $florin }}-nodes}
-            - {name: TMPDIR, value: /var/lib/florin}
-            {{- include "florin.env" $.Values.env | indent 12 }}
+          env: {{- list (dict "SERVICE" (print $florin "-nodes") "TMPDIR" "/var/lib/florin") $.Values.env | include "florin.env" | trim | nindent 12 }}
           ports: [{name: https, containerPort: 8443}, {name: peer, containerPort: 7001}]
           resources: {{ toJson $.Values.resources }}
           # Until a new shard has joined the home shard, it is a separate ledger and must get no requests.

@@ -14,9 +14,7 @@ spec:
         - name: tools
           {{- include "florin.container" . | nindent 10 }}
           command: [bash, -c, "trap exit TERM; sleep infinity & wait"]
-          env:
-            - {name: TMPDIR, value: /var/lib/florin}
-            {{- include "florin.env" .Values.env | indent 12 }}
+          env: {{- list (dict "TMPDIR" "/var/lib/florin") .Values.env | include "florin.env" | trim | nindent 12 }}
           # `helm upgrade --reuse-values` from 0.5.0 has no value `tools`.
           resources: {{ with .Values.tools }}{{ .resources | default dict | toJson }}{{ else }}{requests: {cpu: 10m, memory: 32Mi}}{{ end }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}]
