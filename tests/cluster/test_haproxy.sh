@@ -55,9 +55,11 @@ proxy_config() { # N: the sample as node N has it
     sed -e "$script" cluster-config/deploy/haproxy.cfg
 }
 
-for n in 1 2 3; do
+! grep -E '^ *server .* ssl ' cluster-config/deploy/haproxy.cfg | grep -vE 'verifyhost (node-[0-9]) sni str\(\1\)' ||
+    fail "a server's sni is not the name in its certificate"
+for n in 1 2 3; do # -dW makes a warning an error
     proxy_config $n >"$dir/haproxy$n.cfg"
-    haproxy -c -f "$dir/haproxy$n.cfg" >"$dir/haproxy$n.log" 2>&1 || fail "$(cat "$dir/haproxy$n.log")"
+    haproxy -dW -c -f "$dir/haproxy$n.cfg" >"$dir/haproxy$n.log" 2>&1 || fail "$(cat "$dir/haproxy$n.log")"
     haproxy -db -f "$dir/haproxy$n.cfg" >"$dir/haproxy$n.log" 2>&1 &
     proxies+=($!)
 done
@@ -117,6 +119,12 @@ for name in $(grep -ohE '\bhaproxy_[a-z_]+' docs/monitoring/florin-alerts.yml | 
 done
 nodes=$("$florinctl" --endpoints "$(tls_endpoints node_port)" cluster status --json | sed -n 's/^ *"node": //p' | sort | tr -d '\n')
 expect "each address is one node" "1,2,3," "$nodes"
+doctor_passes() {
+    "$florinctl" doctor --json --endpoints "$(tls_endpoints api_port),$(tls_endpoints node_port)" >"$dir/doctor.json" &&
+        ! grep -q unchecked "$dir/doctor.json"
+}
+wait_for "the doctor reads everything through the proxies" doctor_passes
+expect "certificates that the doctor has seen" 6 "$(grep -c '"certificate_end_seconds"' "$dir/doctor.json")"
 "$florinctl" --endpoints "$(tls_endpoints node_port)" top --once >"$dir/top.out" || fail "top --once"
 for column in commands/s commit_p99_ms match_index; do
     grep -q "$column" "$dir/top.out" || fail "top has no $column: $(cat "$dir/top.out")"
