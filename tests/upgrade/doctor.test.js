@@ -1,0 +1,27 @@
+// This build's `florinctl doctor` reads the nodes of releases from 0.2.0 on, and follows an upgrade.
+import { test } from 'node:test';
+
+import { finds } from '../e2e/doctor/support.js';
+import { startCluster } from '../e2e/support/cluster.js';
+import { NEW, RELEASES, restartAs, V6 } from './support.js';
+
+test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t) => {
+  const cluster = await startCluster({ binary: V6 });
+  t.after(() => cluster.stop());
+  const usual = /^warning (archive|provider)/;
+  await finds(cluster, [/^warning archive/, /^warning provider/]);
+  const leader = await cluster.leader();
+  const [first, second] = cluster.nodes.filter((node) => node !== leader);
+  await restartAs(first, NEW);
+  await finds(cluster, [/^warning version home: node . runs 0.7.0, while others run 0.6.0/], { usual });
+  for (const node of [second, leader]) await restartAs(node, NEW);
+  await finds(cluster, [/^warning version home: the feature level is 6, and every member supports 7/], { usual });
+});
+
+for (const { version, binary } of RELEASES.slice(1, -1)) {
+  test(`${version}: a healthy node has no problem`, async (t) => {
+    const cluster = await startCluster({ binary, nodes: 1, seed: false });
+    t.after(() => cluster.stop());
+    await finds(cluster, [], { usual: /^(warning|unchecked)/ });
+  });
+}
