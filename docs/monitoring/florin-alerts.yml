@@ -201,6 +201,28 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} bytes of disk left."
           runbook: "docs/monitoring/README.md#florindisknearlyfull"
 
+      # The nodes hold the same data, so their disks fill together. A day's trend evens out the daily
+      # peak. The offset ignores a new host, whose first hours are no trend.
+      - alert: FlorinDiskFillsSoon
+        expr: |
+          clamp_min(florin_disk_free_bytes - florin_disk_reserve_bytes, 0) / (-deriv(florin_disk_free_bytes[1d]) > 0) < 3 * 86400
+          and florin_disk_free_bytes offset 6h
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} will fill its disk in {{ $value | humanizeDuration }}."
+          runbook: "docs/monitoring/README.md#florindiskfillssoon"
+
+      - alert: FlorinDiskFillsSoon
+        expr: |
+          (florin_disk_free_bytes - florin_disk_reserve_bytes) / (-deriv(florin_disk_free_bytes[1d]) > 0) >= 3 * 86400 < 30 * 86400
+          and florin_disk_free_bytes offset 1d
+        for: 2h
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} will fill its disk in {{ $value | humanizeDuration }}."
+          runbook: "docs/monitoring/README.md#florindiskfillssoon"
+
       - alert: FlorinStoreNearlyFull
         expr: florin_store_bytes > 0.75 * florin_store_limit_bytes
         for: 2m

@@ -36,7 +36,7 @@ done
 
 for alert in $(sed -n 's/.*- alert: //p' docs/monitoring/florin-alerts.yml); do
     grep -q "^### $alert\$" docs/monitoring/README.md || fail "$alert has no page in docs/monitoring/README.md"
-    [ "$(grep -c "alertname: $alert\$" docs/monitoring/florin-alerts-test.yml)" -ge 2 ] ||
+    [ "$(cat docs/monitoring/*-test.yml | grep -c "alertname: $alert\$")" -ge 2 ] ||
         fail "$alert has no test of firing and of silence"
 done
 
@@ -44,7 +44,7 @@ if command -v promtool >/dev/null; then
     curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | promtool check metrics || fail "promtool check metrics"
     promtool check metrics <"$FLORIN_RUN/hook/publish.prom" || fail "promtool check metrics of the publisher"
     promtool check rules docs/monitoring/florin-alerts.yml >/dev/null
-    promtool test rules docs/monitoring/florin-alerts-test.yml || fail "promtool test rules"
+    promtool test rules docs/monitoring/*-test.yml || fail "promtool test rules"
 else
     echo "skipped: promtool is not installed, so the rules were not run (make alerts-test installs it)"
 fi
