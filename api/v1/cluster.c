@@ -277,15 +277,19 @@ int handle_health(struct exchange *x)
     return 0;
 }
 
-/* A query without `voter` is ignored: probes may add parameters of their own. */
+/* A query without `voter` or `leader` is ignored: probes may add parameters of their own. */
 static int check_fitness(struct exchange *x)
 {
-    bool needs_voter = false;
-    const struct parameter voter = {"voter", PARAMETER_FLAG, &needs_voter};
+    bool needs_voter = false, needs_leader = false;
+    const struct parameter parameters[] = {
+        {"voter", PARAMETER_FLAG, &needs_voter},
+        {"leader", PARAMETER_FLAG, &needs_leader},
+    };
     struct gate_view view;
 
-    if (x->query != NULL && strstr(x->query, "voter=") != NULL &&
-        parameters_read(x, &voter, 1) != 0) {
+    if (x->query != NULL &&
+        (strstr(x->query, "voter=") != NULL || strstr(x->query, "leader=") != NULL) &&
+        parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0) {
         return -1;
     }
     bool behind = gate_is_behind(x->api->gate, x->timeout_ms);
@@ -297,6 +301,9 @@ static int check_fitness(struct exchange *x)
     }
     if (needs_voter && !view.voter) {
         return problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This node is not a voter.");
+    }
+    if (needs_leader && view.leader_id != view.node_id) {
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This node is not the leader.");
     }
     return 0;
 }
