@@ -70,6 +70,7 @@ test('a bet is booked once although the leader dies before its response arrives'
   await cluster.addPlayer('ann', '100');
   const leader = await cluster.leader();
   const inFrontOfLeader = await serve(t, async ({ method, url, socket }, _, body) => {
+    if (method === 'GET') return socket.destroy(); // the search for the leader
     await cluster.ok('provider', method, url, JSON.parse(body));
     await leader.kill();
     socket.destroy();
@@ -84,9 +85,56 @@ test('a bet is booked once although the leader dies before its response arrives'
   assert.equal((await entriesOf('b1')).length, 1);
 
   const served = attempts.splice(0).at(-1).endpoint;
-  await provider.post('/v1/bets', bet('b2', 'ann'));
+  await provider.get('/v1/whoami');
   assert.equal(attempts[0].endpoint, served);
+  await provider.post('/v1/bets', bet('b2', 'ann'));
   await leader.start().ready();
+});
+
+test('only the leader passes /readyz?leader=true', async () => {
+  await waitFor('one node to pass', async () => {
+    const responses = await Promise.all(cluster.nodes.map((node) => node.request(null, 'GET', '/readyz?voter=true&leader=true')));
+    for (const { status, headers } of responses) assert.equal(status, headers['florin-node'] === headers['florin-leader'] ? 200 : 503);
+    return responses.some(({ status }) => status === 200);
+  });
+  for (const node of cluster.nodes) {
+    await waitFor('readiness', async () => (await node.request(null, 'GET', '/readyz?leader=false')).status === 200);
+    assert.equal((await node.request(null, 'GET', '/readyz?leader=maybe')).status, 400);
+  }
+});
+
+test('writes follow the leader, spill over when it refuses, and leave reads where they were', async (t) => {
+  const state = { leader: 3, full: false };
+  const node = (id) => serve(t, (request, response) => {
+    response.setHeader('Florin-Node', id).setHeader('Florin-Leader', state.leader);
+    // As in 0.6.0, every node passes the probe.
+    if (state.full && id === state.leader) problem(503, 'overloaded')(request, response);
+    else response.end('{}');
+  });
+  const silent = await serve(t, ({ method }) => assert.equal(method, 'GET'));
+  const [one, two, three] = await Promise.all([1, 2, 3].map(node));
+  const attempts = [];
+  const provider = client('provider', { endpoints: [one, silent, three, two], onAttempt: ({ endpoint }) => attempts.push(endpoint) });
+  const route = async (call = provider.post('/v1/bets', bet('b7', 'ann'))) => (await call, attempts.splice(0));
+
+  assert.deepEqual(await route(), [one]);
+  await waitFor('bets to go to the leader', async () => (await route())[0] === three);
+  assert.deepEqual(await route(provider.get('/v1/whoami')), [one]);
+  state.full = true;
+  assert.deepEqual([await route(), await route()], [[three, two], [one]]);
+  Object.assign(state, { leader: 2, full: false });
+  await waitFor('bets to go to the new leader', async () => (await route())[0] === two);
+});
+
+test('bets reach the leader of real nodes', async () => {
+  await cluster.addPlayer('dee', '100');
+  const leader = await cluster.leader();
+  let served;
+  const provider = client('provider', { endpoints: [...urls.filter((url) => url !== leader.url), leader.url], onAttempt: (a) => (served = a.endpoint) });
+  await waitFor('a bet at the leader', async () => {
+    await provider.post('/v1/bets', bet('b8', 'dee'));
+    return served === (await cluster.leader()).url;
+  });
 });
 
 test('a rejection is thrown with its code', async () => {

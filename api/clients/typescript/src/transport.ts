@@ -31,6 +31,8 @@ interface Failure {
 const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|ERR_SSL_WRONG_VERSION_NUMBER)$/;
 /** Node's codes for a certificate that fails verification. Alerts from the peer start with ERR_SSL. */
 const UNTRUSTED = /^(?!ERR_SSL).*CERT|^(UNABLE_TO_VERIFY_LEAF_SIGNATURE|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_EXCEEDED)$/;
+const LEADER_SEARCH_EVERY_MS = 5000;
+const LEADER_PROBE_MS = 2000;
 const DECIDED = ['idempotency_conflict', 'already_exists', 'approval_rejected', 'approval_expired'];
 
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
@@ -72,6 +74,11 @@ function decidesId(error: Error): boolean {
   return error.problem.seq !== undefined || DECIDED.includes(error.code);
 }
 
+/** Reads stay on the current node: the leader may serve no reports. */
+function isWrite({ method, target }: Call<unknown>): boolean {
+  return method !== 'GET' && !/^\/v1\/(verify|reconciliations)/.test(target);
+}
+
 function originOf(endpoint: string): string {
   if (!/^https?:\/\/[^/?#@]+\/?$/.test(endpoint)) {
     throw new TypeError('Each endpoint must be a URL without a path, such as https://node1:8443.');
@@ -79,11 +86,22 @@ function originOf(endpoint: string): string {
   return new URL(endpoint).origin;
 }
 
+/** A node of 0.6.0 or earlier ignores the query, so the headers must agree too. */
+async function leads(endpoint: string): Promise<boolean> {
+  const init = { redirect: 'manual', signal: AbortSignal.timeout(LEADER_PROBE_MS) } as const;
+  const response = await fetch(`${endpoint}/readyz?leader=true`, init);
+  await response.arrayBuffer();
+  return response.ok && response.headers.get('Florin-Node') === (response.headers.get('Florin-Leader') ?? 'none');
+}
+
 export class Transport {
   readonly #endpoints: string[];
   readonly #key: Options['key'];
   /** The node that is asked first. It changes only when that node fails. */
   #current = 0;
+  /** The node that writes go to instead, until it fails. */
+  #leader?: number;
+  #nextSearchMs = 0;
 
   constructor({ endpoints, key }: Options) {
     const listed = typeof endpoints === 'string' ? endpoints.split(',') : (endpoints ?? []);
@@ -101,6 +119,15 @@ export class Transport {
     this.#current = (this.#current + 1) % this.#endpoints.length;
   }
 
+  /** No call waits for the search, and no call goes to a node that has not answered it. */
+  #seekLeader({ headers }: Response): void {
+    if (this.#endpoints.length < 2 || headers.get('Florin-Node') === headers.get('Florin-Leader')) return;
+    if (performance.now() < this.#nextSearchMs) return;
+    this.#nextSearchMs = performance.now() + LEADER_SEARCH_EVERY_MS;
+    const probes = this.#endpoints.map(async (endpoint, node) => ((await leads(endpoint)) ? node : Promise.reject()));
+    void Promise.any(probes).catch(() => undefined).then((node) => (this.#leader = node));
+  }
+
   async send<T>(call: Call<T>): Promise<T> {
     const { method, target, body, deadlineMs = 30_000, attemptMs = 10_000 } = call;
     const isCsv = typeof body === 'string' || isUint8Array(body);
@@ -113,7 +140,8 @@ export class Transport {
     let untrustedInARow = 0;
     if (call.signal) allowListeners(call.signal);
 
-    for (let tries = 1, node = this.#current; ; tries++) {
+    const first = isWrite(call) ? (this.#leader ?? this.#current) : this.#current;
+    for (let tries = 1, node = first; ; tries++) {
       const limitMs = Math.max(1, Math.min(attemptMs, endMs - performance.now()));
       const outcome = await this.#attempt(call, this.#endpoints[node]!, limitMs, type, bytes);
       if ('result' in outcome) return outcome.result;
@@ -126,6 +154,7 @@ export class Transport {
 
       // A throttle is about the caller, so it is waited out on the same node.
       if (status !== 429) {
+        if (this.#leader === node) this.#leader = undefined;
         if (this.#current === node) this.moveOn();
         node = (node + 1) % nodes;
       }
@@ -165,6 +194,7 @@ export class Transport {
       const init = { method, headers, body: bytes, signal: controller.signal };
       const response = await fetch(endpoint + target, { ...init, redirect: 'manual' });
       attempt.status = response.status;
+      if (response.ok && isWrite(call)) this.#seekLeader(response);
       outcome = response.ok ? { result: await call.read(response) } : await refusal(response);
     } catch (error) {
       signal?.throwIfAborted();
