@@ -46,7 +46,7 @@ florind_port() { sed -n "s/^http$1=//p" "$dir/ports"; }
 
 proxy_config() { # N: the sample as node N has it
     local n=$1 m script
-    script="s|/etc/haproxy/florin|$dir/pki|g; /^ *\(user\|group\|log\) /d; /option httplog/d
+    script="s|/etc/haproxy/florin|$dir/pki|g; /^ *\(user\|group\) /d; s|log /dev/log|log stderr|
         s|bind 10.0.0.1:8443|bind 127.0.0.1:$(api_port "$n")|; s|bind 10.0.0.1:8444|bind 127.0.0.1:$(node_port "$n")|
         s|/node-1.pem|/node-$n.pem|; s|server florind 127.0.0.1:8081|server florind 127.0.0.1:$(florind_port "$n")|"
     for m in 1 2 3; do
@@ -129,6 +129,10 @@ expect "certificates that the doctor has seen" 6 "$(grep -c '"certificate_end_se
 for column in commands/s commit_p99_ms match_index; do
     grep -q "$column" "$dir/top.out" || fail "top has no $column: $(cat "$dir/top.out")"
 done
+no_failures() {
+    [ "$("$florinctl" --endpoints "$(tls_endpoints node_port)" --json top --once | grep -c '"5xx/s": 0')" = 3 ]
+}
+wait_for "top counts no check for the leader as a failure" no_failures
 # Live: a terminal, two seconds of it, q; what was on the screen comes back.
 (sleep 3 && printf q) | timeout 30 script -qec "'$florinctl' --endpoints '$(tls_endpoints node_port)' top" \
     "$dir/top.screen" >/dev/null || fail "top does not end with q"
@@ -137,6 +141,45 @@ grep -q $'\033\[?1049l' "$dir/top.screen" || fail "top leaves its screen behind"
 rc=0
 "$florinctl" top </dev/null >/dev/null 2>&1 || rc=$?
 expect "top without a terminal" 2 "$rc"
+
+# --- writes prefer the leader ------------------------------------------------------------------
+
+header() { tr -d '\r' <"$head" | sed -n "s/^$1: //Ip"; }
+go_to_leader() { # NODE: it leads, and every proxy sends it six bets in a row
+    local i
+    for i in $(seq 18); do
+        [ "$(https_bet 2 "$(api_port $((i % 3 + 1)))" "direct-$1-$i")" = 200 ] &&
+            [ "$(header florin-node) $(header florin-leader)" = "$1 $1" ] || return 1
+    done
+}
+for n in 3 2; do
+    wait_for "node $n leads" "$florinctl" cluster transfer $n >/dev/null
+    wait_for "bets go to node $n" go_to_leader $n
+done
+reads_spread() { https 2 "$(api_port 1)" /readyz >/dev/null && [ "$(header florin-node)" != 2 ]; }
+wait_for "a read goes to a follower" reads_spread
+
+# Each upload stalls after the part that the proxy buffers, and so keeps a connection to its node.
+NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
+    const [port, key, body] = process.argv.slice(1);
+    const post = (length) => https.request({ port, host: "127.0.0.1", path: "/v1/bets", method: "POST", agent: false,
+        headers: { authorization: `Bearer ${key}`, "content-type": "application/json", "content-length": length } });
+    (async () => {
+        for (let i = 0; i < 20; i++) {
+            for (let k = 0; k < 8; k++) post(40000).on("error", () => {}).write(" ".repeat(20000));
+            const [response] = await events.once(post(body.length).end(body), "response");
+            const { "florin-node": node, "florin-leader": leader } = response.resume().headers;
+            if (response.statusCode === 200 && node !== leader) process.exit(0);
+        }
+        process.exit(1);
+    })()' "$(api_port 1)" "$FLORIN_PROVIDER_KEY" "$(bet_body spilled)" || fail "bets do not spill over from a full leader"
+
+# The proxies still prefer the dead leader when the bet arrives.
+wait_for "bets go to node 2 again" go_to_leader 2
+kill -9 "$(node_pid 2)"
+status=$(https_bet 2 "$(api_port 1)" after-leader -H 'Florin-Timeout-Ms: 30000')
+[[ $status == 200 || $status == 504 ]] || fail "a bet does not wait out the election: $status $(cat "$answer")"
+up_or_die
 
 # --- who the client is -------------------------------------------------------------------------
 

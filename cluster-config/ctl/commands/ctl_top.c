@@ -73,10 +73,14 @@ static void put_p99(json_t *row, const char *key, const struct prom_histogram *b
 static void put_metrics(json_t *row, struct look *last, struct slice text)
 {
     struct look now = {.there = true, .at_ms = ctl_now_ms()};
+    uint64_t probes;
 
     prom_sum(text, "florin_commands_applied_total", "", &now.commands);
     prom_sum(text, "florin_http_requests_total", "", &now.requests);
     prom_sum(text, "florin_http_requests_total", "status=\"5", &now.failures);
+    /* A proxy that looks for the leader gets 503 from every follower. */
+    prom_sum(text, "florin_http_requests_total", "\"/readyz\",method=\"GET\",status=\"5", &probes);
+    now.failures -= probes;
     prom_histogram(text, "florin_commit_latency_seconds", &now.commit);
     prom_histogram(text, "florin_log_sync_seconds", &now.sync);
     put_gauge(row, "queue", text, "florin_queue_tickets", 0);
