@@ -88,6 +88,8 @@ void machine_close(struct machine *m)
     bytes_release(&m->records);
     free(m->expiries.recent.list);
     free(m->expiries.other.list);
+    bytes_release(&m->ended_withdrawals);
+    bytes_release(&m->ended_wins);
     free(m->ahead);
     free(m);
 }

@@ -34,6 +34,8 @@ struct machine {
     struct bytes records; /* of the answer that is being made; or its rounds */
     uint64_t ledger_ms;   /* during a query, whose state.clock_ms may be later */
     struct expiry_windows expiries;
+    struct bytes ended_withdrawals, ended_wins; /* see queries/lists/open_holds.c */
+    unsigned ended_resets;                      /* the clock resets that they know of */
 };
 
 /* dispatch.c: decides and books one command. It may leave by rules/exit.h. */

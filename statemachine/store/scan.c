@@ -53,9 +53,14 @@ void scan_open(struct scan *scan, const struct layers *l, enum store_table table
 
 void scan_seek(struct scan *scan, struct slice prefix)
 {
-    assert(prefix.len > 0 && prefix.len <= STORE_KEY_MAX);
-    memcpy(scan->last, prefix.base, prefix.len);
-    scan->last_len = prefix.len;
+    scan_seek_within(scan, prefix, prefix);
+}
+
+void scan_seek_within(struct scan *scan, struct slice prefix, struct slice from)
+{
+    assert(from.len > 0 && from.len <= STORE_KEY_MAX);
+    memcpy(scan->last, from.base, from.len);
+    scan->last_len = from.len;
     scan->prefix = prefix;
     scan->in_store = true;
     scan->store_key.len = 0;
@@ -65,7 +70,7 @@ void scan_seek(struct scan *scan, struct slice prefix)
         while (low < high) {
             size_t middle = low + (high - low) / 2;
 
-            if (key_compare(change_key(scan->lists[i][middle]), prefix) < 0) {
+            if (key_compare(change_key(scan->lists[i][middle]), from) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
