@@ -1393,8 +1393,8 @@ paths:
         - {$ref: "#/components/parameters/Bom"}
         - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions. Required for thresholds without `in`."}
         - {name: in, in: query, schema: {type: string}, description: "For ggr, payments, liability and thresholds: converts every currency into this one, and adds them up. Needs feature level 5. A missing rate is 422 `missing_rate`."}
-        - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr, and for exceptions, where several may be given with commas."}
-        - {name: exclude_provider, in: query, schema: {type: string, maxLength: 128}, description: "For exceptions, comma-separated: leaves these providers out, such as a sportsbook."}
+        - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr, and for exceptions, where up to 256 may be given with commas."}
+        - {name: exclude_provider, in: query, schema: {type: string}, description: "For exceptions, comma-separated: leaves up to 256 providers out, such as a sportsbook."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
         - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses, exceptions, thresholds and dormant. A statement requires it."}
@@ -1404,6 +1404,7 @@ paths:
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
         - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions: one kind, such as `stuck_round`, or several with commas."}
         - {name: stuck_after_s, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
+        - {name: order, in: query, schema: {type: string, enum: [oldest, newest]}, description: "For exceptions: which come first. Default: `oldest`."}
         - {name: measure, in: query, schema: {type: string, enum: [deposits, net_deposits, withdrawals, loss]}, description: "Required for thresholds: what is added up."}
         - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
         - {name: window_days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "For thresholds: the length of the rolling window. Default: the player's whole history."}

@@ -30,6 +30,20 @@ bool report_query_has_provider(const struct report_query *query, struct slice pr
            !is_listed(query->excluded_providers, provider);
 }
 
+bool report_query_is_silent(const struct report_query *query, struct slice provider)
+{
+    return is_listed(query->silent_providers, provider);
+}
+
+void report_mirror(const struct report_query *query, char *keys)
+{
+    for (unsigned key = BY_AT; query->newest_first && key <= BY_SEQ; key += *keys++ == '\0') {
+        if (*keys >= '0' && *keys <= '9') {
+            *keys = (char)('9' - (*keys - '0'));
+        }
+    }
+}
+
 int reports_check_space(const struct reports *reports, uint64_t bytes, struct fault *fault)
 {
     struct statvfs disk;

@@ -80,13 +80,26 @@ struct report_query {
     bool unchecked; /* of both: leave out the players whom staff have checked */
     bool stale;     /* the request accepts what this node has applied */
     bool lines;     /* of REPORT_STATEMENT: a row for each thing that happened */
-    const char *operator_name; /* of REPORT_STATEMENT; NULL if the node has none */
+    const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
+    bool newest_first;             /* of REPORT_EXCEPTIONS; see report_mirror */
+    struct slice silent_providers; /* a list, which the read model fills in */
+    /* Why reading must stop, or NULL. The read model asks every few milliseconds. */
+    const char *(*interruption)(const void *context);
+    const void *context;
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */
 bool report_query_has_segment(const struct report_query *query, struct slice segment);
 /* Likewise, for an exception's provider. */
 bool report_query_has_provider(const struct report_query *query, struct slice provider);
+
+/* Whether the provider has the policy silent_losses. */
+bool report_query_is_silent(const struct report_query *query, struct slice provider);
+
+/* Tables, sorters and merges only sort upwards. So until a row is rendered, newest_first replaces
+ * each digit d of its BY_AT and BY_SEQ with 9 - d. This turns the NUL-terminated keys of a row or
+ * a cursor either way, and does nothing in another order. */
+void report_mirror(const struct report_query *query, char *keys);
 
 /* Whether the report groups or filters by this key. */
 static inline bool report_query_uses(const struct report_query *query, enum report_key key)

@@ -13,4 +13,8 @@ void metrics_write_reports(struct reports_status status, struct bytes *out)
                 status.failures);
     metrics_one(out, "florin_reports_rebuilds_total", "counter",
                 "Times the report database was discarded and rebuilt.", status.rebuilds);
+    metrics_one(
+        out, "florin_reports_steps_total", "counter",
+        "Steps that the report database has taken to answer reports, about ten for each row read.",
+        status.steps);
 }

@@ -91,6 +91,13 @@ static int read_text(struct slice value, char plus, char text[static PARAMETER_T
     return n >= 0 && utf8_printable((struct slice){text, (size_t)n}) ? 0 : -1;
 }
 
+static int read_list(struct slice value, char text[static PARAMETER_LIST_MAX + 1])
+{
+    int n = decode(value, ' ', text, PARAMETER_LIST_MAX);
+
+    return n > 0 && utf8_printable((struct slice){text, (size_t)n}) ? 0 : -1;
+}
+
 /* The `+` of an offset is accepted unencoded. Zero is left to mean "no time". */
 static int read_time(struct slice value, bool end, uint64_t *unix_ms)
 {
@@ -224,6 +231,11 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                    ? 0
                    : problem_set(&x->problem, PROBLEM_BAD_ID,
                                  "%s is not a valid id: expected " LONG_ID_RULE, p->name);
+    case PARAMETER_LIST:
+        return read_list(value, p->out) == 0
+                   ? 0
+                   : problem_set(&x->problem, PROBLEM_BAD_ID,
+                                 "%s is not a list of ids: expected printable text", p->name);
     case PARAMETER_TEXT:
     case PARAMETER_PERIOD:
         return read_text(value, p->kind == PARAMETER_TEXT ? ' ' : '+', p->out) == 0

@@ -4,7 +4,7 @@
 
 #include "api/request/exchange.h"
 
-enum { PARAMETER_TEXT_MAX = 600 };
+enum { PARAMETER_TEXT_MAX = 600, PARAMETER_LIST_MAX = 16384 };
 
 enum parameter_kind {
     PARAMETER_CONSISTENCY, /* enum ticket_kind; `consistency`: linearizable or stale */
@@ -13,6 +13,7 @@ enum parameter_kind {
     PARAMETER_LIMIT,    /* uint32_t: 1 to QUERY_RECORDS_MAX */
     PARAMETER_ID,       /* char[ID_MAX + 1]: an id */
     PARAMETER_LONG_ID,  /* char[ID_MAX + 1]: the id of a transaction, player, round or game */
+    PARAMETER_LIST,     /* char[PARAMETER_LIST_MAX + 1]: printable UTF-8, not empty */
     PARAMETER_TEXT,     /* char[PARAMETER_TEXT_MAX + 1]: printable UTF-8, possibly empty */
     PARAMETER_PERIOD,   /* the same, for files/period.h: an unencoded `+` is not a space */
     PARAMETER_TIME,     /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */

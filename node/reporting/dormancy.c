@@ -83,7 +83,7 @@ static int walk(struct search *search, struct slice player, struct list_filter l
     int rc = 0;
 
     query.list.local = true;
-    for (; rc == 0; query.limit = STEP_ITEMS) {
+    for (; rc == 0 && database_proceeds(search->scan->db); query.limit = STEP_ITEMS) {
         struct problem problem;
         struct answer answer;
         struct ticket *held;

@@ -197,6 +197,42 @@ int feed_source_history(struct feed_source *source, struct feed_history *history
     return rc;
 }
 
+int feed_source_silent_providers(struct feed_source *source, bool stale, struct bytes *list,
+                                 struct fault *fault)
+{
+    char cursor[LIST_CURSOR_MAX];
+    struct query query = {QUERY_LIST, .limit = QUERY_RECORDS_MAX,
+                          .list = {LIST_PROVIDERS, .cursor = {cursor, 0}}};
+    struct gate_view view;
+
+    gate_view(source->gate, &view);
+    for (bool more = view.feature_level >= FEATURE_LEVEL_7; more;
+         more = query.list.cursor.len > 0) {
+        struct answer answer, provider;
+        struct problem problem;
+        struct list_item item;
+        struct ticket *held;
+
+        if (ask_query(source->gate, stale ? TICKET_STALE_QUERY : TICKET_QUERY, &query, &asker,
+                      &held, &answer, &problem) != 0) {
+            return fault_set(fault, "cannot read the providers: %s", problem.code);
+        }
+        struct list_step step = list_step_of(answer.payload);
+
+        while (list_step_next(&step, &item) == 1) {
+            if (answer_decode(item.body.base, item.body.len, &provider, fault) == 0 &&
+                provider.policy.silent_losses) {
+                bytes_append(list, item.name.base, item.name.len);
+                bytes_append_u8(list, ',');
+            }
+        }
+        query.list.cursor.len = MIN(step.cursor.len, sizeof cursor);
+        memcpy(cursor, step.cursor.base, query.list.cursor.len);
+        ticket_release(held);
+    }
+    return 0;
+}
+
 bool feed_source_head(struct feed_source *source, uint64_t *seq)
 {
     struct problem problem;

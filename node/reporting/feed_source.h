@@ -71,6 +71,10 @@ struct feed_history {
 int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
                         struct bytes *seqs, struct fault *fault);
 
+/* Appends the providers that have the policy silent_losses, each with a comma. 0 or -1. */
+int feed_source_silent_providers(struct feed_source *source, bool stale, struct bytes *list,
+                                 struct fault *fault);
+
 /* Whether the audit log has an action with this number and hash: 1, 0, or -1 if nobody can say now.
  * One that this node lacks is sought by a linearizable read. */
 int feed_source_has_action(struct feed_source *source, uint64_t number, const uint8_t *hash);

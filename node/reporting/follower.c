@@ -23,6 +23,7 @@
 #include "node/reporting/indexer.h"
 #include "node/reporting/player_indexer.h"
 #include "node/reporting/read_model_private.h"
+#include "node/reporting/rows.h"
 
 enum {
     NICE = 5, /* below bets, but above other background work: requests wait for this thread */
@@ -210,7 +211,7 @@ static int index_page(struct follower *f, bool from_checkpoint_only)
         rollup_make_room(f->rollup); /* too slow for a visitor */
         f->reduced_seq = position->seq;
     }
-    /* The feed prepares a whole page, which is wasted beyond the end of a bucket. */
+    /* The feed prepares a whole page, which is wasted beyond a cut. */
     f->page_entries =
         MIN(f->page_cut ? (uint32_t)(position->seq + 1 - scan.seq) : 2 * scan.limit, PAGE_ENTRIES);
     f->page_entries = MAX(f->page_entries, PAGE_ENTRIES_MIN);
@@ -274,6 +275,7 @@ static int index_batch(struct follower *f)
         return -1;
     }
     rollup_flush(f->rollup);
+    expired_holds_book(f->db, &f->model->source);
     database_commit(f->db);
     if (database_check(f->db, &f->fault) != 0) {
         return -1;

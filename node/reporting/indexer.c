@@ -180,6 +180,9 @@ static void track_holds(struct effect *e)
     } else if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
 
+        if (withdrawal) { /* SERIES_EXPIRED cannot change its past */
+            at_ms = MAX(at_ms, database_position(e->db)->expired_ms + 1);
+        }
         change_minor =
             r->requested_minor - (context->settle_held ? 0 : record_provisional_minor(r));
         exception_add(e->db, kind, e->entry, at_ms, change_minor);
@@ -215,6 +218,11 @@ static bool had_early_win(const struct effect *e)
            early_win_exists(e->db, hash_name(e, e->record->id), e->record->currency);
 }
 
+static struct series_key stakes_of(const struct effect *e)
+{
+    return series_of(e, SERIES_STAKES, record_provider(e->record), slice_of(""));
+}
+
 static void track_round(struct effect *e, struct feed_round effect)
 {
     const struct record *r = e->record;
@@ -229,13 +237,14 @@ static void track_round(struct effect *e, struct feed_round effect)
     }
     effect.name = slice_of(""); /* the event outlives the entry */
     rollup_add_round_event(
-        e->rollup, &(struct round_event){round, r->seq, effect, database_player_tag(r->player)});
+        e->rollup,
+        (struct round_event){round, r->seq, effect, .player = database_player_tag(r->player)},
+        stakes_of(e));
 }
 
 static void track_stake(struct effect *e, struct feed_stake effect)
 {
     const struct record *r = e->record;
-    const struct slice none = slice_of("");
 
     if (effect.opened_ms == 0) {
         return;
@@ -245,10 +254,9 @@ static void track_stake(struct effect *e, struct feed_stake effect)
     if (r->type == COMMAND_BET && had_early_win(e)) {
         effect.change = STAKES_SETTLED;
     }
-    effect.round = none;
+    effect.round = slice_of("");
     rollup_add_stake_event(e->rollup,
-                           (struct stake_event){round, .effect = effect,
-                                                .series = series_of(e, SERIES_STAKES, none, none)});
+                           (struct stake_event){round, .effect = effect, .series = stakes_of(e)});
 }
 
 static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_minor)

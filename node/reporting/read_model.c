@@ -64,8 +64,10 @@ static void close_snapshot(struct report_snapshot *snapshot)
 {
     struct read_model *model = snapshot->model;
     struct fault fault;
-    bool failed = database_check(snapshot->db, &fault) != 0;
+    bool failed =
+        database_check(snapshot->db, &fault) != 0 && !database_was_interrupted(snapshot->db);
     bool invalid = database_is_invalid(snapshot->db);
+    uint64_t steps = database_steps(snapshot->db);
 
     database_close(snapshot->db);
     model->n_copies -= snapshot->is_copy;
@@ -76,6 +78,7 @@ static void close_snapshot(struct report_snapshot *snapshot)
         model->invalid |= invalid;
         model->fault = fault;
     }
+    model->status.steps += steps;
     model->n_readers--;
     read_model_unlock_changed(model);
 }
@@ -110,6 +113,7 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
 {
     struct report_query query = *asked;
     struct feed_source *source = &snapshot->model->source;
+    struct bytes silent = {0};
     int rc = 0;
 
     if (snapshot->model->stopping) {
@@ -117,6 +121,13 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     }
     /* The leader's clock may be ahead of this node's. */
     query.now_ms = MAX(query.now_ms, database_position(snapshot->db)->last_ms);
+    if ((query.type == REPORT_EXCEPTIONS || query.type == REPORT_LIABILITY) &&
+        feed_source_silent_providers(source, query.stale, &silent, fault) != 0) {
+        bytes_release(&silent);
+        return -1;
+    }
+    query.silent_providers = slice_of_bytes(&silent);
+    database_begin_report(snapshot->db, asked);
     if (query.type == REPORT_EXCEPTIONS) {
         rc = rows_of_exceptions(snapshot->db, source, &query, table, fault);
     } else if (query.type == REPORT_THRESHOLDS || query.type == REPORT_DORMANT) {
@@ -127,6 +138,7 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     } else {
         rc = rows_of_totals(snapshot->db, source, &query, table, fault);
     }
+    bytes_release(&silent);
     if (rc != 0 || database_check(snapshot->db, fault) != 0) {
         return -1;
     }

@@ -9,12 +9,16 @@
 #include "statemachine/base/huge.h"
 
 enum { PENDING_MAX = 1 << 18, SLOTS = 2 * PENDING_MAX, EVENTS_MAX = 1 << 16 };
-/* A batch changes few measures of a player, and there are few series of other kinds. */
-enum { PLAYER_TERMS = 7, OTHER_TERMS = SUM_OPENING };
+enum { BRIEF_EVENTS = 1024 }; /* few enough to be written during a scan of the feed */
+/* A bucket changes few measures of a player or game, and there are few series of other kinds. */
+enum { PLAYER_TERMS = 7, GAME_TERMS = 11, OTHER_TERMS = SUM_OPENING };
 
-/* Followed by its terms. A sum that would overflow, or finds no free term, causes a write. */
+/* Followed by the terms of its latest bucket. A sum that would overflow, or finds no free term,
+ * causes a write. */
 struct pending {
     uint32_t slot;
+    uint32_t bucket;
+    uint32_t first_past, last_past; /* offsets in the arena, or 0 */
     uint16_t key_len;
     uint8_t name_len, detail_len, currency_len, segment_len, scale;
     uint8_t n_terms;
@@ -26,6 +30,14 @@ struct __attribute__((packed)) term {
     int64_t change;
 };
 
+/* The terms of an earlier bucket. */
+struct past {
+    uint32_t next; /* an offset in the arena, or 0 */
+    uint32_t bucket;
+    uint8_t n_terms;
+    struct term terms[];
+};
+
 enum {
     ARENA_BYTES = 32 << 20,
     PENDING_BYTES_MAX =
@@ -35,7 +47,8 @@ enum {
 struct rollup {
     struct database *db;
     int64_t bucket;
-    bool flush_due; /* the last reservation needed a flush of the series */
+    bool bucket_ends;                            /* the last reservation was for a later bucket */
+    size_t n_reserved;                           /* and for so many series */
     uint8_t hash_key[crypto_shorthash_KEYBYTES]; /* random, because clients choose the names */
     struct bytes key;
     size_t n_pending, arena_used;
@@ -48,7 +61,7 @@ struct rollup {
     size_t n_stake_events;
     uint64_t n_stakes_seen;
     struct stake_event stake_events[EVENTS_MAX];
-    _Alignas(struct pending) char arena[ARENA_BYTES]; /* holds the pending series */
+    _Alignas(struct pending) char arena[ARENA_BYTES]; /* holds the pending series and their past */
 };
 
 struct rollup *rollup_new(struct database *db)
@@ -98,7 +111,9 @@ static struct series_key key_of(const struct pending *pending)
 
 static size_t terms_max(enum series_kind kind)
 {
-    return kind == SERIES_PLAYER || kind == SERIES_PLAYER_BONUS ? PLAYER_TERMS : OTHER_TERMS;
+    return kind == SERIES_PLAYER || kind == SERIES_PLAYER_BONUS ? PLAYER_TERMS
+           : kind == SERIES_GAME                                ? GAME_TERMS
+                                                                : OTHER_TERMS;
 }
 
 static struct term *terms_of(struct pending *pending)
@@ -112,14 +127,18 @@ static bool has_room(const struct rollup *rollup, size_t n_series)
            rollup->arena_used + n_series * PENDING_BYTES_MAX <= ARENA_BYTES;
 }
 
-bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
+static void *allocate(struct rollup *rollup, size_t size)
 {
-    if (rollup->n_pending == 0) {
-        rollup->bucket = bucket;
-    }
-    rollup->flush_due = rollup->bucket != bucket || !has_room(rollup, n_series);
-    return !rollup->flush_due && rollup->n_round_events + 2 <= EVENTS_MAX &&
-           rollup->n_stake_events + 2 <= EVENTS_MAX;
+    void *at = rollup->arena + rollup->arena_used;
+
+    assert(has_room(rollup, 1));
+    rollup->arena_used += roundup(size, _Alignof(struct pending));
+    return at;
+}
+
+static struct past *past_at(struct rollup *rollup, uint32_t offset)
+{
+    return offset == 0 ? NULL : (struct past *)(rollup->arena + offset);
 }
 
 /* Whether an event makes the one before it void, which then need not be sorted. */
@@ -128,69 +147,112 @@ static bool supersedes(enum stakes_change change, struct round_id round, struct 
     return change == STAKES_SETTLED && round_id_compare(round, before) == 0;
 }
 
-void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)
+static void change_by_terms(struct rollup *rollup, struct series *series, int64_t bucket,
+                            const struct term *terms, size_t n)
 {
-    size_t n = rollup->n_round_events;
+    struct sums change = {0};
 
-    assert(n < EVENTS_MAX);
-    n -= n > 0 && supersedes(event->effect.change, event->round, rollup->round_events[n - 1].round);
-    rollup->round_events[n] = *event;
-    rollup->n_round_events = n + 1;
-}
-
-static void change_stakes(void *context, const struct series_key *series, int64_t change_minor)
-{
-    struct rollup *rollup = context;
-    const struct sums change = {.of[SUM_OPEN_STAKES] = change_minor};
-
-    if (has_room(rollup, 1)) {
-        rollup_add(rollup, series, &change, MEASURE_BIT(SUM_OPEN_STAKES));
-    } else {
-        series_add(rollup->db, series, rollup->bucket, &change);
+    for (size_t i = 0; i < n; i++) {
+        change.of[terms[i].measure] = terms[i].change;
     }
+    series_change(rollup->db, series, bucket, &change);
 }
 
-/* Writes the series' terms together with `change`, which it overwrites. */
-static void write_pending(struct rollup *rollup, struct pending *pending, struct sums *change)
+/* Writes all of the series' terms, and leaves it without any. */
+static void write_pending(struct rollup *rollup, struct pending *pending)
 {
+    if (pending->n_terms == 0 && pending->first_past == 0) {
+        return;
+    }
     const struct series_key key = key_of(pending);
-    const struct term *terms = terms_of(pending);
+    struct series series = series_find(rollup->db, &key);
 
-    for (size_t i = 0; i < pending->n_terms; i++) {
-        change->of[terms[i].measure] += terms[i].change;
+    for (const struct past *past = past_at(rollup, pending->first_past); past != NULL;
+         past = past_at(rollup, past->next)) {
+        change_by_terms(rollup, &series, past->bucket, past->terms, past->n_terms);
     }
-    series_add(rollup->db, &key, rollup->bucket, change);
+    change_by_terms(rollup, &series, pending->bucket, terms_of(pending), pending->n_terms);
+    series_store(rollup->db, &series);
+    pending->first_past = pending->last_past = pending->n_terms = 0;
+}
+
+/* Frees the series' terms for a new bucket. */
+static void move_to_past(struct rollup *rollup, struct pending *pending)
+{
+    const size_t size = pending->n_terms * sizeof(struct term);
+    const uint32_t offset = (uint32_t)rollup->arena_used;
+
+    if (!has_room(rollup, 1)) {
+        write_pending(rollup, pending);
+        return;
+    }
+    struct past *past = allocate(rollup, offsetof(struct past, terms) + size);
+
+    past->next = 0;
+    past->bucket = pending->bucket;
+    past->n_terms = pending->n_terms;
+    memcpy(past->terms, terms_of(pending), size);
+    if (pending->last_past == 0) {
+        pending->first_past = offset;
+    } else {
+        past_at(rollup, pending->last_past)->next = offset;
+    }
+    pending->last_past = offset;
     pending->n_terms = 0;
 }
 
-/* Leaves only the bets that are still open, and writes them if there are more than `kept_max`. */
-static void reduce_events(struct rollup *rollup, size_t kept_max)
+static void change_stakes(void *rollup, const struct series_key *series, int64_t change_minor)
+{
+    rollup_add(rollup, series, &(struct sums){.of[SUM_OPEN_STAKES] = change_minor},
+               MEASURE_BIT(SUM_OPEN_STAKES));
+}
+
+/* These leave only the bets that are still open, and write them if there are more than `kept_max`.
+ */
+static void reduce_stakes(struct rollup *rollup, size_t kept_max)
 {
     rollup->n_stake_events = stakes_update(rollup->db, rollup->stake_events, rollup->n_stake_events,
                                            kept_max, change_stakes, rollup);
+}
+
+static void reduce_rounds(struct rollup *rollup, size_t kept_max)
+{
     rollup->n_round_events =
         open_bets_update(rollup->db, rollup->round_events, rollup->n_round_events, kept_max);
+}
+
+bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
+{
+    /* A stake that is open at the end of a bucket counts in that bucket. */
+    if (rollup->bucket != bucket && rollup->n_stake_events <= BRIEF_EVENTS) {
+        reduce_stakes(rollup, 0);
+        rollup->bucket = bucket;
+    }
+    rollup->bucket_ends = rollup->bucket != bucket;
+    rollup->n_reserved = n_series;
+    return !rollup->bucket_ends && has_room(rollup, n_series) &&
+           rollup->n_round_events + 2 <= EVENTS_MAX && rollup->n_stake_events + 2 <= EVENTS_MAX;
 }
 
 /* Key order visits each page of the table once. */
 void rollup_flush(struct rollup *rollup)
 {
-    reduce_events(rollup, 0);
+    reduce_stakes(rollup, 0);
+    reduce_rounds(rollup, 0);
     database_sort(rollup->db, rollup->pending, rollup->n_pending, sizeof(struct pending *),
                   compare_keys);
     for (size_t i = 0; i < rollup->n_pending; i++) {
-        write_pending(rollup, rollup->pending[i], &(struct sums){0});
+        write_pending(rollup, rollup->pending[i]);
     }
     clear(rollup);
-    rollup->flush_due = false;
 }
 
 void rollup_make_room(struct rollup *rollup)
 {
-    if (rollup->flush_due) {
+    reduce_stakes(rollup, rollup->bucket_ends ? 0 : EVENTS_MAX / 4);
+    reduce_rounds(rollup, EVENTS_MAX / 4);
+    if (!has_room(rollup, rollup->n_reserved)) {
         rollup_flush(rollup);
-    } else {
-        reduce_events(rollup, EVENTS_MAX / 4);
     }
 }
 
@@ -230,11 +292,11 @@ static struct pending *find_or_add(struct rollup *rollup, const struct series_ke
             return pending;
         }
     }
-    size_t size = sizeof *pending + encoded->len + terms_max(key->kind) * sizeof(struct term);
-
-    assert(has_room(rollup, 1));
-    pending = (void *)(rollup->arena + rollup->arena_used);
-    rollup->arena_used += roundup(size, _Alignof(struct pending));
+    if (!has_room(rollup, 1)) {
+        return NULL;
+    }
+    pending = allocate(rollup,
+                       sizeof *pending + encoded->len + terms_max(key->kind) * sizeof(struct term));
     *pending = (struct pending){.slot = slot,
                                 .key_len = (uint16_t)encoded->len,
                                 .name_len = (uint8_t)key->name.len,
@@ -247,6 +309,7 @@ static struct pending *find_or_add(struct rollup *rollup, const struct series_ke
     return pending;
 }
 
+/* NULL if the series is new and no room is left, which a reservation rules out. */
 static struct pending *pending_of(struct rollup *rollup, const struct series_key *key)
 {
     struct pending **recent = &rollup->recent[key->kind][key->detail.len > 0];
@@ -255,6 +318,20 @@ static struct pending *pending_of(struct rollup *rollup, const struct series_key
         *recent = find_or_add(rollup, key);
     }
     return *recent;
+}
+
+void rollup_add_round_event(struct rollup *rollup, struct round_event event,
+                            struct series_key stakes)
+{
+    size_t n = rollup->n_round_events;
+
+    assert(n < EVENTS_MAX);
+    n -= n > 0 && supersedes(event.effect.change, event.round, rollup->round_events[n - 1].round);
+    stakes = key_of(pending_of(rollup, &stakes));
+    event.provider = stakes.name;
+    event.segment = stakes.segment;
+    rollup->round_events[n] = event;
+    rollup->n_round_events = n + 1;
 }
 
 void rollup_add_stake_event(struct rollup *rollup, struct stake_event event)
@@ -293,14 +370,23 @@ void rollup_add(struct rollup *rollup, const struct series_key *key, const struc
 {
     struct pending *pending = pending_of(rollup, key);
 
+    if (pending != NULL && measures != 0) {
+        if (pending->n_terms > 0 && pending->bucket != rollup->bucket) {
+            move_to_past(rollup, pending);
+        }
+        pending->bucket = (uint32_t)rollup->bucket;
+    }
     for (; measures != 0; measures &= measures - 1) {
         enum measure m = (enum measure)__builtin_ctzll(measures);
 
-        if (!add_term(pending, m, change->of[m])) {
+        if (pending == NULL || !add_term(pending, m, change->of[m])) {
             struct sums direct = {0};
 
             direct.of[m] = change->of[m];
-            write_pending(rollup, pending, &direct);
+            if (pending != NULL) {
+                write_pending(rollup, pending);
+            }
+            series_add(rollup->db, key, rollup->bucket, &direct);
         }
     }
 }

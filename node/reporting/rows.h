@@ -6,20 +6,18 @@
 #include "node/reporting/database/database.h"
 #include "node/reporting/feed_source.h"
 
-static inline struct slice rows_provider_of(const struct feed_entry *entry)
-{
-    const struct record *r = &entry->record;
-    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER ||
-                       entry->context.subject_type == COMMAND_ADJUST;
-
-    return of_provider ? r->principal : slice_of("");
-}
-
 /* Of a withdrawal's current entry. A hold can lose its expiry after the database has noted it. */
 static inline bool rows_hold_is_kept(const struct feed_entry *entry)
 {
     return entry->context.hold_expires_ms == INT64_MAX; /* HOLD_NEVER */
 }
+
+/* expired.c: zeroes the amount of each hold that was kept, from expired_hold_scan's `holds`. Holds
+ * up to the position's expired_ms need no check. Returns 0, or -1 if the ledger cannot be read. */
+int expired_holds_check(struct database *db, struct feed_source *source, struct bytes *holds,
+                        struct fault *fault);
+/* expired.c, for the writer: moves expired_ms up to the last entry, if the ledger answers. */
+void expired_holds_book(struct database *db, struct feed_source *source);
 
 /* Every report except REPORT_EXCEPTIONS and those of rows_players.h. Of a statement, only the
  * opening and closing rows. Returns 0, or -1 if the ledger cannot be read. */

@@ -8,6 +8,7 @@
 #include "node/reporting/rows.h"
 
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
+enum { SEQ_TEXT_MAX = 24 };
 
 struct listing {
     struct feed_source *source;
@@ -15,25 +16,29 @@ struct listing {
     struct exception batch[BATCH_MAX];
     uint32_t n_batched, n_read;
     struct report_table *table;
-    size_t n_rows; /* added by the current scan */
+    unsigned kinds; /* REPORT_BITs */
+    size_t n_rows;
     struct fault *fault;
     bool failed;
 };
 
-static bool add_row(struct report_table *table, const struct exception *exception,
+static bool add_row(const struct listing *listing, const struct exception *exception,
                     const struct feed_entry *entry)
 {
     const struct record *r = &entry->record;
-    char at[TIME_TEXT_MAX], seq[24];
+    char at[TIME_TEXT_MAX + SEQ_TEXT_MAX];
 
     time_render((uint64_t)exception->at_ms, at);
-    snprintf(seq, sizeof seq, "%020" PRIu64, r->seq);
+    char *seq = at + strlen(at) + 1;
+
+    snprintf(seq, SEQ_TEXT_MAX, "%020" PRIu64, r->seq);
+    report_mirror(listing->query, at);
     const struct slice keys[REPORT_KEYS] = {
         [BY_AT] = slice_of(at),
         [BY_SEQ] = slice_of(seq),
         [BY_KIND] = slice_of(exception_kind_name(exception->kind)),
         [BY_PLAYER] = r->player,
-        [BY_PROVIDER] = rows_provider_of(entry),
+        [BY_PROVIDER] = exception_provider(entry),
         [BY_GATEWAY] = r->gateway,
         [BY_CURRENCY] = r->currency,
         [DETAIL_ID] = r->id,
@@ -43,7 +48,7 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
         [DETAIL_REASON] = r->reason,
     };
 
-    return report_table_add(table, keys, r->scale,
+    return report_table_add(listing->table, keys, r->scale,
                             &(struct sums){.of[SUM_AMOUNT] = exception->amount_minor});
 }
 
@@ -62,16 +67,14 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
     const struct feed_round *round = &entry->context.in_round;
     struct slice player = listing->query->filters[BY_PLAYER];
 
-    if (!report_query_has_segment(listing->query, entry->context.segment) ||
-        !report_query_has_provider(listing->query, rows_provider_of(entry)) ||
-        (player.len > 0 && !slice_equal(player, entry->record.player)) ||
+    if ((player.len > 0 && !slice_equal(player, entry->record.player)) ||
         (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry)) ||
         (is_double_payment(exception->kind) && !entry->context.is_paid_twice)) {
         return true;
     }
     if (exception->kind != EXCEPTION_STUCK_ROUND ||
         !(round->closed || round->change == STAKES_SETTLED)) {
-        listing->n_rows += add_row(listing->table, exception, entry);
+        listing->n_rows += add_row(listing, exception, entry);
     }
     return true;
 }
@@ -105,48 +108,64 @@ static bool visit(void *context, const struct exception *exception)
     struct listing *listing = context;
 
     listing->batch[listing->n_batched++] = *exception;
-    if (listing->n_batched == BATCH_MAX) {
+    if (listing->n_batched == BATCH_MAX ||
+        listing->n_rows + listing->n_batched > listing->table->limit) {
         read_batch(listing);
     }
     return !listing->failed && !listing->table->stopped && listing->n_rows <= listing->table->limit;
 }
 
-static struct exception_range range_of(const struct report_query *query, struct slice after)
+static bool wants(void *context, enum exception_kind kind, struct slice provider,
+                  struct slice segment)
 {
-    int64_t end_ms = zone_day_start_ms(query->zone, query->to_day + 1);
-    struct exception_range range = {
-        .from_ms = zone_day_start_ms(query->zone, query->from_day),
-        .end_ms = MIN(end_ms, query->now_ms + 1),
-        .player = query->filters[BY_PLAYER],
-    };
+    const struct listing *listing = context;
+
+    return (listing->kinds & REPORT_BIT(kind)) != 0 &&
+           report_query_has_segment(listing->query, segment) &&
+           report_query_has_provider(listing->query, provider) &&
+           (kind != EXCEPTION_STUCK_ROUND || !report_query_is_silent(listing->query, provider));
+}
+
+static void continue_at(const struct report_query *query, struct slice after,
+                        struct exception_range *range)
+{
+    struct bytes cursor = {0};
     uint64_t at_ms, seq;
 
-    if (time_parse(report_cursor_key(after, BY_AT), &at_ms) == 0 &&
-        slice_number(report_cursor_key(after, BY_SEQ), &seq) == 0 &&
-        (int64_t)at_ms >= range.from_ms) {
-        range.from_ms = (int64_t)at_ms;
-        range.from_seq = seq;
+    bytes_append(&cursor, after.base, after.len);
+    report_mirror(query, (char *)cursor.base);
+    if (time_parse(report_cursor_key(slice_of_bytes(&cursor), BY_AT), &at_ms) == 0 &&
+        slice_number(report_cursor_key(slice_of_bytes(&cursor), BY_SEQ), &seq) == 0 &&
+        seq <= INT64_MAX && (int64_t)at_ms >= range->from_ms && (int64_t)at_ms < range->end_ms) {
+        range->from_ms = query->newest_first ? range->from_ms : (int64_t)at_ms;
+        range->end_ms = query->newest_first ? (int64_t)at_ms + 1 : range->end_ms;
+        range->first_seq = seq;
     }
-    return range;
+    bytes_release(&cursor);
 }
 
 int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,
                        struct fault *fault)
 {
-    struct listing listing = {.source = source, .query = query, .table = table, .fault = fault};
-    struct exception_range range = range_of(query, table->after);
-    const unsigned kinds = exception_kinds_parse(query->filters[BY_KIND]);
+    struct listing listing = {.source = source,
+                              .query = query,
+                              .table = table,
+                              .fault = fault,
+                              .kinds = exception_kinds_parse(query->filters[BY_KIND])};
+    struct exception_range range = {
+        .from_ms = zone_day_start_ms(query->zone, query->from_day),
+        .end_ms = MIN(zone_day_start_ms(query->zone, query->to_day + 1), query->now_ms + 1),
+        .newest_first = query->newest_first,
+        .player = query->filters[BY_PLAYER],
+        .wants = wants,
+    };
 
-    if (kinds != REPORT_BIT(EXCEPTION_STUCK_ROUND)) {
-        exception_scan(db, range, kinds, visit, &listing);
-        read_batch(&listing);
+    if (table->after.len > 0) {
+        continue_at(query, table->after, &range);
     }
-    if (!listing.failed && (kinds & REPORT_BIT(EXCEPTION_STUCK_ROUND))) {
-        listing.n_rows = 0;
-        range.end_ms = MIN(range.end_ms, query->now_ms - query->stuck_after_ms + 1);
-        open_round_scan(db, range, visit, &listing);
-        read_batch(&listing);
-    }
+    range.stuck_end_ms = MIN(range.end_ms, query->now_ms - query->stuck_after_ms + 1);
+    exception_scan(db, range, visit, &listing);
+    read_batch(&listing);
     return listing.failed ? -1 : 0;
 }

@@ -63,7 +63,7 @@ static void add_rows(struct statement *s, struct sums *figures, const struct fee
                              : r->adopted ? "adopted"
                                           : command_type_name(r->type)),
         [BY_PLAYER] = r->player,
-        [BY_PROVIDER] = rows_provider_of(entry),
+        [BY_PROVIDER] = exception_provider(entry),
         [BY_GATEWAY] = r->gateway,
         [BY_GAME] = entry->context.game,
         [BY_CURRENCY] = r->currency,
@@ -174,12 +174,6 @@ static int read_entries(struct statement *s, struct slice seqs, feed_visitor *vi
     return 0;
 }
 
-static bool collect_hold(void *holds, const struct exception *hold)
-{
-    bytes_append(holds, hold, sizeof *hold);
-    return true;
-}
-
 static bool keep_expired(void *context, const struct feed_entry *entry)
 {
     struct wallet *wallet = wallet_of(context, entry->record.currency);
@@ -192,8 +186,7 @@ static int read_expired(struct statement *s, struct database *db, struct wallet 
     const struct series_key series = {.name = s->history.player, .currency = wallet->currency};
     struct bytes found = {0}, seqs = {0};
 
-    expired_hold_scan(db, &series, MIN(s->query->now_ms, (int64_t)s->history.to_ms), collect_hold,
-                      &found);
+    expired_hold_scan(db, &series, MIN(s->query->now_ms, (int64_t)s->history.to_ms), &found);
     const struct exception *holds = (const struct exception *)found.base;
 
     for (size_t i = found.len / sizeof *holds;
@@ -216,7 +209,7 @@ static int walk(struct statement *s, struct database *db)
     for (size_t i = 0; rc == 0 && i < s->n_wallets; i++) {
         rc = read_expired(s, db, &s->wallets[i]);
     }
-    while (rc == 0 && s->history.before != 0 && !s->table->stopped) {
+    while (rc == 0 && s->history.before != 0 && !s->table->stopped && database_proceeds(db)) {
         bytes_clear(&seqs);
         rc = feed_source_history(s->source, &s->history, BATCH_MAX, &seqs, s->fault);
         if (rc == 0) {

@@ -7,8 +7,6 @@
 #include "node/reporting/rows.h"
 
 enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
-enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
-enum { VIEW_BATCH_MAX = 4096 };
 
 #define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
@@ -33,9 +31,9 @@ struct scan {
     enum report_key name_key, detail_key; /* the columns of a series' name and detail */
     const struct period *periods;
     size_t n_periods;
-    struct bytes expired; /* the current series' expired holds: struct exception, oldest first */
-    size_t n_checked;     /* of those, against the current state */
-    wide_sum expired_minor;
+    struct bytes expired;   /* the current series' expired holds: struct exception, oldest first */
+    wide_sum expired_minor; /* their sum */
+    struct series booked;   /* the earlier ones of all players: SERIES_EXPIRED */
     size_t n_rows;
 };
 
@@ -92,73 +90,20 @@ static void choose_series(struct scan *scan)
     }
 }
 
-static bool collect_expired(void *context, const struct exception *hold)
-{
-    struct scan *scan = context;
-
-    bytes_append(&scan->expired, hold, sizeof *hold);
-    return true;
-}
-
-static bool check_expired(void *context, const struct feed_entry *entry)
-{
-    struct scan *scan = context;
-    struct exception *hold = (struct exception *)scan->expired.base + scan->n_checked++;
-
-    if (rows_hold_is_kept(entry)) {
-        hold->amount_minor = 0;
-    }
-    scan->expired_minor += hold->amount_minor;
-    return true;
-}
-
-/* A hold that had expired by the last checkpoint can no longer be kept. Returns 1 to go on. */
-static int check_in_view(struct machine *view, void *context, struct fault *fault)
-{
-    struct scan *scan = context;
-
-    for (int i = 0; i < VIEW_BATCH_MAX; i++) {
-        const struct exception *hold = (struct exception *)scan->expired.base + scan->n_checked;
-
-        if (scan->n_checked == scan->expired.len / sizeof *hold || scan->source->detaching ||
-            (uint64_t)hold->at_ms > machine_clock_ms(view) || hold->seq > machine_sequence(view)) {
-            return 0;
-        }
-        const struct feed_scan one = {hold->seq, 1, check_expired, .context = scan};
-
-        if (machine_feed(view, &one, fault) != 0) {
-            return -1;
-        }
-    }
-    return 1;
-}
-
 static void read_expired(struct scan *scan, const struct series_key *series)
 {
-    struct bytes seqs = {0};
+    const struct series_key all = {SERIES_EXPIRED, .currency = series->currency,
+                                   .segment = series->segment};
 
-    expired_hold_scan(scan->db, series, scan->query->now_ms, collect_expired, scan);
-    const struct exception *holds = (const struct exception *)scan->expired.base;
-    size_t n = scan->expired.len / sizeof *holds;
-
-    scan->n_checked = 0;
-    for (int rc = n > BATCH_MAX; rc == 1; scan->failed |= rc < 0) {
-        rc = feed_source_view(scan->source, check_in_view, scan, scan->fault);
+    if (series->name.len == 0) {
+        scan->booked = series_find(scan->db, &all);
     }
-    for (; scan->n_checked < n && !scan->failed; bytes_clear(&seqs)) {
-        const struct feed_scan batch = {0, BATCH_MAX, check_expired, .context = scan};
-
-        for (size_t i = scan->n_checked; i < MIN(n, scan->n_checked + BATCH_MAX); i++) {
-            bytes_append_u64(&seqs, holds[i].seq);
-        }
-        int rc = feed_source_scan_current(scan->source, &batch, slice_of_bytes(&seqs), scan->fault);
-
-        if (rc == 0) {
-            fault_set(scan->fault, "the expired withdrawals were not read in time");
-        }
-        scan->failed = rc != 1;
+    expired_hold_scan(scan->db, series, scan->query->now_ms, &scan->expired);
+    scan->failed = scan->failed ||
+                   expired_holds_check(scan->db, scan->source, &scan->expired, scan->fault) != 0;
+    for (size_t i = 0; i < scan->expired.len / sizeof(struct exception); i++) {
+        scan->expired_minor += ((const struct exception *)scan->expired.base)[i].amount_minor;
     }
-    bytes_release(&seqs);
 }
 
 /* Times must not increase from one call to the next. */
@@ -174,7 +119,8 @@ static wide_sum expired_before(struct scan *scan, int64_t end_ms)
         scan->expired_minor -= last->amount_minor;
         scan->expired.len -= sizeof *last;
     }
-    return scan->expired_minor;
+    series_rewind(scan->db, &scan->booked, end_ms / BUCKET_MS);
+    return scan->expired_minor + scan->booked.totals.of[SUM_HELD];
 }
 
 static void add_row(struct scan *scan, const struct series_key *series, const struct period *period,
@@ -373,6 +319,7 @@ static void add_series(struct scan *scan, struct series *series)
 {
     bytes_clear(&scan->expired);
     scan->expired_minor = 0;
+    scan->booked = (struct series){.bucket = -1};
     if (series->totals.of[SUM_HELD] != 0) {
         read_expired(scan, &series->key);
     }
@@ -400,7 +347,7 @@ static void scan_series(struct scan *scan)
         first = report_cursor_key(scan->table->after, BY_PLAYER);
     }
     series_scan(scan->db, scan->kind, first);
-    while (!scan->table->stopped && series_next(scan->db, &series) &&
+    while (!scan->table->stopped && database_proceeds(scan->db) && series_next(scan->db, &series) &&
            matches(scan, scan->name_key, series.key.name)) {
         if (in_order && !slice_equal(series.key.name, slice_of_bytes(&previous))) {
             if (scan->kind == SERIES_PLAYER_BONUS) {
@@ -413,7 +360,9 @@ static void scan_series(struct scan *scan)
         }
         if (matches(scan, scan->detail_key, series.key.detail) &&
             matches(scan, BY_CURRENCY, series.key.currency) &&
-            report_query_has_segment(scan->query, series.key.segment)) {
+            report_query_has_segment(scan->query, series.key.segment) &&
+            (scan->kind != SERIES_STAKES ||
+             !report_query_is_silent(scan->query, series.key.name))) {
             add_series(scan, &series);
         }
         bytes_clear(&previous);

@@ -121,6 +121,13 @@ static struct range range_of(const struct player_scan *scan)
     };
 }
 
+/* A sum rises only when a change enters or leaves the window, so older changes alone list nobody.
+ */
+static int64_t oldest_bucket(const struct player_scan *scan, struct range range)
+{
+    return range.first - (scan->query->threshold.window_days == 0 ? 0 : range.span);
+}
+
 /* The next series of series_scan_named that the filter keeps, at the end of the period. */
 static bool next_currency(const struct player_scan *scan, struct series *series)
 {
@@ -172,7 +179,8 @@ static wide_sum converted_balance(const struct player_scan *scan, struct slice p
     return fine;
 }
 
-/* The player's first series stands for all of them. A sum counts as it is shown: rounded. */
+/* The player's first series with a recent change stands for all of them. A sum counts as it is
+ * shown: rounded. */
 static int find_converted(const struct player_scan *scan, struct series *first,
                           struct player_finding *finding)
 {
@@ -183,14 +191,16 @@ static int find_converted(const struct player_scan *scan, struct series *first,
     struct series own;
 
     series_scan_named(scan->db, SERIES_PLAYER, first->key.name);
-    if (!next_currency(scan, &own) || own.id != first->id) {
-        return 0;
+    while (next_currency(scan, &own) && own.id != first->id) {
+        if (own.bucket >= oldest_bucket(scan, range)) {
+            return 0;
+        }
     }
     finding->mark = "no";
-    do {
+    for (series_scan_named(scan->db, SERIES_PLAYER, first->key.name); next_currency(scan, &own);) {
         finding->mark = own.totals.of[SUM_MIGRATIONS] != 0 ? "yes" : finding->mark;
         read_changes(scan, &own, range.first - range.span, &changes);
-    } while (next_currency(scan, &own));
+    }
     merge_changes(&changes);
     bool reached =
         slide(&changes, range, amount_minor * FINE_PER_MINOR - FINE_PER_MINOR / 2, finding);
@@ -212,11 +222,15 @@ static int find_converted(const struct player_scan *scan, struct series *first,
 int threshold_find(const struct player_scan *scan, struct series *at_end,
                    struct player_finding *finding)
 {
+    const struct range range = range_of(scan);
+
+    if (at_end->bucket < oldest_bucket(scan, range)) {
+        return 0;
+    }
     if (scan->query->conversion != NULL) {
         return find_converted(scan, at_end, finding);
     }
     const struct threshold *threshold = &scan->query->threshold;
-    const struct range range = range_of(scan);
     struct series series = *at_end;
     wide_sum amount_minor = minor_units(threshold->amount, series.key.scale);
     bool only_rises = threshold->measure == THRESHOLD_DEPOSITS;
@@ -226,7 +240,13 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
         return 0;
     }
     finding->mark = series.totals.of[SUM_MIGRATIONS] != 0 ? "yes" : "no";
-    read_changes(scan, &series, range.first - range.span, &changes);
+    read_changes(scan, &series, oldest_bucket(scan, range), &changes);
+    if (threshold->window_days == 0) { /* all that came before the period, as one change */
+        bytes_append(
+            &changes,
+            &(struct change){measured(threshold->measure, &series.totals), range.first - 1},
+            sizeof(struct change));
+    }
     bool reached = slide(&changes, range, amount_minor, finding);
 
     bytes_release(&changes);

@@ -86,8 +86,9 @@ void report_relayed_query(const struct report_run *run, bool partial, struct byt
     bytes_append_u8(out, '\0');
 }
 
-void report_round_row(const struct report_run *run, struct report_row *row)
+void report_finish_row(const struct report_run *run, struct report_row *row)
 {
+    report_mirror(&run->request->query, row->keys);
     for (int m = 0; run->request->query.conversion != NULL && m < MEASURES; m++) {
         if (!(MEASURE_BIT(m) & COUNT_MEASURES) && row->sums.of[m] != 0) {
             row->sums.of[m] = conversion_round(row->sums.of[m]);

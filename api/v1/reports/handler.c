@@ -54,8 +54,9 @@ static bool is_overdue(const struct report_run *run)
     return time_steady_us() > run->deadline_us;
 }
 
-static const char *interruption(const struct report_run *run)
+static const char *interruption(const void *context)
 {
+    const struct report_run *run = context;
     struct gate_view view;
 
     gate_view(run->x->api->gate, &view);
@@ -264,6 +265,8 @@ int handle_report(struct exchange *x)
     if (report_request_read(x, x->ids[0], &job->request) != 0) {
         return -1;
     }
+    job->request.query.interruption = interruption;
+    job->request.query.context = &job->run;
     int rc = respond(x, job);
 
     if (rc != 0 && is_overdue(&job->run)) {

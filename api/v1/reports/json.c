@@ -40,7 +40,7 @@ static void write_row(struct writer *w, const struct report_layout *layout,
 static const char *empty_note(const struct report_request *request)
 {
     for (int k = 0; k < REPORT_KEYS; k++) {
-        if (k != BY_KIND && k != BY_CURRENCY && request->filters[k][0] != '\0') {
+        if (k != BY_KIND && k != BY_CURRENCY && request->query.filters[k].len > 0) {
             return REPORT_EMPTY_NOTE " Check the filters, which are case-sensitive.";
         }
     }
@@ -105,7 +105,7 @@ int report_write_page(struct report_run *run, struct writer *w)
     int rc = report_read_page(run, run->request->after, run->request->limit, &table);
 
     for (size_t i = 0; rc == 0 && i < table.n_rows; i++) {
-        report_round_row(run, table.rows[i]);
+        report_finish_row(run, table.rows[i]);
     }
     if (rc == 0) {
         write_table(w, run, &table);

@@ -38,7 +38,7 @@ struct report_run {
     struct rate_list rates; /* with `in`, these two */
     char rates_digest[crypto_generichash_BYTES];
     /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
-    const char *(*interruption)(const struct report_run *run);
+    const char *(*interruption)(const void *run);
     uint64_t deadline_us; /* time_steady_us */
     struct fault fault;   /* set by each function that returns -1 */
 };
@@ -52,8 +52,8 @@ int report_find_currencies(struct report_run *run, struct report_request *reques
 /* currency.c: appends the query string for other shards, with a NUL. It has the corrected filter,
  * because a shard of 0.4.0 corrects none. It has the parameter `partial` only if `partial`. */
 void report_relayed_query(const struct report_run *run, bool partial, struct bytes *out);
-/* currency.c: rounds the converted amounts of a row that is complete. */
-void report_round_row(const struct report_run *run, struct report_row *row);
+/* currency.c: rounds the converted amounts of a row that is complete, and mirrors its keys back. */
+void report_finish_row(const struct report_run *run, struct report_row *row);
 
 /* segments.c: notes the segments that a shard's response names as unknown. `head` has its headers.
  */

@@ -99,12 +99,12 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
                                 "0.5.0 on every shard. The ledger entries and the full list work.";
         return -1;
     }
-    if (d.status == 400 && run->request->query.type == REPORT_EXCEPTIONS &&
-        run->request->query.filters[BY_PROVIDER].len + run->request->query.excluded_providers.len >
-            0) {
+    if (d.status == 400 && run->request->query.type == REPORT_EXCEPTIONS) {
         problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
-        call->problem->title = "A shard still runs a release before 0.6.0.";
-        call->problem->advice = "Filtering exceptions by provider needs 0.6.0 on every shard.";
+        call->problem->title = "A shard still runs an earlier release.";
+        call->problem->advice =
+            "Filtering exceptions by provider needs 0.6.0 on every shard. Their "
+            "`order`, and a list above 128 bytes, need 0.7.0.";
         return -1;
     }
     return d.fault.text[0] == '\0' ? -1

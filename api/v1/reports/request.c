@@ -3,14 +3,17 @@
 #include <assert.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <strings.h>
 #include <sys/param.h>
 
 #include "api/files/period.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/split.h"
 
 enum {
     LIMIT_MAX = 10000,
+    PROVIDERS_MAX = 256, /* in one list */
     STUCK_AFTER_S_DEFAULT = 3600,
     STUCK_AFTER_S_MAX = 366 * 86400,
     DAYS_MAX = 36500,
@@ -26,6 +29,7 @@ struct texts {
     char group_by[PARAMETER_TEXT_MAX + 1];
     char format[PARAMETER_TEXT_MAX + 1];
     char after[PARAMETER_TEXT_MAX + 1];
+    char order[PARAMETER_TEXT_MAX + 1];
     char limit[PARAMETER_TEXT_MAX + 1];
     char stuck_after_s[PARAMETER_TEXT_MAX + 1];
 };
@@ -67,7 +71,10 @@ static int reject(struct exchange *x, const char *name, const char *value, const
 
 static int read_parameters(struct exchange *x, struct report_request *request, struct texts *texts)
 {
+    const bool lists =
+        request->definition != NULL && request->definition->type == REPORT_EXCEPTIONS;
     const struct parameter parameters[] = {
+        {"order", PARAMETER_TEXT, texts->order},
         {"from", PARAMETER_PERIOD, texts->from},
         {"to", PARAMETER_PERIOD, texts->to},
         {"tz", PARAMETER_PERIOD, texts->tz},
@@ -81,7 +88,8 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"stuck_after_s", PARAMETER_TEXT, texts->stuck_after_s},
         {"currency", PARAMETER_LONG_ID, request->filters[BY_CURRENCY]},
         {"in", PARAMETER_ID, request->in},
-        {"provider", PARAMETER_LONG_ID, request->filters[BY_PROVIDER]},
+        {"provider", lists ? PARAMETER_LIST : PARAMETER_LONG_ID,
+         lists ? request->providers : request->filters[BY_PROVIDER]},
         {"game", PARAMETER_LONG_ID, request->filters[BY_GAME]},
         {"gateway", PARAMETER_LONG_ID, request->filters[BY_GATEWAY]},
         {"player", PARAMETER_LONG_ID, request->filters[BY_PLAYER]},
@@ -89,7 +97,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"kind", PARAMETER_LONG_ID, request->filters[BY_KIND]},
         {"segment", PARAMETER_LONG_ID, request->filters[BY_SEGMENT]},
         {"exclude_segment", PARAMETER_LONG_ID, request->excluded_segments},
-        {"exclude_provider", PARAMETER_LONG_ID, request->excluded_providers},
+        {"exclude_provider", PARAMETER_LIST, request->excluded_providers},
         {"measure", PARAMETER_TEXT, request->criteria[CRITERION_MEASURE]},
         {"amount", PARAMETER_TEXT, request->criteria[CRITERION_AMOUNT]},
         {"window_days", PARAMETER_TEXT, request->criteria[CRITERION_WINDOW_DAYS]},
@@ -213,7 +221,13 @@ static int read_list(struct exchange *x, const struct report_request *request, e
     }
     list[len] = '\0';
     *out = slice_of(list);
+    size_t n = 0;
+
     for (struct slice rest = *out; rest.len > 0;) {
+        if (++n > PROVIDERS_MAX) {
+            return problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected at most %d providers",
+                               name, PROVIDERS_MAX);
+        }
         if (!id_valid(slice_cut(&rest, ','))) {
             return reject(x, name, list,
                           key == BY_SEGMENT ? "comma-separated segments, each " SHORT_ID_RULE
@@ -232,7 +246,7 @@ static int read_providers(struct exchange *x, struct report_request *request)
                                  "The %s report has no parameter `exclude_provider`.",
                                  request->definition->name);
     }
-    return read_list(x, request, BY_PROVIDER, "provider", request->filters[BY_PROVIDER],
+    return read_list(x, request, BY_PROVIDER, "provider", request->providers,
                      &request->query.filters[BY_PROVIDER]) != 0
                ? -1
                : read_list(x, request, BY_PROVIDER, "exclude_provider", request->excluded_providers,
@@ -366,7 +380,22 @@ static bool decode_cursor(struct report_request *request, const char *text)
         request->cursor[len++] = '\0'; /* base64 is longer than its bytes, so there is space */
     }
     request->after = (struct slice){request->cursor, len};
+    if (keys == DETAIL_ID) {
+        report_mirror(&request->query, request->cursor);
+    }
     return keys == DETAIL_ID;
+}
+
+static int read_order(struct exchange *x, struct report_request *request, const char *order)
+{
+    if (order[0] != '\0' && request->query.type != REPORT_EXCEPTIONS) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "The %s report has no parameter `order`.", request->definition->name);
+    }
+    request->query.newest_first = strcasecmp(order, "newest") == 0;
+    return order[0] == '\0' || request->query.newest_first || strcasecmp(order, "oldest") == 0
+               ? 0
+               : reject(x, "order", order, "oldest or newest");
 }
 
 static int read_output(struct exchange *x, struct report_request *request,
@@ -400,6 +429,8 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
 
     *request =
         (struct report_request){.definition = report_definition(name), .consistency = TICKET_QUERY};
+    request->providers = xcalloc(2, PARAMETER_LIST_MAX + 1);
+    request->excluded_providers = request->providers + PARAMETER_LIST_MAX + 1;
     if (read_parameters(x, request, &texts) != 0) {
         return -1;
     }
@@ -423,7 +454,8 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
                            "The %s report has no parameter `lines`.", request->definition->name);
     }
     if (read_period(x, request, &texts) != 0 || read_groups(x, request, texts.group_by) != 0 ||
-        read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0) {
+        read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0 ||
+        read_order(x, request, texts.order) != 0) {
         return -1;
     }
     report_layout_init(&request->layout, request->definition, &request->query);
@@ -433,4 +465,5 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
 void report_request_release(struct report_request *request)
 {
     zone_close(request->zone);
+    free(request->providers);
 }

@@ -43,7 +43,8 @@ struct report_request {
 
     struct zone *zone;
     char filters[REPORT_KEYS][ID_MAX + 1];
-    char excluded_segments[ID_MAX + 1], excluded_providers[ID_MAX + 1];
+    char excluded_segments[ID_MAX + 1];
+    char *providers, *excluded_providers;                   /* owned; the lists of `exceptions` */
     char criteria[REPORT_CRITERIA][PARAMETER_TEXT_MAX + 1]; /* as they were sent */
     char cursor[PARAMETER_TEXT_MAX];
     char in[ID_MAX + 1];

@@ -154,7 +154,7 @@ int report_each_row(struct report_run *run,
         more = row != NULL;
         if (rc == 0 && more) {
             if (is_final) {
-                report_round_row(run, row);
+                report_finish_row(run, row);
             }
             rc = check_progress(run, &n_rows) != 0 ? -1 : visit(context, row);
         }

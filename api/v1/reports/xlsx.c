@@ -42,7 +42,7 @@ static int check_space(void *context, uint64_t bytes)
 /* A last sheet records the parameters, so that the file can be reproduced. */
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    enum { FIXED = 9 };
+    enum { FIXED = 10 };
     const struct report_request *request = run->request;
     char seq[24];
     struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA] = {
@@ -54,7 +54,9 @@ int report_write_xlsx(struct report_run *run, FILE *file)
         {"in", request->in},
         {"unchecked", request->query.unchecked ? "true" : ""},
         {"partial", request->query.partial ? "true" : ""},
-        {"exclude_provider", request->excluded_providers},
+        {"order", request->query.newest_first ? "newest" : ""},
+        {"exclude_provider",
+         request->query.excluded_providers.len > 0 ? request->excluded_providers : ""},
         [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments}};
     struct xlsx_table table = {.name = request->definition->name,
                                .empty_note = REPORT_EMPTY_NOTE,
@@ -69,8 +71,10 @@ int report_write_xlsx(struct report_run *run, FILE *file)
 
     snprintf(seq, sizeof seq, "%" PRIu64, run->as_of_seq);
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
+        const struct slice filter = request->query.filters[key]; /* NUL-terminated */
+
         parameters[FIXED + key] =
-            (struct xlsx_parameter){report_key_name(key), request->filters[key]};
+            (struct xlsx_parameter){report_key_name(key), filter.len > 0 ? filter.base : ""};
     }
     for (unsigned i = 0; i < REPORT_CRITERIA; i++) {
         parameters[FIXED + REPORT_KEYS + 1 + i] =

@@ -6,7 +6,7 @@
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/report/report.h"
 
-enum { PATH_LENGTH_MAX = 760, PAGE_ROWS = 10000 };
+enum { PATH_LENGTH_MAX = 15000, PATH_SIZE = PATH_LENGTH_MAX + 2, PAGE_ROWS = 10000 };
 
 enum format { FORMAT_TABLE, FORMAT_JSON, FORMAT_CSV, FORMAT_XLSX, FORMATS };
 
@@ -44,42 +44,42 @@ static int choose_format(const struct ctl *ctl, enum format *format)
 }
 
 static int build_path(const struct ctl *ctl, const char *name, enum format format,
-                      char path[static CTL_PATH_MAX])
+                      char path[static PATH_SIZE])
 {
-    static const char *const passed_on[] = {"tz",       "currency", "provider", "game",  "gateway",
-                                            "player",   "kind",     "limit",    "after", "segment",
-                                            "campaign", "measure",  "amount",   "days",  "in"};
+    static const char *const passed_on[] = {
+        "tz",    "currency", "provider", "game",    "gateway", "player", "kind", "limit",
+        "after", "segment",  "campaign", "measure", "amount",  "days",   "in",   "order"};
     struct ctl_period period;
     const char *group;
     char groups[256] = "";
 
-    snprintf(path, CTL_PATH_MAX, "/v1/reports/%s", name);
+    snprintf(path, PATH_SIZE, "/v1/reports/%s", name);
     for (size_t i = 0; i < sizeof passed_on / sizeof *passed_on; i++) {
-        ctl_path_add(path, CTL_PATH_MAX, passed_on[i], ctl_option(ctl, passed_on[i]));
+        ctl_path_add(path, PATH_SIZE, passed_on[i], ctl_option(ctl, passed_on[i]));
     }
     for (size_t i = 0; (group = ctl_option_at(ctl, "group-by", i)) != NULL; i++) {
         snprintf(groups + strlen(groups), sizeof groups - strlen(groups), "%s,", group);
     }
-    ctl_path_add(path, CTL_PATH_MAX, "group_by", groups);
-    ctl_path_add(path, CTL_PATH_MAX, "exclude_segment", ctl_option(ctl, "exclude-segment"));
-    ctl_path_add(path, CTL_PATH_MAX, "exclude_provider", ctl_option(ctl, "exclude-provider"));
-    ctl_path_add(path, CTL_PATH_MAX, "stuck_after_s", ctl_option(ctl, "stuck-after"));
-    ctl_path_add(path, CTL_PATH_MAX, "window_days", ctl_option(ctl, "window-days"));
-    ctl_path_add_consistency(ctl, path, CTL_PATH_MAX);
-    ctl_path_add(path, CTL_PATH_MAX, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
-    ctl_path_add(path, CTL_PATH_MAX, "partial", ctl_flag(ctl, "partial") ? "true" : NULL);
-    ctl_path_add(path, CTL_PATH_MAX, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
-    ctl_path_add(path, CTL_PATH_MAX, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
+    ctl_path_add(path, PATH_SIZE, "group_by", groups);
+    ctl_path_add(path, PATH_SIZE, "exclude_segment", ctl_option(ctl, "exclude-segment"));
+    ctl_path_add(path, PATH_SIZE, "exclude_provider", ctl_option(ctl, "exclude-provider"));
+    ctl_path_add(path, PATH_SIZE, "stuck_after_s", ctl_option(ctl, "stuck-after"));
+    ctl_path_add(path, PATH_SIZE, "window_days", ctl_option(ctl, "window-days"));
+    ctl_path_add_consistency(ctl, path, PATH_SIZE);
+    ctl_path_add(path, PATH_SIZE, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
+    ctl_path_add(path, PATH_SIZE, "partial", ctl_flag(ctl, "partial") ? "true" : NULL);
+    ctl_path_add(path, PATH_SIZE, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
+    ctl_path_add(path, PATH_SIZE, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
-        ctl_path_add(path, CTL_PATH_MAX, "format", format_names[format]);
+        ctl_path_add(path, PATH_SIZE, "format", format_names[format]);
     } else if (ctl->options.limit == 0) {
-        ctl_path_add_number(path, CTL_PATH_MAX, "limit", PAGE_ROWS);
+        ctl_path_add_number(path, PATH_SIZE, "limit", PAGE_ROWS);
     }
     if (ctl_period_read(ctl, &period) != CTL_OK) {
         return CTL_USAGE;
     }
-    ctl_path_add(path, CTL_PATH_MAX, "from", period.from);
-    ctl_path_add(path, CTL_PATH_MAX, "to", period.to);
+    ctl_path_add(path, PATH_SIZE, "from", period.from);
+    ctl_path_add(path, PATH_SIZE, "to", period.to);
     return strlen(path) <= PATH_LENGTH_MAX
                ? CTL_OK
                : ctl_fail(CTL_USAGE, "the options exceed %d bytes when URL-encoded",
@@ -169,7 +169,7 @@ static int save(struct ctl *ctl, const char *path, enum format format, const cha
 static int run_report(struct ctl *ctl, char **args, int n_args)
 {
     const char *file = ctl_option(ctl, "output");
-    char path[CTL_PATH_MAX];
+    char path[PATH_SIZE];
     enum format format;
 
     (void)n_args;
@@ -189,7 +189,8 @@ const struct ctl_command ctl_report_commands[] = {
      "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
      "[--in CODE] [--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
-     "[--exclude-segment LIST] [--exclude-provider LIST] [--stuck-after SECONDS] [--lines] "
+     "[--exclude-segment LIST] [--exclude-provider LIST] [--stuck-after SECONDS] [--order "
+     "oldest|newest] [--lines] "
      "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] [--unchecked] "
      "[--partial] [--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
@@ -199,7 +200,7 @@ const struct ctl_command ctl_report_commands[] = {
      "happened. thresholds needs --measure (deposits, "
      "net_deposits, withdrawals or loss), --amount and --currency or --in, and dormant needs "
      "--days. "
-     "For exceptions, --provider and --exclude-provider take lists. "
+     "For exceptions, --provider and --exclude-provider take lists of up to 256. "
      "--in adds all currencies up in one, for ggr, payments, liability and thresholds. "
      "With --partial, thresholds names the players that it cannot convert, instead of failing. "
      "--output takes the format from the file's "

@@ -8,29 +8,38 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "api/codec/time.h"
 #include "node/reporting/database/checksum_vfs.h"
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/alloc.h"
 
-enum { STATEMENTS_MAX = 48, BUSY_TIMEOUT_MS = 1000 };
+enum { STATEMENTS_MAX = 56, BUSY_TIMEOUT_MS = 1000 };
+enum { PROGRESS_STEPS = 500, ASK_EVERY_US = 10000 };
 
 static const char schema[] =
     "CREATE TABLE position (version, seq, hash, first_ms, last_ms, n_series, clock_epoch,"
-    "  action_number, action_hash);"
+    "  action_number, action_hash, expired_ms);"
     "CREATE TABLE text_position (version, action_number);"
     "CREATE TABLE player (start INTEGER PRIMARY KEY, size, name UNIQUE);"
     "CREATE TABLE player_block (number INTEGER PRIMARY KEY, text);"
-    "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, bucket, totals,"
+    "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, first, bucket, totals,"
     "  PRIMARY KEY (kind, name, detail, currency, segment)) WITHOUT ROWID;"
-    "CREATE TABLE history (id, bucket, totals, PRIMARY KEY (id, bucket)) WITHOUT ROWID;"
-    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment, listed,"
+    "CREATE TABLE history (era, id, until, bucket, totals,"
+    "  PRIMARY KEY (era, id, until)) WITHOUT ROWID;"
+    "CREATE TABLE source (id INTEGER PRIMARY KEY, kind, provider, segment,"
+    "  UNIQUE (kind, provider, segment));"
+    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment, listed, source,"
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
-    "CREATE INDEX exception_by_time ON exception (at_ms);"
+    "CREATE INDEX exception_by_source ON exception (source, at_ms) WHERE listed;"
     "CREATE INDEX exception_by_kind ON exception (kind, at_ms);"
-    "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
+    "CREATE INDEX exception_by_player ON exception (player, at_ms);"
     "CREATE TABLE early_win (bet, currency, PRIMARY KEY (bet, currency)) WITHOUT ROWID;"
-    "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount, player,"
+    "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount, player, source,"
     "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;"
+    "CREATE INDEX open_bet_by_source ON open_bet (source, opened_ms, round)"
+    "  WHERE closed = 0;"
+    "CREATE INDEX open_bet_by_player ON open_bet (" OPEN_BET_ERA ", player, opened_ms, round)"
+    "  WHERE closed = 0;"
     "CREATE TABLE stake (opened_ms, round, seq, amount, currency, scale,"
     "  PRIMARY KEY (opened_ms, round, seq)) WITHOUT ROWID;";
 
@@ -52,7 +61,9 @@ struct database {
         sqlite3_stmt *prepared;
     } statements[STATEMENTS_MAX];
     size_t n_statements;
-    int64_t pages_read, n_pages; /* of a frozen file */
+    int64_t pages_read, n_pages;      /* of a frozen file */
+    const struct report_query *query; /* borrowed; see database_begin_report */
+    uint64_t ask_due_us;
     int error;
     struct fault fault;
 };
@@ -98,6 +109,46 @@ bool database_is_invalid(const struct database *db)
     return primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB || primary == SQLITE_ERROR ||
            primary == SQLITE_CONSTRAINT || db->error == SQLITE_IOERR_DATA ||
            db->error == SQLITE_IOERR_SHORT_READ;
+}
+
+bool database_proceeds(struct database *db)
+{
+    if (db->query != NULL && time_steady_us() >= db->ask_due_us) {
+        const char *reason = db->query->interruption(db->query->context);
+
+        db->ask_due_us = time_steady_us() + ASK_EVERY_US;
+        if (reason != NULL) {
+            set_error(db, SQLITE_INTERRUPT, reason);
+        }
+    }
+    return db->error == SQLITE_OK;
+}
+
+static int must_stop(void *db)
+{
+    return !database_proceeds(db);
+}
+
+void database_begin_report(struct database *db, const struct report_query *query)
+{
+    db->query = query;
+    sqlite3_progress_handler(db->connection, PROGRESS_STEPS, must_stop, db);
+}
+
+bool database_was_interrupted(const struct database *db)
+{
+    return db->error == SQLITE_INTERRUPT;
+}
+
+uint64_t database_steps(const struct database *db)
+{
+    uint64_t steps = 0;
+
+    for (size_t i = 0; i < db->n_statements && db->statements[i].prepared != NULL; i++) {
+        steps +=
+            (uint32_t)sqlite3_stmt_status(db->statements[i].prepared, SQLITE_STMTSTATUS_VM_STEP, 0);
+    }
+    return steps;
 }
 
 sqlite3_stmt *sql_statement(struct database *db, const char *sql)
@@ -182,11 +233,12 @@ static void execute(struct database *db, const char *sql)
 
 static void read_position(struct database *db)
 {
-    sqlite3_stmt *row = sql_bind(db,
-                                 "SELECT seq, hash, first_ms, last_ms, n_series, clock_epoch, "
-                                 "EXISTS (SELECT 1 FROM early_win), action_number, action_hash "
-                                 "FROM position WHERE version = ?",
-                                 "i", (int64_t)SCHEMA_VERSION);
+    sqlite3_stmt *row =
+        sql_bind(db,
+                 "SELECT seq, hash, first_ms, last_ms, n_series, clock_epoch, "
+                 "EXISTS (SELECT 1 FROM early_win), action_number, action_hash, expired_ms "
+                 "FROM position WHERE version = ?",
+                 "i", (int64_t)SCHEMA_VERSION);
 
     if (!sql_step(db, row) || sql_slice(row, 1).len != HASH_BYTES ||
         sql_slice(row, 8).len != HASH_BYTES) {
@@ -202,6 +254,7 @@ static void read_position(struct database *db)
     db->position.has_early_wins = sqlite3_column_int(row, 6) != 0;
     db->position.action = (uint64_t)sqlite3_column_int64(row, 7);
     memcpy(db->position.action_hash, sql_slice(row, 8).base, HASH_BYTES);
+    db->position.expired_ms = sqlite3_column_int64(row, 9);
 }
 
 void database_commit(struct database *db)
@@ -210,10 +263,10 @@ void database_commit(struct database *db)
 
     player_text_save_version(db);
     execute(db, "DELETE FROM position");
-    SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "iibiiiiib",
+    SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iibiiiiibi",
             (int64_t)SCHEMA_VERSION, p->seq, (struct slice){(const char *)p->hash, HASH_BYTES},
             p->first_ms, p->last_ms, p->n_series, p->clock_epoch, p->action,
-            (struct slice){(const char *)p->action_hash, HASH_BYTES});
+            (struct slice){(const char *)p->action_hash, HASH_BYTES}, p->expired_ms);
     /* The checkpoint moves pages to the main file, where their checksums are verified. It does not
      * wait for readers. */
     execute(db, "COMMIT; PRAGMA wal_checkpoint(TRUNCATE); BEGIN");

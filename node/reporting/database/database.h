@@ -20,7 +20,7 @@ enum { BUCKET_MS = 15 * 60 * 1000 };
 
 /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of another
  * version is rebuilt. */
-enum { SCHEMA_VERSION = 11 };
+enum { SCHEMA_VERSION = 13 };
 
 struct database;
 
@@ -34,6 +34,7 @@ struct database_position {
     bool has_early_wins;  /* false spares each bet a lookup */
     uint64_t action;      /* the last one of the audit log that player_indexer.h has read */
     uint8_t action_hash[HASH_BYTES];
+    int64_t expired_ms; /* SERIES_EXPIRED has the holds that expired up to here */
 };
 
 enum database_mode { DATABASE_READ, DATABASE_WRITE };
@@ -48,6 +49,17 @@ int database_check(const struct database *db, struct fault *fault);
 /* Whether the error means that the file must be rebuilt. */
 bool database_is_invalid(const struct database *db);
 void database_invalidate(struct database *db, const char *reason);
+
+/* From now on, the query's interruption sets the error, also within a statement. That ends every
+ * scan, whether or not it finds rows. The query is borrowed until the connection is closed. */
+void database_begin_report(struct database *db, const struct report_query *query);
+/* For a report's loops that run no statement: false after an error or an interruption. */
+bool database_proceeds(struct database *db);
+/* Whether the error is an interruption, which says nothing about the file. */
+bool database_was_interrupted(const struct database *db);
+
+/* The steps of SQLite's virtual machine since the connection was opened. */
+uint64_t database_steps(const struct database *db);
 
 /* Sets the error if the file has been deleted or replaced since it was opened. */
 void database_check_file(struct database *db);
@@ -87,9 +99,10 @@ enum series_kind {
     SERIES_GAME,         /* name: provider; detail: game */
     SERIES_GATEWAY,      /* name: gateway */
     SERIES_ACCOUNT,      /* name: account class; detail: provider, gateway or category */
-    SERIES_STAKES,       /* of all players: SUM_OPEN_STAKES */
+    SERIES_STAKES,       /* name: provider; SUM_OPEN_STAKES */
     SERIES_CAMPAIGN,     /* bonus funds; name: campaign, or empty */
     SERIES_PLAYER_BONUS, /* bonus funds; name: player; detail: campaign, or empty */
+    SERIES_EXPIRED,      /* of all players: the expired withdrawals in SUM_HELD */
     SERIES_KINDS,
 };
 
@@ -103,11 +116,18 @@ struct series_key {
 struct series {
     struct series_key key;
     int64_t id;
+    int64_t first_bucket;
     int64_t bucket;     /* -1: before the first change */
     struct sums totals; /* at the end of that bucket */
 };
 
-/* Buckets must not decrease. */
+/* With the latest totals, which are zero if the series is new. The result borrows from `key`. */
+struct series series_find(struct database *db, const struct series_key *key);
+/* Buckets must not decrease. Store the series after its last change. */
+void series_change(struct database *db, struct series *series, int64_t bucket,
+                   const struct sums *change);
+void series_store(struct database *db, const struct series *series);
+/* All three, for one change. */
 void series_add(struct database *db, const struct series_key *key, int64_t bucket,
                 const struct sums *change);
 
@@ -131,6 +151,15 @@ struct exception {
     uint64_t seq;
     wide_sum amount_minor;
 };
+
+static inline struct slice exception_provider(const struct feed_entry *entry)
+{
+    const struct record *r = &entry->record;
+    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER ||
+                       entry->context.subject_type == COMMAND_ADJUST;
+
+    return of_provider ? r->principal : slice_of("");
+}
 
 void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor);
@@ -166,6 +195,7 @@ struct round_event {
     uint64_t seq; /* of the entry */
     struct feed_round effect;
     int32_t player; /* database_player_tag */
+    struct slice provider, segment;
 };
 
 /* Narrows a scan to one player, and to the few others with the same tag. */
@@ -178,27 +208,33 @@ int32_t database_player_tag(struct slice player);
  * reopening. A closed round without a leg therefore keeps its rows, where no scan passes them. */
 size_t open_bets_update(struct database *db, struct round_event *events, size_t n, size_t kept_max);
 
-/* From (from_ms, from_seq) up to, but excluding, end_ms. */
-struct exception_range {
-    int64_t from_ms, end_ms;
-    uint64_t from_seq;
-    struct slice player; /* empty: all. open_round_scan may also visit rounds of others. */
-};
-
-/* Scans visit in order of time and seq, until the visitor returns false. */
+/* Returns false to end the scan. */
 typedef bool exception_visitor(void *context, const struct exception *exception);
 
-/* `kinds` holds REPORT_BITs. */
-void exception_scan(struct database *db, struct exception_range range, unsigned kinds,
-                    exception_visitor *visit, void *context);
-
-/* Each round with open bets: its opening time, its first open bet and their total. */
-void open_round_scan(struct database *db, struct exception_range range, exception_visitor *visit,
-                     void *context);
-
-/* The holds that have expired by now_ms, of a SERIES_PLAYER or SERIES_ALL_PLAYERS. */
+/* Appends the holds that have expired by now_ms as struct exception, oldest first. Unless the
+ * series names a player, it leaves out those in SERIES_EXPIRED. Without a currency it means all. */
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
-                       exception_visitor *visit, void *context);
+                       struct bytes *holds);
+
+/* Adds such a hold to SERIES_EXPIRED. If its amount is zero, notes that it never expires. */
+void expired_hold_book(struct database *db, const struct exception *hold);
+
+/* --- exception_scan.c --- */
+
+struct exception_range {
+    int64_t from_ms, end_ms; /* up to, but excluding, end_ms */
+    int64_t stuck_end_ms;    /* the same for the opening of a stuck round; at most end_ms */
+    uint64_t first_seq;      /* the seq to begin with, in the scan's first millisecond; or 0 */
+    bool newest_first;
+    struct slice player; /* empty: all. The scan may also visit rounds of others. */
+    bool (*wants)(void *context, enum exception_kind kind, struct slice provider,
+                  struct slice segment);
+};
+
+/* Visits the wanted exceptions by time, seq and kind, and reads no others. A stuck round has its
+ * opening time, its first open bet and their total. */
+void exception_scan(struct database *db, struct exception_range range, exception_visitor *visit,
+                    void *context);
 
 /* --- players.c --- */
 

@@ -2,13 +2,34 @@
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/crc32c.h"
 
+/* Exceptions are indexed by source: a kind, a provider and a segment. */
+static int64_t source_id(struct database *db, enum exception_kind kind, struct slice provider,
+                         struct slice segment)
+{
+    sqlite3_stmt *row =
+        sql_bind(db, "SELECT id FROM source WHERE kind = ? AND provider = ? AND segment = ?", "ibb",
+                 (int64_t)kind, provider, segment);
+
+    if (!sql_step(db, row)) {
+        row = sql_bind(db, "INSERT INTO source VALUES (NULL, ?, ?, ?) RETURNING id", "ibb",
+                       (int64_t)kind, provider, segment);
+        sql_step(db, row);
+    }
+    int64_t id = sqlite3_column_int64(row, 0);
+
+    sqlite3_reset(row);
+    return id;
+}
+
 void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor)
 {
     const struct record *r = &entry->record;
 
-    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?, ?, 1)", "iiiibbb", r->seq,
-            (int64_t)kind, at_ms, amount_minor, r->currency, r->player, entry->context.segment);
+    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "iiiibbbii", r->seq,
+            (int64_t)kind, at_ms, amount_minor, r->currency, r->player, entry->context.segment,
+            (int64_t)(amount_minor != 0 || kind == EXCEPTION_TOMBSTONE),
+            source_id(db, kind, exception_provider(entry), entry->context.segment));
 }
 
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq)
@@ -35,8 +56,10 @@ void exception_unlist(struct database *db, enum exception_kind kind, uint64_t se
 void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
                       int64_t change_minor)
 {
-    SQL_RUN(db, "UPDATE exception SET amount = amount + ? WHERE seq = ? AND kind = ?", "iii",
-            change_minor, seq, (int64_t)kind);
+    SQL_RUN(db,
+            "UPDATE exception SET amount = amount + ?1, listed = amount + ?1 != 0 "
+            "WHERE seq = ?2 AND kind = ?3",
+            "iii", change_minor, seq, (int64_t)kind);
 }
 
 void early_win_add(struct database *db, int64_t bet_hash, struct slice currency)
@@ -76,10 +99,10 @@ static int compare_events(const void *left, const void *right)
 static void insert_bets(struct database *db, const struct round_event *bets, size_t n)
 {
     enum { MANY = 4 * 4 * 4 };
-    static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?, ?)";
+    static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?, ?, ?)";
     /* The voids of two settles can add one bet twice. OR IGNORE needs no statement journal. */
     static const char many[] = "INSERT OR IGNORE INTO open_bet VALUES " FOUR_TIMES(
-        FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?, ?)")));
+        FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?, ?, ?)")));
 
     while (n > 0) {
         sqlite3_stmt *insert = sql_bind(db, n >= MANY ? many : one, "");
@@ -94,6 +117,8 @@ static void insert_bets(struct database *db, const struct round_event *bets, siz
             sqlite3_bind_int64(insert, ++bound, (int64_t)bets->effect.bet_seq);
             sqlite3_bind_int64(insert, ++bound, bets->effect.stake_minor);
             sqlite3_bind_int(insert, ++bound, bets->player);
+            sqlite3_bind_int64(insert, ++bound,
+                               source_id(db, EXCEPTION_STUCK_ROUND, bets->provider, bets->segment));
         }
         sql_step(db, insert);
     }
@@ -177,95 +202,48 @@ size_t open_bets_update(struct database *db, struct round_event *events, size_t 
     return 0;
 }
 
-static void visit_rows(struct database *db, sqlite3_stmt *row, exception_visitor *visit,
-                       void *context)
-{
-    bool wanted = true;
-
-    while (wanted && sql_step(db, row)) {
-        struct exception exception = {
-            .kind = (enum exception_kind)sqlite3_column_int(row, 0),
-            .at_ms = sqlite3_column_int64(row, 1),
-            .seq = (uint64_t)sqlite3_column_int64(row, 2),
-            .amount_minor = sqlite3_column_int64(row, 3),
-        };
-
-        wanted = visit(context, &exception);
-    }
-}
-
-#define SELECT_EXCEPTIONS(of_kind)                                                                 \
-    "SELECT kind, at_ms, seq, amount FROM exception "                                              \
-    "WHERE (at_ms, seq) >= (?1, ?2) AND at_ms < ?3 AND listed AND (amount != 0 OR kind = ?5) "     \
-    "AND (length(?6) = 0 OR player = ?6) AND " of_kind " ORDER BY at_ms, seq, kind"
-
-void exception_scan(struct database *db, struct exception_range range, unsigned kinds,
-                    exception_visitor *visit, void *context)
-{
-    bool one = __builtin_popcount(kinds) == 1;
-    const char *sql = one ? SELECT_EXCEPTIONS("kind = ?4") : SELECT_EXCEPTIONS("(1 << kind) & ?4");
-
-    visit_rows(db,
-               sql_bind(db, sql, "iiiiib", range.from_ms, range.from_seq, range.end_ms,
-                        one ? __builtin_ctz(kinds) : (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE,
-                        range.player),
-               visit, context);
-}
-
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
-                       exception_visitor *visit, void *context)
+                       struct bytes *holds)
 {
     static const char of_one[] =
-        "SELECT kind, at_ms, seq, amount FROM exception "
-        "WHERE kind = ?1 AND currency = ?2 AND player = ?3 AND at_ms <= ?4 ORDER BY at_ms";
+        "SELECT at_ms, seq, amount FROM exception INDEXED BY exception_by_player "
+        "WHERE kind = ? AND currency = ? AND player = ? AND at_ms > ? AND at_ms <= ? "
+        "ORDER BY at_ms";
     static const char of_all[] =
-        "SELECT kind, at_ms, seq, amount FROM exception INDEXED BY exception_by_player "
-        "WHERE kind = ?1 AND currency = ?2 AND segment = ?3 AND at_ms <= ?4 ORDER BY at_ms";
-
-    visit_rows(db,
-               sql_bind(db, series->name.len > 0 ? of_one : of_all, "ibbi",
-                        (int64_t)EXCEPTION_EXPIRED_HOLD, series->currency,
-                        series->name.len > 0 ? series->name : series->segment, now_ms),
-               visit, context);
-}
-
-/* SQL's sum() would overflow at 64 bits. */
-static wide_sum open_stake(struct database *db, struct round_id round)
-{
-    sqlite3_stmt *row =
-        sql_bind(db, "SELECT amount FROM open_bet WHERE closed = 0 AND opened_ms = ? AND round = ?",
-                 "ii", round.opened_ms, round.hash);
-    wide_sum stake = 0;
+        "SELECT at_ms, seq, amount FROM exception INDEXED BY exception_by_kind "
+        "WHERE kind = ?1 AND (length(?2) = 0 OR (currency = ?2 AND segment = ?3)) "
+        "AND at_ms > ?4 AND at_ms <= ?5 ORDER BY at_ms";
+    const bool one = series->name.len > 0;
+    sqlite3_stmt *row = sql_bind(
+        db, one ? of_one : of_all, "ibbii", (int64_t)EXCEPTION_EXPIRED_HOLD, series->currency,
+        one ? series->name : series->segment, one ? 0 : database_position(db)->expired_ms, now_ms);
 
     while (sql_step(db, row)) {
-        stake += sqlite3_column_int64(row, 0);
+        const struct exception hold = {EXCEPTION_EXPIRED_HOLD, sqlite3_column_int64(row, 0),
+                                       (uint64_t)sqlite3_column_int64(row, 1),
+                                       sqlite3_column_int64(row, 2)};
+
+        bytes_append(holds, &hold, sizeof hold);
     }
-    return stake;
 }
 
-void open_round_scan(struct database *db, struct exception_range range, exception_visitor *visit,
-                     void *context)
+void expired_hold_book(struct database *db, const struct exception *hold)
 {
-    static const char sql[] =
-        "SELECT opened_ms, round, seq FROM open_bet AS bet "
-        "WHERE closed = 0 AND (opened_ms, seq) >= (?, ?) AND opened_ms < ? "
-        "AND (?4 < 0 OR player = ?4) AND seq = "
-        "  (SELECT min(seq) FROM open_bet "
-        "   WHERE closed = 0 AND opened_ms = bet.opened_ms AND round = bet.round) "
-        "ORDER BY opened_ms, seq";
-    int64_t tag = range.player.len > 0 ? database_player_tag(range.player) : -1;
-    sqlite3_stmt *row = sql_bind(db, sql, "iiii", range.from_ms, range.from_seq, range.end_ms, tag);
-    bool wanted = true;
-
-    while (wanted && sql_step(db, row)) {
-        struct round_id round = {sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1)};
-        struct exception exception = {
-            .kind = EXCEPTION_STUCK_ROUND,
-            .at_ms = round.opened_ms,
-            .seq = (uint64_t)sqlite3_column_int64(row, 2),
-            .amount_minor = open_stake(db, round),
-        };
-
-        wanted = visit(context, &exception);
+    if (hold->amount_minor == 0) {
+        SQL_RUN(db, "UPDATE exception SET at_ms = ? WHERE seq = ? AND kind = ?", "iii", INT64_MAX,
+                hold->seq, (int64_t)hold->kind);
+        return;
     }
+    sqlite3_stmt *row =
+        sql_bind(db, "SELECT currency, segment FROM exception WHERE seq = ? AND kind = ?", "ii",
+                 hold->seq, (int64_t)hold->kind);
+
+    if (sql_step(db, row)) {
+        const struct series_key key = {SERIES_EXPIRED, .currency = sql_slice(row, 0),
+                                       .segment = sql_slice(row, 1)};
+
+        series_add(db, &key, hold->at_ms / BUCKET_MS,
+                   &(struct sums){.of[SUM_HELD] = hold->amount_minor});
+    }
+    sqlite3_reset(row);
 }

@@ -1,4 +1,6 @@
 /* Running totals. The `series` table has the latest totals, and `history` those of earlier buckets.
+ * A row of `history` is filed under the bucket that replaced it (`until`), so new rows all fall
+ * into the newest era.
  *
  * SQLite's integers have 64 bits, so totals are a blob: a bitmap of the non-zero measures, then
  * their zigzag-encoded values, all as LEB128 varints. */
@@ -9,11 +11,11 @@ typedef unsigned __int128 wide_bits;
 enum { VARINT_BYTES_MAX = 19, TOTALS_BYTES_MAX = (MEASURES + 1) * VARINT_BYTES_MAX };
 
 static const char scan_sql[] =
-    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment FROM series "
+    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment, first FROM series "
     "WHERE kind = ? AND name >= ? ORDER BY name, detail, currency, segment";
 
 static const char named_sql[] =
-    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment FROM series "
+    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment, first FROM series "
     "WHERE kind = ? AND name = ? ORDER BY detail, currency, segment";
 
 static uint8_t *put_varint(uint8_t *at, wide_bits value)
@@ -75,33 +77,60 @@ static void read_totals(struct database *db, sqlite3_stmt *row, struct series *s
     }
 }
 
-void series_add(struct database *db, const struct series_key *key, int64_t bucket,
-                const struct sums *change)
+struct series series_find(struct database *db, const struct series_key *key)
 {
     sqlite3_stmt *row =
         sql_bind(db,
-                 "SELECT id, bucket, totals FROM series "
+                 "SELECT id, bucket, totals, first FROM series "
                  "WHERE kind = ? AND name = ? AND detail = ? AND currency = ? AND segment = ?",
                  "ibbbb", (int64_t)key->kind, key->name, key->detail, key->currency, key->segment);
-    struct series series = {.bucket = bucket};
-    uint8_t blob[TOTALS_BYTES_MAX];
+    struct series series = {*key, .bucket = -1};
 
     if (sql_step(db, row)) {
         read_totals(db, row, &series);
-    } else {
-        series.id = ++database_position(db)->n_series;
-    }
-    if (series.bucket != bucket) {
-        SQL_RUN(db, "INSERT INTO history VALUES (?, ?, ?)", "iib", series.id, series.bucket,
-                sql_slice(row, 2));
+        series.first_bucket = sqlite3_column_int64(row, 3);
     }
     sqlite3_reset(row);
-    for (int m = 0; m < MEASURES; m++) {
-        series.totals.of[m] += change->of[m];
+    return series;
+}
+
+void series_change(struct database *db, struct series *series, int64_t bucket,
+                   const struct sums *change)
+{
+    uint8_t blob[TOTALS_BYTES_MAX];
+
+    if (series->bucket < 0) {
+        series->id = ++database_position(db)->n_series;
+        series->first_bucket = bucket;
+    } else if (series->bucket != bucket) {
+        SQL_RUN(db, "INSERT INTO history VALUES (?, ?, ?, ?, ?)", "iiiib",
+                bucket / HISTORY_ERA_BUCKETS, series->id, bucket, series->bucket,
+                encode_totals(&series->totals, blob));
     }
-    SQL_RUN(db, "REPLACE INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "ibbbbiiib",
+    series->bucket = bucket;
+    for (int m = 0; m < MEASURES; m++) {
+        series->totals.of[m] += change->of[m];
+    }
+}
+
+void series_store(struct database *db, const struct series *series)
+{
+    const struct series_key *key = &series->key;
+    uint8_t blob[TOTALS_BYTES_MAX];
+
+    SQL_RUN(db, "REPLACE INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "ibbbbiiiib",
             (int64_t)key->kind, key->name, key->detail, key->currency, key->segment,
-            (int64_t)key->scale, series.id, bucket, encode_totals(&series.totals, blob));
+            (int64_t)key->scale, series->id, series->first_bucket, series->bucket,
+            encode_totals(&series->totals, blob));
+}
+
+void series_add(struct database *db, const struct series_key *key, int64_t bucket,
+                const struct sums *change)
+{
+    struct series series = series_find(db, key);
+
+    series_change(db, &series, bucket, change);
+    series_store(db, &series);
 }
 
 void series_scan(struct database *db, enum series_kind kind, struct slice first_name)
@@ -120,6 +149,7 @@ static bool read_next(struct database *db, sqlite3_stmt *row, struct series *ser
         return false;
     }
     read_totals(db, row, series);
+    series->first_bucket = sqlite3_column_int64(row, 9);
     series->key = (struct series_key){
         .kind = (enum series_kind)sqlite3_column_int(row, 3),
         .name = sql_slice(row, 4),
@@ -152,15 +182,19 @@ void series_rewind(struct database *db, struct series *series, int64_t bucket)
     if (series->bucket < bucket) {
         return;
     }
-    sqlite3_stmt *row = sql_bind(db,
-                                 "SELECT id, bucket, totals FROM history "
-                                 "WHERE id = ? AND bucket < ? ORDER BY bucket DESC LIMIT 1",
-                                 "ii", series->id, bucket);
+    for (int64_t era = bucket / HISTORY_ERA_BUCKETS;
+         bucket > series->first_bucket && era <= series->bucket / HISTORY_ERA_BUCKETS; era++) {
+        sqlite3_stmt *row =
+            sql_bind(db,
+                     "SELECT id, bucket, totals FROM history "
+                     "WHERE era = ? AND id = ? AND until >= ? ORDER BY until LIMIT 1",
+                     "iii", era, series->id, bucket);
 
-    if (sql_step(db, row)) {
-        read_totals(db, row, series);
-    } else {
-        series->bucket = -1;
-        series->totals = (struct sums){0};
+        if (sql_step(db, row)) {
+            read_totals(db, row, series);
+            return;
+        }
     }
+    series->bucket = -1;
+    series->totals = (struct sums){0};
 }

@@ -6,6 +6,10 @@
 
 #include "node/reporting/database/database.h"
 
+/* An era is two or three weeks. Keys begin with it, so that new rows fall on few pages. */
+enum { HISTORY_ERA_BUCKETS = 2048, OPEN_BET_ERA_SHIFT = 31 };
+#define OPEN_BET_ERA "opened_ms >> 31"
+
 /* The statement for a constant string, which is cached by its address. NULL after an error. */
 sqlite3_stmt *sql_statement(struct database *db, const char *sql);
 

@@ -14,7 +14,7 @@ import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
 import { Deployment } from '../support/shards.js';
 import { run, waitFor } from '../support/util.js';
-import { allRows, getReport } from './support.js';
+import { allRows, getReport, reportMetric } from './support.js';
 
 const [PLAYERS, DAYS] = [4000, 7000];
 const config = { https_certificate_file: 'tls.crt', https_key_file: 'tls.key' };
@@ -36,7 +36,7 @@ await home.seed();
 const s2 = await site.startCandidate({ prepare });
 await site.addShard('s2', s2);
 for (let i = 0; i < PLAYERS; i += 2000) {
-  const row = (_, n) => ({ id: `p${i + n}`, currency: 'EUR', balance: '1' });
+  const row = (_, n) => ({ id: `p${i + n}`, currency: 'EUR', balance: '1', segment: `s${i + n}` });
   await home.ok('platform', 'POST', '/v1/imports/players', { players: Array.from({ length: 2000 }, row) });
 }
 for (const clock of clocks) clock.set(0);
@@ -91,6 +91,19 @@ for (const [name, transport] of Object.entries(transports)) {
     await waitFor('a free reader', async () => (await probe()).status === 200, 20_000);
   });
 }
+
+// Each player has a segment, so this page adds up millions of rows before it has one to send.
+test('abandoned pages stop on every shard, and are no failure of the database', async () => {
+  const path = `/v1/reports/liability?${new URLSearchParams({ ...lastDays(DAYS), group_by: 'day,segment' })}`;
+  const pages = [1, 2, 3, 4].map(() => get(s2.nodes[0].url + path, { headers: { authorization } }).on('error', () => {}));
+  const before = await reportMetric(node, 'steps_total');
+  await readersTaken();
+  for (const page of pages) page.destroy();
+  await waitFor('a free reader', async () => (await probe()).status === 200);
+  // To read all segments of one shard for one page takes over 20,000 steps.
+  assert.ok(await reportMetric(node, 'steps_total') - before < 20_000);
+  assert.equal(await reportMetric(node, 'failures_total'), 0);
+});
 
 test('a client that half-closes gets its report, however long it takes', async () => {
   const path = '/v1/reports/trial-balance?format=csv';

@@ -40,13 +40,13 @@ static int expect_next(void *context, const struct report_row *row)
     return 0;
 }
 
-static const char *go_on(const struct report_run *run)
+static const char *go_on(const void *run)
 {
     (void)run;
     return NULL;
 }
 
-static const char *give_up(const struct report_run *run)
+static const char *give_up(const void *run)
 {
     (void)run;
     return "the client left";

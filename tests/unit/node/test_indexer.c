@@ -57,8 +57,14 @@ static bool add_amount(void *sum, const struct exception *round)
     return true;
 }
 
-static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_between,
-                             bool writes_series)
+static bool wants_all(void *context, enum exception_kind kind, struct slice provider,
+                      struct slice segment)
+{
+    (void)context, (void)kind, (void)provider, (void)segment;
+    return true;
+}
+
+static void expect_flushes(unsigned bets, unsigned players, uint64_t ms_between, unsigned expected)
 {
     char directory[256], player[16];
     unsigned flushes = 0;
@@ -77,14 +83,15 @@ static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_betwee
             assert_int_equal(database_position(db)->seq, seq - 1);
             rollup_make_room(rollup);
             flushes++;
-            assert_int_equal(stored_stakes(db) > 0, writes_series);
+            assert_true(stored_stakes(db) == 0);
             assert_true(indexer_add(db, rollup, &entry));
         }
     }
     rollup_flush(rollup);
-    assert_int_equal(flushes, 1);
+    assert_int_equal(flushes, expected);
     assert_true(stored_stakes(db) == bets);
-    open_round_scan(db, (struct exception_range){.end_ms = 2}, add_amount, &open_minor);
+    exception_scan(db, (struct exception_range){.end_ms = 2, .stuck_end_ms = 2, .wants = wants_all},
+                   add_amount, &open_minor);
     assert_true(open_minor == bets);
     rollup_free(rollup);
     database_close(db);
@@ -95,8 +102,8 @@ static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_betwee
 static void test_asks_for_a_flush_and_loses_nothing(void **state)
 {
     (void)state;
-    expect_one_flush(2, 1, BUCKET_MS, true); /* a new bucket */
-    expect_one_flush(66000, 1, 0, false);    /* too many round events */
+    expect_flushes(9, 2, BUCKET_MS, 0); /* new buckets need none */
+    expect_flushes(66000, 1, 0, 1);     /* too many round events */
 }
 
 /* Long names fill the memory first. Each player also gets more measures than it has room for. */
@@ -129,6 +136,50 @@ static void test_a_full_rollup_loses_nothing(void **state)
     assert_true(series_next(db, &series));
     for (int m = SUM_BETS + 1; m < SUM_OPENING; m++) {
         assert_true(series.totals.of[m] == 1);
+    }
+    rollup_free(rollup);
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
+}
+
+/* The buckets are spread over many eras of the history, and they fill the rollup. */
+static void test_totals_are_kept_for_each_bucket(void **state)
+{
+    enum { PLAYERS = 700, CHANGES = 700, GAP = 37, FIRST = 100000 };
+    char directory[256], name[16];
+    struct series_key key = {SERIES_PLAYER, .currency = slice_of("EUR")};
+    const uint64_t seven = (UINT64_C(1) << 7) - 1;
+    struct sums ones;
+    unsigned flushes = 0;
+
+    (void)state;
+    for (int m = 0; m < MEASURES; m++) {
+        ones.of[m] = 1;
+    }
+    fixture_folder(directory);
+    struct database *db = database_open(directory, DATABASE_WRITE);
+    struct rollup *rollup = rollup_new(db);
+
+    for (int i = 0; i < CHANGES * PLAYERS; i++) {
+        snprintf(name, sizeof name, "p%d", i % PLAYERS);
+        key.name = slice_of(name);
+        for (; !rollup_reserve(rollup, FIRST + i / PLAYERS * GAP, 1); flushes++) {
+            rollup_make_room(rollup);
+        }
+        rollup_add(rollup, &key, &ones, seven);
+    }
+    rollup_add(rollup, &key, &ones, 0);
+    assert_true(rollup_reserve(rollup, 9 * FIRST, 1));
+    rollup_add(rollup, &key, &ones, seven);
+    rollup_flush(rollup);
+    assert_int_equal(flushes, 1);
+    for (int64_t bucket = FIRST - 1; bucket < 2 * FIRST; bucket += 11) {
+        struct series series = series_find(db, &key);
+        const int64_t earlier = (bucket - FIRST + GAP - 1) / GAP;
+
+        series_rewind(db, &series, bucket);
+        assert_true(series.totals.of[SUM_BETS] == (earlier < CHANGES ? earlier : CHANGES));
     }
     rollup_free(rollup);
     database_close(db);
@@ -218,6 +269,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
         cmocka_unit_test(test_a_full_rollup_loses_nothing),
+        cmocka_unit_test(test_totals_are_kept_for_each_bucket),
         cmocka_unit_test(test_every_recorded_type_has_a_movement),
         cmocka_unit_test(test_text_of_another_release_is_indexed_again_alone),
         cmocka_unit_test(test_text_is_indexed_again_when_the_locale_returns),
