@@ -46,6 +46,7 @@ export function policyFacts(policies) {
     ['Shortfall', role !== 'gateway' && shortfall && SHORTFALLS[shortfall]],
     ['Hold wins above', maxWins && (maxWins.join(', ') || 'No limit')],
     ['Hold wins beside a settle', yesNo(policies.review_settles)],
+    ['Sends nothing for a lost round', yesNo(policies.silent_losses)],
     ['Currencies', list(policies.currencies)],
     ['IP addresses', list(policies.ip_allow)],
     ['Rate limit', rate !== undefined && (rate ? `${formatCount(rate)} per second` : 'No limit')],
@@ -137,6 +138,7 @@ function providerFields(provider, currencies) {
     checkbox('Require a session for bets', 'require_session', provider.require_session),
     checkbox('Allow adjustments', 'allow_adjust', provider.allow_adjust),
     checkbox('Hold every win beside a settle', 'review_settles', provider.review_settles),
+    checkbox('Sends nothing for a lost round', 'silent_losses', provider.silent_losses),
     div('fields',
       field('Settlement', select('settlement', settlements, provider.settlement, { disabled }),
         disabled ? 'Set by the dialect.' : 'How a win must match its bet.'),
@@ -171,6 +173,8 @@ function changedPolicies(principal, values, currencies) {
       // The API leaves out `false`.
       ...(('review_settles' in values || principal.review_settles) &&
         { review_settles: 'review_settles' in values }),
+      ...(('silent_losses' in values || principal.silent_losses) &&
+        { silent_losses: 'silent_losses' in values }),
       settlement: values.settlement ?? principal.settlement,
       shortfall: values.shortfall,
       max_win: currencies.filter((code) => values[`max:${code}`])
@@ -214,6 +218,15 @@ export async function editPolicies(principal) {
     },
   });
 }
+
+/** @param {Principal} provider */
+export const acceptSilentLosses = (provider) => perform({
+  title: 'Treat rounds without a result as lost',
+  effect: 'This provider’s rounds, earlier ones too, will be neither stuck nor open stakes. No money ' +
+    'moves, and a late win is still paid. Only reconciliation or the player will then show a missing win.',
+  success: 'Policies changed.',
+  prepare: () => update(provider, { silent_losses: true }, ...policyFacts({ silent_losses: true })),
+});
 
 /** @param {Principal} principal */
 export const rotateCredential = async (principal) => perform({

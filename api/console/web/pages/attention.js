@@ -89,8 +89,19 @@ const heldWinColumns = () => [
   ] },
 ];
 
+/**
+ * Newest first, unless a shard still runs a release that has no `order`.
+ * @param {Query} filter
+ * @returns {ReturnType<typeof reader>}
+ */
+const newestExceptions = (filter) => (limit, query) =>
+  reader('/reports/exceptions', 'rows', { ...filter, order: 'newest' })(limit, query).catch((error) => {
+    if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
+    return reader('/reports/exceptions', 'rows', filter)(limit, query);
+  });
+
 /** @type {ReturnType<typeof reader>} */
-const readStuckRounds = (limit, query) => reader('/reports/exceptions', 'rows',
+const readStuckRounds = (limit, query) => newestExceptions(
   { kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(limit, query);
 
 /** A sportsbook's rounds stay open for days, so the browser remembers whom to leave out. */
@@ -117,7 +128,7 @@ const stuckRoundColumns = () => [
  * A row that turns out to be right stays in the report, so this reads only recent ones.
  * @type {ReturnType<typeof reader>}
  */
-const readDoubts = (limit, { after } = {}) => reader('/reports/exceptions', 'rows',
+const readDoubts = (limit, { after } = {}) => newestExceptions(
   { kind: DOUBTS, from: addDays(today(), -DOUBT_DAYS), tz: zone() })(limit, { after });
 
 /** @returns {Column<Row>[]} */

@@ -1,17 +1,18 @@
 // The list of providers and gateways, and the page of one of them.
-/** @import {Counts, Kind, Params, Principal, RequestCounts} from '../lib/types.js' */
+/** @import {Counts, Kind, Params, Principal, Report, RequestCounts} from '../lib/types.js' */
 import { createKey } from '../actions/keys.js';
 import { editLaunch } from '../actions/launch.js';
 import {
-  addPrincipal, dialectName, editPolicies, endOverlap, policyFacts, rotateCredential,
-  togglePrincipal,
+  acceptSilentLosses, addPrincipal, dialectName, editPolicies, endOverlap, policyFacts,
+  rotateCredential, togglePrincipal,
 } from '../actions/provider.js';
 import { get, path } from '../lib/api.js';
-import { div, h } from '../lib/dom.js';
+import { div, fill, h } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { formatCount, label, plural } from '../lib/text.js';
-import { formatTime } from '../lib/time.js';
+import { addDays, formatTime, today, zone } from '../lib/time.js';
 import { idLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
@@ -20,6 +21,8 @@ import {
 } from '../ui/widgets.js';
 import { keyList } from './keys.js';
 import { refusedList } from './refused.js';
+
+const [SAMPLE_DAYS, SAMPLE_BETS_MIN, SAMPLE_ROUNDS_MAX] = [30, 20, 500];
 
 /** @returns {Promise<RequestCounts>} */
 const readCounts = () => get('/request-counts');
@@ -118,6 +121,35 @@ const connection = ({ dialect }) => [
 ];
 
 /**
+ * Whether most bets of the days before today have neither a win nor the end of their round.
+ * @param {string} provider
+ */
+async function seemsSilent(provider) {
+  const query = { provider, from: addDays(today(), -SAMPLE_DAYS), to: addDays(today(), -1), tz: zone() };
+  /** @type {Report} */
+  const { rows } = await get('/reports/ggr', { ...query, group_by: 'currency' });
+  const count = (/** @type {string} */ column) => rows.reduce((sum, row) => sum + row[column], 0);
+  const half = Math.floor(count('bet_count') / 2);
+  if (count('bet_count') < SAMPLE_BETS_MIN || count('win_count') > half) return false;
+  const stuck = await get('/reports/exceptions',
+    { ...query, kind: 'stuck_round', limit: Math.min(half, SAMPLE_ROUNDS_MAX) });
+  return stuck.next !== null && (await readCluster()).feature_level >= 7;
+}
+
+/**
+ * @param {string} provider
+ * @param {Node | false} action
+ */
+function silentLossesOffer(provider, action) {
+  const place = div('slot');
+  const show = (/** @type {boolean} */ silent) => silent && fill(place, notice('warn',
+    'Most rounds of this provider have no result, so they count as stuck and as open stakes. ' +
+    'Ask the provider whether it sends nothing for a lost round.', action));
+  seemsSilent(provider).then(show, () => {}); // the page is complete without the advice
+  return place;
+}
+
+/**
  * @param {Principal} principal
  * @param {Params} params
  */
@@ -135,6 +167,8 @@ function principalPage(principal, params) {
     dialect?.overlap_until && notice('info',
       `The old credential works until ${formatTime(dialect.overlap_until)}.`,
       action('Revoke now', endOverlap)),
+    principal.role === 'provider' && !principal.silent_losses &&
+      silentLossesOffer(id, action('Treat them as lost', acceptSilentLosses)),
     div('card', traffic(id)),
     card('Refused requests', refusedList(principal, params)),
     div('columns halves',
