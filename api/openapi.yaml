@@ -3219,11 +3219,12 @@ paths:
       operationId: getReadiness
       tags: [Monitoring]
       summary: Readiness probe
-      description: Gets 503 from a node that is stalled, catching up or without a leader. Without `voter`, the query is ignored.
+      description: Gets 503 from a node that is stalled, catching up or without a leader. Without `voter` or `leader`, the query is ignored.
       x-florin-roles: []
       security: []
       parameters:
         - {name: voter, in: query, schema: {type: boolean, default: false}, description: "Pass only if the node is also a voter."}
+        - {name: leader, in: query, schema: {type: boolean, default: false}, description: "Pass only if the node is also the leader. Use it to prefer a node, and plain `/readyz` to decide whether a node gets requests."}
       responses:
         "200":
           description: The node can serve a linearizable read.
