@@ -54,11 +54,18 @@ static void tell(struct mix *x, struct story *s)
     }
 }
 
-/* A release makes room under a limit on its own day, and only money that is not held covers a fee,
- * which is then bound to it. The other run then cannot have the same transactions. */
-static bool may_differ(enum verdict verdict)
+/* Whether a message may be accepted only beside a hold. The runs then lack the same transactions.
+ */
+static bool may_differ(const struct message *m, enum verdict verdict)
 {
-    return verdict == VERDICT_LIMIT_REACHED || verdict == VERDICT_NOT_REVERSIBLE;
+    switch (verdict) {
+    case VERDICT_LIMIT_REACHED:  /* a release makes room on its own day */
+    case VERDICT_NOT_REVERSIBLE: /* only money that is not held covers a fee, and is bound to it */
+    case VERDICT_INVALID_STATE:  /* staff can void an adjustment only while it is held */
+        return true;
+    default: /* a fee may become debt if a settle withholds its win */
+        return verdict == VERDICT_INSUFFICIENT_FUNDS && m->has_fee;
+    }
 }
 
 static void hold_only_delays(struct trial *t)
@@ -81,7 +88,8 @@ static void hold_only_delays(struct trial *t)
     submit(t, "policy provider game review_settles no");
     for (const struct message *m = s.accepted; m < s.accepted + s.n; m++) {
         if (!deliver(t, m->line) && !m->releases) {
-            expect(t, may_differ(last_verdict(t)), "what passes beside a hold passes without it");
+            expect(t, may_differ(m, last_verdict(t)),
+                   "what passes beside a hold passes without it");
             return;
         }
     }

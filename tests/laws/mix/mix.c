@@ -135,7 +135,7 @@ static struct text any_item(struct mix *x, struct message *m, bool is_next, cons
     }
     *type = choice == 9 ? "adjust" : "win";
     if (choice == 9 && one_in(t, 2)) {
-        m->stakes = true;
+        m->stakes = m->has_fee = true;
         return expand(t, "-{1|10|40}");
     }
     add_id(&m->credits, x->n_ids);

@@ -31,7 +31,7 @@ struct mix {
 struct message {
     struct text line;
     enum route route; /* ROUTES unless it is a transaction of `game` */
-    bool reverses, stakes, stakes_in_round, waits, releases;
+    bool reverses, stakes, stakes_in_round, has_fee, waits, releases;
     struct mix_ids bets, credits; /* that it books */
 };
 
