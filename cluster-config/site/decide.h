@@ -19,7 +19,7 @@ typedef uint32_t node_set;
 #define set_size(set)  ((unsigned)__builtin_popcount(set))
 #define set_first(set) ((unsigned)__builtin_ctz(set))
 #define each_node(n, set)                                                                          \
-    for (node_set n##_left = (set), n; n##_left != 0 && (n = set_first(n##_left), true);           \
+    for (node_set n##_left = (set), n; n##_left != 0 && ((n) = set_first(n##_left), true);         \
          n##_left &= n##_left - 1)
 
 struct site_members {

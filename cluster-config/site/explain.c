@@ -126,7 +126,7 @@ static void explain_shard(const struct run *run, unsigned s, json_t *names)
     note_nodes(names, roll, m->old & g->readable & ~g->fenced & ~m->unsaved);
     say(stdout, "  Later entries are saved if one of these hosts has them: %s\n", names, ' ');
     note_nodes(names, roll, m->unsaved);
-    say(stdout, "  The later entries on %s cannot be appended. Keep that data.\n", names, ' ');
+    say(stdout, "  The log on %s may begin too late to be appended. Keep that data.\n", names, ' ');
     if ((g->serving & standbys) != 0) {
         puts("  The old voters still serve: 'florinctl cluster switchover' would lose nothing.");
     }

@@ -228,10 +228,12 @@ static char *endpoints_of(const struct run *run, unsigned s)
     {
         const char *url = text_at(run->survey.shards[s].hosts[n]->facts, "url");
 
+        if (urls.len > 0) {
+            bytes_append_u8(&urls, ',');
+        }
         bytes_append(&urls, url, strlen(url));
-        bytes_append_u8(&urls, ',');
     }
-    urls.base[urls.len - 1] = '\0';
+    bytes_append_u8(&urls, '\0');
     return (char *)urls.base;
 }
 

@@ -48,7 +48,8 @@ static struct remote *host_at(struct reading *r, const char *address)
 
 static struct site_members read_members(struct reading *r, const json_t *facts)
 {
-    struct site_members m = {.generation = number_at(facts, "generation"), .index = number_at(facts, "members_index")};
+    struct site_members m = {.generation = number_at(facts, "generation"),
+                             .index = number_at(facts, "members_index")};
     const json_t *member;
     size_t i;
 

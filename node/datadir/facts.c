@@ -110,7 +110,7 @@ static int peek_lineage(const struct florin_config *config, const char *folder,
 static void put_recovery(struct writer *w, const struct florin_config *config, uint64_t generation)
 {
     static const char *const lead_logs[] = {"before-recovery/lead", "lead"};
-    struct lineage lead;
+    struct lineage lead = {0};
     struct survivor kept;
     struct fault ignored;
 
@@ -137,7 +137,7 @@ static void put_recovery(struct writer *w, const struct florin_config *config, u
 static int put_data(struct writer *w, const struct florin_config *config, struct fault *fault)
 {
     char raft[SURVIVOR_PATH_BYTES];
-    struct lineage lineage;
+    struct lineage lineage = {0};
     struct survivor s;
     struct disk disk;
     bool empty;

@@ -214,7 +214,8 @@ const struct ctl_command ctl_backup_commands[] = {
     {"recover",
      "--config NODE.conf [--other NODE:TERM/INDEX] [--archive DIR [--identity FILE]] "
      "[--skip INDEX:POSITION] [--overrule-leader] [--verify-later] [--closed] [--cluster-id NAME] "
-     "[--lead [--force] | --follow DIR | --undo] [--yes]",
+     "[--tail NODE:DIR] [--lead [--force] | --follow DIR | --undo | --replaced-by GENERATION] "
+     "[--yes]",
      0, 0, CTL_NOBODY, NULL,
      "Inspect a surviving node after the loss of a quorum. With --yes, make it the first node of a "
      "new cluster, which below feature level 4 needs a new --cluster-id. --archive appends what "
@@ -225,6 +226,7 @@ const struct ctl_command ctl_backup_commands[] = {
      "the nodes in --other as voters, and needs --force while a majority of the old voters runs. "
      "Each of the others keeps its state with --follow, where DIR is a "
      "copy of the lead's before-recovery/lead. --undo takes back a recovery that has not "
-     "committed. Runs offline."},
+     "committed. --tail appends what only DIR has, a copy of that node's raft directory. "
+     "--replaced-by only records that this generation has replaced the node. Runs offline."},
     {0},
 };
