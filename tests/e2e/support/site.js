@@ -1,7 +1,7 @@
 // Runs florin-site against a test's nodes, with stand-ins for ssh, sudo, runuser and systemctl.
 // A node's host is that of its peer address; of nodes that share one, the others are `nodeN`.
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
@@ -36,7 +36,7 @@ const FAILURES = {
 
 /**
  * Returns a function that runs florin-site. `before(host, step, command)` sees each remote step:
- * it returns true, or `silent`, `refused` or `hang`; false is `refused`. `command()` runs that step
+ * it returns true, or `silent`, `refused` or `hang`; false is `refused`. `command()` runs a failed step
  * at any later time. A node is enabled unless its `disabled` is set; `archiving` is its host's archiver.
  */
 export async function siteOf(clusters, before = () => true) {
@@ -46,15 +46,17 @@ export async function siteOf(clusters, before = () => true) {
   const nodeAt = (host) => [clusters].flat().flatMap(({ nodes }) => nodes)
     .find((node) => hostOf(node) === host || node.peerAddress.startsWith(`${host}:`));
   const configOf = (node) => node.cluster.path(`node${node.id}.conf`);
-  const execute = (node, [program, ...words]) => run(program, words, { env: { ...env(), SITE_HOST: hostOf(node) } });
+  const execute = (node, [program, ...words], input) => run(program, words, { env: { ...env(), SITE_HOST: hostOf(node) }, input });
+  let logins = 0;
 
   async function login([target, ...given]) {
     const node = nodeAt(target.replace(/.*@/, ''));
     site.logins.add(`${target} ${given[0]}`);
     if (!node) return FAILURES.silent;
     const words = given.slice(given.indexOf('florin-site')).map((word) => word.replace('/etc/florin/florin.conf', configOf(node)));
-    const verdict = await before(hostOf(node), words[3], () => execute(node, words));
-    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : FAILURES[verdict || 'refused'];
+    const input = home.path(`input-${++logins}`);
+    const verdict = await before(hostOf(node), words[3], () => execute(node, words, readFileSync(input)));
+    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : `cat >${input}; ${FAILURES[verdict || 'refused']}`;
   }
 
   async function systemctl(node, [verb, , unit]) {

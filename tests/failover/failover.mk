@@ -1,0 +1,16 @@
+.PHONY: failover-model failover-test
+CHECK_UNTIMED += failover-model
+
+EXPLORE := $(BUILD)/tests/failover/explore
+
+# The exploration makes many millions of decisions, so it is optimized in every build.
+$(call objects,tests/failover): CFLAGS += -O2
+$(EXPLORE): $(call objects,tests/failover)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ -o $@
+
+failover-model: $(EXPLORE) ## check the failover's decision in every state of small layouts, and its mutants
+	@$(EXPLORE) flaws late four --mutants | sed '/^without/{/SURVIVED/!d}'
+
+failover-test: $(EXPLORE) $(BINARIES) $(SITE) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20
+	@BUILD=$(BUILD) SEEDS=$(SEEDS) TEST_LIMIT=1800 TEST_JOBS=2 TEST_SHOW=1 tests/run.sh failover \
+	    "$(EXPLORE) five shards" "$(EXPLORE) three lies twice" $(wildcard tests/failover/*.test.js)
