@@ -84,11 +84,21 @@ function callsOf(today, entry) {
   ];
 }
 
-/** Of all threads. */
-function cpuMs(node) {
+/** CPU nanoseconds by thread. Unlike the process's total, they are exact, but idle threads end. */
+function threadTimes(node) {
   const tasks = `/proc/${node.process.pid}/task`;
-  return readdirSync(tasks).reduce((sum, task) => sum + parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8')), 0) / 1e6;
+  return new Map(readdirSync(tasks).flatMap((task) => {
+    try {
+      return [[task, parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'))]];
+    } catch (error) {
+      if (error.code === 'ENOENT' || error.code === 'ESRCH') return [];
+      throw error;
+    }
+  }));
 }
+
+const cpuMsSince = (node, before) =>
+  [...threadTimes(node)].reduce((sum, [task, ns]) => sum + ns - (before.get(task) ?? 0), 0) / 1e6;
 
 async function counters(node) {
   const { text } = await node.request(null, 'GET', '/metrics');
@@ -118,9 +128,9 @@ export async function measureCalls({ cluster, node, today }, runs) {
     const before = await counters(node);
     const times = [];
     for (let run = 0; run < runs; run++) {
-      const began = cpuMs(node);
+      const began = threadTimes(node);
       await call();
-      times.push(cpuMs(node) - began);
+      times.push(cpuMsSince(node, began));
     }
     const [steps, reads] = (await counters(node)).map((after, i) => (after - before[i]) / runs);
     costs.set(name, { rows: rowsOf(first), steps, reads, ms: median(times) });
