@@ -363,7 +363,9 @@ void model_import(struct model *m, const struct command *c, struct outcome *o)
     }
     const struct m_transaction *first = row.d.own;
 
-    if (c->gateway.len > 0 && (row.c.type != COMMAND_REVERSAL || row.part_minor > 0)) {
+    if (c->gateway.len > 0 &&
+        (row.c.type != COMMAND_REVERSAL ||
+         (row.part_minor > 0 && model_principal(m, c->gateway)->policy.shared_ids))) {
         const struct m_transaction *shared = model_payment(m, &row.c, c->id, false);
 
         first = record_of(m, shared) != NULL ? shared : first;
