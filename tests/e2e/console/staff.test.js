@@ -203,7 +203,7 @@ test('support works through what needs attention', async (t) => {
   assert.equal((await funds('player-1046')).balance, '65.00000');
 
   await tab.open('attention', { queue: 'stuck-rounds', age: 0 });
-  await tab.follow(/^r-/);
+  await tab.follow(/^r-/, row('player-1041').last());
   await tab.perform('Close round', { Reason: 'Abandoned' });
   await tab.follow(/^tx-/);
   await tab.perform('Void bet', { Reason: 'No result' });

@@ -127,7 +127,7 @@ const connection = ({ dialect }) => [
 async function seemsSilent(provider) {
   const query = { provider, from: addDays(today(), -SAMPLE_DAYS), to: addDays(today(), -1), tz: zone() };
   /** @type {Report} */
-  const { rows } = await get('/reports/ggr', { ...query, group_by: 'currency' });
+  const { rows } = await get('/reports/ggr', { ...query, group_by: 'currency', limit: 1000 });
   const count = (/** @type {string} */ column) => rows.reduce((sum, row) => sum + row[column], 0);
   const half = Math.floor(count('bet_count') / 2);
   if (count('bet_count') < SAMPLE_BETS_MIN || count('win_count') > half) return false;
