@@ -153,8 +153,8 @@ static int read_lifecycle(const struct step *step, const struct record *r, enum 
 
 static int add_with_lifecycle(struct step *step, struct list_item item, const struct record *r)
 {
-    if (step->state->level < FEATURE_LEVEL_3) {
-        item.lifecycle = LIFECYCLE_NONE; /* an older node could not decode a withdrawal's */
+    if (step->state->level < (r->type == COMMAND_WITHDRAW ? FEATURE_LEVEL_7 : FEATURE_LEVEL_3)) {
+        item.lifecycle = LIFECYCLE_NONE; /* a released level keeps its answers */
     } else if (r->verdict == VERDICT_APPLIED && r->type != COMMAND_WITHDRAW &&
                read_lifecycle(step, r, &item.lifecycle) != 0) {
         return -1;
