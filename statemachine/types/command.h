@@ -398,7 +398,7 @@ struct command {
 
     /* Level 7. */
     bool silent_losses; /* a policy */
-    bool check_debt; /* confirm: a debt in its currency stops it, as a lock does */
+    bool check_debt;    /* confirm: a debt in its currency stops it, as a lock does */
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

@@ -93,8 +93,9 @@ int csv_check_strict(const struct csv_table *t, size_t list_bytes_max, struct fa
         }
         /* `ignore` takes a header such as # or a|b only by its position. */
         const bool is_name = name.len <= NAME_BYTES_MAX && csv_name_in(name, name.base);
-        const int added = is_name ? sprintf(list + len, "%s%s", comma, name.base)
-                                  : sprintf(list + len, "%scolumn %d", comma, i + 1);
+        const size_t room = sizeof list - len;
+        const int added = is_name ? snprintf(list + len, room, "%s%s", comma, name.base)
+                                  : snprintf(list + len, room, "%scolumn %d", comma, i + 1);
 
         n_unread++;
         if (len + (size_t)added <= list_bytes_max) {
