@@ -299,6 +299,8 @@ static void track_doubts(struct effect *e)
              e->context->freed_minor - (confirms ? r->requested_minor : 0));
     } else if (confirms && r->category.len > 0) {
         flag(e, EXCEPTION_WITHDRAWAL_FORCED, r->requested_minor);
+    } else if (r->type == COMMAND_WITHDRAW_RETURN) { /* shown only once the payout is paid again */
+        flag(e, EXCEPTION_WITHDRAWAL_IN_DOUBT, r->requested_minor);
     }
 }
 

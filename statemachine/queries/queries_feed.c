@@ -296,6 +296,27 @@ static int describe_doubtful_end(const struct state *s, struct feed_entry *entry
     return 0;
 }
 
+/* A return is in doubt once its payout has been reported as paid after all of it had come back. */
+static int describe_return(const struct state *s, struct feed_entry *entry, struct fault *fault)
+{
+    struct transaction row;
+    struct record payout;
+    struct id_space ids;
+    struct hold hold = {0};
+    const int rc = state_transaction_of(s, &entry->record, &row, fault);
+
+    if (rc < 1 || row.deposit_seq == 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (state_record(s, row.deposit_seq, &payout, fault) != 0 ||
+        state_id_space(s, payout.principal, payout.player, &ids, fault) != 0 ||
+        state_hold(s, ids, payout.original, &hold, fault) < 0) {
+        return -1;
+    }
+    entry->context.is_paid_twice = hold.paid_after_return;
+    return 0;
+}
+
 /* For an entry that may have given the player some money a second time: whether that is still so.
  */
 static int describe_double_payment(const struct state *s, const struct record *subject,
@@ -309,6 +330,9 @@ static int describe_double_payment(const struct state *s, const struct record *s
     }
     if (record_is(&entry->record, CATEGORY_IN_DOUBT)) {
         return describe_doubtful_end(s, entry, fault);
+    }
+    if (entry->record.type == COMMAND_WITHDRAW_RETURN) {
+        return describe_return(s, entry, fault);
     }
     return describe_win_after_final(s, entry, fault);
 }

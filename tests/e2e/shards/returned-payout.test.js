@@ -56,6 +56,27 @@ onEachShard('a withdrawal has a lifecycle beside its state', async (player) => {
   });
 });
 
+onEachShard('a first `paid` after a whole return is listed, and books nothing', async (player) => {
+  const listed = async () => (await read(`reports/exceptions?player=${player}`)).rows
+    .map(({ kind, original, amount }) => `${kind} ${original} ${Number(amount)}`);
+  const report = (id) => send('gateway', `withdrawals/${id}/confirm`, { paid: true });
+  const [again, retried, reported, partly] =
+    [await payOut(player), await payOut(player, { paid: true }), await payOut(player), await payOut(player)];
+  await report(reported);
+  for (const id of [again, retried, reported]) await giveBack(id, '500');
+  await giveBack(partly, '100');
+  await send('gateway', `withdrawals/${again}/confirm`, {});
+  for (const id of [retried, reported, partly]) await report(id);
+  assert.deepEqual(await listed(), []);
+
+  for (const attempt of ['first', 'retry']) {
+    assert.equal((await report(again)).replayed, true, attempt);
+    assert.deepEqual(await listed(), [`withdrawal_in_doubt ${again} 500`]);
+  }
+  assert.equal((await read(`transactions/${again}`)).lifecycle, 'returned');
+  assert.equal(Number((await read(`players/${player}/balances`)).balances[0].balance), 4600);
+});
+
 onEachShard('a payout that came back whole is no difference unless the statement has one of its rows', async (player) => {
   const [whole, inParts, partly, listed, onlyReturn, lost] = await Promise.all(Array.from({ length: 6 }, () => payOut(player)));
   const returns = [await giveBack(whole, '500'), await giveBack(inParts, '200'), await giveBack(inParts, '300'),
