@@ -33,7 +33,7 @@ test('staff say whether a held win is the missing one', async () => {
   await tab.see('The player keeps this win and the missing win');
   await tab.open('transaction', { id: 'large', provider: 'demo' });
   const confirm = await tab.prepare('Release win', { 'This is': 'missing', Reason });
-  await tab.see('Advance taken back200.00 EURChange for the player0.00 EUR', tab.dialog);
+  await tab.see('Taken back200.00 EURChange for the player0.00 EUR', tab.dialog);
   await tab.look('missing-win');
   await tab.navigate(() => confirm.click());
   assert.equal(await available('ann'), 297);
@@ -65,13 +65,39 @@ test('a payout is booked after its cancellation, and a part of it returns', asyn
   await tab.perform('Book return', { Amount: '120', Reference: 'bounce', Reason });
   assert.equal(await available('bo'), 620);
   await tab.see('Returned payout', tab.card('Timeline'));
+  await tab.see('Partly returned', tab.main.locator('.page-header'));
   await tab.look('returned-payout');
 
   await tab.open('attention', { queue: 'payments-to-check' });
-  await tab.see('Given back after a confirmation', row('other:cancel'));
+  await tab.see('Given back, but perhaps paid out', row('other:cancel'));
   await tab.see('Paid out despite a lock or an ended hold', row('out:confirm'));
   await tab.look('payments-to-check');
   await tab.open('month-end', { month: new Date().toISOString().slice(0, 7), tz: 'UTC' });
-  await tab.see('Withdrawals given back after a confirmation1Payouts despite a lock or an ended hold1', tab.card('Still open'));
+  await tab.see('Withdrawals given back, but perhaps paid out1Payouts despite a lock or an ended hold1', tab.card('Still open'));
   await tab.look('month-end-open');
+});
+
+test('a payout that is reported as paid after its return is among the payments to check', async () => {
+  await cluster.addPlayer('di', '500');
+  await send('platform', 'withdrawals', money('twice', 'di', '500', { gateway: 'bank' }));
+  await send('platform', 'withdrawals/twice/confirm', {});
+  await send('platform', 'withdrawals/twice/return', { id: 'came-back', amount: '500' });
+  await send('platform', 'withdrawals/twice/confirm', { paid: true });
+  await tab.open('attention', { queue: 'payments-to-check' });
+  await tab.follow('came-back');
+  await tab.see('reported as paid after it had come back');
+  await tab.open('transaction', { id: 'twice', gateway: 'bank' });
+  await tab.see('Returned', tab.main.locator('.page-header'));
+});
+
+test('a withdrawal is not confirmed while a chargeback has left a debt', async () => {
+  await cluster.addPlayer('ed');
+  await send('gateway', 'deposits', money('stolen', 'ed', '500', { gateway: 'bank' }));
+  await send('platform', 'withdrawals', money('run', 'ed', '500', { gateway: 'bank' }));
+  await send('gateway', 'chargebacks', money('dispute', 'ed', '500', { gateway: 'bank', original: 'stolen' }));
+  await tab.open('transaction', { id: 'run', gateway: 'bank' });
+  await (await tab.prepare('Confirm withdrawal', { Reason })).click();
+  await tab.see('Do not pay this out', tab.dialog);
+  tab.assertNoErrors(/status of 422/);
+  assert.equal((await cluster.ok('platform', 'GET', '/v1/transactions/run')).state, 'pending');
 });

@@ -1,10 +1,11 @@
 // A second person's decision on a request that exceeds a colleague's allowance.
-/** @import {Change} from '../lib/outbox.js' */
+/** @import {Description} from '../lib/operation.js' */
 /** @import {Approval} from '../lib/types.js' */
 import { accountName } from '../lib/accounts.js';
-import { formatMoney } from '../lib/amount.js';
+import { formatMoney, negate, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
+import { describe, readSubject } from '../lib/operation.js';
 import { operationName } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
@@ -15,37 +16,47 @@ export function amountText({ amounts, unbounded }) {
   return [...known, ...(unbounded ? ['No upper bound'] : [])].join(', ');
 }
 
-/** @param {Approval} approval */
-export function direction({ operation: { type, debit, credit, paid }, amounts }) {
-  if (paid) {
-    return `${formatMoney(paid, amounts[0].currency)} is paid out; any rest is released to the player`;
-  }
+/** @param {Approval['operation']} operation */
+function direction({ type, debit, credit }) {
   if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final', 'free_rounds'].includes(type)) {
     return undefined; // these move nothing
   }
   return debit && credit && `${accountName(debit)} → ${accountName(credit)}`;
 }
 
+const UNREAD = 'What this request concerns could not be read, so its effect is not shown. Look it up before you approve.';
+
 /**
+ * What the requester saw. Once a request is decided, its subject no longer shows that.
  * @param {Approval} approval
- * @returns {Change['facts']}
+ * @returns {Promise<Description>}
  */
-const approvalFacts = (approval) => [
-  ['Request', operationName(approval.operation.type)],
-  ['Player', approval.operation.player],
-  ['Amount', amountText(approval)],
-  ['Money moves', direction(approval)],
-  ['Requested by', approval.requested_by],
-  ['They state', approval.operation.not_paid && 'It was reported as paid, but was not'],
-  ['They state', approval.operation.missing_win && 'It is the missing win, so the advance is taken back'],
-  ['Their reason', approval.operation.reason],
-];
+export async function describeApproval(approval) {
+  const [{ currency, amount: counted = '0' } = {}] = approval.amounts;
+  /** @param {string | undefined} asked It has no trailing zeros. */
+  const atScale = (asked) => asked && sum([asked, counted, negate(counted)]);
+  const { amount: asked, paid, bonus_amount: funds } = approval.operation;
+  const operation = { currency, ...approval.operation, amount: atScale(asked), paid: atScale(paid), bonus_amount: atScale(funds) };
+  const { facts, warnings, amount } = approval.status !== 'pending' ? await describe(operation)
+    : await readSubject(operation).then((subject) => describe(operation, subject))
+      .catch(async () => ({ ...await describe(operation), warnings: [UNREAD] }));
+  const { amounts, unbounded } = approval;
+  const isShown = amount && !unbounded && amounts.length === 1 && toUnits(counted) === toUnits(amount.replace('-', ''));
+  return {
+    facts: [...facts, [amount ? 'Value for the allowance' : 'Amount', !isShown && amountText(approval)],
+      ['Money moves', direction(operation)]],
+    warnings,
+  };
+}
 
 const PAID_OUT = 'The payout may have been made. The amount stays on hold until someone confirms ' +
   'or cancels the withdrawal.';
 
 const NOT_YET = 'The player is frozen, or their withdrawals are locked. The amount stays on hold, ' +
   'and the payout can be booked once that has ended. Do not reject it if it was paid.';
+
+const IN_DEBT = 'The player has a debt, as after a chargeback, so this must not be paid out. ' +
+  'The amount stays on hold.';
 
 const DECISIONS = {
   approve: {
@@ -68,14 +79,20 @@ const DECISIONS = {
 export const decide = (approval, how) => perform({
   ...DECISIONS[how],
   errors: approval.operation.type === 'withdrawal_confirm'
-    ? { withdrawals_locked: NOT_YET, player_frozen: NOT_YET } : {},
+    ? { withdrawals_locked: NOT_YET, player_frozen: NOT_YET, player_in_debt: IN_DEBT } : {},
   movesMoney: true,
   fields: reasonField(),
-  prepare: async ({ reason }) => ({
-    call: { method: 'POST', path: path`/approvals/${approval.approval}/${how}`, body: { reason } },
-    facts: [...approvalFacts(approval), ['Your reason', reason]],
-    warnings: how === 'approve'
-      ? duplicateWarnings(await get(path`/approvals/${approval.approval}`)).map(({ text }) => text)
-      : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
-  }),
+  async prepare({ reason }) {
+    /** @type {Approval} */
+    const current = await get(path`/approvals/${approval.approval}`);
+    const { facts, warnings } = await describeApproval(current);
+    return {
+      call: { method: 'POST', path: path`/approvals/${approval.approval}/${how}`, body: { reason } },
+      facts: [['Request', operationName(approval.operation.type)], ...facts,
+        ['Requested by', approval.requested_by], ['Your reason', reason]],
+      warnings: how === 'approve'
+        ? [...new Set([...warnings, ...duplicateWarnings(current).map(({ text }) => text)])]
+        : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
+    };
+  },
 });

@@ -1,11 +1,11 @@
 // Granting and forfeiting a bonus.
-/** @import {Balance, Bonus, BonusTerms, Entry, Params} from '../lib/types.js' */
-import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
-import { get, path, request } from '../lib/api.js';
-import { termFacts } from '../lib/bonus.js';
+/** @import {Bonus, BonusTerms, Entry, Params} from '../lib/types.js' */
+import { isZero, parseAmount } from '../lib/amount.js';
+import { path, request } from '../lib/api.js';
 import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
+import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
 import {
@@ -120,32 +120,11 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     const after = await request({ ...call, body: { ...body, dry_run: true } });
     return {
       call,
-      facts: [
-        ['Player', player],
-        ['Bonus funds', formatMoney(after.bonus_amount ?? amount, currency)],
-        ...termFacts(terms, currency),
-        ['Reason', reason],
-      ],
+      ...await describe({ type: 'bonus_grant', player, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }),
       warnings: isZero(after.bonus_converted) ? [] : ['Without wagering, this is cash at once.'],
     };
   },
 });
-
-/**
- * For the confirmation of another action.
- * @param {string} player
- * @param {(bonus: Bonus) => boolean} forfeits Whether the action ends this active bonus.
- */
-export async function forfeitWarnings(player, forfeits) {
-  /** @type {{balances: Balance[]}} */
-  const { balances } = await get(path`/players/${player}/balances`);
-  /** @type {{bonuses: Bonus[]}[]} */
-  const pages = await Promise.all(balances.filter((each) => each.bonus_balance).map(({ currency }) =>
-    get(path`/players/${player}/bonuses`, { status: 'active', currency })));
-  return pages.flatMap((page) => page.bonuses).filter(forfeits).map(({ funds, currency, free_spins: spins }) =>
-    `This forfeits a bonus with ${formatMoney(funds, currency)}${
-      spins ? ', and all that its free spins still win' : ''}, which cannot be undone.`);
-}
 
 /** @param {Bonus} bonus */
 export const forfeitBonus = ({ id, player, funds, currency }) => withReason({
@@ -155,5 +134,4 @@ export const forfeitBonus = ({ id, player, funds, currency }) => withReason({
   success: 'Bonus forfeited.',
   danger: true,
   errors: { invalid_state: 'This bonus has ended in the meantime, so nothing was changed.' },
-}, path`/players/${player}/bonuses/${id}/forfeit`, () => ({}),
-[['Bonus', id], ['Player', player], ['Bonus funds', formatMoney(funds, currency)]]);
+}, path`/players/${player}/bonuses/${id}/forfeit`, {}, { type: 'bonus_end', original: id, player, amount: funds, currency });

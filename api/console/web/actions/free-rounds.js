@@ -6,6 +6,7 @@ import { roundsFacts } from '../lib/bonus.js';
 import { currencyCodes, freeRoundProviders } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
+import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { inform, perform } from '../ui/dialog.js';
 import { checkbox, currencyField, field, input, reasonField } from '../ui/form.js';
@@ -113,9 +114,10 @@ const grant = async (player, usedCurrencies, picker) => perform({
     if (open) { // a new id would make a second set if those are issued after all
       throw new Error(`${open.rounds} earlier rounds of ${open.game} are ${open.status}. Retry or cancel those first.`);
     }
+    const { facts } = await describe({ type: 'free_rounds', player, provider, game, currency, free_rounds: terms, reason });
     return {
       call: { method: 'POST', path: '/free-rounds', body },
-      facts: [['Player', player], ['Game', `${listed?.name ?? game} at ${provider}`], ...roundsFacts(terms, currency), ['Reason', reason]],
+      facts: [...facts, ['Listed as', listed?.name && `${listed.name} at ${provider}`]],
       warnings: listed?.free_spins === false ? ['The provider lists this game without free rounds.'] : [],
     };
   },

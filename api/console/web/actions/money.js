@@ -1,19 +1,22 @@
 // Corrections, and the actions on bets and wins.
+/** @import {Subject} from '../lib/operation.js' */
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Entry, Params, Round} from '../lib/types.js' */
-import { formatMoney, isZero, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
-import { ApiError, get, path, request } from '../lib/api.js';
+/** @import {Entry, Operation, Params, Round} from '../lib/types.js' */
+import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
+import { path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
+import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { owner, replacedBy, roundOf, settledRound } from '../lib/round.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import {
   NAME_PATTERN, amountField, checkbox, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
 import { notice } from '../ui/widgets.js';
-import { readRound, unlessChanged } from './round.js';
+import { unlessChanged } from './round.js';
 
 /**
  * @param {string} player
@@ -42,17 +45,10 @@ export const postCorrection = async (player, usedCurrencies) => perform({
     const call = { method: 'POST', path: '/corrections', body };
     /** @type {Entry} */
     const after = await request({ ...call, body: { ...body, dry_run: true } });
-    return {
-      call,
-      facts: [
-        ['Player', player],
-        [label(direction), formatMoney(after.requested ?? after.amount, currency)],
-        ['Balance after', formatMoney(after.balance, currency)],
-        ['Debt after', !isZero(after.debt) && formatMoney(after.debt ?? '', currency)],
-        ['Category', category],
-        ['Reason', reason],
-      ],
-    };
+    const { facts } = await describe({ type: 'correction', player, currency, amount, category, reason });
+    facts.push(['Balance after', formatMoney(after.balance, currency)],
+      ['Debt after', !isZero(after.debt) && formatMoney(after.debt ?? '', currency)]);
+    return { call, facts };
   },
 });
 
@@ -61,32 +57,19 @@ export const postCorrection = async (player, usedCurrencies) => perform({
  * @param {{title: string, effect: string, success: string, danger?: boolean,
  *   errors?: Record<string, string>}} texts
  * @param {string} target
- * @param {() => object} body Called for each review, because a rejection uses up an id.
- * @param {Change['facts']} facts
+ * @param {object} body
+ * @param {Operation} operation
+ * @param {Subject} [subject]
  */
-export const withReason = (texts, target, body, facts) => perform({
+export const withReason = (texts, target, body, operation, subject) => perform({
   ...texts,
   movesMoney: true,
   fields: reasonField(),
-  prepare: ({ reason }) => ({
-    call: { method: 'POST', path: target, body: { ...body(), reason } },
-    facts: [...facts, ['Reason', reason]],
+  prepare: async ({ reason }) => ({
+    call: { method: 'POST', path: target, body: { ...body, reason } },
+    ...await describe({ ...operation, reason }, subject),
   }),
 });
-
-/**
- * @param {Entry} entry
- * @returns {Change['facts']}
- */
-const entryFacts = ({ id, player, amount, currency, bonus_amount: part = '0' }) => [
-  ['Transaction', id],
-  ['Player', player],
-  ['Amount', formatMoney(amount, currency)],
-  ['Bonus part', !isZero(part) && formatMoney(part, currency)],
-];
-
-/** @param {Entry} entry */
-const owner = ({ provider, player }) => ({ provider, player });
 
 /** @param {Entry} entry */
 export const nounOf = ({ type }) => (type === 'adjust' ? 'adjustment' : type === 'settle' ? 'win' : type);
@@ -97,67 +80,30 @@ const releaseEffect = (win) => (isZero(win.bonus_amount) ? 'The player can then 
     (win.bonus_state === 'converted' ? ' That bonus has converted, so it pays cash without more wagering.' : ''));
 
 /**
- * The round whose settle the win may repeat: that of its bet, or else its own.
- * @param {Entry} win
- * @returns {Promise<Round | undefined>}
- */
-async function settledRound(win) {
-  /** @param {unknown} error */
-  const unlessUnknown = (error) => (error instanceof ApiError && error.status === 404 ? undefined : unlessTooLarge(error));
-  if (win.type === 'settle' || !isZero(win.replaces)) return undefined; // the ledger has matched it
-  /** @type {Entry | undefined} */
-  const bet = win.bet ? await get(path`/transactions/${win.bet}`, owner(win)).catch(unlessUnknown) : undefined;
-  for (const name of new Set([bet?.round, win.round])) {
-    const round = name ? await readRound({ ...owner(win), round: name }).catch(unlessUnknown) : undefined;
-    if (round?.provisional !== undefined && round.currency === win.currency) return round;
-  }
-  return undefined;
-}
-
-/**
- * @param {string} held
- * @param {string} advance What no win has replaced.
- */
-function missingWinWarnings(held, advance) {
-  if (isZero(advance)) return ['An earlier win has replaced the advance. The player has both wins until the provider rolls one back.'];
-  return toUnits(held) < toUnits(advance)
-    ? ['This win is smaller than the advance. If the rest is still owed, pay it as a missing win again.'] : [];
-}
-
-/**
  * @param {Entry} win
  * @param {Round} round It has a settle.
  */
 function resolveWin(win, round) {
-  const { currency, provisional: advance = '0' } = round;
-  const held = win.held_amount ?? win.amount;
   return perform({
     title: `Release ${nounOf(win)}`,
-    effect: `Staff have paid a missing win of ${formatMoney(round.settle_amount ?? advance, currency)} in ` +
+    effect: `Staff have paid a missing win of ${formatMoney(round.settle_amount ?? round.provisional ?? '0', round.currency)} in ` +
       'this round. Look in the provider’s game log whether this is the same money.',
     success: `${label(nounOf(win))} released.`,
     movesMoney: true,
     fields: [
       field('This is', select('which', [['', 'Choose…'],
-        ['missing', 'The missing win: take the advance back'],
+        ['missing', 'The missing win: take back what staff paid'],
         ['another', 'Another win: the player keeps both']], undefined, { required: true })),
       reasonField(),
     ],
-    prepare({ which, reason }) {
+    async prepare({ which, reason }) {
       const missing = which === 'missing';
       // The ledger checks if_seq against the win's own round.
       const unchanged = round.round === win.round && { if_seq: round.last_seq };
       const body = { ...owner(win), reason, ...(missing && { missing_win: true, ...unchanged }) };
       return {
         call: { method: 'POST', path: path`/wins/${win.id}/release`, body },
-        facts: [
-          ...entryFacts({ ...win, amount: held }),
-          ['This is', missing ? 'The missing win' : 'Another win'],
-          ['Advance taken back', missing && formatMoney(advance, currency)],
-          ['Change for the player', formatMoney(missing ? sum([held, negate(advance)]) : held, currency)],
-          ['Reason', reason],
-        ],
-        warnings: missing ? missingWinWarnings(held, advance) : [],
+        ...await describe({ type: 'win_release', original: win.id, ...body }, { entry: win, round }),
       };
     },
   });
@@ -170,46 +116,7 @@ export async function releaseWin(win) {
     title: `Release ${nounOf(win)}`,
     effect: releaseEffect(win),
     success: `${label(nounOf(win))} released.`,
-  }, path`/wins/${win.id}/release`, () => owner(win),
-  entryFacts({ ...win, amount: win.held_amount ?? win.amount }));
-}
-
-/**
- * A round that is too large to read is voided one transaction at a time.
- * @param {unknown} error
- */
-function unlessTooLarge(error) {
-  if (!(error instanceof ApiError && error.status === 413)) throw error;
-  return undefined;
-}
-
-/** @param {Entry} entry */
-const roundOf = async (entry) => (entry.round ? readRound(entry, 1000).catch(unlessTooLarge) : undefined);
-
-/**
- * The settle that a win has replaced. Voiding only the win leaves that part with the player.
- * @param {Entry} win
- * @param {Round} [round]
- * @returns {{settle?: Entry, warning: string} | undefined}
- */
-function replacedBy(win, round) {
-  if (win.type !== 'win') return undefined;
-  const applied = round?.transactions.filter(({ outcome }) => outcome === 'applied') ?? [];
-  const standing = applied.filter(({ id }) => !applied.some((each) => each.type === 'rollback' && each.original === id));
-  const settle = standing.findLast(({ type }) => type === 'settle');
-  const others = standing.filter(({ type, id }) => type === 'win' && id !== win.id);
-  const isWhole = round?.next === null && applied.some(({ type }) => type === 'settle');
-  const replaced = !isWhole ? win.replaces ?? '0' : !settle || settle.seq > win.seq ? '0' : sum([
-    round.settle_amount ?? '0', ...[round.provisional, ...others.map((each) => each.replaces)].map((part) => negate(part ?? '0'))]);
-  if (toUnits(replaced) <= 0n) return undefined;
-  const rest = sum([win.amount, negate(replaced)]);
-  const [stays, taken] = toUnits(rest) > 0n ? [replaced, `only ${formatMoney(rest, win.currency)}`] : [win.amount, 'nothing'];
-  return {
-    settle: isWhole ? settle : undefined,
-    warning: `This win replaced ${formatMoney(stays, win.currency)} that staff had paid as a missing win. ` +
-      `Voiding only this win ${isWhole && others.length === 0 ? 'takes' : 'may take'} back ${taken}, ` +
-      'because the player keeps that payment until it is voided too.',
-  };
+  }, path`/wins/${win.id}/release`, owner(win), { type: 'win_release', original: win.id, ...owner(win) }, { entry: win });
 }
 
 /**
@@ -221,25 +128,13 @@ function replacedBy(win, round) {
  */
 async function voiding(entry, { reason, both }) {
   const round = await roundOf(entry);
-  const replaced = replacedBy(entry, round);
-  const settle = both ? replaced?.settle : undefined;
+  const settle = both ? replacedBy(entry, round)?.settle : undefined;
   const guard = round && await unlessChanged(round);
   const [call, ...further] = [...(settle ? [settle] : []), entry].map(({ id }, i) => ({
     method: 'POST', path: path`/transactions/${id}/void`, body: { ...owner(entry), reason, ...(i === 0 && guard) },
   }));
-  return {
-    call,
-    further,
-    facts: [
-      ...entryFacts(entry),
-      ['Also voided', settle && `The missing win of ${formatMoney(round?.settle_amount ?? '0', entry.currency)} that staff paid`],
-      ['Taken back', round?.provisional && (settle || entry.type === 'settle') && // with what no win has replaced
-        formatMoney(sum([round.provisional, settle ? entry.amount : '0']), round.currency)],
-      ['Won in its round', round && formatMoney(round.won, round.currency)],
-      ['Reason', reason],
-    ],
-    warnings: replaced && !settle ? [replaced.warning] : [],
-  };
+  const operation = { type: 'void', original: entry.id, ...owner(entry), reason, ...guard };
+  return { call, further, ...await describe(operation, { entry, round, alsoVoided: settle }) };
 }
 
 /** @param {Entry} entry A bet, a win or a held adjustment. */

@@ -1,10 +1,11 @@
 // Withdrawals, chargebacks, refunds, unallocated payments and kept events.
-/** @import {Change} from '../lib/outbox.js' */
 /** @import {Entry, KeptEvent, Principal, Unallocated} from '../lib/types.js' */
 import { editableAmount, formatMoney, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
+import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
@@ -14,7 +15,6 @@ import {
   amountField, checkbox, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
 import { notice } from '../ui/widgets.js';
-import { forfeitWarnings } from './bonuses.js';
 import { withReason } from './money.js';
 
 /**
@@ -57,38 +57,25 @@ export async function createWithdrawal(player, usedCurrencies) {
       const { balances } = await get(path`/players/${player}/balances`);
       const available = balances.find((each) => each.currency === currency)?.available ?? '0';
       const amount = amountUpTo(typed, available, currency, 'available');
-      const id = newId('withdrawal');
       const hold = expires ? { expires_s: 7 * 86400 } : { no_expiry: true };
-      const body = { id, player, currency, amount, gateway, ...hold };
+      const body = { player, currency, amount, gateway, ...hold };
       const approval = approvalWarning(amount, currency, true);
-      const forfeits = await forfeitWarnings(player,
-        (bonus) => bonus.currency === currency && bonus.on_withdrawal === 'forfeit');
+      const { facts, warnings } = await describe({ type: 'withdrawal', ...body }, {});
       return {
-        call: { method: 'POST', path: '/withdrawals', body },
-        facts: [
-          ['Player', player],
-          ['Amount', formatMoney(amount, currency)],
-          ['Gateway', gateway],
-          ['Held', expires ? 'For 7 days' : 'Until it is confirmed or cancelled'],
-          ['Available after', formatMoney(sum([available, negate(amount)]), currency)],
-        ],
-        warnings: approval ? [approval, ...forfeits] : forfeits,
+        call: { method: 'POST', path: '/withdrawals', body: { id: newId('withdrawal'), ...body } },
+        facts: [...facts, ['Available after', formatMoney(sum([available, negate(amount)]), currency)]],
+        warnings: approval ? [approval, ...warnings] : warnings,
       };
     },
   });
 }
 
 /**
+ * @param {string} type
  * @param {Entry} entry
- * @param {string} amount
- * @returns {Change['facts']}
+ * @param {object} fields
  */
-const entryFacts = ({ type, id, player, gateway, currency }, amount) => [
-  [label(type), id],
-  ['Player', player],
-  ['Gateway', gateway],
-  ['Amount', formatMoney(amount, currency)],
-];
+const describeOn = (type, entry, fields) => describe({ type, original: entry.id, ...fields }, { entry });
 
 /** @param {Entry} entry */
 const owner = ({ gateway, player }) => ({ gateway, player });
@@ -113,25 +100,22 @@ export const confirmWithdrawal = (hold) => perform({
     player_frozen: 'The player is frozen. Confirm the withdrawal again after the freeze.',
     withdrawals_locked: 'The player’s withdrawals are locked. The amount stays on hold: confirm ' +
       'it again once they are unlocked.',
+    player_in_debt: 'The player has a debt, as after a chargeback. Do not pay this out. The amount ' +
+      'stays on hold: cancelling the withdrawal repays the debt from it.',
   },
   movesMoney: true,
   fields: [
     amountField(editableAmount(requestedOf(hold)), 'If less was paid, the rest is released.'),
     reasonField(),
   ],
-  prepare({ amount: typed, reason }) {
-    const amount = amountUpTo(typed, requestedOf(hold), hold.currency, 'on hold');
-    const rest = sum([requestedOf(hold), negate(amount)]);
-    const partial = toUnits(rest) > 0n;
+  async prepare({ amount: typed, reason }) {
+    const paid = amountUpTo(typed, requestedOf(hold), hold.currency, 'on hold');
+    const body = { ...owner(hold), reason, ...((await readCluster()).feature_level >= 7 && { check_debt: true }) };
     // Without an amount, the gateway's own confirmation of the whole is the same request.
-    const body = { ...owner(hold), reason, ...(partial && { amount }) };
+    const part = toUnits(paid) < toUnits(requestedOf(hold)) && { amount: paid };
     return {
-      call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body },
-      facts: [
-        ...entryFacts(hold, amount),
-        ['Released', partial && formatMoney(rest, hold.currency)],
-        ['Reason', reason],
-      ],
+      call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body: { ...body, ...part } },
+      ...await describeOn('withdrawal_confirm', hold, { ...body, ...(part && { paid }) }),
     };
   },
 });
@@ -155,14 +139,14 @@ export const cancelWithdrawal = (hold) => perform({
     ],
     reasonField(),
   ],
-  prepare({ reason, not_paid: notPaid }) {
+  async prepare({ reason, not_paid: notPaid }) {
     if (hold.confirmation_refused && !notPaid) {
       throw new Error('Check with the gateway first. If it has paid, confirm the withdrawal instead.');
     }
     const body = { ...owner(hold), reason, ...(notPaid && { not_paid: true }) };
     return {
       call: { method: 'POST', path: path`/withdrawals/${hold.id}/cancel`, body },
-      facts: [...entryFacts(hold, requestedOf(hold)), ['Reason', reason]],
+      ...await describeOn('withdrawal_cancel', hold, body),
     };
   },
 });
@@ -180,12 +164,12 @@ export const reportPayout = (hold) => perform({
   danger: true,
   movesMoney: true,
   fields: [amountField(editableAmount(requestedOf(hold))), reasonField()],
-  prepare({ amount: typed, reason }) {
+  async prepare({ amount: typed, reason }) {
     const amount = amountUpTo(typed, requestedOf(hold), hold.currency, 'requested');
     const body = { ...owner(hold), amount, paid: true, reason };
     return {
       call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body },
-      facts: [...entryFacts(hold, amount), ['Reason', reason]],
+      ...await describeOn('withdrawal_confirm', hold, { ...owner(hold), amount, reason }),
     };
   },
 });
@@ -211,13 +195,13 @@ export const returnPayout = (withdrawal) => perform({
       field('Reference', input('id', { required: true, maxlength: 128 }), 'The gateway’s ID of the return.')),
     reasonField(),
   ],
-  prepare({ id, amount: typed, reason }) {
+  async prepare({ id, amount: typed, reason }) {
     if (id === withdrawal.id) throw new Error('That is the withdrawal’s ID. Enter the return’s own.');
     const amount = amountUpTo(typed, stillPaidOut(withdrawal), withdrawal.currency, 'left of this payout');
     const body = { id, ...owner(withdrawal), amount, reason };
     return {
       call: { method: 'POST', path: path`/withdrawals/${withdrawal.id}/return`, body },
-      facts: [...entryFacts(withdrawal, amount), ['Reference', id], ['Reason', reason]],
+      ...await describeOn('withdrawal_return', withdrawal, body),
     };
   },
 });
@@ -269,12 +253,7 @@ export async function takeBack(deposit, type) {
       if (id === original) throw new Error(`That is the deposit’s ID. Enter the ${type}’s own.`);
       const amount = amountUpTo(typed, left, currency, 'left of this deposit');
       const body = { id, player, currency, gateway, original, amount, reason };
-      return {
-        call: { method: 'POST', path: `/${type}s`, body },
-        facts: [...entryFacts(deposit, amount), ['Reference', id], ['Reason', reason]],
-        warnings: await forfeitWarnings(player ?? '',
-          (bonus) => bonus.deposit?.id === original && bonus.deposit.gateway === gateway),
-      };
+      return { call: { method: 'POST', path: `/${type}s`, body }, ...await describeOn(type, deposit, body) };
     },
   });
 }
@@ -285,15 +264,11 @@ export const reverseTakeBack = (entry) => withReason({
   effect: `For a ${entry.type === 'refund' ? 'refund that failed' : 'dispute that was won'}. ` +
     'Returns the amount to the player, and repays any debt first.',
   success: `${label(entry.type)} reversed.`,
-}, path`/${`${entry.type}s`}/${entry.id}/reverse`, () => owner(entry),
-  entryFacts(entry, requestedOf(entry)));
+}, path`/${`${entry.type}s`}/${entry.id}/reverse`, owner(entry),
+  { type: 'reversal', original: entry.id, ...owner(entry) }, { entry });
 
-/**
- * @param {Unallocated} payment
- * @returns {Change['facts']}
- */
-const paymentFacts = ({ id, remaining, currency }) =>
-  [['Payment', id], ['Amount', formatMoney(remaining, currency)]];
+/** @param {Unallocated} payment */
+const paymentFields = ({ id, gateway, remaining, currency }) => ({ id, gateway, amount: remaining, currency });
 
 /** @param {Unallocated} payment */
 export const assignPayment = (payment) => perform({
@@ -310,7 +285,7 @@ export const assignPayment = (payment) => perform({
     const body = { gateway: payment.gateway, player, reason };
     return {
       call: { method: 'POST', path: path`/unallocated/${payment.id}/assign`, body },
-      facts: [...paymentFacts(payment), ['Player', player], ['Reason', reason]],
+      ...await describe({ type: 'unallocated_assign', ...paymentFields(payment), ...body }),
     };
   },
 });
@@ -320,13 +295,13 @@ export const refundPayment = (payment) => withReason({
   title: 'Record refund',
   effect: 'Books the payment as returned. Florin sends no money: also refund it at the gateway.',
   success: 'Refund recorded.',
-}, path`/unallocated/${payment.id}/refund`, () => ({ gateway: payment.gateway }),
-  paymentFacts(payment));
+}, path`/unallocated/${payment.id}/refund`, { gateway: payment.gateway },
+  { type: 'unallocated_refund', ...paymentFields(payment) });
 
 /** @param {KeptEvent} event */
-export const dismissEvent = ({ id, type, transaction }) => withReason({
+export const dismissEvent = (event) => withReason({
   title: 'Dismiss event',
   effect: 'Drops the event without booking it. It is not applied even if its payment comes.',
   success: 'Event dismissed.',
-}, path`/kept-events/${id}/dismiss`, () => ({}),
-  [['Event', label(type)], ['Transaction', transaction]]);
+}, path`/kept-events/${event.id}/dismiss`, {},
+  { type: 'kept_event_dismiss', amount: event.amount, currency: event.currency }, { event });

@@ -3,6 +3,7 @@
 /** @import {Limit, Params, Player, Session} from '../lib/types.js' */
 import { formatMoney, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
+import { forfeitWarnings } from '../lib/bonus.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { go, href } from '../lib/router.js';
@@ -13,11 +14,10 @@ import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
 } from '../ui/form.js';
-import { forfeitWarnings } from './bonuses.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
 
-const SETTERS = new Map([['operator', ' (operator’s)'], ['rule_set', ' (default)']]);
+const SETTERS = new Map([['operator', ' (casino’s)'], ['rule_set', ' (default)']]);
 
 /** @param {{kind: string, period: string, set_by?: string}} limit */
 export const limitName = ({ kind, period, set_by: setter = '' }) =>
@@ -147,7 +147,7 @@ export async function setLimit(player, usedCurrencies) {
       div('fields',
         amountField(),
         currencyField(await currencyCodes(), usedCurrencies)),
-      checkbox('The operator’s limit, which the player’s own cannot raise', 'operator'),
+      checkbox('The casino’s limit, which the player’s own cannot raise', 'operator'),
       reasonField(),
     ],
     prepare({ kind, period, currency, amount, operator, reason }) {

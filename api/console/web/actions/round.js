@@ -1,23 +1,17 @@
 // Settling, closing and voiding a round. Each applies only to the round as the person saw it.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Bonus, Principal, Round} from '../lib/types.js' */
+/** @import {Principal, Round} from '../lib/types.js' */
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { listDialects } from '../lib/catalogue.js';
 import { voidWarnings } from '../lib/duplicates.js';
 import { readCluster } from '../lib/health.js';
+import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { readRound, spinWarnings } from '../lib/round.js';
 import { perform } from '../ui/dialog.js';
 import { amountField, field, input, reasonField, select } from '../ui/form.js';
 import { notice } from '../ui/widgets.js';
-
-/**
- * @param {{round?: string, provider?: string, player?: string}} name
- * @param {number} [limit] Of its transactions.
- * @returns {Promise<Round>}
- */
-export const readRound = ({ round = '', provider, player }, limit = 1) =>
-  get(path`/rounds/${round}`, { provider, player, limit });
 
 /** @param {Round} round */
 export const canSettle = ({ state, provisional }) =>
@@ -38,23 +32,15 @@ export const unlessChanged = async (round) =>
  * @param {Round} seen
  * @param {string} verb
  * @param {{reason: string} & Record<string, string>} fields
- * @param {Change['facts']} facts
  * @returns {Promise<Change>}
  */
-async function change(seen, verb, fields, ...facts) {
-  const { round, player, provider, bet, won, currency } = seen;
+async function change(seen, verb, fields) {
+  const { round, player, provider } = seen;
   if ((await readRound(seen)).last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
-  const body = { id: newId(verb), player, provider, ...fields, ...(await unlessChanged(seen)) };
+  const body = { player, provider, ...fields, ...(await unlessChanged(seen)) };
   return {
-    call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body },
-    facts: [
-      ['Round', round],
-      ['Player', player],
-      ['Staked', formatMoney(bet, currency)],
-      ['Won', formatMoney(won, currency)],
-      ...facts,
-      ['Reason', fields.reason],
-    ],
+    call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body: { id: newId(verb), ...body } },
+    ...await describe({ type: verb === 'settle' ? verb : `round_${verb}`, round, ...body }, { round: seen }),
   };
 }
 
@@ -103,19 +89,6 @@ async function winsNameBets({ provider }) {
   return !(await listDialects()).find(({ name }) => name === dialect?.name)?.wins_name_no_bet;
 }
 
-/**
- * A bet of feature level 4 has no reference, nor has that of a provider who sends it only with wins.
- * @param {Round} round
- */
-async function spinWarnings({ transactions, player, provider, currency }) {
-  if (!transactions.some(({ type, kind, spins }) => type === 'bet' && kind === 'freespin' && !spins)) return [];
-  /** @type {{bonuses: Bonus[]}} */
-  const { bonuses } = await get(path`/players/${player}/bonuses`, { currency });
-  const bonus = bonuses.find(({ free_spins: spins }) => spins?.reference && spins.provider === provider);
-  return bonus ? [`This free spin may belong to the bonus ${bonus.id}, but its bet does not say so. It would be ` +
-    'paid in cash, without wagering or a maximum. Have the provider resend the win instead.'] : [];
-}
-
 /** @param {Round} round */
 export const settleRound = async (round) => settle(round, [...voidWarnings(round), ...await spinWarnings(round)]);
 
@@ -137,35 +110,28 @@ const settle = async (round, warnings) => perform({
     await winsNameBets(round) && betField(round),
     reasonField(),
   ],
-  async prepare({ amount: typed, bet, reason }) {
-    const [amount, { currency }] = [parseAmount(typed), round];
-    const payment = await change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
-      ['Bet', bet || undefined], ['To pay', formatMoney(amount, currency)]);
-    return { ...payment, warnings };
-  },
+  prepare: ({ amount, bet, reason }) =>
+    change(round, 'settle', { amount: parseAmount(amount), currency: round.currency, reason, ...(bet && { bet }) }),
 });
 
 /** @param {{round?: string, provider?: string, player?: string}} name */
-export const finalizeSettle = (name) => perform({
+export const finalizeSettle = async (name) => perform({
   title: 'Mark win final',
   effect: 'For a missing win that the provider will never send. The player keeps the money. ' +
-    'If the win does arrive, it is paid again in full, and listed in Exceptions.',
+    ((await readCluster()).feature_level >= 6
+      ? 'If the win does arrive, it is held until staff say whether it is the same money.'
+      : 'If the win does arrive, it is paid again in full, and listed in Exceptions.'),
   success: 'The win is final.',
   errors: { invalid_state: 'This win has been voided, or the provider has sent it.' },
   movesMoney: true,
   fields: reasonField(),
   async prepare({ reason }) {
     const seen = await readRound(name);
-    const { round, player, provider, provisional, currency } = seen;
+    const { round, player, provider } = seen;
     const body = { player, provider, reason, ...(await unlessChanged(seen)) };
     return {
       call: { method: 'POST', path: path`/rounds/${round}/settle/final`, body },
-      facts: [
-        ['Round', round],
-        ['Player', player],
-        ['Never sent', formatMoney(provisional ?? '0', currency)],
-        ['Reason', reason],
-      ],
+      ...await describe({ type: 'settle_final', round, ...body }, { round: seen }),
     };
   },
 });

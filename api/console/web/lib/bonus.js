@@ -1,6 +1,7 @@
 // A bonus's terms, and an entry's bonus part, as text.
-/** @import {BonusTerms, Entry, Operation, RoundsTerms} from './types.js' */
+/** @import {Balance, Bonus, BonusTerms, Entry, Operation, RoundsTerms} from './types.js' */
 import { formatAmount, formatMoney, isZero, negate } from './amount.js';
+import { get, path } from './api.js';
 import { formatDuration } from './text.js';
 
 /**
@@ -20,7 +21,7 @@ export const termFacts = (terms, currency) => [
   ['Free spins', terms.free_spins &&
     `${terms.free_spins.game ?? 'Any game'} at ${terms.free_spins.provider}`],
   ['Free spins’ reference', terms.free_spins?.reference],
-  ['Spins won after conversion', terms.late_spins === 'review' ? 'Held for review' : undefined],
+  ['Spins won after conversion', terms.late_spins && { review: 'Held for review', pay: 'Paid as cash' }[terms.late_spins]],
   ['For the deposit', terms.deposit && `${terms.deposit.id} at ${terms.deposit.gateway}`],
   ['Campaign', terms.campaign],
 ];
@@ -43,9 +44,13 @@ export const roundsFacts = ({ rounds, bet, expires_s: seconds, bonus }, currency
  * @param {Operation} operation
  * @returns {[string, string | undefined][]}
  */
-export function grantFacts({ terms, free_rounds: rounds, bonus_amount: amount = '0', currency = '' }) {
+export function grantFacts({ terms, free_rounds: rounds, bonus_amount: amount = '0', wagering_left: left, currency = '' }) {
   if (rounds) return roundsFacts(rounds, currency);
-  return terms ? [['Bonus funds', formatMoney(amount, currency)], ...termFacts(terms, currency)] : [];
+  return !terms ? [] : [
+    ['Bonus funds', formatMoney(amount, currency)],
+    ['Left to wager', left && `${formatMoney(left, currency)}, whatever the terms below say`],
+    ...termFacts(terms, currency),
+  ];
 }
 
 /**
@@ -63,4 +68,20 @@ export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cas
       ? `${formatAmount(negate(cash))} of converted cash taken back`
       : `${formatAmount(cash)} converted to cash`),
   ].filter(Boolean).join(', ');
+}
+
+/**
+ * For the confirmation of another action.
+ * @param {string} player
+ * @param {(bonus: Bonus) => boolean} forfeits Whether the action ends this active bonus.
+ */
+export async function forfeitWarnings(player, forfeits) {
+  /** @type {{balances: Balance[]}} */
+  const { balances } = await get(path`/players/${player}/balances`);
+  /** @type {{bonuses: Bonus[]}[]} */
+  const pages = await Promise.all(balances.filter((each) => each.bonus_balance).map(({ currency }) =>
+    get(path`/players/${player}/bonuses`, { status: 'active', currency })));
+  return pages.flatMap((page) => page.bonuses).filter(forfeits).map(({ funds, currency, free_spins: spins }) =>
+    `This forfeits a bonus with ${formatMoney(funds, currency)}${
+      spins ? ', and all that its free spins still win' : ''}, which cannot be undone.`);
 }

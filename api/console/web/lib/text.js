@@ -14,6 +14,7 @@ const LABELS = new Map(Object.entries({
   id: 'ID',
   kept_event_dismiss: 'Dismissal of a gateway event',
   ngr: 'NGR',
+  payout_thirdparty: 'Payout failed',
   rtp: 'RTP',
   self_excluded: 'Self-excluded',
   seq: 'Entry',
@@ -23,11 +24,13 @@ const LABELS = new Map(Object.entries({
   tombstone: 'Nothing to reverse',
   unallocated_assign: 'Payment assignment',
   unallocated_refund: 'Payment refund',
+  unmatched_settle: 'Missing win to follow up',
+  win_after_final: 'Win after a final missing win',
   win_with_settle: 'Win kept beside a missing win',
   withdrawal_cancel: 'Withdrawal cancellation',
   withdrawal_confirm: 'Withdrawal confirmation',
   withdrawal_forced: 'Paid out despite a lock or an ended hold',
-  withdrawal_in_doubt: 'Given back after a confirmation',
+  withdrawal_in_doubt: 'Given back, but perhaps paid out',
   withdrawal_return: 'Returned payout',
 }));
 

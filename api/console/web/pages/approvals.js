@@ -1,11 +1,13 @@
 // Requests above a person's allowance: the queue, and one request with its decision.
+/** @import {Child} from '../lib/dom.js' */
+/** @import {Change} from '../lib/outbox.js' */
 /** @import {Approval, Params} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { amountText, decide, direction } from '../actions/approvals.js';
+import { amountText, decide, describeApproval } from '../actions/approvals.js';
 import { get, getSome, path } from '../lib/api.js';
-import { grantFacts } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
+import { originalName } from '../lib/operation.js';
 import { causeText } from '../lib/problems.js';
 import { href } from '../lib/router.js';
 import { session } from '../lib/session.js';
@@ -16,7 +18,7 @@ import { idLink, personLink, playerLink, roundLink, searchLink } from '../ui/lin
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
-  badge, card, clipped, copyable, empty, facts, metadata, notice, pageHeader, time,
+  badge, card, clipped, copyable, empty, facts, notice, pageHeader, time,
 } from '../ui/widgets.js';
 
 const STATUSES = ['pending', 'approved', 'rejected', 'expired', 'failed', 'superseded', 'all'];
@@ -92,34 +94,36 @@ function explanation(approval) {
   }[status]);
 }
 
-/** @param {Approval} approval */
-function requestFacts(approval) {
-  const { id, player, provider, gateway, original, round, bet, game, reason } = approval.operation;
-  return facts([
-    ['Player', playerLink(player)],
-    ['Money moves', direction(approval)],
-    ...grantFacts(approval.operation),
-    ['Category', approval.operation.category],
-    ['Reason', reason && h('bdi', {}, reason)],
-    ['Round', roundLink(round, { provider, player })],
-    ['Bet', searchLink(bet, player)],
-    ['Game', game],
-    [approval.operation.type === 'bonus_end' ? 'Bonus' : 'Concerns', searchLink(original, player)],
-    ['Provider', idLink('provider', provider)],
-    ['Gateway', idLink('gateway', gateway)],
-    ['Transaction', id],
-  ]);
+/**
+ * @param {Approval} approval
+ * @param {Change['facts']} described
+ */
+function requestFacts({ operation }, described) {
+  const { player, provider, gateway, original, round, bet, reason } = operation;
+  /** @type {Record<string, Child>} */
+  const linked = {
+    Player: playerLink(player),
+    [originalName(operation)]: searchLink(original, player),
+    Round: roundLink(round, { provider, player }),
+    Bet: searchLink(bet, player),
+    Provider: idLink('provider', provider),
+    Gateway: idLink('gateway', gateway),
+    Reason: reason && h('bdi', {}, reason),
+  };
+  return facts(described.map(([name, value]) => [name, value && (linked[name] || value)]));
 }
 
-/**
- * @param {string} id
- * @returns {Promise<Approval>}
- */
-const readApproval = (id) => get(path`/approvals/${id}`);
+/** @param {string} id */
+async function readApproval(id) {
+  /** @type {Approval} */
+  const approval = await get(path`/approvals/${id}`);
+  return { approval, described: await describeApproval(approval) };
+}
 
 /** @param {Params} params */
 export const approvalPage = ({ id }) =>
-  load(() => readApproval(id), (approval) => {
+  load(() => readApproval(id), ({ approval, described }) => {
+    const duplicates = duplicateWarnings(approval);
     const pending = approval.status === 'pending';
     return [
       pageHeader(`${operationName(approval.operation.type)}: ${amountText(approval)}`, {
@@ -131,11 +135,12 @@ export const approvalPage = ({ id }) =>
         ],
       }),
       explanation(approval),
-      duplicateWarnings(approval).map(({ text, link }) =>
+      described.warnings.map((text) => duplicates.every((each) => each.text !== text) && notice('warn', text)),
+      duplicates.map(({ text, link }) =>
         notice('warn', text, link && h('a', { href: link }, 'Open'))),
       pending && pendingApprovals(approval.operation.player, id),
       div('columns',
-        card('Request', [requestFacts(approval), metadata(approval.operation.metadata)]),
+        card('Request', requestFacts(approval, described.facts)),
         card('Details', facts([
           ['ID', copyable(id, 'ID')],
           ['Requested by', personLink(approval.requested_by)],

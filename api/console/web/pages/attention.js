@@ -7,6 +7,7 @@ import { releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { h } from '../lib/dom.js';
+import { withCauses } from '../lib/held.js';
 import { href, refresh } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
@@ -75,13 +76,14 @@ const leftoverColumns = () => [
   { title: 'Debt', amount: (row) => row.debt, tone: () => 'alarming' },
 ];
 
-/** @returns {(Column<Entry> | false)[]} */
+/** @returns {(Column<Entry & {why: string}> | false)[]} */
 const heldWinColumns = () => [
   { title: 'Time', cell: (win) => time(win.at) },
   { title: 'Type', cell: (win) => label(win.type), class: 'wide' },
   { title: 'Transaction', cell: (win) => transactionLink(win.id, win) },
   { title: 'Player', cell: (win) => playerLink(win.player) },
   { title: 'Provider', cell: sourceOf, class: 'wide' },
+  { title: 'Why it is held', cell: (win) => win.why, class: 'wrap' },
   { title: 'Amount', amount: (win) => win.held_amount, currency: (win) => win.currency },
   can('support') && { title: '', class: 'actions', cell: (win) => [
     staffButton('disputes', 'Release', () => releaseWin(win), 'small'),
@@ -221,8 +223,9 @@ export const QUEUES = [
   {
     name: 'held-wins',
     title: 'Held wins',
-    summary: 'Above the provider’s maximum, or held for review',
+    summary: 'Not available to the player until released',
     read: reader('/held-wins', 'wins'),
+    rows: withCauses,
     columns: heldWinColumns,
   },
   {

@@ -1,9 +1,10 @@
 // The parts of a player's page that answer "where is my win?": open rounds, totals and history.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Entry, Params, Round, Row} from '../lib/types.js' */
-import { canSettle, readRound, settleRound } from '../actions/round.js';
+import { canSettle, settleRound } from '../actions/round.js';
 import { formatAmount, negate, parseAmount, sum } from '../lib/amount.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
+import { readRound } from '../lib/round.js';
 import { div, h } from '../lib/dom.js';
 import { can } from '../lib/session.js';
 import { formatCount, messageOf } from '../lib/text.js';

@@ -1,15 +1,17 @@
 // One transaction, with the entries that settled or reversed it.
-/** @import {Entry, Params, Round} from '../lib/types.js' */
+/** @import {Entry, Params, Round, Row} from '../lib/types.js' */
 import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
 import {
   cancelWithdrawal, confirmWithdrawal, reportPayout, returnPayout, reverseTakeBack, stillPaidOut,
   takeBack,
 } from '../actions/payments.js';
-import { canFinalize, finalizeSettle, readRound } from '../actions/round.js';
+import { canFinalize, finalizeSettle } from '../actions/round.js';
 import { formatMoney, isZero } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
-import { div, h } from '../lib/dom.js';
+import { div, fill, h } from '../lib/dom.js';
+import { withCauses } from '../lib/held.js';
+import { readRound } from '../lib/round.js';
 import { href } from '../lib/router.js';
 import { can, session } from '../lib/session.js';
 import { label } from '../lib/text.js';
@@ -82,6 +84,20 @@ function payoutNotice(hold) {
   return can('support') && warning && notice('warn', warning);
 }
 
+/**
+ * Only the report says that a payout was reported as paid after it had come back.
+ * @param {Entry} entry A return.
+ */
+function paidAgainNotice({ seq, player, at }) {
+  const [slot, day] = [div('slot'), at.slice(0, 10)];
+  /** @param {{rows: Row[]}} report */
+  const show = ({ rows }) => fill(slot, rows.some((row) => Number(row.seq) === seq) && notice('warn',
+    'This payout was reported as paid after it had come back, and that was not booked. Check with the gateway. ' +
+    'If it was paid out again, take the amount from the player with a correction.'));
+  get('/reports/exceptions', { kind: 'withdrawal_in_doubt', player, from: day, to: day, tz: 'UTC' }).then(show, () => {});
+  return slot;
+}
+
 /** @type {Params} */
 const CATEGORIES = {
   another_win: 'The player keeps this win and the missing win that staff paid in the same round. ' +
@@ -93,7 +109,7 @@ const CATEGORIES = {
   paid_after_cancel: 'This was paid out although the withdrawal had been cancelled.',
 };
 
-/** @param {Entry} entry */
+/** @param {Entry & {why?: string}} entry */
 function explanation(entry) {
   const { type, outcome, state, unallocated, gateway } = entry;
   if (entry.imported) {
@@ -101,6 +117,7 @@ function explanation(entry) {
       'It moved no money here, but a void, refund or reversal of it does.');
   }
   if (type === 'withdrawal' && state === 'pending') return payoutNotice(entry);
+  if (type === 'withdrawal_return' && outcome === 'applied') return paidAgainNotice(entry);
   if (unallocated && outcome !== 'applied') {
     return notice('warn',
       'The payer was charged, but the deposit was rejected. The money was set aside.',
@@ -118,9 +135,8 @@ function explanation(entry) {
       'cash, up to the bonus’s maximum, that the player has not wagered.');
   }
   if (state === 'held') {
-    return notice('warn', 'This amount is not available until released. It exceeds the provider’s ' +
-      'maximum, or it was held for another check. Compare it with the provider’s game log, and ' +
-      'with any missing win that staff have paid.');
+    return notice('warn', `This amount is not available until released. ${entry.why} ` +
+      'Compare it with the provider’s game log.');
   }
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');
@@ -189,5 +205,6 @@ export const transactionPage = (params) =>
   load(async () => {
     const entry = await get(path`/transactions/${params.id}`, scopeOf(params));
     const isSettle = entry.type === 'settle' && entry.outcome === 'applied';
-    return { entry, round: isSettle ? await readRound(entry) : undefined };
+    const [explained] = entry.state === 'held' ? await withCauses([entry]) : [entry];
+    return { entry: explained, round: isSettle ? await readRound(entry) : undefined };
   }, render);

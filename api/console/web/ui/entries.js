@@ -18,7 +18,7 @@ export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'with
 /** @param {Entry} entry */
 export function stateOf(entry) {
   if (entry.outcome !== 'applied') return entry.outcome;
-  const state = entry.state ?? entry.lifecycle;
+  const state = entry.lifecycle?.endsWith('returned') ? entry.lifecycle : entry.state ?? entry.lifecycle;
   if (state) return state;
   if (entry.reversed_by) return 'reversed'; // below feature level 3
   return entry.held ? 'sent_for_review' : 'applied'; // only a lookup says how the review ended
