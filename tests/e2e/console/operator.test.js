@@ -36,7 +36,7 @@ test('an operator adds a provider, sets its policies and rotates its credentials
   await tab.see('Nothing has been changed', tab.dialog);
   await tab.page.keyboard.press('Escape');
   for (const on of [true, false]) {
-    await tab.perform('Edit policies', { 'Hold every win beside a settle': on });
+    await tab.perform('Edit policies', { 'Hold every win beside a missing win': on });
     assert.equal((await read('/providers/acme')).review_settles ?? false, on);
   }
 

@@ -39,13 +39,16 @@ test('support links two accounts and begins a break, and compliance unlinks them
   await anna.see('Also coversnora <b>', anna.dialog);
   await anna.audit('person-break', 'light');
   await anna.navigate(() => begin.click());
-  await anna.see('Self-excluded until', accounts);
+  await anna.see('On a break until', accounts);
+  assert.doesNotMatch(await anna.main.innerText(), /Self-excluded/);
   assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 24);
   assert.equal(await anna.button('Take a break').count(), 0);
   await anna.look('person');
   await anna.lookNarrow('person');
   await anna.follow('nora <b>', accounts);
   await anna.see(/On a break until.*Copied from nora/, anna.card('Status and limit changes'));
+  await anna.open('players');
+  assert.equal(await anna.main.getByRole('row', { name: 'On a break' }).count(), 2);
   anna.assertNoErrors(/status of 409/);
 
   const cleo = await openTab(browser, home.nodes[0], 'cleo');

@@ -45,7 +45,7 @@ export function policyFacts(policies) {
     ['Settlement', settlement && label(settlement)],
     ['Shortfall', role !== 'gateway' && shortfall && SHORTFALLS[shortfall]],
     ['Hold wins above', maxWins && (maxWins.join(', ') || 'No limit')],
-    ['Hold wins beside a settle', yesNo(policies.review_settles)],
+    ['Hold wins beside a missing win', yesNo(policies.review_settles)],
     ['Sends nothing for a lost round', yesNo(policies.silent_losses)],
     ['Currencies', list(policies.currencies)],
     ['IP addresses', list(policies.ip_allow)],
@@ -137,7 +137,7 @@ function providerFields(provider, currencies) {
   return [
     checkbox('Require a session for bets', 'require_session', provider.require_session),
     checkbox('Allow adjustments', 'allow_adjust', provider.allow_adjust),
-    checkbox('Hold every win beside a settle', 'review_settles', provider.review_settles),
+    checkbox('Hold every win beside a missing win', 'review_settles', provider.review_settles),
     checkbox('Sends nothing for a lost round', 'silent_losses', provider.silent_losses),
     div('fields',
       field('Settlement', select('settlement', settlements, provider.settlement, { disabled }),

@@ -75,7 +75,7 @@ const NAMES = new Map(Object.entries({
   withdrawals_no_expiry: 'Withdrawals never expire',
 }));
 
-const SETTERS = new Map([['limit', ''], ['operator_limit', ' (operator’s)'], ['default_limit', ' (default)']]);
+const SETTERS = new Map([['limit', ''], ['operator_limit', ' (casino’s)'], ['default_limit', ' (default)']]);
 
 /** @param {string} text Such as "EUR:100.00". A currency's code can hold a colon. */
 function moneyText(text) {

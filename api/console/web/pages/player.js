@@ -30,7 +30,7 @@ import { changeList, statusText } from './player-changes.js';
 import { heldCard, heldOf } from './player-held.js';
 import { notesCard } from './player-notes.js';
 import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
-import { statusBadges } from './players.js';
+import { statusBadges, withBreak } from './players.js';
 
 /** @param {Balance} funds */
 export const isUnsettled = ({ balance, debt = '0' }) => toUnits(balance) !== toUnits(debt);
@@ -114,7 +114,7 @@ const sessionTable = ({ sessions }) =>
  * @returns {Promise<[Player, {balances: Balance[]}, string[], boolean]>}
  */
 const readPlayer = (id) => Promise.all([
-  get(path`/players/${id}`),
+  get(path`/players/${id}`).then(withBreak),
   get(path`/players/${id}/balances`),
   principalIds('provider').catch(() => []), // only a filter's choices; the home shard may be down
   readCluster().then((cluster) => cluster.feature_level >= 6),

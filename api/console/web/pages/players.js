@@ -1,5 +1,5 @@
 // The list of players.
-/** @import {Params, Player, PlayerSummary} from '../lib/types.js' */
+/** @import {Params, Player, PlayerEvent, PlayerSummary} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
@@ -10,16 +10,39 @@ import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { badge, empty, pageHeader, time } from '../ui/widgets.js';
 
-/** @param {PlayerSummary & Pick<Player, 'restriction'>} player */
-export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: locked }) => [
-  !(frozen && status === 'active') && badge(status), ' ',
+const BREAK_MAX_MS = 42 * 86_400_000;
+
+/**
+ * Adds `lapses` if the player's self-exclusion is a break, which only the timeline says. If the
+ * timeline cannot be read, the stricter name stays.
+ * @template {PlayerSummary} T
+ * @param {T} player
+ * @returns {Promise<T & {lapses?: boolean}>}
+ */
+export async function withBreak(player) {
+  const { id, status, until } = player;
+  if (status !== 'self_excluded' || !until || Date.parse(until) > Date.now() + BREAK_MAX_MS) return player;
+  /** @type {{events: PlayerEvent[]}} */
+  const { events } = await get(path`/players/${id}/timeline`, { limit: 100 }).catch(() => ({ events: [] }));
+  return { ...player, lapses: events.find((event) => event.status === status && event.until === until)?.lapses };
+}
+
+/**
+ * @template {{players: PlayerSummary[]}} T
+ * @param {T} page
+ */
+export const withBreaks = async (page) => ({ ...page, players: await Promise.all(page.players.map(withBreak)) });
+
+/** @param {PlayerSummary & Pick<Player, 'restriction'> & {lapses?: boolean}} player */
+export const statusBadges = ({ status, lapses, frozen, restriction, withdrawals_locked: locked }) => [
+  !(frozen && status === 'active') && badge(lapses ? 'on_a_break' : status), ' ',
   restriction && badge(restriction.status), ' ',
   frozen && badge('frozen'), ' ',
   locked && badge('withdrawals_locked'),
 ];
 
 /** Undefined for the players "." and "..", for whom a browser cannot ask. */
-export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`));
+export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`).then(withBreak));
 
 /**
  * @param {PlayerSummary[]} players
@@ -43,6 +66,6 @@ export const playersPage = ({ prefix, status }) => [
     field('ID starts with', input('prefix', { value: prefix })),
     field('Status', select('status', [['', 'Any'], ...labelled([...STATUSES, 'frozen'])], status)),
   ], (filter) => paged(
-    (after) => get('/players', { ...filter, after, limit: 25 }),
+    (after) => get('/players', { ...filter, after, limit: 25 }).then(withBreaks),
     (page) => playerTable(page.players)))),
 ];

@@ -173,7 +173,7 @@ function statement(player, { rows, next, operator, from, to, tz }) {
   const currencies = [...new Set(rows.map((row) => row.currency))].sort();
   return [
     !operator && notice('info', 'This statement does not name your company. ' +
-      'An administrator can set the operator’s name in each node’s configuration.'),
+      'An administrator can set the casino’s name in each node’s configuration.'),
     div('statement stack',
       card('Account statement', facts([
         ['Operator', operator && h('strong', {}, h('bdi', {}, operator))],
