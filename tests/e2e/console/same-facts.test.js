@@ -106,7 +106,7 @@ test('each held win says why it is held', async () => {
 /** How the fields are shown whose value is no text. */
 const WORDS = {
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
-  not_paid: 'but was not', check_debt: 'has no debt', expires_s: '3 days', wagering: '7 times', rounds: '9 at',
+  not_paid: 'but was not', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Paid as cash',
 };
 /** A dry run never waits, and a key that has an allowance may not send `paid`. */
@@ -157,7 +157,7 @@ async function waitingRequests(player) {
     ['grantBonus', 'bonuses', money('new-bonus', 'fresh', '21.25',
       { ...terms, wagering_left: '1.75', free_spins: { provider, game: 'lantern', reference: 'spins-4' }, ...why })],
     ['grantFreeRounds', 'free-rounds', { id: 'gift', provider: 'acme', game: 'slot-a', player: 'fresh', currency: 'EUR',
-      rounds: 9, bet: '0.20', expires_s: days, bonus: { ...terms, amount: '4.25' }, reason: Reason }],
+      rounds: 9, bet: '0.20', expires_s: 2 * 86400, bonus: { ...terms, amount: '4.25' }, reason: Reason }],
     ['forfeitBonus', `players/${player}/bonuses/old-bonus/forfeit`, why, 'old-bonus'],
     ['createGrant', 'grants', { id: 'spins-5', provider: 'acme', player, currency: 'EUR', game: 'slot-b' }],
     ['assignUnallocated', 'unallocated/stray/assign', { gateway: adyen.gateway, player, reason: Reason }, 'Amount: 17.00 EUR'],
@@ -167,7 +167,7 @@ async function waitingRequests(player) {
 }
 
 const textsOf = (body) => Object.entries(body).flatMap(([name, value]) =>
-  (typeof value === 'object' ? textsOf(value) : WORDS[name] ?? `${value}`.replace(/^-/, '')));
+  (typeof value === 'object' ? textsOf(value) : name === 'expires_s' ? `${value / 86400} days` : WORDS[name] ?? `${value}`.replace(/^-/, '')));
 
 test('every field of every request that can wait is shown to its approver', async () => {
   const requests = await waitingRequests('dee');
