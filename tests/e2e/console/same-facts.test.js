@@ -107,7 +107,7 @@ test('each held win says why it is held', async () => {
 const WORDS = {
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
   not_paid: 'but was not', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
-  spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Paid as cash',
+  spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
 /** A dry run never waits, and a key that has an allowance may not send `paid`. */
 const NEVER_WAITS = ['dry_run', 'paid'];
@@ -133,7 +133,7 @@ async function waitingRequests(player) {
   const adyen = await openAdyen(home);
   await adyen.deliver(payment('stray', 'nobody', 17_00), event('PAYOUT_EXPIRE', 'lost-payout', undefined, 18_00));
   const [kept] = await adyen.kept();
-  const terms = { wagering: 7, expires_s: days, spend: 'bonus_first', counts: 'all', on_withdrawal: 'keep', late_spins: 'pay',
+  const terms = { wagering: 7, expires_s: days, spend: 'bonus_first', counts: 'all', on_withdrawal: 'keep', late_spins: 'review',
     max_bet: '2.25', max_conversion: '81.25', weights: 'slots', campaign: 'spring', deposit: { gateway, id: 'first-in' } };
 
   return [

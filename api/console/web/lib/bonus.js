@@ -21,7 +21,7 @@ export const termFacts = (terms, currency) => [
   ['Free spins', terms.free_spins &&
     `${terms.free_spins.game ?? 'Any game'} at ${terms.free_spins.provider}`],
   ['Free spins’ reference', terms.free_spins?.reference],
-  ['Spins won after conversion', terms.late_spins && { review: 'Held for review', pay: 'Paid as cash' }[terms.late_spins]],
+  ['Spins won after conversion', terms.late_spins === 'review' ? 'Held for review' : undefined],
   ['For the deposit', terms.deposit && `${terms.deposit.id} at ${terms.deposit.gateway}`],
   ['Campaign', terms.campaign],
 ];
