@@ -54,11 +54,15 @@ static void inbound_is_proven(struct peer_inbound *in)
     struct peer_links *links = in->links;
     struct peer_inbound *other;
 
-    /* Frames of the older connection must not come after frames of the newer one. A node has one,
-     * so an older one that has just been made and has not ended is somebody else's. */
+    /* Frames of the older connection must not come after frames of the newer one. A peer that
+     * reconnects can overtake the end of its own older connection. Only two processes with one id
+     * go on replacing each other. */
     for (other = links->inbound; other != NULL; other = other->next) {
         if (other->proven && other->handshake.peer == in->handshake.peer) {
-            if (uv_now(links->options.loop) < other->deadline_ms) {
+            bool is_new = uv_now(links->options.loop) < other->deadline_ms;
+
+            in->replaced = is_new ? other->replaced + 1 : 0;
+            if (in->replaced >= PEER_TWIN_TURNS) {
                 peer_links_warn(links, PEER_TWICE,
                                 "two connections claim the same node_id: closing the older one",
                                 "peer=%llu from=%s and=%s", (unsigned long long)in->handshake.peer,

@@ -26,6 +26,7 @@ enum {
     PEER_DNS_POLL_MS = 10,        /* while a name has no address yet */
     PEER_DNS_REFRESH_MS = 1000,   /* while a name is being dialled */
     PEER_SAY_EVERY_MS = 1000,     /* one line per reason */
+    PEER_TWIN_TURNS = 4,          /* so many quick replacements in a row show two processes */
     PEER_READ_BYTES = 4096,       /* what a handshake, or TLS, reads at once */
 };
 
@@ -89,6 +90,7 @@ struct peer_inbound {
     bool proven;
     bool closing;
     uint64_t deadline_ms; /* for the handshake */
+    unsigned replaced;    /* new connections of this peer that, one after another, gave way to it */
     struct handshake handshake;
     struct tls_session *tls; /* NULL without TLS */
     char read[PEER_READ_BYTES];

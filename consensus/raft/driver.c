@@ -295,6 +295,26 @@ static void backdate_election_timer(struct driver *d, uint64_t previous_start_ms
     }
 }
 
+/* A node's messages wait for its vote, so it cannot have lost an election before that is written.
+ * With a disk slower than the timeout, it would begin terms faster than any leader could reach it.
+ */
+static bool awaits_vote(const struct driver *d)
+{
+    return !driver_is_leader(d) && d->vote_write > d->durable &&
+           !MUTANT(&d->options, MUTANT_ELECT_UNWRITTEN);
+}
+
+/* The core would repeat a lost election at once in a new term, and after a transfer with the right
+ * to depose a leader. A candidate that hears nobody would depose every leader that way. */
+static void return_to_pre_vote(struct driver *d)
+{
+    if (d->raft.state == RAFT_CANDIDATE && !MUTANT(&d->options, MUTANT_SKIP_PRE_VOTE) &&
+        !MUTANT(&d->options, MUTANT_ELECT_UNWRITTEN)) {
+        d->raft.candidate_state.in_pre_vote = true;
+        d->raft.candidate_state.disrupt_leader = false;
+    }
+}
+
 int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
 {
     struct raft_event event = {.type = RAFT_TIMEOUT};
@@ -310,6 +330,11 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
     if (now_ms < raft_timeout(&d->raft)) {
         return 0;
     }
+    if (awaits_vote(d)) {
+        d->raft.election_timer_start = now_ms;
+        return 0;
+    }
+    return_to_pre_vote(d);
     if (d->raft.state == RAFT_CANDIDATE && ++d->hurried_tries >= HURRIED_TRIES &&
         !MUTANT(&d->options, MUTANT_HURRY_ON)) {
         hurry(d, false);
@@ -323,6 +348,19 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
     return 0;
 }
 
+/* A new leader's commit index may be lower than what earlier leaders have committed. Two messages
+ * show a bound: one that reaches into the leader's own term, and a heartbeat at the commit index,
+ * which a leader sends only when that index is complete (driver_send.c). */
+static uint64_t inherited_bound(const struct driver *d, const struct raft_append_entries *m)
+{
+    uint64_t last_term = m->n_entries > 0 ? m->entries[m->n_entries - 1].term : m->prev_log_term;
+    bool at_commit = m->n_entries == 0 && m->prev_log_index == m->leader_commit;
+
+    return last_term == m->term || at_commit || MUTANT(&d->options, MUTANT_FIRST_MESSAGE)
+               ? m->prev_log_index + m->n_entries
+               : UINT64_MAX;
+}
+
 static void note_append(struct driver *d, const struct raft_append_entries *m)
 {
     if (m->term != driver_term(d)) {
@@ -330,8 +368,9 @@ static void note_append(struct driver *d, const struct raft_append_entries *m)
     }
     if (m->term != d->leader_heard_term) {
         d->leader_heard_term = m->term;
-        d->leader_log_end = m->prev_log_index + m->n_entries;
+        d->leader_inherited = UINT64_MAX;
     }
+    d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
     d->leader_heard_ms = d->now_ms;
     d->leader_commit = m->leader_commit;
 }
@@ -366,6 +405,9 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     if (message.type == RAFT_REQUEST_VOTE) {
         d->asked = &message.request_vote;
     }
+    if (message.type == RAFT_APPEND_ENTRIES_RESULT) {
+        driver_note_answer(d, peer, &message.append_entries_result);
+    }
     event.receive.message = &message;
     rv = driver_step(d, &event, fault);
     if (message.type == RAFT_APPEND_ENTRIES && peer == driver_leader(d)) {
@@ -376,7 +418,6 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     }
     if (message.type == RAFT_APPEND_ENTRIES_RESULT) {
         driver_hold_answered(d, peer);
-        driver_note_answer(d, peer);
     }
     return rv;
 }
@@ -426,6 +467,9 @@ int driver_written(struct driver *d, uint64_t now_ms, struct storage_write *w, s
     int rv = 0;
 
     d->now_ms = now_ms;
+    if (awaits_vote(d) && w->number == d->vote_write) {
+        d->raft.election_timer_start = now_ms;
+    }
     d->durable = w->number;
     driver_flush(d);
     switch (w->kind) {
@@ -480,7 +524,12 @@ bool driver_is_leader(const struct driver *d)
 
 bool driver_transferring(const struct driver *d)
 {
-    return raft_transferee(&d->raft) != 0;
+    return driver_transferee(d) != 0;
+}
+
+uint64_t driver_transferee(const struct driver *d)
+{
+    return raft_transferee(&d->raft);
 }
 
 uint64_t driver_leader(const struct driver *d)
@@ -527,7 +576,7 @@ bool driver_commit_news(const struct driver *d, struct commit_news *news)
         return false;
     }
     *news = (struct commit_news){driver_term(d), d->leader_heard_ms, d->leader_commit,
-                                 MAX(d->leader_commit, d->leader_log_end), false};
+                                 MAX(d->leader_commit, d->leader_inherited), false};
     return true;
 }
 

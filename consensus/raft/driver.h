@@ -29,17 +29,36 @@ struct installer {
     void (*start)(void *impl, uint64_t peer, uint64_t index, struct slice manifest);
 };
 
+/* What speaks against a voter as the next leader. A higher bit is worse than all lower ones. */
+enum trouble {
+    TROUBLE_NO_ROOM = 1 << 0,
+    TROUBLE_NOT_APPLYING = 1 << 1, /* it has not said lately that it keeps up */
+    TROUBLE_TRAILS = 1 << 2,       /* it lacks an entry that is half an election timeout old */
+    TROUBLE_SILENT = 1 << 3,       /* for half an election timeout */
+    TROUBLE_DISCONNECTED = 1 << 4,
+};
+
+/* The troubles that peers report of themselves. NULL troubles: there are none. */
+struct peer_reports {
+    void *impl;
+    unsigned (*troubles)(void *impl, uint64_t peer);
+};
+
 struct driver_options {
     uint64_t id;
     const char *address; /* copied */
     struct storage storage;
     struct transport transport;
     struct installer installer;
+    struct peer_reports reports;
     struct reporter *reporter;
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;
     unsigned install_timeout_ms;
-    unsigned inflight;  /* entries on their way to one follower */
+    /* So many entries may always be on their way to one follower, and more while they hold about
+     * inflight_bytes. */
+    unsigned inflight;
+    size_t inflight_bytes;
     unsigned trailing;  /* entries kept behind a checkpoint */
     unsigned hold_ms;   /* how long a silent peer's copy holds the log (driver_hold.c); 0: not */
     size_t cache_bytes; /* recent entries kept in memory */
@@ -129,7 +148,14 @@ void driver_take_read_frame(struct driver *d, uint64_t peer, struct slice frame)
 /* Sends the read index now, not with the next heartbeat, to the followers that have stored it. */
 int driver_announce_commit(struct driver *d, struct fault *fault);
 
-/* Hands leadership to `target` (0: the best follower). *accepted says if it began. */
+/* For a leader: of the other voters, the one with the least trouble, and then the longest log.
+ * 0 if each has one of the `excluded` troubles. Every handover chooses its target here. */
+uint64_t driver_successor(const struct driver *d, unsigned excluded);
+
+/* For a leader: whether a member's log lacks no more than is on its way under load. */
+bool driver_caught_up(const struct driver *d, uint64_t peer);
+
+/* Hands leadership to `target` (0: the successor). *accepted says if it began. */
 int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *accepted,
                     struct fault *fault);
 
@@ -145,7 +171,8 @@ uint64_t driver_deadline_ms(const struct driver *d);
 
 bool driver_is_leader(const struct driver *d);
 bool driver_transferring(const struct driver *d);
-uint64_t driver_leader(const struct driver *d); /* 0: none known */
+uint64_t driver_transferee(const struct driver *d); /* 0: no transfer is under way */
+uint64_t driver_leader(const struct driver *d);     /* 0: none known */
 uint64_t driver_term(const struct driver *d);
 
 /* The highest index that may be applied: committed and durable here. Never goes back; zero while
@@ -161,7 +188,7 @@ struct commit_news {
     uint64_t as_of_ms; /* when it learned this */
     uint64_t commit;
     /* No higher entry was committed then. It exceeds `commit` while a new leader does not know yet
-     * how much of its log is committed. */
+     * how much of its log is committed. UINT64_MAX: a follower has not learned any bound. */
     uint64_t bound;
     bool sole_voter; /* this node leads, and no other votes */
 };

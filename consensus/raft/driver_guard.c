@@ -226,6 +226,20 @@ static int maybe_grant(struct driver *d, uint64_t peer, struct raft_request_vote
     return 0;
 }
 
+/* The core sends TimeoutNow once, at the target's first acknowledgement, and the target ignores it
+ * while later entries are unwritten. Once the flag is cleared, the core tries again at the next. */
+bool driver_postpone(struct driver *d, const struct raft_message *m)
+{
+    raft_index match;
+
+    if (m->type != RAFT_TIMEOUT_NOW || raft_match_index(&d->raft, m->server_id, &match) != 0 ||
+        match >= m->timeout_now.last_log_index || MUTANT(&d->options, MUTANT_TRANSFER_EARLY)) {
+        return false;
+    }
+    d->raft.leader_state.transferring = false;
+    return true;
+}
+
 int driver_guard_outgoing(struct driver *d, struct raft_message *m, struct fault *fault)
 {
     struct raft_request_vote_result *result = &m->request_vote_result;

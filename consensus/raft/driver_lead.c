@@ -17,25 +17,72 @@ enum {
     PAUSE_ELECTION_TIMEOUTS = 10,   /* between two handovers by this node */
 };
 
-/* The other voter that is connected and has stored the most; 0 if there is no other voter. */
-static uint64_t best_successor(const struct driver *d)
+bool driver_is_silent(const struct driver *d, uint64_t peer)
+{
+    for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
+        if (d->raft.configuration.servers[i].id == peer) {
+            return d->now_ms - d->own_disk.answered_ms[i] > d->options.election_timeout_ms / 2;
+        }
+    }
+    return true;
+}
+
+static uint64_t match_of(const struct driver *d, uint64_t peer)
+{
+    raft_index match = 0;
+
+    raft_match_index(&d->raft, peer, &match);
+    return match;
+}
+
+static bool trails(const struct driver *d, uint64_t peer)
+{
+    uint64_t match = match_of(d, peer);
+    const struct cache_entry *missing = cache_get(d->cache, match + 1);
+
+    return match < cache_last(d->cache) &&
+           (missing == NULL ||
+            d->now_ms - missing->appended_ms > d->options.election_timeout_ms / 2);
+}
+
+bool driver_caught_up(const struct driver *d, uint64_t peer)
+{
+    return match_of(d, peer) + d->options.inflight >= cache_last(d->cache) ||
+           (!trails(d, peer) && !MUTANT(&d->options, MUTANT_PROMOTE_BY_COUNT));
+}
+
+static unsigned troubles_of(const struct driver *d, uint64_t peer)
 {
     const struct transport *t = &d->options.transport;
-    uint64_t best = 0, best_rank = 0;
+    const struct peer_reports *reports = &d->options.reports;
+    unsigned troubles = t->connected(t->impl, peer) ? 0 : TROUBLE_DISCONNECTED;
+
+    if (MUTANT(&d->options, MUTANT_SICK_SUCCESSOR)) {
+        return troubles;
+    }
+    troubles |= driver_is_silent(d, peer) ? TROUBLE_SILENT : 0;
+    troubles |= trails(d, peer) ? TROUBLE_TRAILS : 0;
+    return troubles | (reports->troubles != NULL ? reports->troubles(reports->impl, peer) : 0);
+}
+
+uint64_t driver_successor(const struct driver *d, unsigned excluded)
+{
+    uint64_t best = 0;
+    unsigned least = 0;
 
     for (unsigned i = 0; i < d->raft.configuration.n; i++) {
         const struct raft_server *s = &d->raft.configuration.servers[i];
-        raft_index match = 0;
 
         if (s->id == d->options.id || s->role != RAFT_VOTER) {
             continue;
         }
-        raft_match_index(&d->raft, s->id, &match);
-        uint64_t rank = t->connected(t->impl, s->id) ? match + 2 : 1;
+        unsigned troubles = troubles_of(d, s->id);
+        bool better = best == 0 || troubles < least ||
+                      (troubles == least && match_of(d, s->id) > match_of(d, best));
 
-        if (rank > best_rank) {
+        if (better && (troubles & excluded) == 0) {
             best = s->id;
-            best_rank = rank;
+            least = troubles;
         }
     }
     return best;
@@ -51,7 +98,7 @@ int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *ac
     if (!driver_is_leader(d) || driver_transferring(d)) {
         return 0;
     }
-    target = target != 0 ? target : best_successor(d);
+    target = target != 0 ? target : driver_successor(d, 0);
     if (target == d->options.id || !driver_votes(&d->raft.configuration, target)) {
         return 0;
     }
@@ -69,54 +116,64 @@ void driver_note_commit(struct driver *d)
     }
 }
 
-void driver_note_answer(struct driver *d, uint64_t peer)
+void driver_note_answer(struct driver *d, uint64_t peer,
+                        const struct raft_append_entries_result *answer)
 {
     for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
-        if (d->raft.configuration.servers[i].id == peer) {
-            d->own_disk.answered_ms[i] = d->now_ms;
+        if (d->raft.configuration.servers[i].id != peer) {
+            continue;
+        }
+        d->own_disk.answered_ms[i] = d->now_ms;
+        if (answer->rejected == 0 && answer->last_log_index > match_of(d, peer)) {
+            d->own_disk.advanced_ms[i] = d->now_ms;
         }
     }
 }
 
-/* True if some voters have stored more than this node, and are a majority with the silent voters.
- * A silent voter may have lost only its link to this node, so another leader might commit. */
+static uint64_t grace_ms(const struct driver *d)
+{
+    return (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
+}
+
+/* True if some voters have stored more than this node, and are a majority with those that might
+ * commit under another leader. A silent voter may have lost only its link to this node, and one
+ * that trails but advances has a working disk. */
 static bool may_block_majority(const struct driver *d)
 {
-    unsigned voters = 0, ahead = 0, silent = 0;
+    unsigned voters = 0, ahead = 0, able = 0;
 
     for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
         const struct raft_server *s = &d->raft.configuration.servers[i];
-        raft_index match = 0;
 
         voters += s->role == RAFT_VOTER;
         if (s->id == d->options.id || s->role != RAFT_VOTER) {
             continue;
         }
-        raft_match_index(&d->raft, s->id, &match);
         if (d->now_ms - d->own_disk.answered_ms[i] > d->options.election_timeout_ms) {
-            silent++;
-        } else if (match > d->raft.last_stored) {
+            able++;
+        } else if (match_of(d, s->id) > d->raft.last_stored) {
             ahead++;
+        } else if (!MUTANT(&d->options, MUTANT_WAIT_FOR_AHEAD)) {
+            able += d->now_ms - d->own_disk.advanced_ms[i] < grace_ms(d);
         }
     }
-    return ahead > 0 && 2 * (ahead + silent) > voters;
+    return ahead > 0 && 2 * (ahead + able) > voters;
 }
 
 /* For how long the oldest entry that only followers have stored has been late; 0: it is not. */
 static uint64_t late_ms(const struct driver *d)
 {
     const struct cache_entry *oldest = cache_get(d->cache, d->raft.last_stored + 1);
-    uint64_t grace_ms = (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
 
     if (oldest == NULL) {
         return 0;
     }
     if (d->commit <= d->raft.last_stored) {
-        return d->own_disk.blocking_ms > grace_ms ? d->own_disk.blocking_ms - grace_ms : 0;
+        return d->own_disk.blocking_ms - MIN(d->own_disk.blocking_ms, grace_ms(d));
     }
     uint64_t took_ms = d->own_disk.commit_took_ms;
     uint64_t due_ms =
-        oldest->appended_ms + MAX(LATE_MIN_MS, MIN(LATE_FACTOR * took_ms, took_ms + grace_ms));
+        oldest->appended_ms + MAX(LATE_MIN_MS, MIN(LATE_FACTOR * took_ms, took_ms + grace_ms(d)));
 
     return d->now_ms > due_ms ? d->now_ms - due_ms : 0;
 }

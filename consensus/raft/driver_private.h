@@ -50,7 +50,8 @@ struct own_disk {
     uint64_t debt_ms; /* the time in which its writes were late, less the time they were not */
     uint64_t judged_ms, judged_stored;
     uint64_t blocking_ms; /* for how long one write may have kept a majority from committing */
-    uint64_t answered_ms[STATUS_MEMBERS_MAX]; /* in the order of the configuration */
+    /* When each member last answered, and last had stored more. In the configuration's order. */
+    uint64_t answered_ms[STATUS_MEMBERS_MAX], advanced_ms[STATUS_MEMBERS_MAX];
     uint64_t handovers;
     uint64_t handover_term, handover_ms; /* of the last one */
 };
@@ -81,6 +82,7 @@ struct driver {
     struct outgoing *out_first, **out_last;
     unsigned n_out;
     struct bytes scratch; /* an entry read back */
+    size_t sent_bytes; /* of about the last SENT_ENTRIES entries that were sent (driver_send.c) */
 
     struct log_snapshot snapshot; /* the last durable manifest */
     uint64_t snapshot_writing;    /* the index of the newest manifest under way; 0: none is */
@@ -102,7 +104,8 @@ struct driver {
     uint64_t leader_seen;
     uint64_t leader_heard_ms; /* when it last sent entries or a heartbeat */
     uint64_t leader_heard_term;
-    uint64_t leader_log_end; /* by its first message in that term */
+    /* No entry of an earlier term that is committed lies beyond this; UINT64_MAX: not known yet. */
+    uint64_t leader_inherited;
     uint64_t leader_changes, elections_won;
     uint64_t refused; /* messages that a guard dropped */
     uint64_t refused_said_ms;
@@ -121,12 +124,17 @@ void driver_take_vote(struct driver *d); /* the core's term and vote are to be d
 int driver_start(struct driver *d, struct log *log, struct fault *fault);
 
 /* driver_lead.c */
-void driver_note_commit(struct driver *d);                /* the commit index has moved */
-void driver_note_answer(struct driver *d, uint64_t peer); /* to entries or a heartbeat */
+void driver_note_commit(struct driver *d); /* the commit index has moved */
+/* Before the core sees it. */
+void driver_note_answer(struct driver *d, uint64_t peer,
+                        const struct raft_append_entries_result *answer);
+bool driver_is_silent(const struct driver *d, uint64_t peer); /* as TROUBLE_SILENT */
 int driver_judge_own_disk(struct driver *d, struct fault *fault);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);
+/* True for a message that the core is to send again later. */
+bool driver_postpone(struct driver *d, const struct raft_message *m);
 /* What the core must not say either, or should. */
 int driver_guard_outgoing(struct driver *d, struct raft_message *m, struct fault *fault);
 

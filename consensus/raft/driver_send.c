@@ -3,6 +3,7 @@
 #include "consensus/raft/driver_private.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "consensus/raft/message.h"
 #include "statemachine/base/alloc.h"
@@ -11,6 +12,8 @@
 enum { APPEND_BYTES = 2 << 20 };
 /* Messages that wait for a vote, whose write may hang. Raft repeats what is dropped. */
 enum { WAITING_MAX = 1024 };
+/* The mean size of an entry is taken over about SENT_ENTRIES. */
+enum { SENT_ENTRIES = 64, INFLIGHT_MAX = 4096 };
 
 static void post(struct driver *d, uint64_t peer, const struct bytes *frame)
 {
@@ -74,14 +77,34 @@ static uint64_t withheld(const struct driver *d, uint64_t peer)
                : UINT64_MAX;
 }
 
+/* The core counts the entries on their way to a follower, so the bound in bytes becomes as many
+ * entries of the recent mean size. A fixed count would limit a distant follower to that many
+ * entries for each round trip, however small they are. */
+static void fit_inflight(struct driver *d, size_t entry_bytes)
+{
+    d->sent_bytes += entry_bytes - d->sent_bytes / SENT_ENTRIES;
+    size_t fit = d->options.inflight_bytes / (d->sent_bytes / SENT_ENTRIES + 1);
+
+    if (!MUTANT(&d->options, MUTANT_FIXED_INFLIGHT)) {
+        raft_set_max_inflight_entries(&d->raft,
+                                      MAX(d->options.inflight, (unsigned)MIN(fit, INFLIGHT_MAX)));
+    }
+}
+
 /* Sends the entries after m->prev_log_index in as many messages as they need. Entries that the log
- * has already let go are simply not sent: the core's next try will be a snapshot. */
+ * has already let go are simply not sent: the core's next try will be a snapshot.
+ *
+ * Nor are entries beyond the bound in bytes, which happens when large entries follow small ones:
+ * the follower refuses the next message, and the core resumes from there. A silent follower gets
+ * the same entries with each heartbeat, so it gets few. */
 static int send_append(struct driver *d, uint64_t peer, const struct raft_append_entries *message,
                        struct fault *fault)
 {
     struct raft_append_entries m = *message;
     uint64_t end = m.prev_log_index + m.n_entries;
     uint64_t first_withheld = withheld(d, peer);
+    bool silent = driver_is_silent(d, peer);
+    size_t bytes = 0;
     struct append_encoder encoder;
     struct bytes frame;
     struct log_entry e;
@@ -89,6 +112,11 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
 
     if (end >= first_withheld) {
         end = m.prev_log_index >= first_withheld ? m.prev_log_index : first_withheld - 1;
+    }
+    /* A heartbeat at the commit index tells the follower that nothing more is committed. */
+    if (m.prev_log_index == m.leader_commit && m.leader_commit + 1 < d->led_from &&
+        m.leader_commit > 0) {
+        m.leader_commit--;
     }
     bytes_init(&frame);
     do {
@@ -110,6 +138,14 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
             append_entry(&encoder, e.term, (int)e.type, e.data, e.len);
             m.prev_log_index++;
             m.prev_log_term = e.term;
+            bytes += e.len;
+            if (!silent) {
+                fit_inflight(d, e.len);
+            }
+            if (m.prev_log_index - message->prev_log_index >= d->options.inflight &&
+                (silent || bytes > 2 * d->options.inflight_bytes)) {
+                end = m.prev_log_index;
+            }
         }
         append_end(&encoder);
         post(d, peer, &frame);
@@ -164,7 +200,7 @@ int driver_send_messages(struct driver *d, struct raft_message *messages, unsign
             rv = send_append(d, m->server_id, &m->append_entries, fault);
         } else if (m->type == RAFT_INSTALL_SNAPSHOT) {
             send_install(d, m);
-        } else {
+        } else if (!driver_postpone(d, m)) {
             bytes_clear(&frame);
             message_encode(m, &frame);
             post(d, m->server_id, &frame);

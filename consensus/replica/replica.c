@@ -85,6 +85,7 @@ int replica_open(struct replica **replica, const struct replica_options *options
     replica_clock_init(r);
     replica_standing_init(r);
     driver.transport = replica_level_transport(r);
+    driver.reports = (struct peer_reports){r, replica_peer_troubles};
     if (driver_open(&r->driver, &driver, log, replica_now_ms(r), fault) != 0) {
         goto err;
     }
@@ -190,6 +191,7 @@ void replica_lost(struct replica *r, uint64_t peer)
 
     if (word != NULL) {
         word->max_level = 0; /* the peer may have restarted with another version */
+        word->probe_sent_us = 0;
     }
     if (peer == r->sent_to) {
         replica_recall(r);

@@ -62,8 +62,10 @@ void replica_take_probe(const struct replica *r, struct peer_word *word, struct 
 
     word->probe_sent_us = probe.sent_us;
     word->probe_came_us = now_us;
+    word->probe_delay_us = 0;
     if (probe.echo_us != 0 && probe.echo_us < now_us && probe.held_us < now_us - probe.echo_us) {
         word->round_trip_us = now_us - probe.echo_us - probe.held_us;
+        word->probe_delay_us = word->round_trip_us;
     }
 }
 

@@ -65,8 +65,6 @@ static enum judged judge_add(struct judgement *j)
 
 static enum judged judge_promote(struct replica *r, struct judgement *j)
 {
-    uint64_t slack = r->options.driver.inflight; /* what is always on its way under load */
-
     if (j->members[j->at].role == MEMBER_VOTER) {
         return JUDGED_DONE;
     }
@@ -74,8 +72,7 @@ static enum judged judge_promote(struct replica *r, struct judgement *j)
      * that may be. */
     if (j->now.members[j->at].match_index == 0 ||
         j->now.members[j->at].match_index + 1 < j->now.first_index ||
-        j->now.members[j->at].match_index + slack < j->now.last_index ||
-        !j->now.members[j->at].connected) {
+        !driver_caught_up(r->driver, j->change->id) || !j->now.members[j->at].connected) {
         j->answer.match_index = j->now.members[j->at].match_index;
         j->answer.last_index = j->now.last_index;
         return refuse(j, MEMBER_NOT_CAUGHT_UP);
@@ -211,30 +208,12 @@ void replica_take_refusal(struct replica *r, struct work *w, struct slice answer
     finish_refused(r, w, &decoded);
 }
 
-/* The voter that has most of the log, of those that can be reached. 0: none. */
-static uint64_t successor(const struct judgement *j, uint64_t self)
-{
-    uint64_t best = 0;
-    uint64_t match = 0;
-    size_t i;
-
-    for (i = 0; i < j->now.n_members; i++) {
-        if (j->now.members[i].id != self && j->now.members[i].role == MEMBER_VOTER &&
-            j->now.members[i].connected && (best == 0 || j->now.members[i].match_index > match)) {
-            best = j->now.members[i].id;
-            match = j->now.members[i].match_index;
-        }
-    }
-    return best;
-}
-
 /* This leader is to be no voter any more. The work waits on: for the next leader, or for another
  * try. */
-static int hand_over(struct replica *r, struct work *w, const struct judgement *before,
-                     struct fault *fault)
+static int hand_over(struct replica *r, struct work *w, struct fault *fault)
 {
     const struct member_answer none = {.reason = MEMBER_NO_SUCCESSOR};
-    uint64_t target = successor(before, r->options.driver.id);
+    uint64_t target = driver_successor(r->driver, TROUBLE_DISCONNECTED);
     bool accepted = false;
 
     if (target == 0 || w->handovers++ == HANDOVERS_MAX) {
@@ -289,7 +268,6 @@ static int await_barrier(struct replica *r, struct work *w, struct fault *fault)
 
 static int serve(struct replica *r, struct work *w, struct fault *fault)
 {
-    struct judgement before;
     struct judgement after;
     struct member_change change;
     struct fault why;
@@ -299,7 +277,6 @@ static int serve(struct replica *r, struct work *w, struct fault *fault)
         work_finish(r, w, RESULT_MALFORMED);
         return 0;
     }
-    judgement_init(r, &before, &change);
     judgement_init(r, &after, &change);
     if (driver_change(r->driver) != 0) {
         refuse(&after, MEMBER_BUSY);
@@ -317,7 +294,7 @@ static int serve(struct replica *r, struct work *w, struct fault *fault)
     case JUDGED_PROPOSE:
         break;
     }
-    return leaves ? hand_over(r, w, &before, fault) : propose(r, w, &after, fault);
+    return leaves ? hand_over(r, w, fault) : propose(r, w, &after, fault);
 }
 
 int replica_serve_changes(struct replica *r, struct fault *fault)

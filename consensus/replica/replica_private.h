@@ -151,6 +151,7 @@ struct replica {
         struct peer_health health;
         uint64_t probe_sent_us, probe_came_us; /* its last probe, by its clock and by ours */
         uint64_t round_trip_us;
+        uint64_t probe_delay_us; /* its last probe was on its way for no longer than this */
     } words[STATUS_MEMBERS_MAX]; /* as each peer said last */
 
     bool clock_bounded;     /* another voter's clock is known: no entry is stamped with more than */
@@ -299,8 +300,8 @@ void replica_judge_standing(struct replica *r); /* once per pump, after applying
 void replica_standing_view(const struct replica *r, struct gate_view *view);
 bool replica_keeps_up(const struct replica *r);
 /* A leader that cannot apply what it has stored hands over to a voter that keeps up. */
-int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s,
-                             struct fault *fault);
+int replica_yield_if_stalled(struct replica *r, struct fault *fault);
+unsigned replica_peer_troubles(void *replica, uint64_t peer); /* as struct peer_reports */
 /* True when there has been no leader for longer than an election takes. */
 bool replica_lacks_leader(const struct replica *r);
 

@@ -151,18 +151,15 @@ static void tell_all(struct replica *r, const struct cluster_status *s)
     }
 }
 
-/* What the voters have: how many there are, how many are here with room, whether any is short, and
- * one that could lead instead of us (0: none). */
+/* What the voters have: how many there are, how many are here with room, whether any is short. */
 struct rooms {
     uint32_t voters, with_room;
     bool any_short;
-    uint64_t other;
 };
 
 static struct rooms look(const struct replica *r, const struct cluster_status *s)
 {
     struct rooms rooms = {0};
-    uint64_t best = 0;
     uint32_t i;
 
     for (i = 0; i < s->n_members; i++) {
@@ -179,10 +176,6 @@ static struct rooms look(const struct replica *r, const struct cluster_status *s
             continue;
         }
         rooms.with_room++;
-        if (!own && s->members[i].match_index >= best) {
-            best = s->members[i].match_index;
-            rooms.other = id;
-        }
     }
     return rooms;
 }
@@ -215,7 +208,7 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault)
         r->no_room = false; /* the leader judges */
         return 0;
     }
-    if (replica_yield_if_stalled(r, &s, fault) != 0) {
+    if (replica_yield_if_stalled(r, fault) != 0) {
         return -1;
     }
     rooms = look(r, &s);
@@ -225,14 +218,17 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault)
         set_no_room(r, true);
         return 0;
     }
-    if (!r->short_of_room || driver_transferring(r->driver)) {
+    uint64_t target =
+        driver_successor(r->driver, TROUBLE_DISCONNECTED | TROUBLE_SILENT | TROUBLE_NO_ROOM);
+
+    if (!r->short_of_room || target == 0 || driver_transferring(r->driver)) {
         return 0;
     }
     report(r->options.driver.reporter, LEVEL_WARN, "consensus",
            "low storage space: transferring leadership",
            "to=%llu remedy=\"free space on this node; see docs/operating/storage-space.md\"",
-           (unsigned long long)rooms.other);
-    return driver_transfer(r->driver, replica_now_ms(r), rooms.other, &accepted, fault);
+           (unsigned long long)target);
+    return driver_transfer(r->driver, replica_now_ms(r), target, &accepted, fault);
 }
 
 void replica_refuse_writes(struct replica *r)

@@ -14,8 +14,9 @@ enum {
     KEEPS_UP_MS = 500, /* so that a node which stalled with the leader has said so by STALL_MS */
     PATIENCE_ELECTION_TIMEOUTS = 3, /* an election ends within two */
     MARK_EVERY_MS = 250,
-    DRAIN_MS = 500,     /* to read the old messages that have waited for a frozen loop */
-    CATCH_UP_MS = 1000, /* how long writes wait for a node that has found a leader again */
+    PROBE_GAP_MS = 1500, /* a peer sends a probe every second */
+    DRAIN_MS = 500,      /* to read the old messages that have waited for a frozen loop */
+    CATCH_UP_MS = 1000,  /* how long writes wait for a node that has found a leader again */
 };
 
 static uint64_t patience_ms(const struct replica *r)
@@ -38,12 +39,31 @@ bool replica_lacks_leader(const struct replica *r)
            replica_now_ms(r) >= r->standing.heard_ms + patience_ms(r);
 }
 
+/* When the leader sent what arrived at came_ms. Its frames come in order, so they are as late as
+ * its last probe was. Frames that come long after that probe have waited, or the next probe would
+ * be here. A release that sends no probes is taken to be heard at once. */
+static uint64_t sent_ms(const struct replica *r, uint64_t came_ms)
+{
+    const struct peer_word *word = replica_word(r, driver_leader(r->driver));
+
+    if (word == NULL || word->probe_sent_us == 0 ||
+        MUTANT(&r->options.driver, MUTANT_NEWS_BY_ARRIVAL)) {
+        return came_ms;
+    }
+    uint64_t at_ms = MIN(came_ms, word->probe_came_us / 1000 + PROBE_GAP_MS);
+
+    return at_ms - MIN(at_ms, word->probe_delay_us / 1000);
+}
+
 static void add_mark(struct standing *s, const struct commit_news *news)
 {
     /* An entry that an earlier leader had in its log may never be committed. */
     if (news->term != s->term) {
         s->term = news->term;
         s->n_marks = 0;
+    }
+    if (news->bound == UINT64_MAX) {
+        return;
     }
     if (s->n_marks == 0 || (s->n_marks < STANDING_MARKS &&
                             news->as_of_ms >= s->marks[s->n_marks - 1].as_of_ms + MARK_EVERY_MS)) {
@@ -56,7 +76,7 @@ static void pass_marks(struct replica *r)
     struct standing *s = &r->standing;
 
     while (s->n_marks > 0 && s->marks[0].index <= r->applied) {
-        s->current_until_ms = s->marks[0].as_of_ms + patience_ms(r);
+        s->current_until_ms = MAX(s->current_until_ms, s->marks[0].as_of_ms + patience_ms(r));
         memmove(s->marks, s->marks + 1, --s->n_marks * sizeof *s->marks);
     }
 }
@@ -114,6 +134,7 @@ void replica_judge_standing(struct replica *r)
             s->catch_up_until_ms = news.as_of_ms + CATCH_UP_MS;
         }
         s->heard_ms = news.as_of_ms;
+        news.as_of_ms = sent_ms(r, news.as_of_ms);
         add_mark(s, &news);
     }
     s->sole_voter = news.sole_voter;
@@ -132,7 +153,21 @@ bool replica_keeps_up(const struct replica *r)
     return now < s->current_until_ms && (!s->trails || now < s->progress_ms + KEEPS_UP_MS);
 }
 
-int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s, struct fault *fault)
+unsigned replica_peer_troubles(void *replica, uint64_t peer)
+{
+    const struct replica *r = replica;
+    const struct peer_word *word = replica_word(r, peer);
+
+    if (word == NULL) {
+        return TROUBLE_NOT_APPLYING;
+    }
+    bool applies = word->health.keeps_up &&
+                   replica_now_us(r) < word->probe_came_us + STALL_MS * UINT64_C(1000);
+
+    return (applies ? 0 : TROUBLE_NOT_APPLYING) | (word->short_of_room ? TROUBLE_NO_ROOM : 0);
+}
+
+int replica_yield_if_stalled(struct replica *r, struct fault *fault)
 {
     bool accepted = false;
 
@@ -140,21 +175,19 @@ int replica_yield_if_stalled(struct replica *r, const struct cluster_status *s, 
     if (!r->standing.stalled || driver_applicable(r->driver) <= r->applied) {
         return 0;
     }
-    for (uint32_t i = 0; i < s->n_members && !accepted; i++) {
-        const struct peer_word *word = replica_word(r, s->members[i].id);
+    uint64_t target =
+        driver_successor(r->driver, TROUBLE_DISCONNECTED | TROUBLE_SILENT | TROUBLE_NOT_APPLYING);
 
-        if (word != NULL && word->health.keeps_up && s->members[i].connected &&
-            replica_now_us(r) < word->probe_came_us + STALL_MS * UINT64_C(1000) &&
-            driver_transfer(r->driver, replica_now_ms(r), word->peer, &accepted, fault) != 0) {
-            return -1;
-        }
+    if (target != 0 &&
+        driver_transfer(r->driver, replica_now_ms(r), target, &accepted, fault) != 0) {
+        return -1;
     }
     if (accepted) {
         r->counters.slow_handovers++;
         report(r->options.driver.reporter, LEVEL_WARN, "consensus",
                "this node cannot apply entries: transferring leadership",
                "node=%llu remedy=\"check the disk and the free space of this node's store\"",
-               (unsigned long long)s->node_id);
+               (unsigned long long)r->options.driver.id);
     }
     return 0;
 }

@@ -31,7 +31,7 @@ extern const struct nemesis nemesis_clock, nemesis_slow_dns;
 extern const struct nemesis nemesis_lost_writes, nemesis_disk_full;
 extern const struct nemesis nemesis_slow_disk, nemesis_hung_disk;
 extern const struct nemesis nemesis_corrupt, nemesis_corrupt_leader;
-extern const struct nemesis nemesis_members;
+extern const struct nemesis nemesis_members, nemesis_deposed_reads;
 extern const struct nemesis nemesis_shard_kill, nemesis_shard_partition;
 
 /* Asks for node i to lead its shard. The HTTP status, or 0. */
@@ -51,6 +51,10 @@ void attack_say(struct attack *a, const char *what);
 
 /* Two times in three, chooses only the leader of a random shard in place of a->nodes. */
 void attack_prefer_leader(struct attack *a);
+
+/* Cuts a->nodes off from all other nodes; makes every link whole. */
+void attack_isolate(struct attack *a);
+void attack_heal(struct attack *a);
 
 /* For each i in a->nodes. */
 static inline bool attack_has(const struct attack *a, int i)

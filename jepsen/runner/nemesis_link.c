@@ -188,7 +188,14 @@ static void partition_start(struct attack *a)
     }
 }
 
-static void heal(struct attack *a)
+void attack_isolate(struct attack *a)
+{
+    for (int i = 0; i < a->run->cluster.n; i++) {
+        cut(a->run, i, attack_has(a, i) ? ~a->nodes : a->nodes);
+    }
+}
+
+void attack_heal(struct attack *a)
 {
     char node[12];
     int i;
@@ -199,7 +206,7 @@ static void heal(struct attack *a)
     }
 }
 
-const struct nemesis nemesis_partition = {"partition", NEMESIS_LINK, partition_start, heal};
+const struct nemesis nemesis_partition = {"partition", NEMESIS_LINK, partition_start, attack_heal};
 
 /* Every shard keeps its quorum and its clients. A one-way cut lets requests on open connections
  * arrive and loses their responses. */
@@ -222,7 +229,7 @@ static void shard_partition_start(struct attack *a)
 }
 
 const struct nemesis nemesis_shard_partition = {"shard-partition", NEMESIS_LINK,
-                                                shard_partition_start, heal};
+                                                shard_partition_start, attack_heal};
 
 static void weaken(struct attack *a, const char *verb, unsigned number)
 {
@@ -249,7 +256,7 @@ static void slow_start(struct attack *a)
     weaken(a, "slow", kbit);
 }
 
-const struct nemesis nemesis_slow = {"slow", NEMESIS_LINK, slow_start, heal};
+const struct nemesis nemesis_slow = {"slow", NEMESIS_LINK, slow_start, attack_heal};
 
 static void lossy_start(struct attack *a)
 {
@@ -261,4 +268,4 @@ static void lossy_start(struct attack *a)
     weaken(a, "lossy", permille);
 }
 
-const struct nemesis nemesis_lossy = {"lossy", NEMESIS_LINK, lossy_start, heal};
+const struct nemesis nemesis_lossy = {"lossy", NEMESIS_LINK, lossy_start, attack_heal};

@@ -238,18 +238,45 @@ static const struct workload *workload_of(const struct client *c)
     return w;
 }
 
+static void step(struct client *c, const struct workload *w)
+{
+    if (c->run->options.shards > 1 && chance_in(&c->chance, 1, 10)) {
+        workload_split_batch(c);
+    } else {
+        w->step(c);
+    }
+    pause_client(c);
+}
+
+static void only_read(struct client *c)
+{
+    struct op op = {.f = FN_BALANCE};
+
+    if (c->number == 0) { /* the nemesis uses this client */
+        usleep(LOOK_US);
+        return;
+    }
+    snprintf(op.player, sizeof op.player, "p%u", chance_below(&c->chance, BANK_PLAYERS));
+    client_call(c, &op, client_node(c));
+    pause_client(c);
+}
+
 static void *client_run(void *argument)
 {
     struct client *c = argument;
     const struct workload *w = workload_of(c);
 
     while (!atomic_load(&c->run->stop)) {
-        if (c->run->options.shards > 1 && chance_in(&c->chance, 1, 10)) {
-            workload_split_batch(c);
-        } else {
-            w->step(c);
+        atomic_fetch_add(&c->run->in_steps, 1);
+        const bool reads_only = atomic_load(&c->run->reads_only);
+
+        if (!reads_only) {
+            step(c, w);
         }
-        pause_client(c);
+        atomic_fetch_sub(&c->run->in_steps, 1);
+        if (reads_only) {
+            only_read(c);
+        }
     }
     return NULL;
 }

@@ -46,6 +46,10 @@ struct run {
     unsigned shard_kills;         /* so far; the shards take turns */
     char surprise[256];           /* a node ended by itself: that fails a run; "": none did */
     atomic_bool stop;
+    /* While reads_only is set, clients begin no step of their workload. Once in_steps is 0 too,
+     * the first client is the nemesis's to use. */
+    atomic_bool reads_only;
+    atomic_uint in_steps;
     atomic_ulong ended[3]; /* calls, by ending */
     atomic_ulong races;    /* of workload idempotency */
     atomic_ulong settlements, chargebacks, bonus_steps,

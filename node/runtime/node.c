@@ -21,6 +21,9 @@
  * one, 82,000 with four. Slow commits widen the window (replica_window.c). */
 enum { INFLIGHT_ENTRIES = 64, GROUP_WINDOW = 2 };
 
+/* Further entries may be on their way while they hold this much: a quarter of a peer's queue. */
+enum { INFLIGHT_BYTES = 4 << 20 };
+
 /* With 16 clients a bet took 150 us of processor time after 500 us and from 4 on, and takes 125 so,
  * in less time; with 4 clients 430 and 310, and 1 of 100 waits 2 ms instead of 7. After 1,500 us 16
  * clients' bets take a quarter longer. */
@@ -215,6 +218,7 @@ static int open_replica(struct node *n, struct fault *fault)
                 .heartbeat_ms = n->config.heartbeat_ms,
                 .install_timeout_ms = INSTALL_TIMEOUT_MS,
                 .inflight = INFLIGHT_ENTRIES,
+                .inflight_bytes = INFLIGHT_BYTES,
                 .trailing = (unsigned)n->config.raft_trailing,
                 .hold_ms = HOLD_MS,
                 .cache_bytes = n->config.cache_bytes,

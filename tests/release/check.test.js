@@ -105,20 +105,39 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGKILL']) {
   });
 }
 
-test("the caller's options neither narrow a suite nor give it another node", async () => {
+/** Reads the real parts, with `piece` as that function's body. */
+function readParts(results, piece, then, env = { PATH: process.env.PATH }) {
+  return run('bash', ['-c', `results=$1; piece() { ${piece}; }; . tests/release/parts.sh; ${then}`, 'bash', results], { cwd: ROOT, env });
+}
+
+function newResults(t) {
+  const results = mkdtempSync(join(tmpdir(), 'florin-release.'));
+  t.after(() => rmSync(results, { recursive: true }));
+  return results;
+}
+
+test('each version draws a first seed, prints it and keeps it', async (t) => {
+  const seedIn = async (results) => /first seed is (\d+)$/m.exec((await readParts(results, ':', ':')).stdout)[1];
+  const results = newResults(t);
+  const seed = await seedIn(results);
+  assert.equal(await seedIn(results), seed);
+  assert.notEqual(await seedIn(newResults(t)), seed);
+});
+
+test("the caller's options neither narrow a suite nor give it another node", async (t) => {
   const options = { FLORIND: '/bin/true', SKIP_TESTS: '%', RATE: '1', CLIENTS: '1', ONLY: 'sim', SEED: '1' };
-  const script = 'results=r; piece() { :; }; . tests/release/parts.sh; env';
-  const { stdout } = await run('bash', ['-c', script], { cwd: ROOT, env: { PATH: process.env.PATH, ...options } });
+  const { stdout } = await readParts(newResults(t), ':', 'env', { PATH: process.env.PATH, ...options });
   assert.match(stdout, /^PATH=/m);
   assert.deepEqual(Object.keys(options).filter((name) => stdout.includes(`\n${name}=`) || stdout.startsWith(`${name}=`)), []);
 });
 
-test('the real parts name make targets, and cover 3,000 seeds and every fuzz target', async () => {
-  const script = 'results=r; piece() { shift 4; while [[ $1 == -* ]]; do shift; done; echo "$@"; }; . tests/release/parts.sh; ls tests/fuzz/fuzz_*.c >&2';
-  const { stdout, stderr } = await run('bash', ['-c', script], { cwd: ROOT });
+test('the real parts name make targets, and cover 3,000 seeds and every fuzz target', async (t) => {
+  const piece = 'shift 4; while [[ $1 == -* ]]; do shift; done; echo "$@"';
+  const { stdout, stderr } = await readParts(newResults(t), piece, 'ls tests/fuzz/fuzz_*.c >&2');
+  const before = Number(/first seed is (\d+)/.exec(stdout)[1]) - 1;
   const help = (await run('make', ['help-all'], { cwd: ROOT })).stdout;
-  for (const [target] of stdout.matchAll(/^\S+/gm)) assert.ok(help.includes(`make ${target} `), target);
+  for (const [target] of stdout.matchAll(/^(?!release-check:)\S+/gm)) assert.ok(help.includes(`make ${target} `), target);
   const ranges = [...stdout.matchAll(/SEEDS=(\d+)\.\.(\d+)/g)];
-  assert.equal(ranges.reduce((last, [, from, to]) => (Number(from) === last + 1 ? Number(to) : NaN), 0), 3000);
+  assert.equal(ranges.reduce((last, [, from, to]) => (Number(from) === last + 1 ? Number(to) : NaN), before), before + 3000);
   assert.deepEqual([...stdout.matchAll(/ONLY=(.*)/g)].flatMap((match) => match[1].split(' ')), stderr.match(/(?<=fuzz_)\w+/g));
 });

@@ -21,14 +21,21 @@ parallel=("${make[@]}" "-j$(nproc)") # for the targets that do not choose their 
 
 piece upgrade-test 60m git_history "${parallel[@]}" upgrade-test GIT_HISTORY=yes
 
-for first in $(seq 1 250 3000); do
+# Seeds that a release has been fixed to pass find nothing more. So each version draws its own first
+# seed, and keeps it beside the results, for a run that resumes.
+if [ ! -s "${results:?}/first-seed" ]; then
+    mkdir -p "$results" && shuf -i 1000000-999999999 -n 1 >"$results/first-seed"
+fi
+first_seed=$(<"$results/first-seed")
+echo "release-check: the simulator's first seed is $first_seed"
+for first in $(seq "$first_seed" 250 $((first_seed + 2999))); do
     seeds=$first..$((first + 249))
     piece "sim/$seeds" 20m '' "${parallel[@]}" sim "SEEDS=$seeds"
 done
 
 piece sim-mutants 60m '' "${make[@]}" sim-mutants
 piece laws-mutants 60m '' "${make[@]}" laws-mutants
-piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=${results:?}/jepsen-nodes"
+piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=$results/jepsen-nodes"
 piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
 piece failover-test 60m '' "${parallel[@]}" failover-test
 piece publish-test 30m rabbitmq "${parallel[@]}" publish-test

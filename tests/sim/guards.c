@@ -465,14 +465,16 @@ int guards_run(enum mutant mutant)
         {"elections_end_on_slow_days", elections_end_on_slow_days},
     };
     size_t n = sizeof scripts / sizeof scripts[0];
-    size_t reads_from = n + n_guards_member, all = reads_from + n_guards_read;
+    size_t reads_from = n + n_guards_member, lead_from = reads_from + n_guards_read;
+    size_t all = lead_from + n_guards_lead;
     int failed = 0;
     size_t i;
 
     for (i = 0; i < all; i++) {
         const struct guard *g = i < n            ? &scripts[i]
                                 : i < reads_from ? &guards_member[i - n]
-                                                 : &guards_read[i - reads_from];
+                                : i < lead_from  ? &guards_read[i - reads_from]
+                                                 : &guards_lead[i - lead_from];
         const char *wrong = g->play(mutant);
         printf("guard %s %s%s\n", g->name,
                wrong == NULL ? "ok" : "FAILED: ", wrong == NULL ? "" : wrong);

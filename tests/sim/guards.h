@@ -22,6 +22,10 @@ extern const size_t n_guards_member;
 extern const struct guard guards_read[];
 extern const size_t n_guards_read;
 
+/* Those of handovers, elections and distant followers (guards_lead.c). */
+extern const struct guard guards_lead[];
+extern const size_t n_guards_lead;
+
 /* Plays all scripts and prints a line for each. Returns how many failed. */
 int guards_run(enum mutant mutant);
 

@@ -1,5 +1,5 @@
-/* Scripts of linearizable reads, one for each condition. Node 1 is a whole replica on the rig;
- * nodes 2 and 3 are voters, and node 4 is a standby. */
+/* Scripts of linearizable reads, one for each condition, and of a follower that is behind. Node 1
+ * is a whole replica on the rig; nodes 2 and 3 are voters, and node 4 is a standby. */
 #include <stdlib.h>
 
 #include "consensus/raft/message.h"
@@ -432,6 +432,48 @@ static const char *a_read_tells_followers_the_commit(enum mutant mutant)
     return close_scene(&s);
 }
 
+/* A heartbeat of node 2, which leads, after its probe if `round_trip_ms` is not 0. */
+static void hear_leader(struct scene *s, uint64_t round_trip_ms)
+{
+    struct bytes frame = {0};
+
+    if (round_trip_ms != 0) {
+        const struct link_probe probe = {1, now_us(s) - round_trip_ms * 1000, 0};
+
+        advertisement_encode(
+            &(struct advertisement){
+                FEATURE_LEVEL_MAX, slice_of("any"), {.known = true}, .probe = probe},
+            &frame);
+        receive(s, 2, &frame);
+    }
+    must(rig_append(&s->rig, 2, 1, 1, 1, 0, 0, 1));
+    rig_write_all(&s->rig);
+    pump(s);
+}
+
+/* The leader's frames begin to take 8 s, so nothing comes for that long. */
+static const char *late_news_is_old_news(enum mutant mutant)
+{
+    struct scene s;
+
+    open_scene(&s, mutant);
+    hear_leader(&s, 1);
+    expect(&s, !gate_is_behind(s.gate, 0), "a follower that hears its leader at once is behind");
+    for (unsigned second = 0; second < 8; second++) {
+        s.rig.now_ms += 1000;
+        pump(&s);
+    }
+    hear_leader(&s, 0);
+    expect(&s, gate_is_behind(s.gate, 0), "a heartbeat that has waited counts as news");
+    s.rig.now_ms += 500;
+    hear_leader(&s, 8000);
+    expect(&s, gate_is_behind(s.gate, 0), "a follower that hears its leader 8 s late is current");
+    s.rig.now_ms += 1000;
+    hear_leader(&s, 1);
+    expect(&s, !gate_is_behind(s.gate, 0), "a follower stays behind after its link has recovered");
+    return close_scene(&s);
+}
+
 const struct guard guards_read[] = {
     {"reads_need_a_majority_and_no_entry", reads_need_a_majority_and_no_entry},
     {"reads_need_a_later_probe", reads_need_a_later_probe},
@@ -445,5 +487,6 @@ const struct guard guards_read[] = {
     {"reads_need_a_later_barrier", reads_need_a_later_barrier},
     {"a_lost_probe_is_replaced", a_lost_probe_is_replaced},
     {"a_read_tells_followers_the_commit", a_read_tells_followers_the_commit},
+    {"late_news_is_old_news", late_news_is_old_news},
 };
 const size_t n_guards_read = sizeof guards_read / sizeof guards_read[0];

@@ -75,6 +75,8 @@ enum sim_count {
     COUNT_SLOW_DISKS,
     COUNT_SLOW_LINKS,
     /* What came of them, and of the rest. */
+    COUNT_AIMED, /* at a node in transition */
+    COUNT_TIMED_HANDOVER,
     COUNT_DIED_OF_DISK, /* a process ended by an error of its disk, or for want of room */
     COUNT_CUT_MID_CALL, /* ... by a power cut in the middle of a call */
     COUNT_FRAME_LOST,
@@ -136,21 +138,23 @@ const char *count_name(enum sim_count c); /* sim_fault.c */
 /* What one seed is like: drawn once, so that seeds differ in kind and not only in detail. */
 struct profile {
     unsigned n_nodes;
+    uint64_t standby_distance_us; /* one way; unless 0, the last of those nodes is a standby */
     unsigned n_clients;
     uint64_t trouble_us; /* how long things go wrong */
 
     unsigned election_timeout_ms, heartbeat_ms, install_timeout_ms;
     unsigned inflight, trailing, hold_ms, group_window, gather_from, gather_us;
-    size_t cache_bytes, group_bytes, segment_bytes, changes_soft, changes_hard;
+    size_t inflight_bytes, cache_bytes, group_bytes, segment_bytes, changes_soft, changes_hard;
 
     uint64_t net_min_us, net_max_us;
     uint64_t disk_min_us, disk_max_us;
     uint64_t loop_max_us; /* how long a loop may gather events before its pump */
     uint64_t think_max_us;
     uint64_t checkpoint_every_us;
-    uint64_t fault_every_us;
-    unsigned faults;           /* bits of enum fault_kind that may happen */
-    uint64_t sick_max_us;      /* how long disks and links stay slow or hung */
+    uint64_t fault_gap_us, fault_every_us; /* between two faults: at least, and then on average */
+    unsigned faults;                       /* bits of enum fault_kind that may happen */
+    unsigned aimed_per_mille;              /* a transition brings a fault of its own */
+    uint64_t sick_max_us;                  /* how long disks and links stay slow or hung */
     bool chaos;                /* Raft frames are lost, doubled and reordered one by one */
     unsigned refuse_per_mille; /* a send finds its queue full */
     unsigned drift_ppm;        /* how far a clock's speed is off at most */
@@ -184,6 +188,7 @@ struct world {
     struct stories *stories;
     struct check *check;
     struct progress *progress;
+    struct node *aim; /* while an aimed fault happens: its victim */
     uint64_t counts[SIM_COUNTS];
     bool calm; /* the second phase: no more misfortune */
 

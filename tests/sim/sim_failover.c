@@ -202,7 +202,7 @@ static void cut_power(struct world *w, const struct event *e)
 
 void failover_start(struct world *w)
 {
-    if (!w->profile.members) {
+    if (!w->profile.members && w->profile.standby_distance_us == 0) {
         world_schedule(w, w->profile.trouble_us / 4 * 3, (struct event){.run = cut_power});
     }
 }

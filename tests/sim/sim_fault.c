@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <sys/param.h>
 
+#include "tests/sim/sim_check.h"
 #include "tests/sim/sim_net.h"
 #include "tests/sim/sim_progress.h"
 
@@ -30,6 +31,8 @@ const char *count_name(enum sim_count c)
         [COUNT_SICK_DISK] = "sick-disk",
         [COUNT_SLOW_DISKS] = "slow-disks",
         [COUNT_SLOW_LINKS] = "slow-links",
+        [COUNT_AIMED] = "aimed",
+        [COUNT_TIMED_HANDOVER] = "timed-handover",
         [COUNT_DIED_OF_DISK] = "died-of-disk",
         [COUNT_CUT_MID_CALL] = "cut-mid-call",
         [COUNT_FRAME_LOST] = "frame-lost",
@@ -89,7 +92,7 @@ const char *count_name(enum sim_count c)
 
 static struct node *any(struct world *w)
 {
-    return &w->nodes[random_below(&w->random, w->n_nodes)];
+    return w->aim != NULL ? w->aim : &w->nodes[random_below(&w->random, w->n_nodes)];
 }
 
 static struct node *leader(struct world *w)
@@ -108,7 +111,10 @@ static struct node *leader(struct world *w)
 /* Leaders are more interesting. */
 static struct node *victim(struct world *w)
 {
-    return random_chance(&w->random, 500) ? leader(w) : any(w);
+    const unsigned per_mille =
+        w->profile.fault_gap_us > 0 ? 900 : 500; /* few faults: few to waste */
+
+    return w->aim == NULL && random_chance(&w->random, per_mille) ? leader(w) : any(w);
 }
 
 /* The end of a slowness that begins now. */
@@ -170,6 +176,9 @@ static void transfer(struct world *w)
     struct node *n = any(w);
 
     t->target = random_below(&w->random, w->n_nodes + 2); /* 0: any; too high: refused */
+    if (w->profile.standby_distance_us != 0) { /* a healthy run has few faults to waste */
+        t->target %= w->n_nodes;
+    }
     if (n->up) {
         (void)gate_hand_in(n->gate, t, 2000);
     }
@@ -287,7 +296,10 @@ static void sick_disk(struct world *w, struct node *n)
     uint64_t until_us = sick_until_us(w);
     bool hangs = random_chance(&w->random, 600);
 
-    slow_disk(n, hangs ? until_us - w->now_us : sick_delay_us(w), until_us);
+    /* An aimed fault makes a candidate's vote outlast its longest timeout. */
+    uint64_t extra_us = w->aim != NULL ? w->profile.election_timeout_ms * UINT64_C(2000) : 0;
+
+    slow_disk(n, hangs ? until_us - w->now_us : sick_delay_us(w) + extra_us, until_us);
 }
 
 static void slow_disks(struct world *w)
@@ -412,31 +424,108 @@ static void happen(struct world *w, enum fault_kind kind)
     }
 }
 
-static void strike(struct world *w, const struct event *e)
+/* `kinds` has a bit for each kind that may be drawn. */
+static void inflict(struct world *w, unsigned kinds)
 {
-    enum fault_kind kind = (enum fault_kind)random_below(&w->random, FAULT_KINDS);
+    enum fault_kind kind;
 
-    (void)e;
-    if (w->calm) {
-        return;
-    }
-    while ((w->profile.faults >> kind & 1) == 0) {
+    do {
         kind = (enum fault_kind)random_below(&w->random, FAULT_KINDS);
-    }
+    } while ((kinds >> kind & 1) == 0);
     world_say(w, "misfortune: %s", count_name((enum sim_count)kind));
     w->counts[kind]++;
-    progress_disturbed(w);
+    progress_disturbed(w, kind == FAULT_TRANSFER || kind == FAULT_STOP);
     happen(w, kind);
     if (kind >= FAULT_ISOLATE && kind <= FAULT_BRIDGE) {
         heal_later(w);
     }
-    world_schedule(w, random_below(&w->random, 2 * w->profile.fault_every_us),
-                   (struct event){.run = strike});
+}
+
+static void strike(struct world *w, const struct event *e)
+{
+    if (!w->calm) {
+        inflict(w, w->profile.faults);
+        world_schedule(
+            w, w->profile.fault_gap_us + random_below(&w->random, 2 * w->profile.fault_every_us),
+            *e);
+    }
+}
+
+/* a: the victim. A sick disk is drawn most often, because its node goes on answering. */
+static void strike_aimed(struct world *w, const struct event *e)
+{
+    const unsigned of_one_node = 1u << FAULT_POWER_ONE | 1u << FAULT_KILL | 1u << FAULT_STOP |
+                                 1u << FAULT_ISOLATE | 1u << FAULT_ONE_WAY | 1u << FAULT_PAUSE |
+                                 1u << FAULT_DISK_ERROR | 1u << FAULT_SLOW_LINKS;
+    unsigned sick = 0;
+
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        sick += w->nodes[i].slow_until_us > w->now_us;
+    }
+    if (!w->calm && sick < 2) { /* a third sick disk would leave no majority to check */
+        world_say(w, "node %u is in transition", (unsigned)e->a);
+        w->counts[COUNT_AIMED]++;
+        w->aim = &w->nodes[e->a - 1];
+        inflict(w, random_chance(&w->random, 600) ? 1u << FAULT_SICK_DISK : of_one_node);
+        w->aim = NULL;
+    }
+}
+
+/* Most of these faults come before the victim's next message, and the others during its reply. */
+static void aim_at(struct world *w, uint64_t id, unsigned per_mille)
+{
+    const uint64_t step_us = w->profile.net_max_us + w->profile.disk_max_us;
+
+    if (id != 0 && random_chance(&w->random, per_mille)) {
+        world_schedule(w,
+                       random_chance(&w->random, 700) ? 0 : random_below(&w->random, 2 * step_us),
+                       (struct event){.run = strike_aimed, .a = id});
+    }
+}
+
+/* The voter of this leader's newest configuration that the applied one has as a standby, or 0. */
+static uint64_t promoted(const struct world *w, const struct driver *d)
+{
+    const struct check *c = w->check;
+    struct cluster_status s = {0};
+
+    driver_status(d, &s);
+    for (uint32_t i = 0; i < s.n_members && c->n_members > 0; i++) {
+        if (s.members[i].role == MEMBER_VOTER &&
+            c->members[c->n_members - 1].role[s.members[i].id] == SIM_STANDBY) {
+            return s.members[i].id;
+        }
+    }
+    return 0;
+}
+
+void faults_aim(struct world *w, struct node *n)
+{
+    const struct driver *d = replica_driver(n->replica);
+    const bool leads = driver_is_leader(d);
+    const struct transitions now = {driver_transferee(d), leads ? driver_term(d) : 0,
+                                    leads ? driver_change(d) : 0, n->fetching};
+    /* Transfers are rare, and each fault at another transition tends to cause a further one. */
+    const unsigned often = w->profile.aimed_per_mille, seldom = often / 8;
+
+    if (now.transferee != n->seen.transferee) {
+        aim_at(w, now.transferee, often);
+    }
+    if (leads && now.term_led != n->seen.term_led) {
+        aim_at(w, n->id, seldom);
+    }
+    if (now.change != 0 && now.change != n->seen.change) {
+        aim_at(w, promoted(w, d), often);
+    }
+    if (now.fetching && !n->seen.fetching) {
+        aim_at(w, random_chance(&w->random, 500) ? n->id : n->fetch_peer, seldom);
+    }
+    n->seen = now;
 }
 
 void faults_start(struct world *w)
 {
-    world_schedule(w, 500000, (struct event){.run = strike});
+    world_schedule(w, w->profile.fault_gap_us + 500000, (struct event){.run = strike});
 }
 
 void faults_end(struct world *w)

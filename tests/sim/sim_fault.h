@@ -29,6 +29,10 @@ enum fault_kind {
 
 void faults_start(struct world *w);
 
+/* After each pump. A share of the faults strikes a node in transition: a transfer's target, a new
+ * leader, a snapshot's sender or receiver, or a member that is being promoted. */
+void faults_aim(struct world *w, struct node *n);
+
 /* A process ended: it comes back after a while. */
 void fault_restart_later(struct world *w, struct node *n);
 

@@ -18,9 +18,10 @@ struct link {
     bool wanted; /* the sender's driver has named this peer */
     bool up;     /* the sender believes so */
     bool blocked;
-    uint64_t connection; /* frames of another one are lost */
-    uint64_t block;      /* number of the last block, so that a later one is told apart */
-    uint64_t last_at_us; /* no frame arrives before this */
+    uint64_t connection;  /* frames of another one are lost */
+    uint64_t block;       /* number of the last block, so that a later one is told apart */
+    uint64_t last_at_us;  /* no frame arrives before this */
+    uint64_t distance_us; /* unlike slowness, this is no fault */
     uint64_t slow_us, slow_until_us;
     struct flight *held_first, **held_last;
 };
@@ -40,13 +41,16 @@ struct net *net_new(struct world *w)
     struct net *net = calloc(1, sizeof *net);
     size_t i;
 
-    (void)w;
     if (net == NULL) {
         abort();
     }
     for (i = 0; i < SIM_NODES_MAX * SIM_NODES_MAX; i++) {
         struct link *l = &net->links[i / SIM_NODES_MAX][i % SIM_NODES_MAX];
         l->held_last = &l->held_first;
+    }
+    for (i = 0; i < SIM_NODES_MAX; i++) {
+        net->links[i][w->profile.n_nodes - 1].distance_us = w->profile.standby_distance_us;
+        net->links[w->profile.n_nodes - 1][i].distance_us = w->profile.standby_distance_us;
     }
     return net;
 }
@@ -133,7 +137,7 @@ static bool link_is_slow(const struct world *w, const struct link *l)
 static uint64_t delay(struct world *w, const struct link *l)
 {
     return random_between(&w->random, w->profile.net_min_us, w->profile.net_max_us) +
-           (link_is_slow(w, l) ? l->slow_us : 0);
+           l->distance_us + (link_is_slow(w, l) ? l->slow_us : 0);
 }
 
 static void send_loose(struct world *w, const struct flight *f)

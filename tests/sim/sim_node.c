@@ -9,6 +9,7 @@
 #include "tests/sim/sim_fault.h"
 #include "tests/sim/sim_member.h"
 #include "tests/sim/sim_net.h"
+#include "tests/sim/sim_progress.h"
 #include "statemachine/store/resident.h"
 
 enum { PUMPS_AT_ONCE_MAX = 1000, STOP_MAX_US = 3000000 };
@@ -120,6 +121,8 @@ static void pump(struct world *w, const struct event *e)
     check_node(w, n);
     clients_look(w, n);
     operator_look(w, n);
+    progress_pumped(w, n);
+    faults_aim(w, n);
     if (replica_removed(n->replica) != 0) {
         world_say(w, "node %u is told that it is no member as of %llu", (unsigned)n->id,
                   (unsigned long long)replica_removed(n->replica));
@@ -217,8 +220,11 @@ static void first_entry(const struct world *w, struct raft_buffer *buffer)
 
     raft_configuration_init(&configuration);
     for (i = 1; i <= w->profile.n_nodes; i++) {
+        bool stands_by = i == w->profile.n_nodes && w->profile.standby_distance_us != 0;
+
         snprintf(address, sizeof address, "127.0.0.1:%u", 7000 + i);
-        if (raft_configuration_add(&configuration, i, address, RAFT_VOTER) != 0) {
+        if (raft_configuration_add(&configuration, i, address,
+                                   stands_by ? RAFT_STANDBY : RAFT_VOTER) != 0) {
             abort();
         }
     }
@@ -273,6 +279,7 @@ static void options_of(struct node *n, struct replica_options *o)
                 .heartbeat_ms = p->heartbeat_ms,
                 .install_timeout_ms = p->install_timeout_ms,
                 .inflight = p->inflight,
+                .inflight_bytes = p->inflight_bytes,
                 .trailing = p->trailing,
                 .hold_ms = p->hold_ms,
                 .cache_bytes = p->cache_bytes,
@@ -354,6 +361,7 @@ static void forget_process(struct node *n)
     n->up = false;
     n->stopping = false;
     n->paused_until_us = 0;
+    n->seen = (struct transitions){0};
     n->pump_due = false;
     n->timer_us = 0;
     n->pumps_at_once = 0;

@@ -55,6 +55,11 @@ struct node {
     struct gate *gate;
     struct replica *replica;
 
+    struct transitions {
+        uint64_t transferee, term_led, change;
+        bool fetching;
+    } seen; /* at the last look of faults_aim */
+
     bool pump_due;
     uint64_t timer_us; /* when the next timer rings; 0: none is set */
     unsigned pumps_at_once;

@@ -15,6 +15,11 @@ enum {
     BOUND_TIMEOUTS = 20,
     PATIENCE_MIN_US = 2000000, /* as in replica_standing.c */
     PATIENCE_TIMEOUTS = 3,
+    TERMS_MAX = 8, /* for split votes, and handovers by sick nodes that won */
+    SICK_TARGETS_MAX = 4,
+    HANDOVER_STEPS = 8, /* each is a sync and a round trip */
+    LAG_STEPS = 3,
+    CHECKPOINT_WAIT_US = 100000, /* applying may wait for a checkpoint */
     FRAME_LATE_MAX_US = 5000000, /* on a link that is slow and then blocked */
 };
 
@@ -31,6 +36,16 @@ struct progress {
 
     uint64_t steady_since_us;
     uint64_t steady_term; /* which must last; 0: none */
+
+    uint64_t first_term; /* since the healthy majority or the faults last changed; 0: not noted */
+
+    unsigned sick_targets; /* transfers to a sick disk since then */
+
+    struct handover {
+        uint64_t term;     /* that is to end by plan; 0: none */
+        uint64_t began_us; /* 0: no transfer has begun */
+        bool elected;
+    } handover;
 };
 
 static uint64_t timeout_us(const struct world *w)
@@ -134,6 +149,10 @@ void progress_acknowledged(struct world *w, const struct node *n)
     if (has(p->healthy, n->id)) {
         p->waits_since_us = w->now_us;
     }
+    if (p->handover.elected && n->up && driver_is_leader(replica_driver(n->replica))) {
+        w->counts[COUNT_TIMED_HANDOVER]++;
+        p->handover = (struct handover){0};
+    }
 }
 
 /* The command is valid at every feature level and moves no money. */
@@ -205,6 +224,7 @@ static void check_commits(struct world *w)
     if (healthy == 0 || healthy != p->healthy || commits_slowly) {
         p->waits_since_us = w->now_us;
     }
+    p->first_term = healthy == p->healthy ? p->first_term : 0;
     p->healthy = healthy;
     p->n_indexes = w->check->n_indexes;
     for (unsigned i = 0; i < w->n_nodes; i++) {
@@ -218,10 +238,26 @@ static void check_commits(struct world *w)
 
 /* ---- the leader stays ---- */
 
-void progress_disturbed(struct world *w)
+static void unsteady(struct world *w)
 {
     w->progress->steady_since_us = w->now_us;
     w->progress->steady_term = 0;
+}
+
+/* Nothing is wrong, and the window in bytes lets every follower keep up. */
+static bool is_well(const struct world *w)
+{
+    return w->progress->steady_term != 0 && w->nodes[0].slow_until_us + BOUND_US <= w->now_us &&
+           w->profile.inflight_bytes >= 32 * w->profile.group_bytes;
+}
+
+void progress_disturbed(struct world *w, bool planned)
+{
+    struct progress *p = w->progress;
+
+    p->handover = (struct handover){.term = planned && is_well(w) ? p->steady_term : 0};
+    p->first_term = 0;
+    unsteady(w);
 }
 
 static bool is_steady(struct world *w)
@@ -250,12 +286,104 @@ static void check_leader_stays(struct world *w)
     const uint64_t term = leader == NULL ? 0 : driver_term(replica_driver(leader->replica));
 
     if (!is_steady(w) || (leader == NULL && p->steady_term == 0)) {
-        progress_disturbed(w);
+        unsteady(w);
     } else if (p->steady_term != 0 && term != p->steady_term) {
         world_fail(w, "the leader of term %llu is lost, although no node is worse than the others",
                    (unsigned long long)p->steady_term);
     } else if (w->now_us - p->steady_since_us > BOUND_US + 4 * timeout_us(w)) {
         p->steady_term = term;
+    }
+}
+
+/* ---- terms are few ---- */
+
+/* Lost frames and changes of members cause elections of their own. */
+static void check_terms(struct world *w)
+{
+    struct progress *p = w->progress;
+    uint64_t term = 0;
+
+    if (w->profile.chaos || w->profile.members) {
+        return;
+    }
+    for (const struct node *n = w->nodes; n < w->nodes + w->n_nodes; n++) {
+        term = has(p->healthy, n->id) ? MAX(term, driver_term(replica_driver(n->replica))) : term;
+    }
+    p->sick_targets = p->first_term == 0 ? 0 : p->sick_targets;
+    p->first_term = p->first_term == 0 ? term : p->first_term;
+    if (term > p->first_term + TERMS_MAX) {
+        world_fail(w, "a healthy majority (mask %#x) went from term %llu to %llu", p->healthy,
+                   (unsigned long long)p->first_term, (unsigned long long)term);
+    }
+}
+
+/* A leader that reaches a healthy majority has better successors than a node with a sick disk. */
+static void check_target(struct world *w, const struct node *leader, uint64_t target)
+{
+    struct progress *p = w->progress;
+
+    if (p->first_term != 0 && w->nodes[target - 1].slow_until_us > w->now_us &&
+        connected(w, p->healthy | 1u << (leader->id - 1)) && ++p->sick_targets > SICK_TARGETS_MAX) {
+        world_fail(w, "node %u keeps handing over to a sick node, beside a healthy majority",
+                   (unsigned)leader->id);
+    }
+}
+
+/* ---- handovers are short, and members keep up ---- */
+
+static uint64_t step_us(const struct world *w)
+{
+    return w->profile.disk_max_us + 2 * (w->profile.net_max_us + w->profile.loop_max_us);
+}
+
+static uint64_t slack_us(const struct world *w)
+{
+    return w->profile.heartbeat_ms * UINT64_C(1000) + CHECKPOINT_WAIT_US;
+}
+
+void progress_pumped(struct world *w, struct node *n)
+{
+    struct progress *p = w->progress;
+    struct handover *h = &p->handover;
+    const struct driver *d = replica_driver(n->replica);
+
+    if (driver_transferring(d) && driver_transferee(d) != n->seen.transferee) {
+        check_target(w, n, driver_transferee(d));
+    }
+    if (h->term == 0 || !driver_is_leader(d)) {
+        return;
+    }
+    if (h->began_us == 0 && driver_transferring(d)) {
+        h->began_us = w->now_us;
+    }
+    if (h->began_us != 0 && driver_term(d) > h->term) {
+        h->elected = true;
+        tend_probe(w, n);
+        if (h->elected && p->probes[n->id - 1].ticket == NULL) {
+            send_probe(w, n, &p->probes[n->id - 1]);
+        }
+    }
+}
+
+static void check_handover(struct world *w)
+{
+    const struct handover *h = &w->progress->handover;
+    const uint64_t limit_us = HANDOVER_STEPS * step_us(w) + slack_us(w);
+
+    if (h->began_us != 0 && w->now_us - h->began_us > limit_us) {
+        world_fail(w, "a planned handover pauses commands for over %.3f s", (double)limit_us / 1e6);
+    }
+}
+
+static void check_lag(struct world *w, const struct node *n)
+{
+    const uint64_t limit_us =
+        LAG_STEPS * (step_us(w) + 2 * w->profile.standby_distance_us) + slack_us(w);
+
+    if (is_well(w) && n->applied < w->check->n_indexes &&
+        w->now_us - w->check->indexes[n->applied].at_us > limit_us) {
+        world_fail(w, "the healthy node %u lags by over %.3f s", (unsigned)n->id,
+                   (double)limit_us / 1e6);
     }
 }
 
@@ -279,7 +407,7 @@ static void check_fresh(struct world *w, const struct node *n)
     }
 }
 
-/* ---- all three ---- */
+/* ---- all of them ---- */
 
 static void look(struct world *w, const struct event *e)
 {
@@ -288,8 +416,11 @@ static void look(struct world *w, const struct event *e)
     }
     check_commits(w);
     check_leader_stays(w);
+    check_terms(w);
+    check_handover(w);
     for (unsigned i = 0; i < w->n_nodes; i++) {
         check_fresh(w, &w->nodes[i]);
+        check_lag(w, &w->nodes[i]);
     }
     world_schedule(w, LOOK_EVERY_US, *e);
 }

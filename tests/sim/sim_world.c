@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "consensus/replica/replica_invariants.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/sim_failover.h"
@@ -110,6 +111,17 @@ void world_schedule(struct world *w, uint64_t delay_us, struct event e)
     push(w, &e);
 }
 
+static void check_replicas(struct world *w)
+{
+    for (const struct node *n = w->nodes; n < w->nodes + w->n_nodes; n++) {
+        const char *broken = n->up ? replica_invariants(n->replica) : NULL;
+
+        if (broken != NULL) {
+            world_fail(w, "node %u: %s", (unsigned)n->id, broken);
+        }
+    }
+}
+
 /* Runs events up to a time. */
 static void run_until(struct world *w, uint64_t until_us)
 {
@@ -129,6 +141,7 @@ static void run_until(struct world *w, uint64_t until_us)
         w->events_run++;
         w->hash = mix(w->hash, e.at_us);
         e.run(w, &e);
+        check_replicas(w);
         free(e.data);
     }
     if (!w->failed) {
@@ -153,6 +166,61 @@ static void draw_long_sickness(struct world *w)
         p->chaos = p->members = false;
         p->refuse_per_mille = 0;
     }
+}
+
+/* Leaders hand over, and their successors fall sick for long. Five voters can spare both. */
+static void draw_sick_successors(struct world *w)
+{
+    struct profile *p = &w->profile;
+
+    world_say(w, "this run has sick successors");
+    p->n_nodes = random_chance(&w->random, 800) ? 5 : 3;
+    p->trouble_us = 30000000;
+    p->sick_max_us = 60000000;
+    /* Fast commits keep the window small. A hung leader fills it, and its followers' logs tie. */
+    p->net_max_us = p->net_min_us = 100;
+    p->disk_min_us = 200;
+    p->disk_max_us = 1000;
+    p->group_window = 2;
+    p->election_timeout_ms = 300; /* the bound of progress is then 8 s */
+    p->heartbeat_ms = 50;
+    p->think_max_us = 200000;
+    p->fault_gap_us = 10000000;
+    p->fault_every_us = 500000;
+    p->faults = 1u << FAULT_SICK_DISK;
+    p->faults |= random_chance(&w->random, 300) ? 1u << FAULT_STOP | 1u << FAULT_TRANSFER : 0;
+    p->aimed_per_mille = 900;
+    p->chaos = p->members = false;
+    p->refuse_per_mille = 0;
+}
+
+/* An ordinary day: busy clients, a distant standby, and nothing worse than planned handovers. */
+static void draw_healthy(struct world *w)
+{
+    struct random *r = &w->random;
+    struct profile *p = &w->profile;
+
+    world_say(w, "this is a healthy run");
+    p->n_nodes = 4;
+    p->standby_distance_us = random_between(r, 5000, 125000);
+    p->trouble_us = 16000000;
+    p->n_clients = 12;
+    p->think_max_us = random_between(r, 20000, 200000);
+    p->net_max_us = p->net_min_us + random_below(r, 1000);
+    p->disk_min_us = random_between(r, 1000, 20000);
+    p->disk_max_us = p->disk_min_us + random_below(r, p->disk_min_us / 4);
+    p->election_timeout_ms = p->standby_distance_us > 50000 ? 1000 : 500;
+    p->heartbeat_ms = p->election_timeout_ms / 10;
+    p->inflight = (unsigned)random_between(r, 1, 16);
+    p->inflight_bytes = 1 << 20;
+    p->trailing = 2000;
+    p->cache_bytes = 1 << 20;
+    p->fault_gap_us = 2500000 + 4000 * p->election_timeout_ms; /* until the leader is steady */
+    p->fault_every_us = 200000;
+    p->faults = 1u << FAULT_TRANSFER | 1u << FAULT_STOP;
+    p->chaos = p->members = false;
+    p->refuse_per_mille = p->aimed_per_mille = 0;
+    p->drift_ppm = 50;
 }
 
 static void draw_profile(struct world *w)
@@ -201,8 +269,16 @@ static void draw_profile(struct world *w)
     p->members = random_chance(r, 500);
     p->drift_ppm = drifts[random_below(r, 4)];
     p->sick_max_us = 5000000;
-    if (random_chance(r, 250)) {
+    p->inflight_bytes = random_chance(r, 500) ? (size_t)random_between(r, 1000, 200000) : 0;
+    p->aimed_per_mille = random_chance(r, 500) ? 300 : 0;
+    const uint64_t kind = random_below(r, 100);
+
+    if (kind < 20) {
         draw_long_sickness(w);
+    } else if (kind < 32) {
+        draw_sick_successors(w);
+    } else if (kind < 40) {
+        draw_healthy(w);
     }
 }
 

@@ -1,10 +1,11 @@
 /* A rolling restart: one node after the other, so that the cluster never lacks more than one.
  *
- * Guarantees: no node is touched while another is not ready; a node counts as back when its process
- * is a new one, it answers linearizable reads, and it has applied all that was committed when it
- * came back; the leader hands over first and is the last one. It stops at the first node of which
- * that can't be said. How a node is restarted is the operator's command: this program knows
- * neither hosts nor service managers. Given again it begins anew, which only costs time. */
+ * Guarantees: no node is touched while another is not ready, except a standby that is down, which
+ * is skipped; a node counts as back when its process is a new one, it answers linearizable reads,
+ * and it has applied all that was committed when it came back; the leader hands over first and is
+ * the last one. It stops at the first node of which that can't be said. How a node is restarted is
+ * the operator's command: this program knows neither hosts nor service managers. Given again it
+ * begins anew, which only costs time. */
 #include "cluster-config/config/config.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/ctl_view.h"
@@ -38,6 +39,15 @@ static bool is_ready(const json_t *row)
 /* --- before ------------------------------------------------------------------------------------
  */
 
+/* Such a node has no vote and serves nobody, so a lost second site does not block patching. */
+static bool is_down_standby(const struct ctl_view *v, json_int_t id)
+{
+    const json_t *member = ctl_view_member(v, id), *row = ctl_view_node(v, id);
+
+    return strcmp(ctl_text(member, "role"), "standby") == 0 &&
+           json_is_false(json_object_get(member, "connected")) && (row == NULL || !is_ready(row));
+}
+
 /* What speaks against taking a node down now, or an empty text. */
 static void objection(const struct ctl_view *v, char text[static TEXT_MAX])
 {
@@ -58,6 +68,9 @@ static void objection(const struct ctl_view *v, char text[static TEXT_MAX])
 
         if (text[0] != '\0') {
             return;
+        }
+        if (is_down_standby(v, id)) {
+            continue;
         }
         if (row == NULL) {
             snprintf(text, TEXT_MAX,
@@ -309,7 +322,7 @@ static int wait_for_reports(struct ctl *ctl, json_int_t id)
     }
 }
 
-static int restart_one(struct ctl *ctl, json_int_t id)
+static int restart_one(struct ctl *ctl, json_int_t id, size_t *n_restarted)
 {
     struct restart r = {.id = id};
     struct ctl_view v;
@@ -322,6 +335,12 @@ static int restart_one(struct ctl *ctl, json_int_t id)
     if (rc != CTL_OK) {
         return rc;
     }
+    if (is_down_standby(&v, id)) {
+        ctl_view_release(&v);
+        ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": a standby that is down; not restarted", id);
+        return CTL_OK;
+    }
+    ++*n_restarted;
     snprintf(r.address, sizeof r.address, "%s", ctl_text(ctl_view_member(&v, id), "address"));
     snprintf(r.started_at, sizeof r.started_at, "%s",
              ctl_text(ctl_view_node(&v, id), "started_at"));
@@ -340,7 +359,7 @@ static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
 {
     json_int_t ids[CONFIG_MEMBERS_MAX];
     struct ctl_view v;
-    size_t n = 0, i;
+    size_t n = 0, n_restarted = 0, i;
     int rc;
 
     (void)args;
@@ -356,12 +375,12 @@ static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
         ctl_view_release(&v);
     }
     for (i = 0; rc == CTL_OK && i < n; i++) {
-        rc = restart_one(ctl, ids[i]);
+        rc = restart_one(ctl, ids[i], &n_restarted);
     }
     if (rc != CTL_OK) {
         return rc;
     }
-    ctl_say(ctl, "%zu nodes restarted", n);
+    ctl_say(ctl, "%zu nodes restarted", n_restarted);
     return ctl->options.json ? ctl_members_show(ctl) : CTL_OK;
 }
 

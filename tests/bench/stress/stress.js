@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { inMs, percent } from './client.js';
 import { DISK_CASES } from './disks.js';
+import { HANDOVER_CASES } from './handovers.js';
 import { NEIGHBOUR_CASES } from './neighbours.js';
 import { SATURATION } from './saturation.js';
 import { SHARD_CASES } from './shards.js';
@@ -13,7 +14,7 @@ import { Trial } from './trial.js';
 
 /** @typedef {import('./trial.js').Case} Case */
 
-const CASES = [...DISK_CASES, ...SHARD_CASES, ...NEIGHBOUR_CASES, SATURATION];
+const CASES = [...DISK_CASES, ...HANDOVER_CASES, ...SHARD_CASES, ...NEIGHBOUR_CASES, SATURATION];
 const DEFAULT_S = 12;
 const [MIN_S, MAX_S] = [3, 3600];
 const SET_UP_LIMIT_S = 180;

@@ -104,8 +104,11 @@ static enum verdict decide_row(const struct turn *t, unsigned slot)
         (slot != WIN || original->verdict == VERDICT_APPLIED)) {
         return VERDICT_ALREADY_BOOKED;
     }
-    /* Until a restored cluster opens, the bet of a rollback may still be resent. */
-    if ((slot == DISPUTE || (slot == UNDO_BET && !t->is_open && !original->barred)) &&
+    /* Until a restored cluster opens, the bet of a rollback may still be resent. The rollback
+     * stops waiting once it has a waiver, and the story does not track who has one. */
+    bool waived = t->has_waiver && t->outcome->verdict == VERDICT_TOMBSTONE;
+
+    if ((slot == DISPUTE || (slot == UNDO_BET && !t->is_open && !waived && !original->barred)) &&
         !original->decided) {
         return VERDICT_UNKNOWN_TRANSACTION;
     }

@@ -253,7 +253,7 @@ static void test_wrong_frames(void **state)
     rig_free(rig);
 }
 
-/* A peer that connects anew replaces its older connection. */
+/* A peer that connects anew replaces its older connection. Only a series is a sign of twins. */
 static void test_newer_replaces_older(void **state)
 {
     struct rig *rig = rig_new_pair();
@@ -265,6 +265,13 @@ static void test_newer_replaces_older(void **state)
     newer = raw_dial(rig, 3, 1);
     RIG_UNTIL(rig, raw_dropped(old));
     assert_false(raw_dropped(newer));
+    assert_int_equal(rig_said(rig, "claim the same node_id"), 0);
+    for (int turn = 1; turn < PEER_TWIN_TURNS; turn++) {
+        close(old);
+        old = newer;
+        newer = raw_dial(rig, 3, 1);
+        RIG_UNTIL(rig, raw_dropped(old));
+    }
     assert_int_equal(rig_said(rig, "claim the same node_id"), 1);
     still_works(rig);
     close(old);

@@ -1,0 +1,61 @@
+#include "consensus/replica/replica_invariants.h"
+
+#include "consensus/replica/replica_private.h"
+
+static const char *check_work(const struct replica *r)
+{
+    uint64_t forwarded = 0;
+    size_t forwarded_bytes = 0;
+
+    for (enum work_place place = 0; place < WORK_PLACES; place++) {
+        const struct work *previous = NULL;
+        size_t n = 0;
+
+        for (const struct work *w = r->places[place].first; w != NULL; w = w->next) {
+            if (w->place != place || w->previous != previous) {
+                return "work is not on the list that its place names";
+            }
+            forwarded += w->ticket == NULL;
+            forwarded_bytes += w->ticket == NULL ? w->in.len : 0;
+            previous = w;
+            n++;
+        }
+        if (n != r->places[place].n || previous != r->places[place].last) {
+            return "a list of work has the wrong length or end";
+        }
+    }
+    if (forwarded != r->forwarded_now || forwarded_bytes != r->forwarded_bytes) {
+        return "forwarded_now or forwarded_bytes differs from the lists";
+    }
+    return NULL;
+}
+
+/* The driver may lose its leadership between two pumps, so term_led decides who leads. */
+static const char *check_groups(const struct replica *r)
+{
+    unsigned n = 0;
+    size_t bytes = 0;
+
+    for (const struct group *g = r->group_first; g != NULL; g = g->next) {
+        if (r->term_led == 0 || g->term != r->term_led) {
+            return "a group is open, but this node does not lead its term";
+        }
+        n++;
+        bytes += g->bytes;
+    }
+    if (n != r->groups_open || bytes != r->open_bytes) {
+        return "groups_open or open_bytes differs from the list";
+    }
+    return NULL;
+}
+
+const char *replica_invariants(const struct replica *r)
+{
+    /* A state from the disk or from a peer can be ahead of what the log knows to be committed. */
+    if (r->applied > driver_applicable(r->driver) && r->applied > r->counters.checkpoint_index) {
+        return "an entry is applied that is not both committed and stored";
+    }
+    const char *broken = check_work(r);
+
+    return broken != NULL ? broken : check_groups(r);
+}

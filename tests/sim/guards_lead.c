@@ -1,0 +1,302 @@
+/* Scripts of handovers, elections and distant followers. Node 1 is on the rig; nodes 2 and 3 are
+ * voters, and node 4 is a standby. The election timeout is 1 s. */
+#include <stdlib.h>
+
+#include "consensus/raft/message.h"
+#include "tests/sim/guards.h"
+#include "tests/sim/rig.h"
+
+enum { INFLIGHT = 32, INFLIGHT_BYTES = 4096, LARGE_BYTES = 1024 };
+
+struct scene {
+    struct rig rig;
+    unsigned troubles[5]; /* that each peer reports */
+    const char *wrong;    /* the first finding */
+};
+
+static void expect(struct scene *s, bool holds, const char *otherwise)
+{
+    s->wrong = s->wrong == NULL && !holds ? otherwise : s->wrong;
+}
+
+static void must(int rv)
+{
+    if (rv != 0) {
+        abort();
+    }
+}
+
+static unsigned reported(void *impl, uint64_t peer)
+{
+    return ((struct scene *)impl)->troubles[peer];
+}
+
+static void open_prepared(struct scene *s)
+{
+    struct driver_options options = rig_prepare(&s->rig);
+
+    options.inflight_bytes = INFLIGHT_BYTES;
+    options.reports = (struct peer_reports){s, reported};
+    must(driver_open(&s->rig.driver, &options, s->rig.log, s->rig.now_ms, &s->rig.fault));
+}
+
+static void open_follower(struct scene *s, enum mutant mutant)
+{
+    *s = (struct scene){0};
+    rig_init(&s->rig, 1, 4, mutant);
+    open_prepared(s);
+}
+
+static const char *close_scene(struct scene *s)
+{
+    rig_release(&s->rig);
+    return s->wrong;
+}
+
+static uint64_t last_index(const struct scene *s)
+{
+    return driver_last_index(s->rig.driver);
+}
+
+/* Only the messages of the last entry are kept. */
+static void propose(struct scene *s, unsigned n, size_t bytes)
+{
+    static const char payload[LARGE_BYTES];
+    uint64_t index;
+
+    while (n-- > 0) {
+        rig_forget_sent(&s->rig);
+        must(driver_propose(s->rig.driver, s->rig.now_ms, LOG_COMMAND,
+                            (struct slice){payload, bytes}, &index, &s->rig.fault));
+    }
+}
+
+/* Every member has entry 2, which is of this leader's term. */
+static void open_leader(struct scene *s, enum mutant mutant)
+{
+    open_follower(s, mutant);
+    rig_elect(&s->rig);
+    propose(s, 1, 8);
+    rig_write_all(&s->rig);
+    for (uint64_t peer = 2; peer <= 4; peer++) {
+        rig_answer(&s->rig, peer, 0, last_index(s));
+    }
+}
+
+/* Node 2 leads term 1, and tells this node to take over. */
+static void open_successor(struct scene *s, enum mutant mutant)
+{
+    const struct raft_message go = {
+        .type = RAFT_TIMEOUT_NOW,
+        .timeout_now = {.term = 1, .last_log_index = 1, .last_log_term = 1}};
+
+    open_follower(s, mutant);
+    must(rig_append(&s->rig, 2, 1, 1, 1, 0, 0, 1));
+    rig_write_all(&s->rig);
+    must(rig_receive(&s->rig, 2, &go));
+    expect(s, driver_term(s->rig.driver) == 2, "TimeoutNow starts no election");
+}
+
+/* ---- successors ---- */
+
+static const char *successors_answer_and_keep_up(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    s.troubles[2] = TROUBLE_NO_ROOM;
+    expect(&s, driver_successor(s.rig.driver, 0) == 3, "a voter without room is preferred");
+    s.troubles[3] = TROUBLE_NOT_APPLYING;
+    expect(&s, driver_successor(s.rig.driver, 0) == 2, "a stalled voter is preferred");
+    expect(&s, driver_successor(s.rig.driver, TROUBLE_NO_ROOM | TROUBLE_NOT_APPLYING) == 0,
+           "an excluded voter or a standby is chosen");
+    must(rig_pass(&s.rig, 600));
+    rig_answer(&s.rig, 3, 0, last_index(&s));
+    expect(&s, driver_successor(s.rig.driver, 0) == 3, "a silent voter is preferred");
+    return close_scene(&s);
+}
+
+static const char *transfers_wait_for_the_whole_log(enum mutant mutant)
+{
+    struct scene s;
+    struct raft_message m;
+    bool accepted;
+
+    open_leader(&s, mutant);
+    propose(&s, 2, 8);
+    must(driver_transfer(s.rig.driver, s.rig.now_ms, 2, &accepted, &s.rig.fault));
+    rig_answer(&s.rig, 2, 0, last_index(&s) - 1);
+    expect(&s, !rig_last(&s.rig, RAFT_TIMEOUT_NOW, &m),
+           "the target gets a TimeoutNow that it ignores");
+    rig_answer(&s.rig, 2, 0, last_index(&s));
+    expect(&s, rig_last(&s.rig, RAFT_TIMEOUT_NOW, &m), "a target with the whole log is not told");
+    return close_scene(&s);
+}
+
+/* The leader's disk hangs. Node 2 stores everything, and node 3 catches up on older entries. */
+static bool hands_over_beside(struct scene *s, bool advances)
+{
+    uint64_t trailing = last_index(s);
+
+    propose(s, 100, 8);
+    rig_write_all(&s->rig);
+    propose(s, 1, 8);
+    for (unsigned i = 0; i < 60 && !driver_transferring(s->rig.driver); i++) {
+        rig_forget_sent(&s->rig);
+        rig_answer(&s->rig, 2, 0, last_index(s));
+        rig_answer(&s->rig, 3, 0, trailing += advances);
+        must(rig_pass(&s->rig, 100));
+    }
+    return driver_transferee(s->rig.driver) == 2;
+}
+
+static const char *a_hung_leader_counts_on_trailing_voters(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    expect(&s, hands_over_beside(&s, true), "a hung leader stays, although two disks work");
+    return close_scene(&s);
+}
+
+static const char *a_hung_leader_stays_beside_a_hung_voter(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    expect(&s, !hands_over_beside(&s, false), "a leader hands over to a minority");
+    return close_scene(&s);
+}
+
+/* ---- candidates ---- */
+
+static const char *elections_wait_for_the_vote(enum mutant mutant)
+{
+    struct scene s;
+    struct raft_message m;
+
+    open_successor(&s, mutant);
+    must(rig_pass(&s.rig, 2500));
+    must(rig_pass(&s.rig, 900));
+    rig_write_all(&s.rig);
+    must(rig_pass(&s.rig, 900));
+    expect(&s, rig_last(&s.rig, RAFT_REQUEST_VOTE, &m) && !m.request_vote.pre_vote,
+           "a candidate gives up before anybody could answer");
+    expect(&s, driver_term(s.rig.driver) == 2, "a slow disk begins one term after another");
+    return close_scene(&s);
+}
+
+static const char *lost_elections_return_to_the_pre_vote(enum mutant mutant)
+{
+    struct scene s;
+    struct raft_message m;
+
+    open_successor(&s, mutant);
+    rig_write_all(&s.rig);
+    must(rig_pass(&s.rig, 2500));
+    rig_write_all(&s.rig);
+    expect(&s,
+           rig_last(&s.rig, RAFT_REQUEST_VOTE, &m) && m.request_vote.pre_vote &&
+               !m.request_vote.disrupt_leader && driver_term(s.rig.driver) == 2,
+           "a successor that hears nobody deposes the next leader");
+    return close_scene(&s);
+}
+
+/* ---- distant followers ---- */
+
+/* The last entry in the kept messages to the standby; 0: they have none. */
+static uint64_t sent_to_standby(struct scene *s)
+{
+    uint64_t last = 0;
+
+    for (const struct rig_frame *f = s->rig.sent; f < s->rig.sent + s->rig.n_sent; f++) {
+        struct raft_message m;
+
+        must(message_decode(f->data, f->len, &m, &s->rig.fault));
+        if (f->peer == 4 && m.type == RAFT_APPEND_ENTRIES && m.append_entries.n_entries > 0) {
+            last = m.append_entries.prev_log_index + m.append_entries.n_entries;
+        }
+        message_release(&m);
+    }
+    return last;
+}
+
+static const char *entries_on_their_way_are_bounded_in_bytes(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    propose(&s, 4 * INFLIGHT, 8);
+    expect(&s, sent_to_standby(&s) == last_index(&s), "small entries wait for a round trip");
+    rig_answer(&s.rig, 4, 0, last_index(&s));
+    propose(&s, INFLIGHT + 1, LARGE_BYTES);
+    expect(&s, sent_to_standby(&s) == 0, "large entries are sent without bound");
+    return close_scene(&s);
+}
+
+static const char *a_distant_standby_has_caught_up(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    propose(&s, 4 * INFLIGHT, 8);
+    must(rig_pass(&s.rig, 250));
+    expect(&s, driver_caught_up(s.rig.driver, 4), "a lag of one round trip forbids a promotion");
+    must(rig_pass(&s.rig, 350));
+    expect(&s, !driver_caught_up(s.rig.driver, 4), "a standby that trails may be promoted");
+    return close_scene(&s);
+}
+
+/* ---- what a new leader has inherited ---- */
+
+static const char *old_entries_bound_no_commit(enum mutant mutant)
+{
+    struct scene s;
+    struct commit_news news = {0};
+
+    open_follower(&s, mutant);
+    must(rig_append(&s.rig, 2, 3, 1, 1, 4, 1, 2));
+    expect(&s, driver_commit_news(s.rig.driver, &news) && news.bound == UINT64_MAX,
+           "a message of old entries passes for the end of the leader's log");
+    must(rig_append(&s.rig, 2, 3, 5, 1, 1, 3, 2));
+    expect(&s, driver_commit_news(s.rig.driver, &news) && news.bound == 6,
+           "the leader's own entry gives no bound");
+    must(rig_append(&s.rig, 3, 4, 6, 3, 0, 0, 6));
+    expect(&s, driver_commit_news(s.rig.driver, &news) && news.bound == 6,
+           "an idle leader without an entry of its term gives no bound");
+    return close_scene(&s);
+}
+
+/* After a restart, the leader knows only entry 1 to be committed, and probes node 2 there. */
+static const char *an_incomplete_commit_index_is_not_claimed(enum mutant mutant)
+{
+    struct scene s = {0};
+    struct raft_message m;
+
+    rig_init(&s.rig, 1, 4, mutant);
+    rig_entries(&s.rig, (const uint64_t[]){1, 1}, 2, 0);
+    rig_term(&s.rig, 1);
+    open_prepared(&s);
+    rig_elect(&s.rig);
+    rig_forget_sent(&s.rig);
+    rig_answer(&s.rig, 2, 3, driver_leader_commit(s.rig.driver));
+    must(!rig_last(&s.rig, RAFT_APPEND_ENTRIES, &m));
+    expect(&s, m.append_entries.prev_log_index == 1 && m.append_entries.leader_commit == 0,
+           "a new leader's message passes for a heartbeat at a complete commit index");
+    message_release(&m);
+    return close_scene(&s);
+}
+
+const struct guard guards_lead[] = {
+    {"successors_answer_and_keep_up", successors_answer_and_keep_up},
+    {"transfers_wait_for_the_whole_log", transfers_wait_for_the_whole_log},
+    {"a_hung_leader_counts_on_trailing_voters", a_hung_leader_counts_on_trailing_voters},
+    {"a_hung_leader_stays_beside_a_hung_voter", a_hung_leader_stays_beside_a_hung_voter},
+    {"elections_wait_for_the_vote", elections_wait_for_the_vote},
+    {"lost_elections_return_to_the_pre_vote", lost_elections_return_to_the_pre_vote},
+    {"entries_on_their_way_are_bounded_in_bytes", entries_on_their_way_are_bounded_in_bytes},
+    {"a_distant_standby_has_caught_up", a_distant_standby_has_caught_up},
+    {"old_entries_bound_no_commit", old_entries_bound_no_commit},
+    {"an_incomplete_commit_index_is_not_claimed", an_incomplete_commit_index_is_not_claimed},
+};
+const size_t n_guards_lead = sizeof guards_lead / sizeof guards_lead[0];
