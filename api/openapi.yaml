@@ -5447,7 +5447,7 @@ components:
             paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
             amount: {type: string, description: "The amount that the request names. It is negative in a debit."}
             currency: {type: string}
-            expires_s: {type: integer, description: "This and the next two are those of a withdrawal."}
+            expires_s: {type: integer, format: int64, description: "This and the next two are those of a withdrawal."}
             no_expiry: {type: boolean}
             resent: {type: boolean}
             if_seq: {type: integer, format: int64}

@@ -103,7 +103,7 @@ test('metadata comes back as it was first sent', async () => {
   has(await post('provider', 'wins', { ...win, metadata }), { metadata });
   has(await post('provider', 'wins', { ...win, metadata: { b: 'c' } }), { metadata });
   has(await cluster.ok('provider', 'GET', '/v1/transactions/m1'), { metadata });
-  for (const bad of [[], 'x', { a: 1 }, { a: 'x'.repeat(1024) }]) {
+  for (const bad of [['x'], 'x', { a: 1 }, { a: 'x'.repeat(1024) }]) {
     has(await post('provider', 'wins', { ...win, metadata: bad }), { code: 'malformed' });
   }
 });

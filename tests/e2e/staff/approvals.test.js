@@ -37,7 +37,7 @@ test('an operation above the allowance waits, and is applied once when approved'
 
   const shown = await read(home, id);
   const accounts = { debit: 'house:adjustment', credit: `player:${player}` };
-  assert.deepEqual(shown.operation, { type: 'correction', id: call.id, player, ...accounts, reason: 'goodwill' });
+  assert.deepEqual(shown.operation, { type: 'correction', ...call, ...accounts });
   assert.deepEqual([shown.amounts, shown.requested_by, shown.shard], [euros('500.00000'), agent.principal, 's2']);
   assert.equal(Date.parse(shown.expires_at) - Date.parse(shown.requested_at), 7 * 86_400_000);
 

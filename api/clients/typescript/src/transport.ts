@@ -124,7 +124,10 @@ export class Transport {
     if (this.#endpoints.length < 2 || headers.get('Florin-Node') === headers.get('Florin-Leader')) return;
     if (performance.now() < this.#nextSearchMs) return;
     this.#nextSearchMs = performance.now() + LEADER_SEARCH_EVERY_MS;
-    const probes = this.#endpoints.map(async (endpoint, node) => ((await leads(endpoint)) ? node : Promise.reject()));
+    const probes = this.#endpoints.map(async (endpoint, node) => {
+      if (await leads(endpoint)) return node;
+      throw new Error('not the leader');
+    });
     void Promise.any(probes).catch(() => undefined).then((node) => (this.#leader = node));
   }
 
