@@ -3,7 +3,10 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 import { run } from '../../e2e/support/util.js';
 
-export const median = (values) => [...values].sort((a, b) => a - b)[values.length >> 1];
+export function median(values) {
+  const sorted = [...values].sort((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
+}
 export const show = (name, value) => console.log(name.padEnd(44), value);
 export const spread = (values, unit) =>
   `${median(values).toFixed(1)} ${unit} ` +
