@@ -99,9 +99,9 @@ static const struct kind kinds[] = {
     [PROBLEM_REPORT_NOT_READY] =
         {503, 1, "report_not_ready", "This node cannot produce a complete report yet.",
          "The report database is behind the ledger. Retry later or on another node."},
-    [PROBLEM_REPORTS_DISABLED] = {503, 1, "reports_disabled",
-                                  "Reports are turned off on this node.",
-                                  "The node has `reports = no`. Send the request to another node."},
+    [PROBLEM_REPORTS_DISABLED] =
+        {503, 1, "reports_disabled", "Reports are turned off on this node.",
+         "The node has `reports = no`, and reaches no member that serves reports."},
     [PROBLEM_MISSING_RATE] = {422, 0, "missing_rate", "The report cannot convert an amount.",
                               "Add the rate that `detail` names, with POST /v1/rates."},
     [PROBLEM_SHARD_REQUIRED] = {400, 0, "shard_required", "This request must name a shard.",

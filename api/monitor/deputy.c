@@ -28,6 +28,8 @@ void deputy_offer(const struct api *api, struct bytes *out)
         text_append(out, slice_of(self->advertise_url));
         text_append(out, slice_of(self->https));
         text_append(out, slice_of(self->http));
+    } else if (api->reports != NULL) {
+        bytes_append_u8(out, 0); /* too short for an offer */
     }
 }
 
@@ -63,6 +65,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
     bool found = false;
     size_t n = 0;
 
+    deputy->expected = false;
     if (api->shards == NULL || !api->shards->has_key || api->inquirer.ask == NULL ||
         members_read(&call, &status) != 0) {
         return false;
@@ -78,7 +81,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
         api->inquirer.ask(api->inquirer.impl, slice_of(DEPUTY_QUESTION), replies, n, OFFER_WAIT_MS);
     }
     for (struct member_reply *r = replies; r < replies + n; r++) {
-        struct deputy offer;
+        struct deputy offer = {0};
 
         if (r->body.len > 0 && take_offer(&r->body, member_address(&status, r->id), &offer) &&
             (!same_schema || offer.schema == api->reports->schema) &&
@@ -87,6 +90,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
             *deputy = offer;
             found = true;
         }
+        deputy->expected = !found && (deputy->expected || r->body.len > 0);
         bytes_release(&r->body);
     }
     return found;
@@ -94,7 +98,12 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
 
 bool deputy_find(const struct api *api, struct deputy *deputy)
 {
-    return api->reports != NULL && !is_current(api) && find_offer(api, false, deputy);
+    return !is_current(api) && find_offer(api, false, deputy);
+}
+
+bool deputy_find_for(const struct exchange *x, struct deputy *deputy)
+{
+    return (!x->relayed || x->api->reports == NULL) && deputy_find(x->api, deputy);
 }
 
 static bool call_deputy(const struct api *api, const struct deputy *deputy, struct rpc_call *rpc,

@@ -1,5 +1,5 @@
 /* A deputy is a member of this node's cluster whose reports are current. It answers for a node
- * whose own are not, and gives it a copy of its database.
+ * whose own are behind or turned off, and gives the former a copy of its database.
  *
  * Members offer themselves over the peer links. An offer has a secret of that process, which
  * admits these calls (api/shard/rpc.h), so the secret box key alone does not. A deputy passes no
@@ -21,13 +21,18 @@ struct deputy {
     uint8_t secret[SHARD_SECRET_BYTES];
     uint64_t seq; /* the last entry that it has indexed */
     uint32_t schema;
+    bool expected; /* if none was found: a member serves reports, but is not current yet */
 };
 
 /* Loop thread: appends the reply to DEPUTY_QUESTION. */
 void deputy_offer(const struct api *api, struct bytes *out);
 
-/* False if this node's own reports are current or turned off, or if no member offers. */
+/* False if this node's own reports are current, or if no member offers. */
 bool deputy_find(const struct api *api, struct deputy *deputy);
+
+/* As deputy_find, for a request. A node that is only behind leaves another shard to ask its next
+ * endpoint. One without reports cannot, because the endpoints may all be like it. */
+bool deputy_find_for(const struct exchange *x, struct deputy *deputy);
 
 /* As relay_send, but sets no problem. */
 int deputy_relay(const struct exchange *x, const struct deputy *deputy, struct rpc_cancel cancel,

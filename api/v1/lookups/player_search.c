@@ -65,7 +65,7 @@ static void read_own_part(const struct exchange *x, const struct player_query *q
 {
     struct deputy deputy;
 
-    if (!x->relayed && deputy_find(x->api, &deputy) &&
+    if (deputy_find_for(x, &deputy) &&
         deputy_relay(x, &deputy, (struct rpc_cancel){0}, receive_part, part) == 0 &&
         part->len > 0) {
         return;
@@ -81,7 +81,8 @@ int player_search_answer_shard(struct listing *l, struct slice text)
 {
     struct player_query query;
 
-    if (deputy_find(l->x->api, &(struct deputy){0})) { /* the caller tries the next endpoint */
+    /* The caller tries the next endpoint. */
+    if (l->x->api->reports != NULL && deputy_find(l->x->api, &(struct deputy){0})) {
         return problem_set(&l->x->problem, PROBLEM_REPORT_NOT_READY, "its search is behind");
     }
     if (prepare_query(l, text, &query) != 0) {

@@ -141,8 +141,8 @@ static int render(struct exchange *x, struct job *job)
     int rc;
 
     if (run->has_deputy) {
-        return job->request.format == REPORT_JSON ? report_write_page(run, &x->w)
-                                                  : prepare_download(x, job);
+        return job->request.format == REPORT_JSON && !x->relayed ? report_write_page(run, &x->w)
+                                                                 : prepare_download(x, job);
     }
     if (job->request.format == REPORT_JSON) {
         rc = x->relayed ? prepare_download(x, job) : report_write_page(run, &x->w);
@@ -156,7 +156,7 @@ static int render(struct exchange *x, struct job *job)
 
 static int not_ready(struct exchange *x, const struct report_run *run, enum reports_result result)
 {
-    uint64_t indexed = run->backend->status(run->backend->impl).seq;
+    uint64_t indexed = run->backend == NULL ? 0 : run->backend->status(run->backend->impl).seq;
 
     if (result == REPORTS_BUSY) {
         return problem_set(&x->problem, PROBLEM_OVERLOADED,
@@ -194,6 +194,17 @@ static int reject_conversion(struct exchange *x, const struct conversion *conver
     return 0;
 }
 
+/* Returns a deputy's missing rate to the shard that asked. */
+static int parts_failed(struct exchange *x, struct conversion *conversion)
+{
+    if (!x->relayed || x->problem.status != PART_MISSING_RATE) {
+        return -1;
+    }
+    fault_set(&conversion->fault, "%s", x->problem.detail);
+    x->problem = (struct problem){0};
+    return reject_conversion(x, conversion);
+}
+
 /* A download has no other place for them. */
 static void add_warning_header(struct exchange *x, const struct report_request *request)
 {
@@ -215,21 +226,31 @@ static int respond(struct exchange *x, struct job *job)
     struct ticket *held;
     struct answer head;
 
-    if (run->backend == NULL) {
-        return problem_set(
-            &x->problem, PROBLEM_REPORTS_DISABLED,
-            "This node has `reports = no` in its configuration. Ask a node that serves reports.");
+    run->has_deputy = deputy_find_for(x, &run->deputy);
+    if (run->backend == NULL && !run->has_deputy) {
+        return run->deputy.expected
+                   ? problem_set(&x->problem, PROBLEM_REPORT_NOT_READY,
+                                 "The member that serves reports is behind. Retry shortly.")
+                   : problem_set(&x->problem, PROBLEM_REPORTS_DISABLED,
+                                 "This node has `reports = no` in its configuration, and no "
+                                 "member that it reaches serves reports.");
     }
     if ((!x->relayed && routing_cover_all(x, request->consistency) != 0) ||
-        report_find_currencies(run, &job->request) != 0 || report_fetch_parts(run) != 0 ||
-        reads_ask(x, request->consistency, &(struct query){.type = QUERY_HEAD}, &held, &head) !=
-            0) {
+        report_find_currencies(run, &job->request) != 0) {
+        return -1;
+    }
+    if (report_fetch_parts(run) != 0) {
+        return parts_failed(x, &job->request.conversion);
+    }
+    if (reads_ask(x, request->consistency, &(struct query){.type = QUERY_HEAD}, &held, &head) !=
+        0) {
         return -1;
     }
     ticket_release(held);
     run->as_of_seq = head.seq;
     /* Another shard's node needs time to ask this shard's other endpoints. */
-    bool brief = x->relayed && !run->backend->status(run->backend->impl).current;
+    bool brief =
+        x->relayed && !run->has_deputy && !run->backend->status(run->backend->impl).current;
     enum reports_result result =
         run->has_deputy
             ? REPORTS_OK

@@ -22,7 +22,7 @@ enum { SEGMENT_LISTS = 2 }; /* `segment` and `exclude_segment` */
  * the rates. */
 struct report_run {
     const struct report_request *request;
-    const struct reports *backend;
+    const struct reports *backend;    /* NULL with `reports = no` */
     struct report_snapshot *snapshot; /* none if a deputy has sent this shard's part */
     struct deputy deputy;
     bool has_deputy;
@@ -39,8 +39,9 @@ struct report_run {
     char rates_digest[crypto_generichash_BYTES];
     /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
     const char *(*interruption)(const void *run);
-    uint64_t deadline_us; /* time_steady_us */
-    struct fault fault;   /* set by each function that returns -1 */
+    uint64_t deadline_us;   /* time_steady_us */
+    uint64_t scratch_bytes; /* of a workbook, without a backend */
+    struct fault fault;     /* set by each function that returns -1 */
 };
 
 /* A relayed request has this status if a rate is missing. Its body is then the problem's detail. */

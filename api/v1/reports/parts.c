@@ -81,7 +81,7 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     if (d.status == PART_MISSING_RATE) {
         return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
     }
-    if (shard == report_own_shard(run)) {
+    if (shard == report_own_shard(run) && run->backend != NULL) {
         run->has_deputy = false; /* this node tries itself */
         if (d.part->file != NULL) {
             fclose(d.part->file);
@@ -107,6 +107,10 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
             "`order`, and a list above 128 bytes, need 0.7.0.";
         return -1;
     }
+    if (shard == report_own_shard(run)) {
+        return problem_set(call->problem, PROBLEM_REPORT_NOT_READY,
+                           "The member that serves reports sent no rows. Retry shortly.");
+    }
     return d.fault.text[0] == '\0' ? -1
                                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,
                                                  "Cannot fetch the rows of shard %.*s: %s",
@@ -123,14 +127,13 @@ static bool is_interrupted(const void *context)
 static int fetch_parts(struct report_run *run, bool partial)
 {
     struct exchange *x = run->x;
+    const bool alone = x->relayed || x->topology == NULL;
 
-    run->has_deputy = !x->relayed && deputy_find(x->api, &run->deputy);
-    if (x->relayed || (x->topology == NULL && !run->has_deputy)) {
+    if (alone && !run->has_deputy) {
         return 0;
     }
     struct shard_call call = routing_call(x);
-    uint64_t others =
-        x->topology == NULL ? 0 : shards_all(x->topology) & ~SHARD_BIT(report_own_shard(run));
+    uint64_t others = alone ? 0 : shards_all(x->topology) & ~SHARD_BIT(report_own_shard(run));
     const char *accept = x->headers.accept, *query = x->query;
     const struct slice body = x->body;
     struct bytes relayed_query = {0};

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "api/files/scratch.h"
 #include "api/v1/reports/output.h"
 
 _Static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");
@@ -36,7 +37,8 @@ static int check_space(void *context, uint64_t bytes)
 {
     struct report_run *run = context;
 
-    return reports_check_space(run->backend, bytes, &run->fault);
+    return run->backend == NULL ? scratch_account(&run->scratch_bytes, bytes, &run->fault)
+                                : reports_check_space(run->backend, bytes, &run->fault);
 }
 
 /* A last sheet records the parameters, so that the file can be reproduced. */
@@ -63,7 +65,8 @@ int report_write_xlsx(struct report_run *run, FILE *file)
                                .n_columns = request->layout.n_columns,
                                .parameters = parameters,
                                .n_parameters = sizeof parameters / sizeof *parameters,
-                               .directory = run->backend->directory,
+                               .directory = run->backend == NULL ? scratch_directory()
+                                                                 : run->backend->directory,
                                .check_space = check_space,
                                .write_rows = write_rows,
                                .context = run,
