@@ -397,7 +397,7 @@ const FOLLOW_UPS = {
   'The provider paid more.': [['win 120', 'void'], 120],
   'The provider paid less, and nothing more is owed.': [['win 60', 'void'], 60],
   'The provider paid less, and will never send the rest.': [['win 60', 'void', 'settle 40', 'final'], 100],
-  'You settled the wrong amount, and no win has come.': [['void', 'settle 70', 'win 70'], 70],
+  'You paid the wrong amount, and no win has come.': [['void', 'settle 70', 'win 70'], 70],
 };
 
 test('each follow-up of the manual leaves the player what is owed, and clears the row', async () => {
