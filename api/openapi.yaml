@@ -1562,6 +1562,7 @@ paths:
           description: The result, whether or not the two agree.
           headers:
             Florin-Differences: {description: The number of differences in a CSV or xlsx file., schema: {type: integer, format: int64}}
+            Florin-Warning: {description: "For a CSV or xlsx file: the text of `columns_note`.", schema: {type: string}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
             text/csv: {schema: {type: string}}
@@ -4225,6 +4226,7 @@ components:
         agrees: {type: boolean}
         note: {type: string, description: "Present if `agrees` is false only because the statement covers another period."}
         warning: {type: string, description: "An assumption that was made about the file, and the parameter that replaces it."}
+        columns_note: {type: string, description: "Names up to ten columns that were not read. `strict` refuses such a file."}
         currencies:
           type: array
           description: Net movement to players. `net_effect` is `file` less `ledger`, and includes `cut_off`.

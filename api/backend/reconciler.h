@@ -92,6 +92,7 @@ struct reconcile_request {
     struct bytes
         *kept; /* if set, receives the listed differences in place of `w`: see blob_append */
     struct problem *problem;
+    struct bytes *unread; /* receives csv_describe_unread's text; problem->advice may borrow it */
 };
 
 struct reconciler {

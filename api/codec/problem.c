@@ -237,8 +237,8 @@ static void write_detail(const struct problem *p, struct writer *w)
 {
     char text[sizeof p->subject + sizeof p->detail];
 
-    if (p->detail[0] != '\0') {
-        writer_put_string(w, "detail", p->detail);
+    if (p->detail[0] != '\0' || (p->subject[0] == '\0' && p->advice != NULL)) {
+        writer_put_string(w, "detail", p->detail[0] != '\0' ? p->detail : p->advice);
         return;
     }
     snprintf(text, sizeof text, "%s%s", p->subject, p->advice);

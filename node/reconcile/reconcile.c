@@ -19,6 +19,12 @@ static int bad_input(struct problem *problem, const struct fault *fault)
     return -1;
 }
 
+/* Under `strict`, the list of unread columns, which may exceed a fault and a problem's detail. */
+static const char *strict_refusal(const struct statement *s)
+{
+    return s->table.options.strict ? (const char *)s->unread->base : NULL;
+}
+
 static int add_item(struct run *run, const struct item *item)
 {
     item_encode(item, run->key_has_player, &run->buffer);
@@ -33,7 +39,12 @@ static int load_statement(struct run *run)
     int rc;
 
     if (statement_open(s, request, &run->fault) != 0 || statement_map(s, &run->fault) != 0) {
-        return bad_input(request->problem, &run->fault);
+        bad_input(request->problem, &run->fault);
+        if (strict_refusal(s) != NULL) {
+            request->problem->detail[0] = '\0';
+            request->problem->advice = strict_refusal(s);
+        }
+        return -1;
     }
     run->key_has_player =
         s->columns[COLUMN_PLAYER] != CSV_NO_COLUMN && (s->by_round || request->ids_per_player);
@@ -179,7 +190,7 @@ static void write_layout(struct writer *w, struct statement *s)
 int reconcile_preview(const struct reconcile_request *request)
 {
     struct statement s;
-    struct fault fault;
+    struct fault fault = {""};
     struct item item;
 
     if (statement_open(&s, request, &fault) != 0) {
@@ -196,7 +207,8 @@ int reconcile_preview(const struct reconcile_request *request)
         struct problem problem;
 
         bad_input(&problem, &fault);
-        writer_put_string(request->w, "error", problem.detail);
+        writer_put_string(request->w, "error",
+                          strict_refusal(&s) != NULL ? strict_refusal(&s) : problem.detail);
     }
     statement_close(&s);
     return 0;

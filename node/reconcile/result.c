@@ -196,9 +196,8 @@ int result_write(struct run *run)
         writer_put_string(w, "warning",
                           "The column 'created' names no time zone and was read as UTC. If the "
                           "report was made for another zone, set file_tz (--file-tz).");
-    } else {
-        writer_put_given(w, "warning", slice_of(run->statement.table.doubt.text));
     }
+    writer_put_given(w, "columns_note", slice_of((const char *)run->request->unread->base));
     write_totals(run, w);
     if (skipped_write(run, w) != 0) {
         return -1;

@@ -8,13 +8,13 @@
 #include "api/files/csv/unused.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-enum { STRICT_LIST_BYTES_MAX = 170 }; /* the message must fit into a problem's detail */
-
 static int open_table(struct statement *s, const struct reconcile_request *request,
                       struct fault *fault)
 {
-    *s = (struct statement){
-        .first_ms = INT64_MAX, .date_column = CSV_NO_COLUMN, .ledger = request->ledger};
+    *s = (struct statement){.first_ms = INT64_MAX,
+                            .date_column = CSV_NO_COLUMN,
+                            .ledger = request->ledger,
+                            .unread = request->unread};
     if (settings_read(&s->settings, request, fault) != 0) {
         return -1;
     }
@@ -152,7 +152,7 @@ static int check_assumptions(struct statement *s, struct fault *fault)
 
     csv_table_use(&s->table, s->payout_column);
     csv_table_use(&s->table, s->has_round_totals ? s->status_column : CSV_NO_COLUMN);
-    return csv_check_strict(&s->table, STRICT_LIST_BYTES_MAX, fault) != 0
+    return csv_describe_unread(&s->table, s->unread) && s->table.options.strict
                ? -1
                : csv_check_unused(&s->table, &assumed, fault);
 }

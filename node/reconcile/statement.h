@@ -26,6 +26,7 @@ struct statement {
     } zones[STATEMENT_ZONES_MAX];
     size_t n_zones;
     struct ledger_source *ledger; /* NULL in a preview */
+    struct bytes *unread;         /* the request's */
     struct {
         char currency[SHORT_ID_MAX + 1];
         int scale;
@@ -40,7 +41,8 @@ int statement_open(struct statement *s, const struct reconcile_request *request,
                    struct fault *fault);
 void statement_close(struct statement *s);
 
-/* Maps as many columns as it can. Returns -1 if the rows cannot be read with those. */
+/* Maps as many columns as it can. Returns -1 if the rows cannot be read with those. If `strict`
+ * refuses unread columns, the reason is in *unread and not in the fault. */
 int statement_map(struct statement *s, struct fault *fault);
 
 /* 1 and an item with the amount as written; 0 at the end; or -1. An ITEM_SKIP has a currency and an

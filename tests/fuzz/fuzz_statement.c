@@ -47,14 +47,15 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file, enu
     struct tiny_ledger ledger = {
         .source = {.seek = seek, .next = next, .scale = scale, .poll = keep_going}};
     struct problem problem = {0};
-    struct bytes out = {0};
+    struct bytes out = {0}, unread = {0};
     struct writer w;
     const struct reconcile_request request = {.statement = file,
                                               .counterparty = {kind, slice_of("a")},
                                               .options = options,
                                               .ledger = &ledger.source,
                                               .w = &w,
-                                              .problem = &problem};
+                                              .problem = &problem,
+                                              .unread = &unread};
     json_t *parsed = NULL;
 
     writer_init(&w, &out, FORM_JSON);
@@ -63,13 +64,14 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file, enu
         writer_close_map(&w);
         parsed = json_loadb((const char *)out.base, out.len, JSON_ALLOW_NUL, NULL);
     } else if (problem.status == 400) {
-        parsed = json_string(problem.detail);
+        parsed = json_string(problem.detail[0] != '\0' ? problem.detail : problem.advice);
     }
     if (parsed == NULL) {
         abort();
     }
     json_decref(parsed);
     bytes_release(&out);
+    bytes_release(&unread);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -82,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                 {ACCOUNT_PROVIDER, {0}},
                 {ACCOUNT_GATEWAY, {.spreadsheet = "true", .currency = "EUR"}},
                 {ACCOUNT_PROVIDER, {.encoding = "cp949", .date_order = "ymd"}},
-                {ACCOUNT_PROVIDER, {.unit_column = "unit"}}};
+                {ACCOUNT_PROVIDER, {.unit_column = "unit", .strict = "true"}}};
     const size_t n_runs = sizeof runs / sizeof *runs, choice = size % (n_runs + 1);
     FILE *file = fmemopen((void *)data, size, "r");
 

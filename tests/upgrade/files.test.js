@@ -1,5 +1,6 @@
 // Generated exports with further columns: what an earlier release read correctly, this build reads
-// alike, and --strict accepts no file with an unread column. SEED and N choose other and more files.
+// alike, and --strict accepts no file with an unread column. A header means the same in every spelling.
+// SEED and N choose other and more files.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -17,12 +18,17 @@ const times = (length, make) => Array.from({ length }, (_, i) => make(i));
 const HEADERS = `username,login,nickname,display name,email,referral code,promo code,games played,logins,brand,brand id,batch,
   version,affiliate id,referrer user id,external id,stripe customer id,token,password hash,uuid,country,language,tier,points,
   risk factor,two factor,business unit,bonus multiplier,bets per day,channel,source,site,shard,revision,quarter,sequence,score,
-  phone,zip,updated at,comment,category,priority,device,No.`.split(/,\s*/);
+  phone,zip,updated at,comment,category,priority,device,No.,window,darwin,credit card,credit limit,potential win,max payout,
+  possible return,return url,valid until,response time,settlement currency,cashout enabled,facebook,creditor`.split(/,\s*/);
 const STYLES = [
   (words) => words.replaceAll(' ', '_'),
   (words) => words.replaceAll(' ', '_').toUpperCase(),
   (words) => words.replace(/ (.)/g, (_, c) => c.toUpperCase()),
   (words) => words.replace(/\b./g, (c) => c.toUpperCase()),
+  (words) => words.replaceAll(' ', ''),
+  (words) => words.replaceAll(' ', '').toUpperCase(),
+  (words) => words.replace(/(?:^| )(.)/g, (_, c) => c.toUpperCase()),
+  (words) => words.replace(/^\S+ ?/, (first) => first.trim().toUpperCase()),
 ];
 const VALUES = [
   (n = int(13)) => () => n,
@@ -47,7 +53,7 @@ async function release(binary) {
     await cluster.ok('provider', 'POST', '/v1/bets', { id: `b${i}`, player: 'ann', currency: 'EUR', amount: `${i + 1}` });
   }
   const ctl = (command, text, ...flags) =>
-    run(join(binary, '../florinctl'), ['--json', ...command, cluster.write('in.csv', text), ...flags], { env: cluster.env });
+    run(join(binary, '../florinctl'), ['--json', ...command, cluster.write('in.csv', text), ...flags].map(String), { env: cluster.env });
   return { cluster, ctl };
 }
 
@@ -152,4 +158,66 @@ test('--strict lists every unread column, and reads the file once they are ignor
     assert.ok((await outcome(current, file, ...ignoring(listed.slice(1)))).includes(`for: ${listed[0]}\n`), file.text);
     assert.deepEqual(await outcome(current, file, ...ignoring(listed)), file.meaning, file.text);
   }
+});
+
+test('without --strict, a file with an unread column is refused or gets a note that names the option', async () => {
+  const noted = new Set();
+  for (let n = 0; n < N; n++) {
+    const [kind, headers] = [pick(Object.keys(KINDS)), ordinaryHeaders()];
+    const file = generate(kind, headers);
+    const { code, stdout, stderr } = await current.ctl(file.command, file.text, ...file.flags);
+    if (code === 2) continue;
+    const note = /not read: (.*)--strict/.exec(stderr + stdout)?.[1];
+    assert.deepEqual(headers.filter((header) => !note?.includes(header)), [], file.text);
+    noted.add(kind);
+  }
+  assert.equal(noted.size, Object.keys(KINDS).length);
+});
+
+/** A word with or without others around it, in any spelling. */
+const spelt = (before, words, after) => pick(STYLES)([pick(before), pick(words), pick(after)].filter(Boolean).join(' '));
+
+test('a column of outcomes is refused, and a word that only contains such a word is none', async () => {
+  const outcomes = `reason,aborted,win,credit,credited,state,void,voided,failed,paid,won,prize,returned,rolled back,payout,error,
+    cancelled,ok,accepted,winnings,timed out`.split(/,\s*/);
+  const missed = [];
+  const check = async (header, expected) => {
+    const result = await outcome(current, generate('transactions', [header]), '--map', 'id=id', '--amount-scale', 0);
+    if (/may say how a transaction ended/.test(result) !== expected) missed.push(header);
+  };
+  for (let n = 0; n < 2 * N; n++) {
+    await check(spelt(['', '', 'total', 'is', 'net', 'txn', 'player', 'casino'], outcomes, ['', '', 'amount', 'at', 'code', 'eur', '2']), true);
+  }
+  for (const header of ['real estate', 'statement id', 'window', 'facebook']) {
+    for (const style of STYLES) await check(style(header), false);
+  }
+  assert.deepEqual(missed, []);
+});
+
+test('an amount under a header that names a minor unit is refused', async () => {
+  const missed = [];
+  for (let n = 0; n < N; n++) {
+    const kind = pick(['players', 'statements', 'transactions']);
+    const field = kind === 'players' ? 'balance' : 'amount';
+    const file = generate(kind, []);
+    const header = spelt([field, `${field} in`, 'cash', 'total', 'eur'], ['ct', 'cts', 'cents', 'minor', 'minor units', 'pence', 'x100', 'e2', 'micros'],
+      ['', '', 'eur']);
+    const result = await outcome(current, { ...file, text: file.text.replace(field, header) }, '--map', `${field}=${header}`);
+    if (!/may be in minor units/.test(result)) missed.push(header);
+  }
+  assert.deepEqual(missed, []);
+});
+
+test('a UUID in capitals needs an option under --strict, however it is written', async () => {
+  const hex = (length) => `${times(length - 1, () => pick([...'0123456789ABCDEF'])).join('')}C`;
+  const forms = [() => [8, 4, 4, 4, 12].map(hex).join('-'), () => hex(32), () => hex(24)];
+  const missed = [];
+  for (let n = 0; n < N; n++) {
+    const [kind, column] = pick([['players', 0], ['transactions', 1]]);
+    const { table, ...file } = generate(kind, []);
+    table.at(-1)[column] = pick(['#', '#', '{#}', '0x#', 'Bet:#', 'TXID#', '#-2']).replace('#', pick(forms)());
+    const result = await outcome(current, { ...file, text: table.map((row) => row.join()).join('\n') }, '--strict');
+    if (!/uuid-case/.test(result)) missed.push(table.at(-1)[column]);
+  }
+  assert.deepEqual(missed, []);
 });

@@ -4,28 +4,14 @@
 #include <ctype.h>
 #include <regex.h>
 
-enum { WORDS_BYTES_MAX = 128, NAME_BYTES_MAX = 64 };
+#include "statemachine/base/utf8.h"
 
-static const char *const stating[CSV_ROLES] = {
-    [CSV_PLAYER] = "^(user|(customer|member|client|account|owner|holder) ?id)$",
-    [CSV_UNIT] = "^(units?|scale|decimals|decimal ?places|exponent|divisor)$"};
+enum { WORDS_BYTES_MAX = 128, NAME_BYTES_MAX = 64, NOTED_COLUMNS_MAX = 10 };
 
-static const char *const pointing[CSV_ROLES] = {
-    [CSV_PLAYER] = "^((fk|ext|external|wallet|account|id) ?)?(uid|user|usr|player|customer|cust|"
-                   "member|client|account|owner|holder|patron|inhaber|kunden?|spieler)"
-                   "( ?(id|uu?id|guid|no|nr|num|number|nummer|ref|key|fk))?$",
-    [CSV_CURRENCY] = "currency|ccy",
-    [CSV_UNIT] = "^((currency|ccy|amount|balance|money|minor|rate|unit|scale|scaling) ?)?(units?|"
-                 "scale|decimals?|(decimal ?)?(places|digits)|precision|exp|exponent|power|per|"
-                 "divis[oe]r|divider|denominat(or|ion)|factor|mult|multiplier|subunits?|minor|"
-                 "nominal|einheit|faktor)$"};
-
-/* A header decides what values cannot: 10115 may be a postcode, and 2 the id of a brand. */
-static const char personal[] = "phone|mobile|zip|post|date|time| at|birth|first|last|surname|level|"
-                               "^(tel|telefon|msisdn|dob|age|created|registered|plz|ip|iban|"
-                               "house ?(no|number))$";
-
-static const char row_numbers[] = "^(n[or]|row ?(no|num|number)?|line|index)?$"; /* or # */
+static bool is_in_word(unsigned char c)
+{
+    return c >= 0x80 || isalnum(c);
+}
 
 bool csv_header_matches(struct slice header, const char *pattern)
 {
@@ -36,11 +22,12 @@ bool csv_header_matches(struct slice header, const char *pattern)
 
     for (size_t i = 0; i < header.len && len < WORDS_BYTES_MAX; i++) {
         const unsigned char c = (unsigned char)header.base[i];
+        const bool starts_word = !is_in_word(before) || (islower(before) && isupper(c)) ||
+                                 !isdigit(before) != !isdigit(c);
 
-        if (c >= 0x80 || isalnum(c)) {
+        if (is_in_word(c)) {
             words[len] = ' ';
-            len +=
-                len > 0 && ((before < 0x80 && !isalnum(before)) || (islower(before) && isupper(c)));
+            len += len > 0 && starts_word;
             words[len++] = (char)tolower(c);
         }
         before = c;
@@ -55,59 +42,41 @@ bool csv_header_matches(struct slice header, const char *pattern)
     return matches;
 }
 
-struct csv_hint csv_header_hint(struct slice header, enum csv_role role, bool of_rates)
+static void append(struct bytes *message, const char *text)
 {
-    const bool of_ids = csv_header_matches(header, "id$");
-    struct csv_hint hint = {.points = csv_header_matches(header, pointing[role]),
-                            .numbers_rows =
-                                header.len > 0 && csv_header_matches(header, row_numbers)};
-
-    if (role == CSV_CURRENCY) {
-        hint.allows_any_value = hint.points && !of_rates;
-        return hint;
-    }
-    hint.states = csv_header_matches(header, stating[role]);
-    hint.allows_any_value = of_ids || hint.states;
-    if (role == CSV_PLAYER) {
-        hint.rules_out = header.len == 0 || (!of_ids && csv_header_matches(header, personal));
-    } else { /* a rate's decimals say only how precise the rate is */
-        hint.rules_out = of_ids || csv_header_matches(header, personal) ||
-                         (of_rates && csv_header_matches(header, "decimals|places|precision"));
-    }
-    return hint;
+    bytes_append(message, text, strlen(text));
 }
 
-int csv_check_strict(const struct csv_table *t, size_t list_bytes_max, struct fault *fault)
+bool csv_describe_unread(const struct csv_table *t, struct bytes *message)
 {
-    char list[CSV_STRICT_LIST_BYTES_MAX + sizeof ", " + NAME_BYTES_MAX] = "", rest[32] = "";
-    int n_unread = 0, n_left_out = 0;
-    size_t len = 0;
+    const bool strict = t->options.strict;
+    int n = 0;
 
-    assert(list_bytes_max <= CSV_STRICT_LIST_BYTES_MAX);
-    for (int i = 0; t->options.strict && i < t->header.n_cells; i++) {
+    bytes_clear(message);
+    for (int i = 0; i < t->header.n_cells; i++) {
         const struct slice name = t->header.cells[i];
-        const char *comma = n_unread > 0 ? ", " : "";
 
-        if (t->ignored[i]) {
+        if (t->ignored[i] || (++n > NOTED_COLUMNS_MAX && !strict)) {
             continue;
         }
+        append(message, n > 1 ? ", "
+                        : strict
+                            ? "strict (--strict) needs --map FIELD=COLUMN or --ignore COLUMN for: "
+                            : "These columns are not read: ");
         /* `ignore` takes a header such as # or a|b only by its position. */
-        const bool is_name = name.len <= NAME_BYTES_MAX && csv_name_in(name, name.base);
-        const size_t room = sizeof list - len;
-        const int added = is_name ? snprintf(list + len, room, "%s%s", comma, name.base)
-                                  : snprintf(list + len, room, "%scolumn %d", comma, i + 1);
-
-        n_unread++;
-        if (len + (size_t)added <= list_bytes_max) {
-            len += (size_t)added;
+        if (name.len <= NAME_BYTES_MAX && utf8_printable(name) && csv_name_in(name, name.base)) {
+            append(message, name.base);
         } else {
-            snprintf(rest, sizeof rest, " and %d more", ++n_left_out);
+            append(message, "column ");
+            bytes_append_decimal(message, (uint64_t)i + 1);
         }
     }
-    return n_unread == 0
-               ? 0
-               : fault_set(fault,
-                           "strict (--strict) needs --map FIELD=COLUMN or --ignore COLUMN "
-                           "for: %.*s%s",
-                           (int)len, list, rest);
+    if (n > 0) {
+        append(message, n > NOTED_COLUMNS_MAX && !strict ? " and more" : "");
+        append(message, strict ? ""
+                               : ". --strict refuses a file until each column is read, mapped "
+                                 "(--map FIELD=COLUMN) or ignored (--ignore COLUMN).");
+        bytes_append_u8(message, '\0');
+    }
+    return n > 0;
 }

@@ -5,12 +5,6 @@
 #include <inttypes.h>
 #include <strings.h>
 
-#include "api/files/csv/headers.h"
-
-static const char minor_units[] =
-    "(^|[ ]|amount|balance|in)(cents?|minor(units?)?|pence|pennies|subunits?|micros|millis|nanos|"
-    "sats|satoshis?|kopecks?|centavos|paise)( |$)";
-
 /* Takes the next character that matters in a name; 0 at the end. */
 static int next_letter(struct slice *s)
 {
@@ -227,6 +221,19 @@ static bool force(struct csv_convention *c, const char *choice, const char *firs
     return c->readings == 1 || strcasecmp(choice, second) == 0;
 }
 
+/* `column 3` is a position, unless it is a header: Excel names an untitled column Column3. */
+static bool is_ignored(const struct csv_table *t, int column)
+{
+    char position[24];
+    struct fault twice;
+    int named;
+
+    snprintf(position, sizeof position, "column %d", column + 1);
+    csv_table_find_first(t, position, &named, &twice);
+    return csv_name_in(t->header.cells[column], t->options.ignore) ||
+           (named == CSV_NO_COLUMN && csv_name_in(slice_of(position), t->options.ignore));
+}
+
 int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *options,
                    struct fault *fault)
 {
@@ -259,14 +266,8 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
         open_at_header(t, &t->header_reader, &t->header, fault) != 0) {
         return -1;
     }
-    for (int i = 0; i < t->header.n_cells; i++) {
-        const char *ignore = options->ignore != NULL ? options->ignore : "";
-        char position[24];
-
-        snprintf(position, sizeof position, "column %d", i + 1);
-        t->ignored[i] =
-            csv_name_in(t->header.cells[i], ignore) || csv_name_in(slice_of(position), ignore);
-        t->names_minor_unit[i] = csv_header_matches(t->header.cells[i], minor_units);
+    for (int i = 0; options->ignore != NULL && i < t->header.n_cells; i++) {
+        t->ignored[i] = is_ignored(t, i);
     }
     return csv_table_rewind(t, fault);
 }

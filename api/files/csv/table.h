@@ -41,7 +41,7 @@ struct csv_options {
     const struct zone *period_zone;
 
     const char *ignore; /* columns to leave unjudged, as in "note|column 3"; or NULL */
-    bool strict;        /* see csv_check_strict */
+    bool strict;        /* see csv_describe_unread */
     bool fine;          /* amounts are read as csv_number_style.fine describes */
 };
 
@@ -62,13 +62,12 @@ struct csv_table {
     bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
     bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
     bool ignored[CSV_COLUMNS_MAX]; /* by the option or the caller: the columns that are no rivals */
-    bool names_minor_unit[CSV_COLUMNS_MAX]; /* the header is one such as amount_cents */
+    bool in_major_units[CSV_COLUMNS_MAX]; /* the header was found to name no minor unit */
     char separator;
     struct csv_convention amounts, dates;
     bool year_first;              /* by the option */
     struct csv_evidence evidence; /* about the encoding, once evidence_scanned */
     bool evidence_scanned;
-    struct fault doubt; /* a note for the user from csv_check_unused, or empty */
 
     FILE *file;
     struct csv_options options;

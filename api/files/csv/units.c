@@ -1,6 +1,12 @@
 #include "api/files/csv/units.h"
 
+#include "api/files/csv/headers.h"
+
 enum { PLACES_MAX = 18 };
+
+static const char minor_units[] = CSV_WORD(
+    "cents?|cts?|centimes|centavos|minor(units?)?|subunits?|pence|penn(y|ies)|kopecks?|"
+    "paise|kobo|grosze?|rappen|micros?|millis?|nanos?|sats|satoshis?|g?wei|x 100+|e [2-9]");
 
 struct slice csv_without_point_zero(struct slice text)
 {
@@ -29,6 +35,16 @@ int csv_implied_places(struct slice text)
     return n <= NANOS_SCALE || n == PLACES_MAX ? (int)n : CSV_NO_UNIT;
 }
 
+bool csv_has_fraction(struct slice text, int places)
+{
+    const char *mark = strpbrk(text.base, ".,");
+
+    while (mark != NULL && places != 3 && strspn(mark + 1, "0123456789") == 3) {
+        mark = strpbrk(mark + 1, ".,");
+    }
+    return mark != NULL && csv_without_point_zero(text).len == text.len;
+}
+
 int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
                        int scale, nanos *out, struct fault *fault)
 {
@@ -43,10 +59,13 @@ int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, st
     if (csv_amount(t, column, currency, scale, out, fault) != 0) {
         return -1;
     }
-    if (places == CSV_NO_UNIT && *out != 0 && scale > 0 && t->names_minor_unit[column]) {
-        return csv_cell_error(t, column, fault,
-                              "may be in minor units; set --amount-scale (amount_scale in a "
-                              "statement's request) to 2 for cents, or to 0 for whole units");
+    if (places == CSV_NO_UNIT && *out != 0 && scale > 0 && !t->in_major_units[column]) {
+        if (csv_header_matches(t->header.cells[column], minor_units)) {
+            return csv_cell_error(t, column, fault,
+                                  "may be in minor units; set --amount-scale (amount_scale in a "
+                                  "statement's request) to 2 for cents, or to 0 for whole units");
+        }
+        t->in_major_units[column] = true;
     }
     if (places > 0 && *out % nanos_unit(0) != 0) {
         return csv_cell_error(t, column, fault, "has a fraction, so it is not in minor units");

@@ -18,6 +18,10 @@ struct slice csv_without_point_zero(struct slice text);
 /* The decimal places that 2, 100, 0.01 or "cents" imply; or CSV_NO_UNIT. 1 is a factor. */
 int csv_implied_places(struct slice text);
 
+/* True for 35.50, but not for 3550.0. Three digits may be a group of thousands, unless the unit in
+ * question has three `places`. */
+bool csv_has_fraction(struct slice text, int places);
+
 /* Like csv_amount, but converts minor units. If the user has named no unit, it refuses an amount
  * under a header such as amount_cents. 0, or -1 with the fault set. */
 int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,

@@ -2,13 +2,29 @@
 #include "api/files/csv/unused.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/files/csv/headers.h"
 #include "api/files/csv/units.h"
 #include "statemachine/base/crc32c.h"
 
-enum { SAMPLE_MAX = 1000, WALLETS_MAX = 3, EXCERPT_MAX = 32 };
+enum { SAMPLE_MAX = 1000, WALLETS_MAX = 3 };
+
+/* Headers that point to a role, and among those the ones that state it. */
+static const char *const pointing[CSV_ROLES] = {
+    [CSV_PLAYER] = "^((fk|ext|external|wallet|account|id) ?)?(uid|user|usr|player|customer|cust|"
+                   "member|client|account|owner|holder|patron|inhaber|kunden?|spieler)"
+                   "( ?(id|uu?id|guid|no|nr|num|number|nummer|ref|key|fk))?$",
+    [CSV_CURRENCY] = "currency|ccy",
+    [CSV_UNIT] = "^((currency|ccy|amount|balance|money|minor|rate|unit|scale|scaling) ?)?(units?|"
+                 "scale|decimals?|(decimal ?)?(places|digits)|precision|exp|exponent|power|per|"
+                 "divis[oe]r|divider|denominat(or|ion)|factor|mult|multiplier|subunits?|minor|"
+                 "nominal|einheit|faktor)$"};
+static const char stating_player[] = "^(user|(customer|member|client|account|owner|holder) ?id)$";
+static const char stating_unit[] = "^(units?|scale|decimals|decimal ?places|exponent|divisor)$";
+static const char personal[] = "phone|mobile|zip|post|date|time| at|birth|first|last|surname|level|"
+                               "^(tel|telefon|msisdn|dob|age|created|registered|plz|ip|iban|"
+                               "house ?(no|number))$";
 
 /* What a value is to a role. */
 enum fit { NO_FIT, AGREES, DIFFERS, NO_EVIDENCE };
@@ -17,14 +33,15 @@ enum fit { NO_FIT, AGREES, DIFFERS, NO_EVIDENCE };
 struct suspect {
     enum csv_role role;
     int column;
-    struct csv_hint header;
-    bool cleared; /* it cannot have the role */
+    bool stated;       /* by the header, so that one differing value is enough */
+    bool named;        /* like holder_id or currency_id, so that any value fits */
+    bool numbers_rows; /* 1, 2, 3 below this header are row numbers */
+    bool cleared;      /* it cannot have the role */
     bool has_digit;
     unsigned n_values, n_fitting, n_keys;
     uint32_t keys[SAMPLE_MAX]; /* distinct hashes: of a player and currency, or of a currency */
     int8_t places[SAMPLE_MAX]; /* the unit of each currency in `keys` */
-    uint64_t line;             /* of the first value that would change the result, or 0 */
-    char value[EXCERPT_MAX + 1];
+    struct fault refusal;      /* about the first value that would change the result, or empty */
 };
 
 bool csv_is_currency_code(struct slice text)
@@ -48,6 +65,29 @@ bool csv_is_currency_code(struct slice text)
     return strcasestr(codes, word) != NULL;
 }
 
+/* A header decides what values cannot: 10115 may be a postcode, and 2 the id of a brand. The
+ * decimals of a rate say only how precise the rate is. */
+static bool is_suspect(struct suspect *s, struct slice header, const struct csv_assumptions *a)
+{
+    const bool points = csv_header_matches(header, pointing[s->role]);
+
+    s->numbers_rows =
+        header.len > 0 && csv_header_matches(header, "^(n[or]|row ?(no|num|number)?|line|index)?$");
+    if (s->role == CSV_CURRENCY) {
+        s->named = points && !a->of_rates;
+        return true;
+    }
+    const bool of_ids = csv_header_matches(header, "id$");
+    const bool ruled_out =
+        of_ids ? s->role == CSV_UNIT
+               : csv_header_matches(header, personal) ||
+                     (a->of_rates && csv_header_matches(header, "decimals|places|precision"));
+
+    s->stated = csv_header_matches(header, s->role == CSV_PLAYER ? stating_player : stating_unit);
+    s->named = of_ids || s->stated;
+    return (points || a->values_suffice) && !ruled_out && (header.len > 0 || s->role == CSV_UNIT);
+}
+
 /* 501, u-77 or alice; but not Alice, ann@example.com, 12.50 or 2026-03-31. */
 static bool is_id(struct slice text)
 {
@@ -62,16 +102,15 @@ static bool is_id(struct slice text)
            csv_date_parse(text.base, CSV_DMY, &date) != 0;
 }
 
-static enum fit fit_player(const struct csv_table *t, const struct csv_assumptions *a,
-                           const struct suspect *s, struct slice value)
+static enum fit fit_player(const struct suspect *s, struct slice value, struct slice player)
 {
-    if (slice_equal(value, csv_text(t, a->player_column))) {
+    if (slice_equal(value, player)) {
         return AGREES;
     }
-    if (!s->header.allows_any_value && (slice_is(value, "0") || slice_is(value, "1"))) {
+    if (!s->named && (slice_is(value, "0") || slice_is(value, "1"))) {
         return NO_EVIDENCE; /* a flag */
     }
-    return value.len > 0 && (s->header.allows_any_value || is_id(value)) ? DIFFERS : NO_FIT;
+    return value.len > 0 && (s->named || is_id(value)) ? DIFFERS : NO_FIT;
 }
 
 /* Whether the text is a sign, such as kr, of `currency`; or of any, if that is empty. */
@@ -86,45 +125,40 @@ static bool is_sign(struct slice text, const char *currency)
            csv_number_parse(amount, style, &value) == 0 && value == 7 * nanos_unit(0);
 }
 
-static enum fit fit_currency(const struct csv_table *t, const struct csv_assumptions *a,
-                             const struct suspect *s, struct slice value)
+static enum fit fit_currency(const struct suspect *s, struct slice value, struct slice own,
+                             const struct csv_assumptions *a)
 {
-    struct slice own = csv_text(t, a->currency_column), code = value;
+    /* A pair, such as USDSEK or USD/SEK, starts with its base. */
+    const bool is_pair = (value.len == 6 || value.len == 7) &&
+                         csv_is_currency_code((struct slice){value.base + value.len - 3, 3});
+    const struct slice code = {value.base, is_pair ? 3 : value.len};
 
     if (value.len == 0 || (own.len > 0 && (!a->of_rates || csv_name_in(value, own.base)))) {
         return NO_EVIDENCE;
     }
-    /* A pair, such as USDSEK or USD/SEK, starts with its base. */
-    if ((value.len == 6 || value.len == 7) &&
-        csv_is_currency_code((struct slice){value.base + value.len - 3, 3})) {
-        code.len = 3;
-    }
     if (csv_name_in(code, a->currency) || is_sign(value, a->currency)) {
         return AGREES;
     }
-    return s->header.allows_any_value || csv_is_currency_code(code) || is_sign(value, "") ||
+    return s->named || csv_is_currency_code(code) || is_sign(value, "") ||
                    (a->codes != NULL && csv_name_in(value, a->codes))
                ? DIFFERS
                : NO_FIT;
 }
 
-static enum fit fit_unit(const struct csv_assumptions *a, struct slice value)
+static enum fit fit_unit(struct slice value, int places, int assumed)
 {
-    int places = csv_implied_places(value);
-
     if (places == CSV_NO_UNIT) {
-        return csv_name_in(value, "minor|minor unit|minor units") && a->places == 0 ? DIFFERS
-                                                                                    : NO_FIT;
+        return assumed == 0 && csv_name_in(value, "minor|minor unit|minor units") ? DIFFERS
+                                                                                  : NO_FIT;
     }
-    return places == a->places || places == 0 ? AGREES : DIFFERS;
+    return places == assumed || places == 0 ? AGREES : DIFFERS;
 }
 
 /* Counts distinct players, and clears a unit that varies within a currency. */
-static void sample(struct suspect *s, struct slice currency, struct slice value)
+static void sample(struct suspect *s, struct slice currency, struct slice value, int places)
 {
     uint32_t key = crc32c(crc32c(0, currency.base, currency.len), value.base,
                           s->role == CSV_PLAYER ? value.len : 0);
-    int places = csv_implied_places(value);
     unsigned i = 0;
 
     while (i < s->n_keys && s->keys[i] != key) {
@@ -134,7 +168,7 @@ static void sample(struct suspect *s, struct slice currency, struct slice value)
         s->keys[s->n_keys++] = key;
         s->places[i] = (int8_t)places;
     }
-    s->cleared |= s->role == CSV_UNIT && !s->header.states && s->places[i] != places;
+    s->cleared |= s->role == CSV_UNIT && !s->stated && s->places[i] != places;
     s->has_digit |= strpbrk(value.base, "0123456789") != NULL;
     s->n_fitting++;
 }
@@ -142,69 +176,43 @@ static void sample(struct suspect *s, struct slice currency, struct slice value)
 /* A player has few wallets in one currency. Words that repeat are a category, such as a tier. */
 static bool could_have_role(const struct suspect *s)
 {
-    unsigned repeats_max = s->has_digit || s->header.allows_any_value ? WALLETS_MAX : 1;
-
+    unsigned repeats_max = s->has_digit || s->named ? WALLETS_MAX : 1;
     bool fits = 2 * s->n_fitting > s->n_values &&
                 (s->role != CSV_PLAYER || s->n_keys * repeats_max >= s->n_fitting);
 
-    return !s->cleared && (s->header.states || fits);
-}
-
-/* 35.50, but not 3550.0. Three digits may be a group of thousands, unless the unit has three. */
-static bool has_fraction(const struct csv_table *t, int column, struct slice unit)
-{
-    struct slice text = csv_text(t, column);
-    const char *mark = strpbrk(text.base, ".,");
-
-    for (; mark != NULL && csv_without_point_zero(text).len == text.len;
-         mark = strpbrk(mark + 1, ".,")) {
-        if (strspn(mark + 1, "0123456789") != 3 || csv_implied_places(unit) == 3) {
-            return true;
-        }
-    }
-    return false;
+    return !s->cleared && (s->stated || fits);
 }
 
 static void examine(const struct csv_table *t, const struct csv_assumptions *a, struct suspect *s)
 {
-    struct slice value = csv_text(t, s->column);
+    const struct slice value = csv_text(t, s->column), own = csv_text(t, a->currency_column);
+    const int places = s->role == CSV_UNIT ? csv_implied_places(value) : CSV_NO_UNIT;
     uint64_t n;
-    enum fit fit = s->header.numbers_rows && slice_number(value, &n) == 0 && n == s->n_values + 1
-                       ? NO_FIT
-                   : s->role == CSV_PLAYER   ? fit_player(t, a, s, value)
-                   : s->role == CSV_CURRENCY ? fit_currency(t, a, s, value)
-                                             : fit_unit(a, value);
+    enum fit fit = s->numbers_rows && slice_number(value, &n) == 0 && n == s->n_values + 1 ? NO_FIT
+                   : s->role == CSV_PLAYER   ? fit_player(s, value, csv_text(t, a->player_column))
+                   : s->role == CSV_CURRENCY ? fit_currency(s, value, own, a)
+                                             : fit_unit(value, places, a->places);
 
-    if (fit == DIFFERS && s->line == 0) {
-        s->line = t->row.line;
-        snprintf(s->value, sizeof s->value, "%.*s", csv_excerpt(value, EXCERPT_MAX), value.base);
+    if (fit == DIFFERS && s->refusal.text[0] == '\0') {
+        const char *field =
+            a->of_rates && places > 0 && value.len == 1 ? "exponent" : a->fields[s->role];
+
+        csv_cell_error(t, s->column, &s->refusal,
+                       a->has_parameters ? "could be the %s, but the column is not read; set "
+                                           "%s_column (--map %s=COLUMN) or ignore (--ignore COLUMN)"
+                                         : "could be the %s, but the column is not read; use --map "
+                                           "%s=COLUMN if it is the %s, or else --ignore COLUMN",
+                       field, field, field);
     }
     if (fit != NO_EVIDENCE && s->n_values < SAMPLE_MAX) {
         if (fit != NO_FIT) {
-            sample(s, csv_text(t, a->currency_column), value);
+            sample(s, own, value, places);
         }
         s->cleared |= ++s->n_values == SAMPLE_MAX && !could_have_role(s);
     }
-    s->cleared |= s->role == CSV_UNIT && !a->of_rates && csv_implied_places(value) > 0 &&
-                  (has_fraction(t, a->amount_columns[0], value) ||
-                   has_fraction(t, a->amount_columns[1], value));
-}
-
-static void describe(const struct csv_table *t, const struct csv_assumptions *a,
-                     const struct suspect *s, struct fault *out)
-{
-    struct slice name = t->header.cells[s->column];
-    bool is_exponent = a->of_rates && s->role == CSV_UNIT && strlen(s->value) == 1;
-    const char *field = is_exponent ? "exponent" : a->fields[s->role];
-
-    fault_set(
-        out,
-        a->has_parameters
-            ? "line %" PRIu64 ", column %.*s: '%s' could be the %s, but the column is not read; "
-              "set %s_column (--map %s=COLUMN) or ignore (--ignore COLUMN)"
-            : "line %" PRIu64 ", column %.*s: '%s' could be the %s, but the column is not read; "
-              "use --map %s=COLUMN if it is the %s, or else --ignore COLUMN",
-        s->line, csv_excerpt(name, EXCERPT_MAX), name.base, s->value, field, field, field);
+    s->cleared |= places > 0 && !a->of_rates &&
+                  (csv_has_fraction(csv_text(t, a->amount_columns[0]), places) ||
+                   csv_has_fraction(csv_text(t, a->amount_columns[1]), places));
 }
 
 int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struct fault *fault)
@@ -219,11 +227,8 @@ int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struc
     }
     for (int i = 0; i < t->header.n_cells; i++) {
         for (enum csv_role role = 0; role < CSV_ROLES && !t->ignored[i]; role++) {
-            if (a->fields[role] != NULL) {
-                struct csv_hint hint = csv_header_hint(t->header.cells[i], role, a->of_rates);
-
-                *end++ = (struct suspect){role, i, hint, .cleared = hint.rules_out};
-            }
+            *end = (struct suspect){role, .column = i};
+            end += a->fields[role] != NULL && is_suspect(end, t->header.cells[i], a);
         }
     }
     for (bool open = end > suspects; open && csv_table_next(t, &unreadable) == 1;) {
@@ -236,10 +241,9 @@ int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struc
         }
     }
     for (const struct suspect *s = suspects; s < end && rc == 0; s++) {
-        if (s->line != 0 && could_have_role(s)) {
-            rc = s->header.points || s->role == CSV_CURRENCY || a->values_suffice ? -1 : 0;
-            describe(t, a, s, rc != 0 ? fault : &t->doubt);
-        }
+        rc = s->refusal.text[0] != '\0' && could_have_role(s)
+                 ? fault_set(fault, "%s", s->refusal.text)
+                 : 0;
     }
     free(suspects);
     return csv_table_rewind(t, fault) != 0 ? -1 : rc;

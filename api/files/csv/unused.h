@@ -4,7 +4,9 @@
 #ifndef FLORIN_CSV_UNUSED_H
 #define FLORIN_CSV_UNUSED_H
 
-#include "api/files/csv/headers.h"
+#include "api/files/csv/table.h"
+
+enum csv_role { CSV_PLAYER, CSV_CURRENCY, CSV_UNIT, CSV_ROLES };
 
 /* What a reader takes for granted. Strings are borrowed, and a column may be CSV_NO_COLUMN. */
 struct csv_assumptions {
@@ -23,9 +25,9 @@ struct csv_assumptions {
 };
 
 /* Judges the columns that neither the option `ignore` nor csv_table_use has marked. A column in
- * doubt is refused if its header points to the role too, or if the role is the currency. Any other
- * one sets t->doubt. Call this before reading rows. It reads as much of the table as it needs, in
- * bounded memory, and rewinds it. */
+ * doubt is refused if its header points to the role too, or if the role is the currency. Call this
+ * before reading rows. It reads as much of the table as it needs, in bounded memory, and rewinds.
+ */
 int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struct fault *fault);
 
 /* True for a code of ISO 4217 or of a common coin, all in upper or all in lower case. */

@@ -23,6 +23,7 @@ struct job {
     enum differences_format form;
     bool bom;
     struct reconcile_request request;
+    struct bytes unread;
     char provider[ID_MAX + 1], gateway[ID_MAX + 1], format[PARAMETER_TEXT_MAX + 1];
 #define X(name) char name[PARAMETER_TEXT_MAX + 1];
     RECONCILE_OPTIONS(X)
@@ -146,6 +147,9 @@ static int respond_with_file(struct exchange *x, struct job *job)
     }
     snprintf(count, sizeof count, "%" PRIu64, n_differences);
     exchange_add_header(x, "Florin-Differences", count);
+    if (job->unread.len > 0) {
+        exchange_add_header(x, "Florin-Warning", (const char *)job->unread.base);
+    }
     return 0;
 }
 
@@ -306,7 +310,7 @@ static int preview(struct exchange *x, struct job *job)
 
 static int serve(struct exchange *x, int (*work)(struct exchange *x, struct job *job))
 {
-    struct job job = {.request = {.w = &x->w, .problem = &x->problem}};
+    struct job job = {.request = {.w = &x->w, .problem = &x->problem, .unread = &job.unread}};
     struct reconciler *reconciler = x->api->reconciler;
 
     if (read_parameters(x, &job) != 0) {
@@ -323,6 +327,15 @@ static int serve(struct exchange *x, int (*work)(struct exchange *x, struct job 
     atomic_fetch_sub(&reconciler->running, 1);
     if (job.request.statement != NULL) {
         fclose(job.request.statement);
+    }
+    if (rc != 0) { /* the problem may borrow the text, and sends no file of differences */
+        if (x->release != NULL) {
+            x->release(x->context);
+        }
+        x->context = job.unread.base;
+        x->release = free;
+    } else {
+        bytes_release(&job.unread);
     }
     return rc;
 }

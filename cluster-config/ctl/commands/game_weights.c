@@ -57,10 +57,7 @@ static int read_mappings(const struct ctl *ctl, struct weights_options *options)
 
 static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
 {
-    struct weights_options options = {.csv.encoding = ctl_option(ctl, "encoding"),
-                                      .csv.literal_ids = ctl_flag(ctl, "literal-ids"),
-                                      .csv.strict = ctl_flag(ctl, "strict"),
-                                      .unit = ctl_option(ctl, "unit")};
+    struct weights_options options = {.unit = ctl_option(ctl, "unit")};
     struct fault fault;
     struct input in;
     const char *extension = strrchr(path, '.');
@@ -73,12 +70,9 @@ static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
     if (rc != CTL_OK || (rc = input_open(ctl, path, &in)) != CTL_OK) {
         return rc;
     }
-    json_t *ignored = input_ignored(ctl);
-
-    options.csv.ignore = json_string_value(ignored);
+    options.csv = input_options(ctl, &in);
     rc = in.spreadsheet ? fault_set(&fault, "%s", NO_WORKBOOK)
                         : weights_file_read(in.file, options, rules, &fault);
-    json_decref(ignored);
     input_close(&in);
     return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
 }

@@ -2,8 +2,10 @@
 
 #include <errno.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "api/files/csv/headers.h"
 #include "api/files/scratch.h"
 #include "cluster-config/ctl/files/workbook.h"
 
@@ -66,29 +68,6 @@ static int prepare(const struct ctl *ctl, struct input *in, struct fault *fault)
     return 0;
 }
 
-int input_open(const struct ctl *ctl, const char *path, struct input *out)
-{
-    struct fault fault;
-
-    *out = (struct input){.file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re")};
-    if (out->file == NULL) {
-        return ctl_fail(CTL_USAGE, "%s: %s", path, strerror(errno));
-    }
-    if (prepare(ctl, out, &fault) != 0) {
-        input_close(out);
-        return ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
-    }
-    return CTL_OK;
-}
-
-void input_close(struct input *in)
-{
-    fclose(in->file);
-    if (in->formatted != NULL) {
-        fclose(in->formatted);
-    }
-}
-
 /* Takes over `names`, which may be NULL. */
 static json_t *with_name(json_t *names, const char *name)
 {
@@ -99,15 +78,59 @@ static json_t *with_name(json_t *names, const char *name)
     return longer;
 }
 
-json_t *input_ignored(const struct ctl *ctl)
+int input_open(const struct ctl *ctl, const char *path, struct input *out)
 {
-    json_t *names = NULL;
+    struct fault fault;
     const char *name;
 
-    for (size_t i = 0; (name = ctl_option_at(ctl, "ignore", i)) != NULL; i++) {
-        names = with_name(names, name);
+    *out = (struct input){.file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re")};
+    if (out->file == NULL) {
+        return ctl_fail(CTL_USAGE, "%s: %s", path, strerror(errno));
     }
-    return names;
+    if (prepare(ctl, out, &fault) != 0) {
+        input_close(out);
+        return ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+    }
+    for (size_t i = 0; (name = ctl_option_at(ctl, "ignore", i)) != NULL; i++) {
+        out->ignored = with_name(out->ignored, name);
+    }
+    return CTL_OK;
+}
+
+void input_close(struct input *in)
+{
+    fclose(in->file);
+    json_decref(in->ignored);
+    if (in->formatted != NULL) {
+        fclose(in->formatted);
+    }
+}
+
+int input_check_unread(const struct csv_table *t, struct fault *fault)
+{
+    struct bytes message = {0};
+    const bool has_unread = csv_describe_unread(t, &message);
+
+    if (has_unread) { /* ctl_fail would cut the list */
+        fprintf(stderr, "florinctl: %s%s\n",
+                t->options.strict ? "" : "note: ", (const char *)message.base);
+    }
+    bytes_release(&message);
+    return has_unread && t->options.strict ? fault_set(fault, "the file has unread columns") : 0;
+}
+
+struct csv_options input_options(const struct ctl *ctl, const struct input *in)
+{
+    return (struct csv_options){.encoding = in->spreadsheet ? NULL : ctl_option(ctl, "encoding"),
+                                .separator = in->spreadsheet ? "," : ctl_option(ctl, "separator"),
+                                .decimal = ctl_option(ctl, "decimal"),
+                                .date_order = ctl_option(ctl, "date-order"),
+                                .header_line = ctl_option(ctl, "header-line"),
+                                .literal_ids = ctl_flag(ctl, "literal-ids"),
+                                .spreadsheet = in->spreadsheet,
+                                .now_ms = (int64_t)time(NULL) * 1000,
+                                .ignore = json_string_value(in->ignored),
+                                .strict = ctl_flag(ctl, "strict")};
 }
 
 json_t *input_codes(const json_t *currencies)

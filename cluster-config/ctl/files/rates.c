@@ -1,6 +1,4 @@
 /* Imports and lists exchange rates. */
-#include <time.h>
-
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/input.h"
@@ -42,17 +40,12 @@ static int read_day(const struct ctl *ctl, const char *option, int64_t *day)
 static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
                      struct file_rates *rates)
 {
-    json_t *ignored = input_ignored(ctl), *codes = input_codes(currencies);
-    struct rates_options options = {
-        .csv = {ctl_option(ctl, "encoding"), ctl_option(ctl, "separator"),
-                ctl_option(ctl, "decimal"), ctl_option(ctl, "date-order"),
-                ctl_option(ctl, "header-line"), .now_ms = (int64_t)time(NULL) * 1000,
-                .ignore = json_string_value(ignored), .strict = ctl_flag(ctl, "strict")},
-        .base = ctl_option(ctl, "base"),
-        .currencies = currencies,
-        .codes = json_string_value(codes),
-        .mapped = json_object(),
-        .invert = ctl_flag(ctl, "invert")};
+    json_t *codes = input_codes(currencies);
+    struct rates_options options = {.base = ctl_option(ctl, "base"),
+                                    .currencies = currencies,
+                                    .codes = json_string_value(codes),
+                                    .mapped = json_object(),
+                                    .invert = ctl_flag(ctl, "invert")};
     struct fault fault;
     struct input in;
     int rc = CTL_USAGE;
@@ -61,17 +54,14 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
         read_day(ctl, "from", &options.from_day) == CTL_OK &&
         read_day(ctl, "date", &options.day) == CTL_OK &&
         (rc = input_open(ctl, path, &in)) == CTL_OK) {
-        options.csv.spreadsheet = in.spreadsheet;
+        options.csv = input_options(ctl, &in);
         if (rates_file_read(in.file, options, rates, &fault) != 0) {
             rc = ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
-        } else if (rates->doubt.text[0] != '\0') {
-            ctl_fail(CTL_OK, "note: %s", rates->doubt.text);
         }
         input_close(&in);
     }
     json_decref(options.mapped);
     json_decref(codes);
-    json_decref(ignored);
     return rc;
 }
 
@@ -160,7 +150,7 @@ static void name_skipped(json_t *skipped)
 static int import(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
-    struct file_rates rates = {json_object(), json_object(), .n_blank_rows = 0};
+    struct file_rates rates = {json_object(), json_object(), 0};
     json_t *result = json_pack("{si si si}", counts[0], 0, counts[1], 0, counts[2], 0);
     struct ctl_reply known = {0};
     int rc = ctl_pager_all(ctl, &pager, &known);

@@ -3,8 +3,8 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#include "api/files/csv/headers.h"
 #include "api/files/csv/unused.h"
+#include "cluster-config/ctl/files/input.h"
 #include "statemachine/types/rate.h"
 
 enum { DATE, CURRENCY, RATE, BASE, UNITS, EXPONENT, COLUMNS };
@@ -230,9 +230,8 @@ static int check_assumptions(struct rates_file *f, struct fault *fault)
     if (f->options.invert && f->options.base == NULL && !has(f, BASE)) {
         return fault_set(fault, "--invert needs --base, the currency in which the prices are");
     }
-    return csv_check_strict(&f->table, CSV_STRICT_LIST_BYTES_MAX, fault) != 0
-               ? -1
-               : csv_check_unused(&f->table, &assumed, fault);
+    return input_check_unread(&f->table, fault) != 0 ? -1
+                                                     : csv_check_unused(&f->table, &assumed, fault);
 }
 
 static int read_day(struct rates_file *f, int column, uint32_t *day, struct fault *fault)
@@ -484,7 +483,6 @@ int rates_file_read(FILE *file, struct rates_options options, struct file_rates 
                  ? -1
                  : read_rows(&f, fault);
 
-    out->doubt = f.table.doubt;
     csv_table_close(&f.table);
     json_decref(f.seen);
     return rc;

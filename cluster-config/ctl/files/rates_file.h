@@ -26,7 +26,6 @@ struct file_rates {
     json_t *by_base;     /* for each base, an array of rates as POST /v1/rates takes them */
     json_t *skipped;     /* its keys are the codes that the ledger lacks */
     size_t n_blank_rows; /* without any rate */
-    struct fault doubt;  /* a note for the user, or empty */
 };
 
 /* Borrows a seekable CSV file. Returns 0, or -1 with the fault set. */

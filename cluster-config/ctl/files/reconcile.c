@@ -109,9 +109,6 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         }
         set_parameter(parameters, field, "_column", slice_of(value + field.len + 1));
     }
-    if (ctl_flag(ctl, "ignore")) {
-        json_object_set_new(parameters, "ignore", input_ignored(ctl));
-    }
     const char *given = ctl_text_or(parameters, "format", NULL), *format = given;
     int rc = result_choose_format(ctl, &format);
 
@@ -149,9 +146,7 @@ static int show(const struct ctl *ctl, const char *format, FILE *response)
 static bool is_final(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
 {
     (void)r;
-    if (reply->status == 400 && ctl_text(reply->body, "detail")[0] != '\0') {
-        fault_set(fault, "%s", ctl_text(reply->body, "detail"));
-    }
+    (void)fault;
     return !ctl_is_transient(reply);
 }
 
@@ -184,8 +179,16 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
     if (ctl_retry(ctl, &request, &r, &reply)) {
         rc = reply.status / 100 == 2 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
     }
+    if (reply.status == 400 && ctl_text(reply.body, "detail")[0] != '\0') {
+        /* ctl_fail would cut a list of unread columns. */
+        fprintf(stderr, "florinctl: %s\n", ctl_text(reply.body, "detail"));
+    } else if (rc != CTL_OK) {
+        ctl_fail(rc, "%s", r.fault.text);
+    } else if (ctl_http_header(ctl, "Florin-Warning")[0] != '\0') {
+        ctl_fail(CTL_OK, "note: %s", ctl_http_header(ctl, "Florin-Warning"));
+    }
     ctl_reply_release(&reply);
-    return rc == CTL_OK ? rc : ctl_fail(rc, "%s", r.fault.text);
+    return rc;
 }
 
 static int send_statement(struct ctl *ctl, json_t *parameters, const struct input *input)
@@ -198,6 +201,7 @@ static int send_statement(struct ctl *ctl, json_t *parameters, const struct inpu
     if (response == NULL) {
         return ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
     }
+    set_text(parameters, "ignore", json_string_value(input->ignored));
     if (input->spreadsheet) {
         set_text(parameters, "spreadsheet", "true");
         set_text(parameters, "separator", ",");

@@ -74,6 +74,9 @@ int result_show(const struct ctl *ctl, const json_t *result)
     if (json_object_get(result, "warning") != NULL) {
         ctl_fail(CTL_OK, "warning: %s", ctl_text(result, "warning"));
     }
+    if (json_object_get(result, "columns_note") != NULL) {
+        ctl_fail(CTL_OK, "note: %s", ctl_text(result, "columns_note"));
+    }
     if (json_object_get(result, "note") != NULL) {
         putchar('\n');
         ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));

@@ -1,6 +1,6 @@
 #include "cluster-config/ctl/files/weights_file.h"
 
-#include "api/files/csv/headers.h"
+#include "cluster-config/ctl/files/input.h"
 #include "statemachine/base/id.h"
 #include "statemachine/types/bonus/weights.h"
 
@@ -97,7 +97,7 @@ static int find_columns(struct weights_file *f, struct fault *fault)
     for (int c = 0; c < COLUMNS; c++) {
         csv_table_use(&f->table, f->columns[c]);
     }
-    return csv_check_strict(&f->table, CSV_STRICT_LIST_BYTES_MAX, fault);
+    return input_check_unread(&f->table, fault);
 }
 
 /* A new integer for 0.1 or 0,1; NULL unless that is a whole percentage. */

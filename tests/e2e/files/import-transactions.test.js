@@ -162,6 +162,7 @@ test('an option decides the case of UUIDs in capitals', async () => {
   assert.match((await run('players', players, '--strict')).stderr, /line 2.*--player-uuid-case/);
   await imported('players', players, '--strict', '--player-uuid-case', 'keep');
   const lines = [HEADER, `bet,bet:${bet},${player},EUR,10,demo`, `win,${win},${player},EUR,25,demo,bet:${bet}`];
+  assert.match((await run('transactions', lines, '--dry-run')).stderr, /--player-uuid-case.*\n.*column id.*--uuid-case/);
   const flags = ['--player-uuid-case', 'keep'];
   for (const [code, ...more] of [[0, '--dry-run'], [2, '--strict']]) {
     const result = await run('transactions', lines, ...flags, ...more);
@@ -171,6 +172,24 @@ test('an option decides the case of UUIDs in capitals', async () => {
   const retry = { id: win.toLowerCase(), bet: `bet:${bet.toLowerCase()}`, player, currency: 'EUR', amount: '25' };
   const { replayed, balance } = await cluster.ok('provider', 'POST', '/v1/wins', retry);
   assert.deepEqual([replayed, Number(balance)], [true, 115]);
+});
+
+test('a repeat with the other case of UUIDs books nothing twice', async () => {
+  for (const [first, second, uuid] of [['keep', 'lower', 'DB8E7C1A-55F1-4C1E-9A55-3E1F0C2D4B6A'], ['lower', 'keep', 'EB8E7C1A55F14C1E9A553E1F0C2D4B6A']]) {
+    for (const [what, option, lines] of [
+      ['players', '--player-uuid-case', ['player,currency,balance', `${uuid},EUR,90`]],
+      ['transactions', '--uuid-case', [HEADER, `bet,TXID${uuid},ann,EUR,10,demo`]],
+      ['transactions', '--uuid-case', [HEADER, `deposit,${uuid},ann,EUR,10,cards`]],
+    ]) {
+      await imported(what, lines, option, first);
+      const entries = (await cluster.ledger()).length;
+      const { code, stderr } = await run(what, lines, option, second);
+      assert.deepEqual([code, RegExp(`line 2.*in the other case.*${option}`).test(stderr)], [2, true], stderr);
+      await imported(what, lines, option, first);
+      assert.equal((await cluster.ledger()).length, entries);
+    }
+  }
+  await cluster.ok('provider', 'GET', '/v1/transactions/TXIDeb8e7c1a55f14c1e9a553e1f0c2d4b6a');
 });
 
 test('a ticket with a long id is imported, and its result finds it', async () => {

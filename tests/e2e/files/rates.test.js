@@ -49,7 +49,7 @@ test('a column that could be the unit is read or refused', async () => {
   assert.deepEqual(await read(row('UNIT_MULT', 2), ...map('exponent=UNIT_MULT')), ['02 EUR 0.105 SEK']);
   assert.deepEqual(await read(row('per', 100), ...map('units=per')), ['02 EUR 0.105 SEK']);
   assert.deepEqual(await read(row('version', 2)), ['02 EUR 10.5 SEK']);
-  assert.match((await run(row('version', 2), [])).stderr, /note: line 2, column version/);
+  assert.match((await run(row('version', 2), [])).stderr, /note: .*not read: version. --strict/);
   await refused(row('power', 2), /--map exponent=COLUMN/);
   await refused(row('per', 0), /not a whole number/, ...map('units=per'));
   assert.deepEqual(await read(['date,SEK,IDR', '2026-03-02,10.5,10000']), ['02 EUR 10.5 SEK']);

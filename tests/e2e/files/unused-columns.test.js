@@ -1,4 +1,4 @@
-// An unused column stops a file if it could be the player, the currency or the unit. tests/upgrade/files.test.js has --strict.
+// An unused column stops a file if it could be the player, the currency or the unit. tests/upgrade/files.test.js generates files.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -48,8 +48,9 @@ test('values alone give a note, and the file is read', async () => {
     const { code, stdout, stderr } = await run([`id,${column},currency,balance`, `1,${value},USD,50`], '--dry-run');
     assert.deepEqual([code, JSON.parse(stdout).currencies[0].total], [0, '50.00']);
     assert.match(stderr, new RegExp(`note: .*--map ${note}=COLUMN`));
+    assert.match(stderr, new RegExp(`note: .*not read: ${column}. --strict`));
   }
-  assert.doesNotMatch((await run(['id,username', '1,alice'], '--dry-run', '--map', 'player=id')).stderr, /note/);
+  assert.doesNotMatch((await run(['id,username', '1,alice'], '--dry-run', '--map', 'player=id')).stderr, /note: the player/);
 });
 
 test('a header such as balance_cents needs a scale', async () => {
@@ -66,12 +67,40 @@ test('a header such as balance_cents needs a scale', async () => {
   }
 });
 
-test('--strict counts the columns that its message has no room for', async () => {
-  const names = times(60, (i) => `attribute_${i}`);
-  const { code, stderr } = await run([`player,${names}`, 'a'], '--strict');
-  assert.equal(code, 2);
-  assert.match(stderr, /for: attribute_0, .* and \d+ more/);
-  assert.deepEqual(stderr.match(/(?<=column ')\w+/g), names);
+test('under --strict, mapped amounts without a fraction need a scale, whatever their header', async () => {
+  const [lines, map] = [['player,currency,raw', 'a,USD,1000', 'b,USD,"2,500.0"'], ['--map', 'balance=raw']];
+  for (const [code, ...flags] of [[0], [2, '--strict']]) {
+    const result = await run(lines, '--dry-run', ...map, ...flags);
+    assert.deepEqual([result.code, /no amount has a fraction.*--amount-scale/.test(result.stderr)], [code, true]);
+  }
+  assert.deepEqual(await totals(lines, '--strict', ...map, '--amount-scale', 2), ['35.00']);
+  assert.deepEqual(await totals([...lines, 'c,USD,5.00'], '--strict', ...map), ['3505.00']);
+  assert.deepEqual(await totals([lines[0], 'a,JPY,1000'], '--strict', ...map), ['1000']);
+});
+
+test('one message of --strict lists all unread columns, in every reader', async () => {
+  const names = times(200, (i) => `attribute_${i}`);
+  const listed = (text) => /--ignore COLUMN for: (.*)/.exec(text)?.[1].split(', ');
+  const file = (header, row) => cluster.write('wide.csv', `${header},${names}\n${row}`);
+  const statement = ['id,currency,amount', 'b,USD,1.50'];
+  for (const [command, table] of [
+    [['import', 'players'], ['player', 'a']],
+    [['rates', 'import'], ['date,currency,rate', '2026-03-02,USD,1.1']],
+    [['game-weights', 'add', 'wide', '--default', 100], ['provider,game,percent', 'demo,g,10']],
+    [['reconcile', '--provider', 'demo'], statement],
+    [['reconcile', '--provider', 'demo', '--format', 'csv'], statement],
+  ]) {
+    const { code, stderr } = await cluster.ctl(...command, file(...table), '--strict');
+    assert.deepEqual([code, listed(stderr)], [2, names], stderr);
+    assert.match((await cluster.ctl(...command, file(...table))).stderr, /not read: attribute_0, .*attribute_9 and more. --strict/);
+  }
+  const preview = await upload(cluster, { provider: 'demo', strict: true }, [`${statement[0]},${names}`], '/v1/reconciliations/preview');
+  assert.deepEqual(listed(preview.body.error), names);
+});
+
+test('--ignore Column2 names that header, and not the second column', async () => {
+  const lines = ['player,deposit_limit_day,currency,Column2', 'a,50,USD,x'];
+  assert.equal(JSON.parse((await run(lines, '--dry-run', '--strict', '--ignore', 'Column2')).stdout).limits, 1);
 });
 
 test('--strict also reads game weights', async () => {
@@ -156,7 +185,7 @@ test('a statement follows the same rule, with the same remedies', async () => {
   assert.equal(await agrees(cents, { unit_column: 'exp' }), true);
   assert.equal(await agrees(cents, { amount_scale: 2 }), true);
   const batch = await reconcile(cluster, psp, ['id,amount,batch', 'd1,35,7']);
-  assert.deepEqual([batch.agrees, /column batch.*unit_column/.test(batch.warning)], [true, true]);
+  assert.deepEqual([batch.agrees, /not read: batch. --strict/.test(batch.columns_note)], [true, true]);
   const mapped = [['id,amount_cents', 'd1,3500'], { ...psp, amount_column: 'amount_cents' }];
   assert.match((await upload(cluster, mapped[1], mapped[0])).body.detail, /minor units.*amount_scale/);
   assert.equal(await agrees(mapped[0], { ...mapped[1], amount_scale: 2 }), true);

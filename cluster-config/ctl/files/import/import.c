@@ -7,6 +7,25 @@
 #include "api/files/scratch.h"
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
+/* What the file leaves open gets a note, or an error under --strict. */
+static void report_doubt(struct import *im, const char *doubt)
+{
+    if (doubt[0] != '\0' && im->file.table.options.strict) {
+        fault_set(&im->fault, "%s", doubt);
+        import_report_error(im);
+    } else if (doubt[0] != '\0') {
+        ctl_progress_end(&im->progress);
+        ctl_fail(CTL_OK, "note: %s", doubt);
+    }
+}
+
+/* No header reliably says that 1000 is in cents, and a column with Florin's own name needs none. */
+static bool unit_is_in_doubt(const struct player_file *f)
+{
+    return f->has_amount && !f->has_fraction && f->unit.places == CSV_NO_UNIT &&
+           f->unit.column == CSV_NO_COLUMN && (f->mapped[IMPORT_BALANCE] != NULL || f->has_unread);
+}
+
 static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
@@ -16,9 +35,11 @@ static int validate(struct import *im, const struct input *input)
                         : import_check_transactions(im, keys)) < 0) {
         import_report_error(im);
     }
-    if (im->file.capitals.text[0] != '\0' && im->file.table.options.strict) {
-        im->fault = im->file.capitals;
-        import_report_error(im);
+    report_doubt(im, im->file.capitals[0].text);
+    report_doubt(im, im->file.capitals[1].text);
+    if (unit_is_in_doubt(&im->file)) {
+        report_doubt(im, "no amount has a fraction. If they are in cents, set --amount-scale 2 or "
+                         "--map unit=COLUMN; --amount-scale 0 confirms whole units");
     }
     sorter_close(keys);
     ctl_progress_end(&im->progress);
@@ -126,9 +147,6 @@ static int import_file(struct import *im, const struct input *input)
     const char *encoding = csv_reader_encoding(im->file.table.reader);
     if (!ctl_flag(im->ctl, "encoding") && strncmp(encoding, "UTF", 3) != 0) {
         ctl_fail(CTL_OK, "the file is read as %s; --encoding selects another encoding", encoding);
-    }
-    if (im->file.capitals.text[0] != '\0') {
-        ctl_fail(CTL_OK, "note: %s", im->file.capitals.text);
     }
     if (im->file.empty_balances > 0) {
         ctl_fail(CTL_OK, "empty balances, taken as zero: %" PRIu64, im->file.empty_balances);

@@ -128,7 +128,8 @@ static int check_rows(struct import *im, struct sorter *keys)
     int rc = 0;
 
     while (rc >= 0 && (rc = csv_table_next(&im->file.table, &im->fault)) == 1) {
-        if (player_file_row(&im->file, &row, &im->fault) != 0) {
+        if (player_file_row(&im->file, &row, &im->fault) != 0 ||
+            player_file_check_case(&im->file, NULL, slice_of(""), row.player, &im->fault) != 0) {
             if (im->file.request_error != CTL_OK) {
                 break;
             }

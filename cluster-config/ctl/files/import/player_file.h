@@ -49,10 +49,10 @@ enum player_field {
 /* The columns of one kind of file. */
 struct import_form {
     const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
-    const char *sensitive; /* an unused column with one of these words in its name is an error */
     const char
-        *outcomes; /* for csv_header_matches: columns that may say how a row ended; or NULL */
-    enum player_field id; /* the field that a column named `id` is taken for */
+        *sensitive; /* for csv_header_matches: an unread column that it matches is an error */
+    bool (*is_outcome)(struct slice header); /* the column may say how a row ended; or NULL */
+    enum player_field id;                    /* the field that a column named `id` is taken for */
 };
 
 extern const struct import_form player_form;
@@ -95,7 +95,6 @@ struct player_file {
     const struct import_form *form;
     struct csv_table table;
     struct zone *zone;
-    json_t *ignored;
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
@@ -104,9 +103,14 @@ struct player_file {
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     struct csv_unit unit;
-    struct fault capitals; /* about the first UUID in capitals that no option covers, or empty */
+    struct fault capitals[2]; /* for each option that is missing: the first UUID in capitals */
     char lowered[IMPORT_FIELDS][IMPORT_CELL_BYTES_MAX + 1]; /* for player_file_id */
-    int request_error; /* the exit code of a failed look-up, already printed */
+    struct slice
+        other_case[IMPORT_FIELDS]; /* of this row's UUIDs in capitals: the form not taken */
+    unsigned case_look_ups;
+    bool has_unread;               /* columns */
+    bool has_amount, has_fraction; /* some amount so far, in a currency that can have a fraction */
+    int request_error;             /* the exit code of a failed look-up, already printed */
 };
 
 /* Borrows its arguments; *f must not move. Close it whether or not this succeeds. */
@@ -118,13 +122,23 @@ void player_file_close(struct player_file *f);
  * rule set. */
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault);
 
+static inline struct slice player_file_text(const struct player_file *f, int field)
+{
+    return csv_text(&f->table, f->columns[field]);
+}
+
 /* Like csv_id, but applies the options for UUIDs in capitals. */
 int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
 
+/* Fails if the ledger has the row's own id in the other case, as after an import with another
+ * option. `role` is "provider" or "gateway"; NULL for a player. Call it once, after player_file_id.
+ */
+int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
+                           struct slice player, struct fault *fault);
+
 /* The steps of player_file_row. The first leaves *out NULL for a row without a currency, and the
  * second leaves *out unchanged for an empty cell. The third returns NULL unless the cell is the id
- * of one of
- * `/v1/THINGs`; else the name of its dialect, or an empty string. */
+ * of one of `/v1/THINGs`; else the name of its dialect, or an empty string. */
 int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault);

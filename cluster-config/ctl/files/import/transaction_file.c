@@ -2,10 +2,32 @@
 
 #include <inttypes.h>
 
+#include "api/files/csv/headers.h"
+
 enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 
 const char *const transaction_types[IMPORT_TYPES] = {"bet",    "win",        "rollback", "deposit",
                                                      "refund", "chargeback", "reversal"};
+
+/* No list is complete, which is why --strict refuses every unread column. */
+static bool is_outcome(struct slice header)
+{
+    static const char outcomes[] =
+        "status|result|outcome|roll(ed)? ?back|revers|revert|cancel|refund|settle|charge(d)? ?back|"
+        "dispute|pay ?out|cash(ed)? ?out|timed "
+        "?out|error|reject|declin|succe|abort|annul|storn|fail|winning|" CSV_WORD(
+            "state|reason|void(ed)?|wins?|won|lost|(un)?paid|prize|credit(s|ed)?|return(s|ed)?|"
+            "undo(ne)?|err|ok|"
+            "accepted|approved|denied|refused|applied|committed|processed|completed?|resolved|"
+            "deleted|"
+            "(in)?valid|response|profit|pnl|ggr");
+    static const char harmless[] =
+        "^(potential|possible|max|maximum) ?(win|winnings|pay ?out|returns?|profit)( ?amount)?$|"
+        "^credit ?(card( ?(type|brand|bin|last ?4))?|limit|score)$|url$|^valid ?(from|to|until)$|"
+        "^response ?time( ?ms)?$|^settlement ?currency$|^cash ?out ?(enabled|allowed|available)$";
+
+    return csv_header_matches(header, outcomes) && !csv_header_matches(header, harmless);
+}
 
 const struct import_form transaction_form = {
     .names = {"player|player_id|user_id", "currency|currency_code",
@@ -14,12 +36,8 @@ const struct import_form transaction_form = {
               "provider", "gateway", "bet|bet_id", "original|original_id", "reference|ref_id",
               "round|round_id", "game|game_id", "kind", "spins"},
     /* A bet that has lost its link to its win could be rolled back for money. */
-    .sensitive = "ref parent related original round bet free",
-    .outcomes = "status|state|result|outcome|roll(ed)? ?back|revers|revert|cancel|refund|settle|"
-                "charge(d)? ?back|dispute|pay ?out|cash(ed)? ?out|error|reject|declin|succe|"
-                "(^| |is)(void(ed)?|fail(ed|ure)?|win(s|nings?|amount)?|won|paid|prize|returns?|"
-                "returned|undone|err|ok|accepted|approved|denied|refused|applied|committed|"
-                "processed|completed?|deleted|valid|response|profit|pnl|ggr)( |$)",
+    .sensitive = "ref|parent|related|original|round|bet|free",
+    .is_outcome = is_outcome,
     .id = IMPORT_ID,
 };
 
@@ -117,7 +135,8 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
 
         fault_set(fault, "%s. A provider's refund has the type rollback", unknown.text);
     }
-    if (dialect == NULL || check_ids(f, type, links, dialect, fault) != 0) {
+    if (dialect == NULL || check_ids(f, type, links, dialect, fault) != 0 ||
+        player_file_check_case(f, role, links->counterpart, links->player, fault) != 0) {
         return -1;
     }
     writer_put_string(w, "type", transaction_types[type]);

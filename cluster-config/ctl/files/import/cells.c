@@ -1,0 +1,234 @@
+/* Reads the ids, currencies and amounts in a row of either import. */
+#include <ctype.h>
+#include <inttypes.h>
+
+#include "cluster-config/ctl/files/import/player_file.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+enum { UUID_DIGITS_MIN = 24, CASE_LOOK_UPS_MAX = 32 };
+
+/* The length of the UUID that `text` starts with, or 0. Without hyphens, that is 24 or more hex
+ * digits in groups of 8, which covers other binary ids too. So TXID0B8E... keeps its D. */
+static size_t uuid_length(const char *text)
+{
+    static const char form[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+    size_t digits = strspn(text, "0123456789abcdefABCDEF"), i = 0;
+
+    while (form[i] == 'x' ? isxdigit((unsigned char)text[i]) : form[i] == '-' && text[i] == '-') {
+        i++;
+    }
+    return form[i] == '\0' ? i : digits >= UUID_DIGITS_MIN && digits % 8 == 0 ? digits : 0;
+}
+
+static const char *case_option(int field)
+{
+    return field < IMPORT_TYPE ? "player-uuid-case" : "uuid-case";
+}
+
+/* SQL Server exports UUIDs in capitals, whatever the counterpart sent, and ids are compared as
+ * bytes. The platform and a provider may differ in case, so each has an option. */
+int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault)
+{
+    const char *choice = ctl_option(f->ctl, case_option(field));
+    struct fault *doubt = &f->capitals[field >= IMPORT_TYPE];
+    char *lowered = f->lowered[field];
+
+    f->other_case[field] = slice_of("");
+    if (csv_id(&f->table, f->columns[field], out, fault) != 0) {
+        return -1;
+    }
+    if (out->len < UUID_DIGITS_MIN || out->len > IMPORT_CELL_BYTES_MAX) {
+        return 0;
+    }
+    snprintf(lowered, sizeof *f->lowered, "%.*s", (int)out->len, out->base);
+    for (char *at = lowered; *at != '\0'; at++) {
+        for (size_t i = uuid_length(at); i-- > 0;) {
+            at[i] = (char)tolower((unsigned char)at[i]);
+        }
+    }
+    if (slice_is(*out, lowered)) {
+        return 0;
+    }
+    const bool lowers = choice != NULL && strcmp(choice, "lower") == 0;
+
+    f->other_case[field] = lowers ? *out : slice_of(lowered);
+    *out = lowers ? slice_of(lowered) : *out;
+    if (choice == NULL && doubt->text[0] == '\0') {
+        csv_cell_error(&f->table, f->columns[field], doubt,
+                       "has a UUID in capitals, which is another id than in lower case; set --%s "
+                       "to lower if requests send it in lower case, or else to keep",
+                       case_option(field));
+    }
+    return 0;
+}
+
+/* An interrupted import has booked its first rows, so only those are looked up. */
+int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
+                           struct slice player, struct fault *fault)
+{
+    const int field = f->form->id;
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX], id[ID_MAX + 1];
+
+    if (f->other_case[field].len == 0 || f->request_error != CTL_OK ||
+        ++f->case_look_ups > CASE_LOOK_UPS_MAX) {
+        return 0;
+    }
+    ctl_path_of(path, role != NULL ? "/v1/transactions/" : "/v1/players/",
+                foreign_id(f->other_case[field], id).base, "");
+    if (role != NULL) {
+        ctl_path_add(path, sizeof path, role, foreign_id(counterpart, id).base);
+        ctl_path_add(path, sizeof path, "player", foreign_id(player, id).base);
+    }
+    f->request_error = ctl_look(f->ctl, path, &reply);
+    const bool exists = reply.status == 200;
+
+    ctl_reply_release(&reply);
+    f->case_look_ups = exists ? CASE_LOOK_UPS_MAX : f->case_look_ups;
+    return exists ? csv_cell_error(&f->table, f->columns[field], fault,
+                                   "is in the ledger in the other case, and would be there twice; "
+                                   "change --%s, or start again with an empty cluster",
+                                   case_option(field))
+                  : 0;
+}
+
+/* The cluster's currency with exactly this code, or NULL. Results are cached. */
+static struct import_currency *look_up(struct player_file *f, const char *code)
+{
+    struct import_currency *c = f->currencies;
+    struct ctl_reply reply = {0};
+    char path[128];
+
+    for (; c < f->currencies + f->n_currencies; c++) {
+        if (strcmp(c->code, code) == 0) {
+            return c->scale >= 0 ? c : NULL;
+        }
+    }
+    if (f->n_currencies == IMPORT_CURRENCIES_MAX || f->request_error != CTL_OK) {
+        return NULL;
+    }
+    snprintf(path, sizeof path, "/v1/currencies/%s", code);
+    f->ctl->expected = "unknown_currency";
+    int rc = ctl_call(f->ctl, path, NULL, &reply);
+    f->ctl->expected = NULL;
+    f->request_error = rc == CTL_REFUSED ? CTL_OK : rc;
+    f->n_currencies++;
+    snprintf(c->code, sizeof c->code, "%s", code);
+    c->scale = rc == CTL_OK ? (int)json_integer_value(json_object_get(reply.body, "scale")) : -1;
+    ctl_reply_release(&reply);
+    return c->scale >= 0 ? c : NULL;
+}
+
+int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault)
+{
+    struct slice code = player_file_text(f, IMPORT_CURRENCY);
+    char upper[SHORT_ID_MAX + 1] = "";
+
+    code = code.len > 0 ? code : slice_of(ctl_option(f->ctl, "currency"));
+    if (id_valid(code) && (*out = look_up(f, code.base)) == NULL) {
+        for (size_t i = 0; i < code.len; i++) {
+            upper[i] = (char)toupper((unsigned char)code.base[i]);
+        }
+        *out = look_up(f, upper);
+    }
+    if (code.len > 0 && *out == NULL) {
+        return fault_set(
+            fault,
+            "line %" PRIu64
+            ": unknown currency '%.*s'; correct it, or create it with `florinctl currency add`",
+            f->table.row.line, csv_excerpt(code, 40), code.base);
+    }
+    return 0;
+}
+
+const char *player_file_known(struct player_file *f, int field, const char *thing,
+                              struct fault *fault)
+{
+    const char *noun = field == IMPORT_RULE_SET ? "rule set" : thing;
+    size_t max = field == IMPORT_RULE_SET ? IMPORT_RULE_SETS_MAX : IMPORT_COUNTERPARTS_MAX;
+    struct slice id = player_file_text(f, field);
+    struct ctl_reply reply = {0};
+    char path[128];
+
+    snprintf(path, sizeof path, "/v1/%ss/%s", thing, id_valid(id) ? id.base : "");
+    if (id_valid(id) && json_object_get(f->known, path) == NULL && f->request_error == CTL_OK) {
+        if (json_object_size(f->known) >= max) {
+            fault_set(fault, "the file names more than %zu %ss; split it", max, noun);
+            return NULL;
+        }
+        f->request_error = ctl_look(f->ctl, path, &reply);
+        if (f->request_error == CTL_OK && reply.status != 200 && reply.status != 404) {
+            f->request_error = ctl_call(f->ctl, path, NULL, &reply); /* prints the error */
+        }
+        json_object_set_new(
+            f->known, path,
+            reply.status == 200
+                ? json_string(ctl_text(json_object_get(reply.body, "dialect"), "name"))
+                : json_null());
+        ctl_reply_release(&reply);
+    }
+    const char *dialect = json_string_value(json_object_get(f->known, path));
+
+    if (dialect == NULL) {
+        csv_cell_error(&f->table, f->columns[field], fault, "is not a %s; see `florinctl %s list`",
+                       noun, thing);
+    }
+    return dialect;
+}
+
+/* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */
+static int read_dash(const struct player_file *f, int column, const struct import_currency *c,
+                     nanos *out, struct fault *fault)
+{
+    const char *meaning = ctl_option(f->ctl, "dash");
+
+    if (meaning == NULL && f->table.row.padded_dash && c != NULL) {
+        return csv_cell_error(&f->table, column, fault,
+                              "is ambiguous; set --dash to zero if it allows nothing, as in an "
+                              "accounting format, or to none if there is no limit");
+    }
+    if (meaning != NULL && strcmp(meaning, "zero") == 0 && c != NULL) {
+        *out = 0;
+    }
+    return 0;
+}
+
+int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
+                       nanos *out, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    int column = f->columns[field];
+    bool is_limit = field >= IMPORT_FIRST_LIMIT && field < IMPORT_FIRST_USED;
+
+    if (is_limit && column != CSV_NO_COLUMN && column < t->row.n_cells &&
+        slice_is(t->row.cells[column], "-")) {
+        return read_dash(f, column, c, out, fault);
+    }
+    if (player_file_text(f, field).len == 0 ||
+        (is_limit && csv_name_in(player_file_text(f, field), "none|no limit|unlimited"))) {
+        return 0;
+    }
+    if (c == NULL) {
+        return csv_cell_error(t, column, fault,
+                              "has no currency; add a currency column or use --currency");
+    }
+    if (csv_amount_in_unit(t, column, f->unit, slice_of(c->code), c->scale, out, fault) != 0) {
+        return -1;
+    }
+    if (field == IMPORT_BALANCE && c->scale > 0 && *out > 0) {
+        f->has_amount = true;
+        f->has_fraction |= csv_has_fraction(player_file_text(f, field), CSV_NO_UNIT);
+    }
+    nanos unit = nanos_unit((unsigned)c->scale);
+    if (*out < 0) {
+        return csv_cell_error(t, column, fault, "is negative; amounts must be zero or more");
+    }
+    if (*out % unit != 0) {
+        return csv_cell_error(t, column, fault, "has more than the %d decimal places of %s",
+                              c->scale, c->code);
+    }
+    return *out / unit <= INT64_MAX
+               ? 0
+               : csv_cell_error(t, column, fault,
+                                "exceeds the largest amount in %s, 2^63 - 1 minor units", c->code);
+}

@@ -1,0 +1,171 @@
+/* The columns and rows of a file of players. */
+#include "cluster-config/ctl/files/import/player_file.h"
+
+#define LIMIT(kind, period, adjective)                                                             \
+    kind "_limit_" period "|" kind "_limit_" adjective "|" adjective "_" kind "_limit"
+#define LIMITS(kind)                                                                               \
+    LIMIT(kind, "day", "daily"), LIMIT(kind, "week", "weekly"), LIMIT(kind, "month", "monthly")
+
+#define USAGE(kind)   kind "_used_day", kind "_used_week", kind "_used_month"
+#define EACH_KIND(of) of("deposit"), of("stake"), of("loss"), of("net_deposit")
+
+const struct import_form player_form = {
+    .names = {"player|player_id|id|user_id", "currency|currency_code",
+              "balance|opening_balance|amount", "status", "until|status_until",
+              "self_excluded_until|excluded_until", "segment", "rule_set", "unit", "time_zone",
+              "same_person_as", "debt", EACH_KIND(LIMITS), EACH_KIND(USAGE)},
+    /* Dropping a misspelt column of exclusions, limits or money would harm players. */
+    .sensitive = "limit|exclu|block|frozen|status|until|balance",
+    .id = IMPORT_PLAYER,
+};
+
+static int read_until(struct player_file *f, int field, struct player_row *row, struct fault *fault)
+{
+    const int64_t last_ms = INT64_C(253402300799000); /* the end of the year 9999 */
+    struct csv_date date;
+
+    if (csv_name_in(player_file_text(f, field), "permanent|indefinite|forever") ||
+        (field == IMPORT_UNTIL && csv_name_in(player_file_text(f, field), "never"))) {
+        return 0;
+    }
+    if (csv_date(&f->table, f->columns[field], &date, fault) != 0) {
+        return -1;
+    }
+    if (f->table.options.spreadsheet && !date.absolute && date.ms % ZONE_DAY_MS == 0) {
+        date.has_time = false; /* a workbook stores a date as its midnight */
+    }
+    int64_t ms = csv_date_end_ms(date, f->zone);
+    ms = ms < last_ms ? ms : last_ms;
+    row->until_ms = ms > ZONE_DAY_MS ? ms : ZONE_DAY_MS; /* the epoch must not become "no end" */
+    return 0;
+}
+
+static int read_status(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+    struct slice status = player_file_text(f, IMPORT_STATUS);
+    bool has_until = player_file_text(f, IMPORT_UNTIL).len > 0;
+
+    if (csv_name_in(status, "self_excluded|excluded")) {
+        row->status = PLAYER_SELF_EXCLUDED;
+    } else if (csv_name_in(status, "blocked")) {
+        row->status = PLAYER_BLOCKED;
+    } else if (status.len > 0 && !csv_name_in(status, "active")) {
+        return csv_cell_error(t, f->columns[IMPORT_STATUS], fault,
+                              "is not a status; expected active, blocked or self_excluded");
+    }
+    if (player_file_text(f, IMPORT_EXCLUDED_UNTIL).len > 0) {
+        if (has_until || row->status == PLAYER_BLOCKED) {
+            return csv_cell_error(t, f->columns[IMPORT_EXCLUDED_UNTIL], fault,
+                                  "conflicts with the row's status or until; keep one of them");
+        }
+        row->status = PLAYER_SELF_EXCLUDED;
+        return read_until(f, IMPORT_EXCLUDED_UNTIL, row, fault);
+    }
+    if (has_until && row->status == PLAYER_ACTIVE) {
+        return csv_cell_error(t, f->columns[IMPORT_UNTIL], fault,
+                              "needs the status blocked or self_excluded");
+    }
+    if (!has_until && row->status == PLAYER_SELF_EXCLUDED) {
+        return csv_cell_error(
+            t, f->columns[IMPORT_STATUS], fault,
+            "cannot be undone, so it needs a date or 'permanent' in the column until");
+    }
+    return has_until ? read_until(f, IMPORT_UNTIL, row, fault) : 0;
+}
+
+static int read_amounts(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    if (player_file_amount(f, IMPORT_BALANCE, row->currency, &row->balance, fault) != 0 ||
+        player_file_amount(f, IMPORT_DEBT, row->currency, &row->debt, fault) != 0) {
+        return -1;
+    }
+    if (row->balance > 0 && row->debt > 0) {
+        return csv_cell_error(&f->table, f->columns[IMPORT_DEBT], fault,
+                              "is beside a balance; set one off against the other");
+    }
+    for (int i = 0; i < IMPORT_LIMITS; i++) {
+        row->limits[i] = row->used[i] = -1;
+        if (player_file_amount(f, IMPORT_FIRST_LIMIT + i, row->currency, &row->limits[i], fault) !=
+                0 ||
+            player_file_amount(f, IMPORT_FIRST_USED + i, row->currency, &row->used[i], fault) !=
+                0) {
+            return -1;
+        }
+        if (row->used[i] >= 0 && f->usage_at_ms == 0) {
+            return csv_cell_error(&f->table, f->columns[IMPORT_FIRST_USED + i], fault,
+                                  "needs --usage-at, the time of the export");
+        }
+    }
+    return 0;
+}
+
+int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    int label = csv_total_label(t), column = f->columns[IMPORT_PLAYER];
+
+    *row = (struct player_row){0};
+    if (player_file_id(f, IMPORT_PLAYER, &row->player, fault) != 0) {
+        return -1;
+    }
+    bool has_balance = player_file_text(f, IMPORT_BALANCE).len > 0;
+    row->is_total = !csv_has_own_value(t, f->columns[IMPORT_STATUS]) &&
+                    !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
+                    (label == column ||
+                     (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
+    if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
+        player_file_currency(f, &row->currency, fault) != 0) {
+        return -1;
+    }
+    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
+    if (row->is_total) {
+        bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
+                       !slice_is(player_file_text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
+
+        row->currency = has_sum ? row->currency : NULL;
+        /* Without its unit, a sum of minor units cannot be checked. */
+        if (f->mapped[IMPORT_UNIT] != NULL && player_file_text(f, IMPORT_UNIT).len == 0) {
+            row->currency = NULL;
+        }
+        return row->currency != NULL
+                   ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->unit,
+                                        slice_of(row->currency->code), row->currency->scale,
+                                        &row->balance, fault)
+                   : 0;
+    }
+    if (!long_id_valid(row->player)) {
+        return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
+    }
+    column = f->columns[IMPORT_PERSON];
+    if (column != CSV_NO_COLUMN &&
+        player_file_id(f, IMPORT_PERSON, &row->same_person_as, fault) != 0) {
+        return -1;
+    }
+    if (row->same_person_as.len > 0 && !long_id_valid(row->same_person_as)) {
+        return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
+    }
+    row->segment = player_file_text(f, IMPORT_SEGMENT);
+    if (row->segment.len > 0 && !id_valid(row->segment)) {
+        return csv_cell_error(t, f->columns[IMPORT_SEGMENT], fault,
+                              "is not a segment; expected " SHORT_ID_RULE);
+    }
+    row->rule_set = player_file_text(f, IMPORT_RULE_SET);
+    if (row->rule_set.len > 0 && player_file_known(f, IMPORT_RULE_SET, "rule-set", fault) == NULL) {
+        return -1;
+    }
+    if (!has_balance && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN &&
+        player_file_text(f, IMPORT_CURRENCY).len > 0) {
+        f->empty_balances++;
+    }
+    row->time_zone = player_file_text(f, IMPORT_TIME_ZONE);
+    struct zone *zone = row->time_zone.len > 0 ? zone_open(row->time_zone) : NULL;
+    bool unknown = row->time_zone.len > 0 && zone == NULL;
+
+    zone_close(zone);
+    if (unknown) {
+        return csv_cell_error(t, f->columns[IMPORT_TIME_ZONE], fault,
+                              "is not a time zone; expected a name such as Europe/Malta");
+    }
+    return read_amounts(f, row, fault) != 0 ? -1 : read_status(f, row, fault);
+}
