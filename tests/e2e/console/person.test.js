@@ -42,7 +42,12 @@ test('support links two accounts and begins a break, and compliance unlinks them
   await anna.see('On a break until', accounts);
   assert.doesNotMatch(await anna.main.innerText(), /Self-excluded/);
   assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 24);
-  assert.equal(await anna.button('Take a break').count(), 0);
+  await anna.perform('Take a break', { Length: '7 days', Reason });
+  assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 168);
+  await (await anna.prepare('Take a break', { Length: '48 hours', Reason })).click();
+  await anna.see('Choose a longer break', anna.dialog);
+  await anna.open('player', { id: 'nora' });
+  await anna.see('On a break until', accounts);
   await anna.look('person');
   await anna.lookNarrow('person');
   await anna.follow('nora <b>', accounts);

@@ -21,6 +21,7 @@ export const takeBreak = (player) => perform({
   effect: 'Stops bets and deposits on all of this person’s accounts, and ends their sessions. ' +
     'The break ends by itself, and cannot be shortened.',
   success: 'The break has begun.',
+  errors: { self_excluded: 'The player is already away for at least that long. Choose a longer break.' },
   danger: true,
   fields: [field('Length', select('hours', BREAK_HOURS)), reasonField()],
   async prepare({ hours, reason }) {

@@ -111,18 +111,18 @@ const sessionTable = ({ sessions }) =>
 
 /**
  * @param {string} id
- * @returns {Promise<[Player, {balances: Balance[]}, string[], boolean]>}
+ * @returns {Promise<[Player & {lapses?: boolean}, {balances: Balance[]}, string[], number]>}
  */
 const readPlayer = (id) => Promise.all([
   get(path`/players/${id}`).then(withBreak),
   get(path`/players/${id}/balances`),
   principalIds('provider').catch(() => []), // only a filter's choices; the home shard may be down
-  readCluster().then((cluster) => cluster.feature_level >= 6),
+  readCluster().then((cluster) => cluster.feature_level),
 ]);
 
 /** @param {Params} params */
 export const playerPage = (params) =>
-  load(() => readPlayer(params.id), ([player, { balances }, providers, hasPersons]) => {
+  load(() => readPlayer(params.id), ([player, { balances }, providers, level]) => {
     const currencies = balances.map(({ currency }) => currency);
     return [
       pageHeader(player.id, {
@@ -130,7 +130,7 @@ export const playerPage = (params) =>
         beside: statusBadges(player),
         actions: [
           staffButton('players', 'Change status', () => changeStatus(player)),
-          hasPersons && /active|blocked/.test(player.status) &&
+          level >= 6 && (/active|blocked/.test(player.status) || (level >= 7 && player.lapses)) &&
             staffButton('players', 'Take a break', () => takeBreak(player)),
           staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
           lockButtons(player),
@@ -165,7 +165,7 @@ export const playerPage = (params) =>
           ['Shard', player.shard],
         ]), metadata(player.metadata)],
         staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'))),
-      hasPersons && accountsCard(player),
+      level >= 6 && accountsCard(player),
       notesCard(player),
       openRoundsCard(player.id),
       historyCard(params, providers, currencies),
