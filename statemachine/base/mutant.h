@@ -85,6 +85,7 @@ enum mutant {
     MUTANT_NO_COVER,         /* a held win covers no reversal of its operation */
     MUTANT_PAST_WIN,         /* the reversal of a win counts only in the period of the win */
     MUTANT_ROOM_AT_RELEASE,  /* a held win that replaces another lowers the loss on its release */
+    MUTANT_LONE_WIN,         /* a correction's new win does not take the old one's place */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -129,6 +129,8 @@ __attribute__((always_inline)) static inline void book_rows(struct money *m, str
     book_balances(m);
     if (m->options.netting != NULL) {
         m->options.netting->has_held |= r->held;
+        m->options.netting->has_credit |= m->effect == COMMAND_WIN;
+        m->options.netting->has_bet |= r->type == COMMAND_BET;
         netting_measure(m->options.netting, r->currency,
                         purse_deficit(&m->purse) - m->deficit_minor);
     }

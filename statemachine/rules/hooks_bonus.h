@@ -84,7 +84,7 @@ struct bonus_plan {
     bool begins_leg;      /* the bet makes `leg` its round's, even if that is none */
     bool is_late;         /* the bet follows the end of its leg's bonus */
     struct restake restake;
-    struct share shares[2]; /* a win's, and that of the settle which it follows */
+    struct share shares[3]; /* of a win, the win that it corrects, and the settle that it follows */
     unsigned n_shares;
 };
 

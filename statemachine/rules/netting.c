@@ -42,17 +42,90 @@ int64_t netting_uncovered(struct netting *n, struct slice currency, int64_t miss
     return uncovered_minor;
 }
 
+static void read_row(const struct state *s, struct entry_ref *entry)
+{
+    TRY(state_id_space, s, entry->record.principal, entry->record.player, &entry->ids);
+    NEED(state_transaction, s, entry->ids, entry->record.id, &entry->transaction);
+}
+
+/* ---- Corrections ---- */
+
+/* A win of zero has no place to pass on: it has told nothing about a bonus or a settle. */
+void netting_expect_rollback(struct netting *n, const struct state *s, struct id_space ids,
+                             struct slice original)
+{
+    struct entry_ref old;
+
+    if (n == NULL || is_legacy(s, LEGACY_LONE_NEW_WINS) ||
+        !TRY(state_entry, s, ids, original, &old)) {
+        return;
+    }
+    if (old.record.type != COMMAND_WIN || old.record.amount_minor == 0) {
+        return;
+    }
+    for (unsigned i = 0; i < n->n_old_wins; i++) {
+        if (n->old_wins[i].seq == old.record.seq) {
+            return;
+        }
+    }
+    assert(n->n_old_wins < PLAY_STEPS_MAX && old.record.seq < n->first_seq);
+    n->old_wins[n->n_old_wins++] = (struct old_win){.seq = old.record.seq};
+}
+
+static bool has_same_names(const struct record *old, const struct record *win)
+{
+    return slice_equal(old->player, win->player) && slice_equal(old->currency, win->currency) &&
+           old->win_kind == win->win_kind && slice_equal(old->spins, win->spins) &&
+           slice_equal(old->bet, win->bet) &&
+           (win->bet.len > 0 || slice_equal(old->round, win->round));
+}
+
+uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win)
+{
+    uint64_t seq = 0;
+    struct record old;
+
+    /* A win that names no bet is the result of a bet before it in its operation. */
+    if (n == NULL || win->type != COMMAND_WIN || (n->has_bet && win->bet.len == 0)) {
+        return 0;
+    }
+    for (struct old_win *each = n->old_wins; each < n->old_wins + n->n_old_wins; each++) {
+        TRY(state_record, s, each->seq, &old);
+        if (!has_same_names(&old, win)) {
+            continue;
+        }
+        seq = each->seq;
+        if (!each->is_corrected) {
+            each->is_corrected = true;
+            break;
+        }
+    }
+    return MUTANT(s, MUTANT_LONE_WIN) ? 0 : seq;
+}
+
+wide_sum netting_reserved_minor(const struct netting *n, const struct state *s)
+{
+    wide_sum minor = 0;
+    struct entry_ref old;
+
+    for (unsigned i = 0; n != NULL && n->has_credit && i < n->n_old_wins; i++) {
+        TRY(state_record, s, n->old_wins[i].seq, &old.record);
+        read_row(s, &old);
+        minor += old.transaction.rolled_by == 0 ? old.record.amount_minor : 0;
+    }
+    return minor;
+}
+
+/* ---- Held credits ---- */
+
 /* Whether record `seq` is a credit that is still held. */
 static bool find_held(const struct state *s, uint64_t seq, struct entry_ref *credit)
 {
-    const struct record *r = &credit->record;
-
     TRY(state_record, s, seq, &credit->record);
-    if (!r->held) {
+    if (!credit->record.held) {
         return false;
     }
-    TRY(state_id_space, s, r->principal, r->player, &credit->ids);
-    NEED(state_transaction, s, credit->ids, r->id, &credit->transaction);
+    read_row(s, credit);
     return credit->transaction.rolled_by == 0;
 }
 
@@ -96,17 +169,24 @@ static void offset_loss(struct state *s, struct netting *n)
     }
 }
 
+static void begin_pass(struct state *s, struct draft *draft, struct netting *n)
+{
+    n->has_held = n->has_credit = n->has_bet = false;
+    n->lost_minor = 0;
+    n->n_old_wins = 0;
+    draft_begin(s, draft);
+}
+
 bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context)
 {
     const bool nets = !is_legacy(s, LEGACY_NO_NETTING) && !MUTANT(s, MUTANT_SKIP_NETTING);
     const bool nets_holds = !is_legacy(s, LEGACY_NETS_WITHOUT_HOLDS);
-    struct netting n; /* `nets` is large and mostly unused, so it is not cleared */
+    struct netting n; /* its arrays are large and mostly unused, so it is not cleared */
 
     n.first_seq = s->seq + 1;
-    n.provisional = n.measured = n.has_held = false;
-    n.lost_minor = 0;
+    n.provisional = n.measured = false;
     n.n_nets = 0;
-    draft_begin(s, draft);
+    begin_pass(s, draft, &n);
     bool succeeded = steps(context, nets ? &n : NULL);
 
     if (succeeded && n.provisional) {
@@ -114,9 +194,8 @@ bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, v
             measure_releases(s, &n);
         }
         draft_drop(s, draft);
-        draft_begin(s, draft);
+        begin_pass(s, draft, &n);
         n.measured = true;
-        n.lost_minor = 0;
         succeeded = steps(context, &n);
     }
     if (succeeded && n.has_held && nets_holds && !MUTANT(s, MUTANT_ROOM_AT_RELEASE)) {

@@ -32,6 +32,7 @@ struct decision {
 /* What a rule adds to each command that it is made of. The command borrows it. */
 struct step_options {
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
+    bool may_unsettle;      /* rollback: of a play that may do so, and that has no win */
     bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
     bool may_overdraw;      /* a fee or void: a credit that covers it is not available yet */
     bool needs_review;      /* a credit: it is held whatever its size */

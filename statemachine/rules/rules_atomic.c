@@ -388,10 +388,16 @@ struct call {
 static bool decide_call(void *context, struct netting *netting)
 {
     const struct call *call = context;
+    const struct command *c = call->command;
 
+    for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
+        if (item->type == COMMAND_ROLLBACK) {
+            netting_expect_rollback(netting, call->state, call->known->ids, item->original);
+        }
+    }
     bytes_clear(&call->state->items);
-    enter(call->state, call->command, call->known);
-    return decide_items(call->state, call->command, netting, call->fees, call->decision);
+    enter(call->state, c, call->known);
+    return decide_items(call->state, c, netting, call->fees, call->decision);
 }
 
 void rules_atomic(struct state *s, const struct command *c, struct decision *d)

@@ -2,7 +2,17 @@
  *
  * They are data: every limit names a kind, a period and a currency, and all that apply are asked,
  * so the lowest decides. */
+#include <sys/param.h>
+
+#include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
+
+/* purse_used shows a profit as zero, but the profit offsets the wins that are reserved. */
+static wide_sum used_minor(const struct money *m, const struct limit *l, wide_sum reserved_minor)
+{
+    return reserved_minor == 0 ? purse_used(m->state, &m->purse, l->kind, l->period)
+                               : MAX(m->purse.used[LIMIT_LOSS][l->period] + reserved_minor, 0);
+}
 
 struct reached_limit rules_limit(const struct money *m, enum limit_kind kind)
 {
@@ -13,10 +23,13 @@ struct reached_limit rules_limit(const struct money *m, enum limit_kind kind)
     if (minor == 0) {
         return (struct reached_limit){0};
     }
+    const wide_sum reserved_minor =
+        kind == LIMIT_LOSS ? netting_reserved_minor(m->options.netting, m->state) : 0;
+
     TRY(state_limits, m->state, r->player, &limits);
     for (const struct limit *l = limits.of; l < limits.of + limits.n; l++) {
         if (l->kind == kind && slice_equal(l->currency, r->currency) && limit_applies(&limits, l) &&
-            minor > l->amount_minor - purse_used(m->state, &m->purse, kind, l->period)) {
+            minor > l->amount_minor - used_minor(m, l, reserved_minor)) {
             return (struct reached_limit){true, l->kind, l->period};
         }
     }

@@ -3,8 +3,24 @@
  * A win moves its amount from the provider to the player. A held win is in the player's balance,
  * but is not available until staff release it. rules_eligible has already stopped one for a voided
  * round, or without a session that its provider requires; no status or limit stops a win. */
+#include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/settlement.h"
+
+/* A stake between a new win and the rollback of an old one would see the money of both. It is cash
+ * that it must leave, because the split of the old win is known only when that is rolled back. */
+static enum verdict check_reserved(const struct money *m)
+{
+    const wide_sum reserved_minor = netting_reserved_minor(m->options.netting, m->state);
+
+    if (reserved_minor == 0 || m->record.requested_minor == 0 || mode_is_late(m->state)) {
+        return VERDICT_APPLIED;
+    }
+    if (m->record.requested_minor + reserved_minor > purse_available(&m->purse)) {
+        return VERDICT_INSUFFICIENT_FUNDS;
+    }
+    return m->record.bonus.amount_minor > 0 ? VERDICT_BONUS_RESTRICTED : VERDICT_APPLIED;
+}
 
 enum verdict rules_bet(struct money *m)
 {
@@ -17,6 +33,9 @@ enum verdict rules_bet(struct money *m)
         bonus_bet(m, &verdict);
     } else {
         money_transfer(m, SHORTFALL_REJECT, &verdict);
+    }
+    if (verdict == VERDICT_APPLIED && m->options.netting != NULL) {
+        verdict = check_reserved(m);
     }
     if (verdict == VERDICT_APPLIED && m->record.type == COMMAND_BET && m->player.has_early_wins) {
         TRY(settlement_early_wins, m->state, &m->record, &m->transaction.wins);
@@ -148,6 +167,7 @@ enum verdict rules_win(struct money *m)
     if (verdict != VERDICT_APPLIED) {
         return verdict;
     }
+    m->corrected_seq = netting_corrected_win(m->options.netting, m->state, &m->record);
     bool in_doubt = hook_win_planned(m, &verdict); /* takes back what was paid in advance */
 
     rules_place_credit(m, in_doubt || hook_doubts_win(m, round_of_win(m)), &verdict);

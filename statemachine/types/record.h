@@ -185,6 +185,8 @@ static inline struct slice record_final_settle(const struct record *r)
 #define CATEGORY_PAID_AFTER_CANCEL "paid_after_cancel"
 /* Of a cancellation or partial confirmation that frees money which someone had tried to confirm. */
 #define CATEGORY_IN_DOUBT "in_doubt"
+/* Level 7: of a play's rollback that leaves the win's bet waiting for a result. */
+#define CATEGORY_UNSETTLES "unsettles"
 
 /* Staff choose the category of a correction, so there these names mean nothing. */
 static inline bool record_is(const struct record *r, const char *category)

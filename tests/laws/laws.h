@@ -6,7 +6,7 @@
 #include "statemachine/base/mutant.h"
 #include "tests/laws/world.h"
 
-enum { PROPERTIES_MAX = 32, MUTANTS_MAX = 2 };
+enum { PROPERTIES_MAX = 32, MUTANTS_MAX = 3 };
 
 struct property {
     const char *name;

@@ -23,10 +23,10 @@ static bool same_policy(const struct policy *a, const struct policy *b)
 {
     return a->shortfall == b->shortfall && a->settlement == b->settlement &&
            a->require_session == b->require_session && a->deny_adjust == b->deny_adjust &&
-           a->review_settles == b->review_settles && a->shared_ids == b->shared_ids &&
-           a->n_max_wins == b->n_max_wins && a->ids_scope == b->ids_scope &&
-           a->rate_per_s == b->rate_per_s && a->n_currencies == b->n_currencies &&
-           a->n_ip_allow == b->n_ip_allow &&
+           a->review_settles == b->review_settles && a->silent_losses == b->silent_losses &&
+           a->shared_ids == b->shared_ids && a->n_max_wins == b->n_max_wins &&
+           a->ids_scope == b->ids_scope && a->rate_per_s == b->rate_per_s &&
+           a->n_currencies == b->n_currencies && a->n_ip_allow == b->n_ip_allow &&
            same_texts(a->currencies, b->currencies, a->n_currencies) &&
            same_texts(a->ip_allow, b->ip_allow, a->n_ip_allow);
 }

@@ -81,6 +81,8 @@ static void count_links(struct coverage *seen, struct model *m, const struct rec
         {"missing win released", record_is(r, CATEGORY_MISSING_WIN)},
         {"another win released", record_is(r, CATEGORY_ANOTHER_WIN)},
         {"held win offset a loss", note->offset_minor > 0},
+        {"bonus win corrected", note->basis.place != 0 && r->bonus.amount_minor > 0},
+        {"ticket unsettled", record_is(r, CATEGORY_UNSETTLES)},
         {"paid under a lock", record_is(r, CATEGORY_PAID_UNDER_LOCK)},
         {"paid after its hold",
          record_is(r, CATEGORY_PAID_AFTER_CANCEL) || record_is(r, CATEGORY_PAID_AFTER_EXPIRY)},

@@ -158,6 +158,7 @@ struct m_basis {
     uint64_t leg, bonus_seq; /* its first stake, and the grant; 0: it has no bonus */
     uint64_t bet_seq;        /* the named bet */
     struct m_ratio fixed;    /* of a free spin, or of the settle that it replaces */
+    uint64_t place;          /* of a correction: the win whose earlier stakes split it */
     bool is_spin;
     bool by_own_bet; /* of a bet: it follows the end of its leg's bonus */
     bool in_doubt;   /* of a bet: its leg is, from then on */
@@ -339,6 +340,7 @@ struct model {
         bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
+        bool has_win;           /* a play */
         bool has_waiver;
         bool adopts;
         const struct record *rebooks; /* the settle that it books again as held, or NULL */
@@ -346,8 +348,10 @@ struct model {
         struct slice actor;           /* whom its records name, or empty */
         uint64_t seq_before;
         struct slice approver, approval;
-        bool is_approved;  /* also while the approval is only tried */
-        bool settles_spin; /* its bet is a free spin */
+        bool is_approved;             /* also while the approval is only tried */
+        bool settles_spin;            /* its bet is a free spin */
+        uint64_t old_wins[ITEMS_MAX]; /* level 7: earlier wins that its rollbacks name */
+        unsigned n_old_wins;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
 
@@ -541,6 +545,14 @@ bool model_acted_before(struct model *m, const struct command *c, struct outcome
 bool model_may_act(struct model *m, const struct command *c, struct outcome *o);
 void model_write_action(struct model *m, const struct command *c, const struct outcome *o);
 void model_sessions(struct model *m, const struct command *c, struct outcome *o);
+
+/* level7/correction.c */
+/* Before an operation's steps: one of them rolls `original` back. */
+void model_expect_rollback(struct model *m, const struct command *c, struct slice original);
+/* The win whose place this credit takes, or NULL. */
+const struct record *model_corrected(struct model *m, const struct command *credit);
+/* What a stake of the operation must leave of the cash, and of the room under a loss limit. */
+wide_sum model_reserved(struct model *m);
 
 /* Notes how the newest record, an applied one, counts towards limits. */
 void model_note_usage(struct model *m);

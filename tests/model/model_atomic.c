@@ -288,6 +288,11 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
     }
     model_plan_fees(m, c, &fees);
     m->call.stakes_minor = stakes_of(m, c);
+    for (unsigned i = 0; i < c->n_items; i++) {
+        if (c->items[i].type == COMMAND_ROLLBACK) {
+            model_expect_rollback(m, c, c->items[i].original);
+        }
+    }
     mark = model_try(m);
     begin_items(m, c);
     if (!model_net(m, c->player, decide_items, &run)) {

@@ -307,6 +307,13 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
         model_split_withdrawal(m, d);
     }
     verdict = model_pay(m, d);
+    if (verdict == VERDICT_APPLIED && acts_as_bet(m, c) && d->asked > 0 && !is_resending(m) &&
+        model_reserved(m) > 0) {
+        verdict = model_available(m, c->player, c->currency) - model_reserved(m) < d->asked
+                      ? VERDICT_INSUFFICIENT_FUNDS
+                  : d->bonus.staked > 0 ? VERDICT_BONUS_RESTRICTED
+                                        : VERDICT_APPLIED;
+    }
     bool pays = c->type == COMMAND_WIN || (c->type == COMMAND_ADJUST && !c->negative);
 
     verdict = verdict == VERDICT_APPLIED && pays ? model_replace(m, d) : verdict;

@@ -332,9 +332,13 @@ bool model_over_limit(struct model *m, struct deed *d)
         }
         const struct m_limit *limit = model_limit(m, c->player, &name);
         int64_t minor = d->asked - (name.kind == LIMIT_LOSS ? d->bonus.staked : 0);
+        const wide_sum used =
+            name.kind == LIMIT_LOSS
+                ? model_counted(m, c->player, c->currency, name.kind, name.period) +
+                      model_reserved(m)
+                : model_used(m, c->player, c->currency, name.kind, name.period);
 
-        if (limit->number < oldest && minor > 0 &&
-            minor > limit->minor - model_used(m, c->player, c->currency, name.kind, name.period)) {
+        if (limit->number < oldest && minor > 0 && minor > limit->minor - (used > 0 ? used : 0)) {
             d->limit = (struct reached_limit){true, name.kind, name.period};
             oldest = limit->number;
         }

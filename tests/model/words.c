@@ -197,6 +197,9 @@ static void say_level_2(FILE *out, const struct command *c)
     if (c->sets & SET_DENY_ADJUST) {
         fprintf(out, " allow_adjust %d", !c->deny_adjust);
     }
+    if (c->sets & SET_SILENT_LOSSES) {
+        fprintf(out, " silent_losses %d", c->silent_losses);
+    }
     if (c->sets & SET_REVIEW_SETTLES) {
         fprintf(out, " review_settles %d", c->review_settles);
     }

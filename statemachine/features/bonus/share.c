@@ -197,6 +197,24 @@ static void find_stakes(struct money *m, struct basis *basis)
     }
 }
 
+/* A win that corrects another has that win's share, or none. It follows the old share in the leg's
+ * list, so that only the stakes before the old win split it again. */
+static void take_old_share(struct money *m, struct basis *basis)
+{
+    struct bonus_plan *p = &m->bonus;
+    struct share old;
+
+    p->leg = (struct bonus_leg){0};
+    basis->share = (struct share){.seq = money_seq(m)};
+    if (TRY(state_share, m->state, m->corrected_seq, &old)) {
+        basis->share = old;
+        basis->share.paid_minor = 0;
+        basis->share.seq = old.previous = money_seq(m);
+        p->shares[p->n_shares++] = old;
+    }
+    basis->since = basis->share.bonus_seq;
+}
+
 static void find_basis(struct money *m, struct basis *basis)
 {
     const struct record *r = &m->record;
@@ -213,6 +231,9 @@ static void find_basis(struct money *m, struct basis *basis)
         basis->doubted = missed_spins(m);
     } else {
         find_stakes(m, basis);
+    }
+    if (m->corrected_seq != 0) {
+        take_old_share(m, basis);
     }
 }
 

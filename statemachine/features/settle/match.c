@@ -5,6 +5,8 @@
  * meets any settle of its round that no bet has followed. Amounts never decide, and no other round
  * is touched.
  *
+ * A win that corrects another (rules/netting.h) replaces a settle exactly if the old win did.
+ *
  * Any other credit of the round may be the same money, unless it is a win for another known bet. It
  * is held until staff say which it is (resolve.c). */
 #include <sys/param.h>
@@ -100,8 +102,21 @@ static bool names_known_bet(const struct money *m)
     return m->has_bet && !m->options.is_only_win;
 }
 
+static bool old_win_replaced(const struct money *m, const struct settle *settle)
+{
+    struct transaction row = {0};
+    struct record old;
+
+    TRY(state_record, m->state, m->corrected_seq, &old);
+    TRY(state_transaction_of, m->state, &old, &row);
+    return row.settle_seq == settle->provisional.seq;
+}
+
 static bool replaces(const struct money *m, const struct settle *settle)
 {
+    if (m->corrected_seq != 0) {
+        return old_win_replaced(m, settle) && settle->provisional.takes != SETTLE_TAKES_FINAL;
+    }
     if (is_legacy(m->state, LEGACY_GUESSES_SETTLES)) {
         return legacy_win_is_for(m, settle);
     }

@@ -14,6 +14,7 @@ struct place {
     unsigned index; /* as sent */
     uint64_t target_seq;
     struct cursor step;
+    struct slice undoes; /* the id that it rolls back, or empty */
 };
 
 struct list {
@@ -67,6 +68,10 @@ static void order_steps(struct list *list, struct cursor steps)
         struct record target;
 
         add_stake(list->play, &step);
+        list->play->has_win |= step.type == COMMAND_WIN;
+        if (step.type == COMMAND_ROLLBACK && step.reference.len == 0) { /* that names a bet */
+            place.undoes = step.target;
+        }
         sorted = sorted && step.type == COMMAND_ROLLBACK;
         if (sorted && play_lookup(list->play, step.target, &row, &target)) {
             place.turn = turn_of(list->play, &target);
@@ -85,6 +90,11 @@ static bool decide_steps(void *context, struct netting *netting)
     uint64_t newest_seq = 0;
 
     list->play->options.netting = netting;
+    for (const struct place *place = list->order; place < list->order + list->n; place++) {
+        if (place->undoes.len > 0) {
+            netting_expect_rollback(netting, list->play->state, list->play->ids, place->undoes);
+        }
+    }
     for (unsigned i = 0; i < list->n; i++) {
         struct place place = list->order[i];
         struct play_step step = play_step_take(&place.step);

@@ -255,6 +255,7 @@ static void decide_rollback(struct attempt *a)
     c->original = a->referenced.len > 0 ? a->referenced : a->step->target;
     c->round = c->game = c->session = slice_of("");
     a->play->options.reverses_rollback = (p->flags & PLAY_REVERSES_ROLLBACKS) != 0;
+    p->options.may_unsettle = p->options.reverses_rollback && !p->has_win;
     if (play_lookup(p, c->original, &original, &record) && a->known_seq == 0) {
         const struct entry_name id = {c->principal, p->player, c->original};
         enum verdict verdict = check_original(a, &record);

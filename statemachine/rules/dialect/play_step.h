@@ -13,6 +13,7 @@ struct play {
     struct id_space ids;
     struct slice player, currency, game;
     uint8_t scale;
+    bool has_win; /* among several steps */
     enum settlement settlement;
     struct step_options options; /* of `step` */
     enum token_status token;

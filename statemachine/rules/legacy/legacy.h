@@ -64,11 +64,13 @@ enum legacy {
 
     LEGACY_NETS_WITHOUT_HOLDS = FEATURE_LEVEL_7, /* a held credit offsets no reversal */
     LEGACY_FORGETS_PAST_WINS = FEATURE_LEVEL_7,  /* their reversal is no loss in a later period */
+    LEGACY_LONE_NEW_WINS = FEATURE_LEVEL_7,      /* a correction's win knows nothing of the old */
     LEGACY_FORGETS_PAID = FEATURE_LEVEL_7,       /* a hold does not know that `paid` was reported */
     LEGACY_FIXED_BREAKS = FEATURE_LEVEL_7, /* one is refused during any exclusion, and not marked */
     LEGACY_COPIES_TERMS = FEATURE_LEVEL_7, /* a copied exclusion ignores its account's rule set */
     LEGACY_FREE_SURPLUS_ACCOUNT = FEATURE_LEVEL_7, /* an import excludes only what it can link */
     LEGACY_UNLISTED_SURPLUS_WIN = FEATURE_LEVEL_7, /* a "missing win" for a replaced settle */
+    LEGACY_STAYS_SETTLED = FEATURE_LEVEL_7,        /* a round whose only result a play rolls back */
 };
 
 /* Whether the command that is being decided has the difference. */

@@ -44,6 +44,30 @@ onEachShard('the correction of an earlier day’s win gives no room under a loss
   assert.equal(outcome(await post('provider', 'bets', money(player, '1'))), 'limit_reached');
 });
 
+onEachShard('the corrected win of a free spin stays with its bonus', async (player) => {
+  const grant = (id) => send('platform', 'bonuses', { id, player, currency: 'EUR', amount: '0', wagering: 10,
+    expires_s: 3600, max_conversion: '50', free_spins: { provider: 'demo' } });
+  const [first, second] = [unique('bonus'), unique('bonus')];
+  await grant(first);
+  const old = await send('provider', 'wins', money(player, '20', { round: 'r', kind: 'freespin' }));
+  await send('platform', `players/${player}/bonuses/${first}/forfeit`, { reason: 'asked' });
+  await grant(second);
+  const steps = [{ type: 'rollback', id: unique('undo'), original: old.id }, { type: 'win', id: unique('win'), amount: '25', kind: 'freespin' }];
+  for (const attempt of ['first', 'retry']) {
+    const { available } = await send('provider', 'plays', { player, currency: 'EUR', round: 'r', steps });
+    assert.equal(Number(available), 0, attempt);
+  }
+  assert.equal(Number((await read(`players/${player}/bonuses/${second}`)).required), 0);
+  assert.equal(Number((await read(`players/${player}/bonuses/${first}`)).required), 250);
+});
+
+onEachShard('a bet between a new win and its rollback cannot stake both wins', async (player) => {
+  const steps = [{ type: 'win', id: unique('win'), amount: '400' }, { type: 'bet', id: unique('bet'), amount: '400' },
+    { type: 'rollback', id: unique('undo'), original: await spentWin(player) }];
+  assert.equal(outcome(await post('provider', 'plays', { player, currency: 'EUR', steps })), 'insufficient_funds');
+  assert.deepEqual(await funds(player), { balance: 0, available: 0, debt: 0 });
+});
+
 onEachShard('check_debt stops the payout of a deposit that was charged back', async (player) => {
   const deposit = await send('gateway', 'deposits', payment(player, '500'));
   const { id } = await send('platform', 'withdrawals', payment(player, '500'));

@@ -2,7 +2,9 @@
  * hold is released, and no limit gains room.
  *
  * One run corrects the win `t2` once or twice. The other only waits as long, and releases `t2` when
- * its replacement becomes available. */
+ * its replacement becomes available. A bet may come between the new win and the rollback. If the
+ * first run accepts that bet, the other must accept it alone. Both runs may then roll back a stake.
+ */
 #include <assert.h>
 
 #include "statemachine/machine_private.h"
@@ -14,7 +16,8 @@ enum { EARLIER_MAX = 4, STEPS_MAX = 6 };
 struct step {
     struct books books;
     uint64_t time_ms;
-    bool is_held; /* the newest of the corrected wins */
+    bool is_held;    /* the newest of the corrected wins */
+    struct text bet; /* of a correction, as a request of its own; or empty */
 };
 
 struct story {
@@ -46,7 +49,24 @@ static bool is_held(struct trial *t, unsigned number)
 
 static void note_step(struct trial *t, struct story *s)
 {
-    s->steps[s->n++] = (struct step){books_now(t), t->run.memory.time_ms, is_held(t, s->win)};
+    s->steps[s->n++] =
+        (struct step){books_now(t), t->run.memory.time_ms, .is_held = is_held(t, s->win)};
+}
+
+/* Staff pay a win that they miss in t2's round. */
+static void settle_late(struct mix *x)
+{
+    struct trial *t = x->trial;
+
+    /* A win of zero shows staff the round's newest seq. */
+    if (submit(t, "win z%u game ann @ 0 round r kind promo", ++x->n_ids)) {
+        sometimes(t,
+                  submit(t,
+                         "do office settle id=late provider=game player=ann round=r currency=@ "
+                         "amount=$ reason=x if_seq=%llu {bet=t1|}",
+                         (unsigned long long)machine_sequence(t->run.memory.machine)),
+                  "a settle follows the corrected win");
+    }
 }
 
 /* Returns whether t2 still stands. */
@@ -55,58 +75,65 @@ static bool send_earlier(struct mix *x)
     struct trial *t = x->trial;
 
     for (unsigned n = chance_below(&t->chance, EARLIER_MAX + 1); n > 0; n--) {
-        const struct message m = mix_any_message(x);
+        const unsigned choice = chance_below(&t->chance, 10);
 
-        /* Exception: a new win is split by the stakes before it, and passes a settle that a bet has
-         * followed. So a further bet in the round can put it elsewhere than the old win. */
-        if (!m.stakes_in_round || (!t->has_bonuses && !(x->drawn & 1U << FEATURE_SETTLE))) {
+        if (choice == 0) {
+            settle_late(x);
+        } else if (choice == 1) {
+            deliver(t, any_grant(t, "later"));
+        } else {
+            const struct message m = mix_any_message(x);
+
             mix_send(x, &m);
         }
     }
     return x->has_first_win && find_win(t, 2).transaction.rolled_by == 0;
 }
 
-/* Exception: without a reference, the win of a free spin belongs to the bonus whose spins are
- * running when it arrives. */
-static bool spins_have_changed(struct mix *x)
-{
-    const struct entry_ref first = find_win(x->trial, 2);
-    const struct purse p = mix_purse(x);
-
-    return first.record.win_kind == WIN_FREESPIN && p.has_had_bonus && p.bonus.spins_seq != 0 &&
-           (first.record.seq < p.bonus.spins_seq ||
-            p.bonus.spins_until_ms <= x->trial->run.memory.time_ms);
-}
-
-static bool correct(struct mix *x, struct story *s)
+static bool correct(struct mix *x, struct story *s, bool may_stake)
 {
     struct trial *t = x->trial;
     const unsigned id = ++x->n_ids;
+    const bool pays_first = one_in(t, 2);
+    struct message m = {.route = one_in(t, 2) ? PLAY : ATOMIC,
+                        .stakes = may_stake && pays_first && one_in(t, 2)};
+    const struct text head =
+        expand(t, "%s game ann @ round r :", m.route == PLAY ? "play" : "together");
     const struct text undo = expand(t, "rollback u%u of t%u", id, s->win),
-                      pay = expand(t, "win t%u %u %s", id, x->first_amount, x->first_names.chars);
-    const bool pays_first = one_in(t, 3);
-    struct message m = {.route = one_in(t, 2) ? PLAY : ATOMIC};
+                      pay = expand(t, "win t%u %u %s", id, x->first_amount, x->first_names.chars),
+                      stake = expand(t, "bet b%u $", id);
 
-    m.line = expand(t, "%s game ann @ round r : %s ; %s", m.route == PLAY ? "play" : "together",
-                    (pays_first ? pay : undo).chars, (pays_first ? undo : pay).chars);
+    m.line = m.stakes ? expand(t, "%s %s ; %s ; %s", head.chars, pay.chars, stake.chars, undo.chars)
+                      : expand(t, "%s %s ; %s", head.chars, (pays_first ? pay : undo).chars,
+                               (pays_first ? undo : pay).chars);
     if (!mix_send(x, &m)) {
-        expect(t, last_verdict(t) != VERDICT_INSUFFICIENT_FUNDS, "a correction needs no funds");
+        expect(t, m.stakes || last_verdict(t) != VERDICT_INSUFFICIENT_FUNDS,
+               "a correction needs no funds");
         return false;
     }
     s->win = id;
     note_step(t, s);
+    if (sometimes(t, m.stakes, "a bet comes between a new win and its rollback")) {
+        s->steps[s->n - 1].bet = expand(t, "%s %s", head.chars, stake.chars);
+    }
     return true;
 }
 
-/* Exception: a bonus may expire during a hold, so no time passes then. */
 static void wait_a_while(struct mix *x, struct story *s)
 {
     const struct message m = mix_wait(x);
 
-    if (!is_held(x->trial, s->win) || !mix_has_active_bonus(x)) {
-        mix_send(x, &m);
-    }
+    mix_send(x, &m);
     note_step(x->trial, s);
+}
+
+/* The rollback of a stake splits the later wins of its leg again. It must treat a corrected win as
+ * it would have treated the old one. */
+static void expect_same_split(struct trial *t, struct text undo, const struct books *corrected)
+{
+    if (deliver(t, undo)) {
+        expect_books(t, corrected, ONLY(BONUS_VALUE) | ONLY(TO_WAGER));
+    }
 }
 
 static void expect_no_more_room(struct trial *t, const struct books *corrected)
@@ -129,9 +156,9 @@ static void correction_changes_nothing(struct trial *t)
     }
     const unsigned start = t->n_lines;
 
-    for (unsigned n = 1 + one_in(t, 3); n > 0; n--) {
+    for (unsigned i = 0, n = 1 + one_in(t, 3); i < n; i++) {
         wait_a_while(&x, &s);
-        if (spins_have_changed(&x) || !correct(&x, &s)) {
+        if (!correct(&x, &s, i == 0)) {
             return;
         }
     }
@@ -139,19 +166,29 @@ static void correction_changes_nothing(struct trial *t)
     sometimes(t, deliver(t, release(t, expand(t, "t%u", s.win).chars)) && x.has_waited,
               "a corrected win is released on a later day");
     note_step(t, &s);
+    const struct text undo = expand(t, "rollback v game ann @ of t%u", mix_any_bet(&x));
+    const bool is_undone = deliver(t, undo);
+    const struct books undone = books_now(t);
+
     rewind_to(t, start);
     for (const struct step *step = s.steps; step < s.steps + s.n; step++) {
         t->run.memory.time_ms = step->time_ms;
         if (!step->is_held && is_held(t, 2)) {
             deliver(t, release(t, "t2"));
         }
+        if (step->bet.chars[0] != '\0') {
+            expect(t, deliver(t, step->bet), "a bet that passes within a correction passes alone");
+        }
         expect_no_more_room(t, &step->books);
     }
     expect_books(t, &s.steps[s.n - 1].books, EVERYTHING & ~USAGE(LOST));
+    if (is_undone) {
+        expect_same_split(t, undo, &undone);
+    }
 }
 
 const struct law law_correction = {
     "an equal correction changes nothing",
-    {MUTANT_PAST_WIN, MUTANT_ROOM_AT_RELEASE},
+    {MUTANT_PAST_WIN, MUTANT_ROOM_AT_RELEASE, MUTANT_LONE_WIN},
     {PROPERTY_AT(FEATURE_LEVEL_7, correction_changes_nothing)},
 };

@@ -101,11 +101,15 @@ bool mix_send(struct mix *x, const struct message *message)
 
 /* ---- Messages ---- */
 
+unsigned mix_any_bet(struct mix *x)
+{
+    return any_id(x->trial, &x->bets);
+}
+
 static struct text any_names(struct mix *x)
 {
-    const struct text bet = x->bets.n > 0
-                                ? expand(x->trial, "{bet t%u|}", any_id(x->trial, &x->bets))
-                                : (struct text){""};
+    const struct text bet =
+        x->bets.n > 0 ? expand(x->trial, "{bet t%u|}", mix_any_bet(x)) : (struct text){""};
 
     return expand(x->trial, "%s{||| kind {jackpot|promo|freespin}}", bet.chars);
 }

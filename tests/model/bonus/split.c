@@ -148,6 +148,7 @@ static struct m_ratio ratio_of(struct model *m, const struct record *win,
     if (basis->bet_seq != 0) {
         add_stake(m, &own, &m->records[basis->bet_seq - 1]);
     }
+    win = basis->place != 0 ? &m->records[basis->place - 1] : win;
     for (const struct record *r = older_than(m, win); r != NULL; r = older_than(m, r)) {
         if (is_stake_of(m, r, basis->leg)) {
             add_stake(m, &all, r);
@@ -241,7 +242,7 @@ static struct slice round_of(struct model *m, const struct command *win)
 }
 
 /* Sets d->basis. Returns the bonus that may be owed some of the win's cash part, or 0. */
-static uint64_t choose_basis(struct model *m, struct deed *d)
+static uint64_t choose_own_basis(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
@@ -282,6 +283,18 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     uint64_t live = model_live_bonus(m, c->player, d->currency);
 
     return !staked && c->win_kind == WIN_PLAIN && live != 0 ? live : suspected;
+}
+
+static uint64_t choose_basis(struct model *m, struct deed *d)
+{
+    const struct record *old = model_corrected(m, d->c);
+    const uint64_t doubted = choose_own_basis(m, d);
+
+    if (old != NULL) {
+        d->basis = *basis_of(m, old);
+        d->basis.place = d->basis.place != 0 ? d->basis.place : old->seq;
+    }
+    return doubted;
 }
 
 static bool is_plain_cash(const struct model *m, const struct deed *d)

@@ -140,6 +140,36 @@ static void undo_refund(struct generator *g, const struct command *c, struct ste
     }
 }
 
+/* The rollback of a win and a new win with its names, in either order and perhaps around a bet. */
+static void correct_win(struct generator *g, struct command *c, struct steps *steps)
+{
+    const struct command *old = generator_nearby(g, c, COMMAND_WIN);
+    const bool pays_first = generator_percent(g, 50);
+
+    if (old == NULL) {
+        return;
+    }
+    c->round = old->round;
+    c->spins = old->spins;
+    c->close_round &= c->round.len > 0;
+    for (unsigned i = 0; i < 2; i++) {
+        const bool pays = pays_first == (i == 0);
+        struct command one;
+
+        generator_step(g, c, pays ? COMMAND_WIN : COMMAND_ROLLBACK, &one);
+        one.original = pays ? one.original : old->id;
+        one.bet = pays ? old->bet : one.bet;
+        one.win_kind = pays ? old->win_kind : one.win_kind;
+        generator_remember(g, &one);
+        steps->at[steps->n++] =
+            (struct play_step){one.type, one.win_kind, one.id, pays ? one.bet : one.original,
+                               .amount = pays ? amount_text(g, one.amount) : slice_of("")};
+        if (i == 0 && generator_percent(g, 25)) {
+            steps->at[steps->n++] = some_step(g, c, COMMAND_BET);
+        }
+    }
+}
+
 void generator_play(struct generator *g, struct command *c)
 {
     static const enum command_type types[] = {COMMAND_BET, COMMAND_BET, COMMAND_WIN,
@@ -163,6 +193,8 @@ void generator_play(struct generator *g, struct command *c)
         n = 1;
     } else if (n > 1 && generator_percent(g, 25)) {
         undo_refund(g, c, &steps);
+    } else if (n > 1 && g->model.level_7 && generator_percent(g, 60)) {
+        correct_win(g, c, &steps);
     }
     while (steps.n < n) {
         steps.at[steps.n++] =

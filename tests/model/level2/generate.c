@@ -131,6 +131,8 @@ static void extend_policy(struct generator *g, struct command *c)
     c->deny_adjust = sets(g, c, SET_DENY_ADJUST, 50) && generator_percent(g, 30);
     c->review_settles =
         g->model.level_3 && sets(g, c, SET_REVIEW_SETTLES, 50) && generator_percent(g, 25);
+    c->silent_losses =
+        g->model.level_7 && sets(g, c, SET_SILENT_LOSSES, 30) && generator_percent(g, 50);
     if (sets(g, c, SET_SETTLEMENT, 80)) {
         c->settlement = chance_below(&g->chance, 3);
     }

@@ -26,6 +26,7 @@ enum verdict model_update_policy(struct model *m, const struct command *c, struc
     next.require_session = c->sets & SET_REQUIRE_SESSION ? c->require_session : p->require_session;
     next.deny_adjust = c->sets & SET_DENY_ADJUST ? c->deny_adjust : p->deny_adjust;
     next.review_settles = c->sets & SET_REVIEW_SETTLES ? c->review_settles : p->review_settles;
+    next.silent_losses = c->sets & SET_SILENT_LOSSES ? c->silent_losses : p->silent_losses;
     next.shared_ids |= c->shared_ids;
     *p = next;
     return VERDICT_APPLIED;

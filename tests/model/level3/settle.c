@@ -458,10 +458,13 @@ enum verdict model_replace(struct model *m, struct deed *d)
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
     const struct record *settle = model_standing_settle(m, c, bet != NULL ? bet->round : c->round);
+    const struct record *old = model_corrected(m, c);
     bool follows =
         settle != NULL &&
-        (m->level_4 ? model_is_settled_win(m, c, settle) || model_joins_replaced(m, c, settle)
-                    : is_for(m, d, settle) && !fits_another(m, d, settle)) &&
+        (old != NULL
+             ? m->notes[old->seq - 1].settle_seq == settle->seq && !model_is_final(m, settle)
+         : m->level_4 ? model_is_settled_win(m, c, settle) || model_joins_replaced(m, c, settle)
+                      : is_for(m, d, settle) && !fits_another(m, d, settle)) &&
         model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 

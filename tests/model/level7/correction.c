@@ -1,0 +1,70 @@
+/* What an operation's new wins and stakes have to do with the wins that it rolls back. */
+#include "tests/model/level3/rules.h"
+
+void model_expect_rollback(struct model *m, const struct command *c, struct slice original)
+{
+    const struct record *old = model_record(m, c, original);
+
+    if (!m->level_7 || old == NULL || !slice_equal(old->id, original) || old->type != COMMAND_WIN ||
+        old->amount_minor == 0) {
+        return;
+    }
+    for (unsigned i = 0; i < m->call.n_old_wins; i++) {
+        if (m->call.old_wins[i] == old->seq) {
+            return;
+        }
+    }
+    m->call.old_wins[m->call.n_old_wins++] = old->seq;
+}
+
+static bool is_named_like(const struct record *r, const struct command *win)
+{
+    return r->type == COMMAND_WIN && slice_equal(r->player, win->player) &&
+           slice_equal(r->currency, win->currency) && slice_equal(r->bet, win->bet) &&
+           (win->bet.len > 0 || slice_equal(r->round, win->round)) &&
+           r->win_kind == win->win_kind && slice_equal(r->spins, win->spins);
+}
+
+const struct record *model_corrected(struct model *m, const struct command *credit)
+{
+    const struct record *found = NULL;
+    unsigned earlier = 0; /* wins of the operation with these names */
+
+    if (credit->type != COMMAND_WIN || m->call.n_old_wins == 0) {
+        return NULL;
+    }
+    for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
+        if (m->records[i].type == COMMAND_BET && credit->bet.len == 0) {
+            return NULL;
+        }
+        earlier += is_named_like(&m->records[i], credit);
+    }
+    for (unsigned i = 0, n = 0; i < m->call.n_old_wins && n <= earlier; i++) {
+        const struct record *old = &m->records[m->call.old_wins[i] - 1];
+
+        if (is_named_like(old, credit)) {
+            found = old;
+            n++;
+        }
+    }
+    return found;
+}
+
+wide_sum model_reserved(struct model *m)
+{
+    bool has_credit = false;
+    wide_sum minor = 0;
+
+    for (unsigned i = 0; i < m->call.n_old_wins; i++) {
+        const struct record *old = &m->records[m->call.old_wins[i] - 1];
+
+        minor += model_stands(m, old) ? old->amount_minor : 0;
+    }
+    for (uint64_t i = m->call.seq_before; minor > 0 && i < m->seq; i++) {
+        const struct record *r = &m->records[i];
+
+        has_credit |= r->type == COMMAND_WIN ||
+                      (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER);
+    }
+    return has_credit ? minor : 0;
+}
