@@ -158,6 +158,11 @@ static int describe_play(const struct feed_window *w, const struct record *subje
         feed_describe_promotion(w, subject, named, context, fault) != 0) {
         return -1;
     }
+    if (named != NULL && record_is(r, CATEGORY_UNSETTLES)) {
+        context->stake =
+            (struct feed_stake){named->round, context->in_round.opened_ms, named->seq,
+                                named->requested_minor - named->bonus.amount_minor, STAKE_ADDED};
+    }
     return context->in_round.had_settle || (has_bet && !slice_equal(bet.round, member->round))
                ? describe_settle(w->state, r, context, fault)
                : 0;

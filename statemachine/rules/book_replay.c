@@ -68,7 +68,9 @@ static unsigned differences(const struct command *c, const struct record *r)
     bits |= differs(c->original, r->original, CONFLICT_ORIGINAL);
     bits |= differs(c->gateway, r->gateway, CONFLICT_GATEWAY);
     bits |= c->win_kind != r->win_kind ? CONFLICT_KIND : 0;
-    bits |= differs(c->category, r->category, CONFLICT_CATEGORY);
+    if (r->type != COMMAND_ROLLBACK) { /* only the rules give a rollback a category */
+        bits |= differs(c->category, r->category, CONFLICT_CATEGORY);
+    }
     return bits;
 }
 

@@ -96,6 +96,9 @@ void money_count_reversal(struct money *m, const struct record *member)
     if (original->type != COMMAND_BET) {
         round.wins -= original->type == COMMAND_WIN && member == original;
         round.leg.wins -= in_leg(&round, member->seq);
+        if (round.closed_by != 0 && record_is(&m->record, CATEGORY_UNSETTLES)) {
+            reopen(&round, m->state, member->player);
+        }
     } else if (m->record.reinstates) {
         /* The refund of a round's last bet closes it. */
         if (round.closed_by != 0 && round.bets == 0 && round.leg.wins == 0 &&

@@ -197,6 +197,32 @@ static enum verdict of_nothing(struct money *m)
     return VERDICT_TOMBSTONE;
 }
 
+/* Whether a play takes back the only result of a bet that stands, as a sportsbook does when it
+ * reviews a match. The record says so, because the round's row may have changed again by the time
+ * that reports read it. */
+static bool unsettles(const struct money *m)
+{
+    const struct record *win = &m->original.record;
+    struct entry_ref bet;
+    struct round round;
+
+    assert(m->reverses);
+    if (is_legacy(m->state, LEGACY_STAYS_SETTLED) || !m->options.may_unsettle) {
+        return false;
+    }
+    if (win->type != COMMAND_WIN || win->round.len == 0 ||
+        !TRY(settlement_find_bet, m->state, m->ids, win, &bet)) {
+        return false;
+    }
+    if (bet.transaction.rolled_by != 0 || bet.record.seq > win->seq ||
+        !slice_equal(bet.record.round, win->round)) {
+        return false;
+    }
+    return TRY(state_round, m->state, win->principal, win->player, win->round, &round) &&
+           !round.voided && round.leg.since != 0 && bet.record.seq >= round.leg.since &&
+           round.leg.wins == 1;
+}
+
 enum verdict rules_rollback(struct money *m)
 {
     const struct command *c = m->command;
@@ -223,6 +249,9 @@ enum verdict rules_rollback(struct money *m)
     if (verdict_is_success(verdict) && !is_legacy(m->state, LEGACY_BARE_ROLLBACKS)) {
         inherit(m, &m->record.round, original->round);
         inherit(m, &m->record.game, original->game);
+    }
+    if (verdict == VERDICT_APPLIED && m->reverses && unsettles(m)) {
+        m->record.category = slice_of(CATEGORY_UNSETTLES);
     }
     return verdict;
 }

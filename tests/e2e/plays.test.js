@@ -211,3 +211,24 @@ test("an error quotes a step's id, and never the player as one", async () => {
   assert.match((await play([win('w', '1', { bet: 'late' })])).detail, /^transaction "late": /);
   assert.doesNotMatch((await play([bet('c', '1'), bet('b', '11')])).detail, /^id "/);
 });
+
+test('a ticket whose result is rolled back is an open stake until its next result', async () => {
+  const { wallet, play, staff } = await setUp();
+  const openStakes = async () => {
+    const query = `from=2020-01-01&to=2099-01-01&currency=EUR`;
+    return Number((await cluster.ok('auditor', 'GET', `/v1/reports/liability?${query}`)).rows.at(-1).open_stakes);
+  };
+  const before = await openStakes();
+  for (const [steps, closes, stake] of [
+    [[bet('b', '10')], false, 10],
+    [[win('w1', '25', { bet: 'b' })], true, 0],
+    [[rollback('r1', 'w1')], false, 10],
+    [[rollback('r1', 'w1'), win('w2', '5', { bet: 'b' })], true, 0],
+    [[rollback('r2', 'w2'), win('w3', '7', { bet: 'b' })], true, 0],
+    [[rollback('r3', 'w3')], false, 10],
+    [[rollback('void', 'b')], true, 0],
+  ]) {
+    assert.equal((await play(steps, { round: 't', close_round: closes })).code, undefined);
+    assert.deepEqual([(await openStakes()) - before, await staff.openRounds(wallet)], [stake, stake ? ['t'] : []], steps[0].id);
+  }
+});

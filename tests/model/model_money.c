@@ -55,7 +55,9 @@ static unsigned differences(const struct model *m, const struct command *c, cons
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind == r->win_kind ? 0 : CONFLICT_KIND;
-    bits |= slice_equal(c->category, r->category) ? 0 : CONFLICT_CATEGORY;
+    bits |= r->type == COMMAND_ROLLBACK || slice_equal(c->category, r->category)
+                ? 0
+                : CONFLICT_CATEGORY;
     if (r->imported &&
         m->call.type != COMMAND_IMPORT) { /* the other wallet may not have kept these */
         bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME | CONFLICT_SESSION | CONFLICT_BET |
@@ -377,6 +379,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         follow_round(m, d);
     } else if (verdict == VERDICT_APPLIED) {
         follow_round(m, d);
+        r.category = model_unsettle(m, d) ? slice_of("unsettles") : r.category;
         model_book_bonus(m, d, &r);
         move_money(m, d, &r);
         if (c->type == COMMAND_WITHDRAW) {

@@ -177,3 +177,30 @@ void model_rejoin_leg(struct model *m, struct m_round *round, const struct recor
         reopen(m, round);
     }
 }
+
+bool model_unsettle(struct model *m, const struct deed *d)
+{
+    if (!m->level_7 || m->call.type != COMMAND_PLAY || !(m->call.flags & PLAY_REVERSES_ROLLBACKS) ||
+        m->call.has_win || d->c->type != COMMAND_ROLLBACK || d->subject_seq == 0) {
+        return false;
+    }
+    const struct record *win = &m->records[d->subject_seq - 1], *bet = model_bet_of(m, win);
+
+    if (win->type != COMMAND_WIN || bet == NULL || bet->seq > win->seq || !model_stands(m, bet) ||
+        win->round.len == 0 || !slice_equal(win->round, bet->round)) {
+        return false;
+    }
+    struct m_round *round = model_round(m, win->principal, win->player, win->round);
+    struct m_transaction *row = transaction_of(m, win);
+
+    row->rolled_by = m->seq + 1; /* to see the leg without the win */
+    const bool has_result = model_leg(m, win->principal, win->player, win->round).settled;
+
+    row->rolled_by = 0;
+    if (has_result || round->voided || round->leg_since == 0 || bet->seq < round->leg_since) {
+        return false;
+    }
+    model_touch(m, round, sizeof *round);
+    reopen(m, round);
+    return true;
+}
