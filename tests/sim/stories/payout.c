@@ -1,7 +1,8 @@
 /* A withdrawal that a gateway or a clerk confirms, while staff lock, unlock, reject and cancel. The
  * story has a player of its own, because a lock stops every withdrawal of its player. From level 5,
  * an officer with the scope compliance locks, and the clerk is the first who tries to unlock.
- * From level 6, the gateway may report the payout as `paid`, and a part of it may return. */
+ * From level 6, the gateway may report the payout as `paid`, and a part of it may return.
+ * From level 7, a chargeback may come in place of the lock, and leave a debt. */
 #include <stdio.h>
 
 #include "statemachine/types/staff/rights.h"
@@ -31,6 +32,11 @@ static const enum command_type types[MESSAGES] = {
 static int64_t amount_of(const struct story *s)
 {
     return s->slots[DEPOSIT].amount_minor;
+}
+
+static bool has_chargeback(const struct story *s)
+{
+    return s->checks_debt && s->slots[LOCK].amount_minor % 2 == 0;
 }
 
 /* The key in the slot KEY is the clerk's, and that in LOCK the officer's. */
@@ -69,12 +75,19 @@ static void write_message(const struct story *s, unsigned message, struct comman
     }
     if (s->slots[ASK].verdict == VERDICT_PENDING && message == ASK) {
         message = CANCEL; /* while the confirmation waits */
-    } else if (message > UNLOCK && !s->slots[ASK].decided && !s->locked && !s->variant) {
+    } else if (message > UNLOCK && !s->slots[ASK].decided && !s->locked && !s->variant &&
+               !(has_chargeback(s) && s->slots[LOCK].decided)) {
         message = ASK;
     }
     c->type = types[message];
     c->player = slice_of(message == REJECT ? "" : s->player_name);
-    if (message == KEY || (message == LOCK && s->is_recent && !s->slots[LOCK].decided)) {
+    if (message == LOCK && has_chargeback(s)) {
+        story_write_money(s, LOCK, c);
+        c->type = COMMAND_CHARGEBACK;
+        c->amount.digits = amount_of(s);
+        c->principal = c->gateway = slice_of("bank");
+        c->original = slice_of(s->ids[DEPOSIT]);
+    } else if (message == KEY || (message == LOCK && s->is_recent && !s->slots[LOCK].decided)) {
         write_key(s, message, c, payload);
     } else if (message == DEPOSIT || message == WITHDRAW) {
         story_write_money(s, message, c);
@@ -112,13 +125,19 @@ static void write_message(const struct story *s, unsigned message, struct comman
     }
 }
 
+static bool is_stopped(const struct turn *t)
+{
+    return t->story->locked || (t->command->check_debt && t->is_open &&
+                                t->position.net_minor < t->position.review_minor);
+}
+
 static enum verdict refuse(struct turn *t, char who)
 {
     if (t->level >= FEATURE_LEVEL_5 && t->story->refused == 0) {
         t->story->refused = who;
     }
     *(who == 'b' ? &t->story->bank_tried : &t->story->clerk_tried) = true;
-    return VERDICT_WITHDRAWALS_LOCKED;
+    return t->story->locked ? VERDICT_WITHDRAWALS_LOCKED : VERDICT_PLAYER_IN_DEBT;
 }
 
 static bool may_cancel(const struct turn *t)
@@ -151,7 +170,7 @@ static enum verdict ask(struct turn *t)
         own->verdict = own->verdict == VERDICT_PENDING ? VERDICT_APPROVAL_CLOSED : own->verdict;
         return VERDICT_APPLIED;
     }
-    if (!own->decided && (s->ended || s->locked)) {
+    if (!own->decided && (s->ended || is_stopped(t))) {
         return s->ended ? VERDICT_HOLD_CLOSED : refuse(t, 'c');
     }
     if (!own->decided) {
@@ -181,7 +200,7 @@ static enum verdict end(struct turn *t, unsigned message)
     if (s->slots[message].decided || (s->ended && !t->command->paid)) {
         return s->slots[message].decided ? VERDICT_APPLIED : VERDICT_HOLD_CLOSED;
     }
-    if (message == CONFIRM ? s->locked && !t->command->paid : !may_cancel(t)) {
+    if (message == CONFIRM ? is_stopped(t) && !t->command->paid : !may_cancel(t)) {
         return message == CONFIRM ? refuse(t, 'b') : VERDICT_CONFIRMATION_WAITING;
     }
     s->ended = s->slots[message].decided = true;
@@ -199,6 +218,15 @@ static enum verdict give_back(struct turn *t)
     }
     return s->slots[RETURN].amount_minor > amount_of(s) ? VERDICT_EXCEEDS_PAYOUT
                                                         : story_transfer(t, RETURN, 1);
+}
+
+static enum verdict charge_back(struct turn *t)
+{
+    struct slot *own = &t->story->slots[LOCK];
+
+    t->position.net_minor -= own->decided ? 0 : amount_of(t->story);
+    own->decided = true;
+    return VERDICT_APPLIED;
 }
 
 static enum verdict change_lock(struct turn *t)
@@ -221,6 +249,9 @@ static enum verdict decide(struct turn *t, unsigned message)
         s->slots[ASK].verdict = VERDICT_APPROVAL_EXPIRED;
     }
     s->restore = t->restore;
+    if (t->command->type == COMMAND_CHARGEBACK) {
+        return charge_back(t);
+    }
     for (unsigned step = 0; step < MESSAGES; step++) { /* another may have been sent in its place */
         message = t->command->type == types[step] && types[message] != types[step] ? step : message;
     }
