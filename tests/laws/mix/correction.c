@@ -177,6 +177,8 @@ static void correction_changes_nothing(struct trial *t)
             deliver(t, release(t, "t2"));
         }
         if (step->bet.chars[0] != '\0') {
+            /* Any record lets an expired hold repay a debt, as the new win has in the first run. */
+            submit(t, "win nothing other ann @ 0");
             expect(t, deliver(t, step->bet), "a bet that passes within a correction passes alone");
         }
         expect_no_more_room(t, &step->books);
