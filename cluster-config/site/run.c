@@ -10,11 +10,13 @@
 
 #include "cluster-config/site/explain.h"
 #include "cluster-config/site/fetch.h"
+#include "consensus/os/monotonic.h"
 #include "statemachine/types/shard/shard.h"
 
 enum {
     STEP_TIMEOUTS = 20, /* a step may take this many times --timeout */
     ROUNDS_MAX = 40,    /* a run without a fault has at most 13 */
+    ADMIT_PAUSE_S = 2,
 };
 
 static const struct {
@@ -249,6 +251,19 @@ static void point_at_home(const struct run *run)
     }
 }
 
+/* A node refuses an endpoint that is slow to connect, as one that has just started can be. */
+static bool set_endpoints(const struct run *run, const char *shard, const char *urls)
+{
+    uint64_t deadline_us = monotonic_us() + run->remotes.timeout_s * UINT64_C(1000000);
+    bool done;
+
+    do {
+        printf("admitting the shard %s at %s\n", shard, urls);
+        done = florinctl(WORDS("shard", "endpoints", shard, urls));
+    } while (!done && monotonic_us() < deadline_us && sleep(ADMIT_PAUSE_S) == 0);
+    return done;
+}
+
 static bool admit(struct run *run)
 {
     bool sharded = false, done = true;
@@ -258,8 +273,7 @@ static bool admit(struct run *run)
         char *urls = endpoints_of(run, s);
 
         if (shard_name(run, s)[0] != '\0') {
-            printf("admitting the shard %s at %s\n", shard_name(run, s), urls);
-            done = florinctl(WORDS("shard", "endpoints", shard_name(run, s), urls));
+            done = set_endpoints(run, shard_name(run, s), urls);
             sharded = true;
         }
         free(urls);

@@ -19,7 +19,7 @@ docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's 
 	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening standby" \
-	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover second-failover returning" \
+	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover" \
 	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
 	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD) install wrong-leader differing-replicas" \

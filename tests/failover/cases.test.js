@@ -1,6 +1,8 @@
 // Failovers of real nodes in which an earlier release lost money or came to a dead end.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 
@@ -26,6 +28,20 @@ async function lose(sites, lost) {
 async function reopen(cluster) {
   await cluster.ctlOk('cluster', 'open', '--resend', ...PATIENT);
   await cluster.ctlOk('cluster', 'open', ...PATIENT);
+}
+
+/** Gives the node an `advertise_url` at which each answer takes `delayMs()`. */
+async function behindSlowLink(t, node, delayMs) {
+  const server = createServer((client) => {
+    const upstream = connect(node.port, '127.0.0.1').on('error', () => client.destroy());
+    client.on('error', () => upstream.destroy()).pipe(upstream);
+    if (delayMs() === Infinity) return client.destroy();
+    setTimeout(() => upstream.pipe(client), delayMs());
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  t.after(() => void server.close());
+  node.config.advertise_url = `http://127.0.0.1:${server.address().port}`;
+  return node;
 }
 
 describe('a failover', { concurrency: 2 }, () => {
@@ -172,6 +188,23 @@ describe('a failover', { concurrency: 2 }, () => {
       await refuses(late(), /another run of florin-site has taken over/);
       assert.equal(sites.cluster.running.length, 3);
     }
+  });
+
+  test('admits a shard whose new voter is slow to answer', async (t) => {
+    const deployment = await startShards(2, { nodes: 1, config: CONFIG });
+    t.after(() => deployment.stop());
+    const { home } = deployment;
+    let delayMs = () => 0;
+    const standbys = await addStandbys(home, [await behindSlowLink(t, home.newNode(), () => delayMs()), home.newNode()]);
+    const site = await siteOf(home, (host, step) => {
+      if (step === 'mark') delayMs = () => (standbys.some((node) => node.log().includes('outcome=shard_conflict')) ? 0 : Infinity);
+      return true;
+    });
+    assert.match(await succeeds(site('failover', ...hosts(standbys), '--yes', '--timeout', '90')), /admitting[^]*admitting/);
+    await reopen(home);
+
+    delayMs = () => 1200;
+    assert.match(await home.ctlOk('verify', '--endpoints', standbys[0].config.advertise_url, ...PATIENT), /shard s2:/);
   });
 
   test('names a forgotten shard in its dry run', async (t) => {

@@ -11,6 +11,9 @@ $(EXPLORE): $(call objects,tests/failover)
 failover-model: $(EXPLORE) ## check the failover's decision in every state of small layouts, and its mutants
 	@$(EXPLORE) flaws late four --mutants | sed '/^without/{/SURVIVED/!d}'
 
+TWO_WARM_SHARDS := install warm-standby second-shard second-warm-shard
+
 failover-test: $(EXPLORE) $(BINARIES) $(SITE) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20
 	@BUILD=$(BUILD) SEEDS=$(SEEDS) TEST_LIMIT=1800 TEST_JOBS=2 TEST_SHOW=1 tests/run.sh failover \
-	    "$(EXPLORE) five shards" "$(EXPLORE) three lies twice" $(wildcard tests/failover/*.test.js)
+	    "$(EXPLORE) five shards" "$(EXPLORE) three lies twice" $(wildcard tests/failover/*.test.js) \
+	    "$(RUNBOOKS) $(BUILD) $(TWO_WARM_SHARDS) first-site-dies warm-failover first-site-returns returning switchover second-failover returning"

@@ -32,24 +32,25 @@ int ctl_shard_check_applied(const json_t *response)
 }
 
 /* The endpoint's shard, valid until the next request. "" if unsharded; NULL without an answer. */
-static const char *probe(struct ctl *ctl, unsigned endpoint)
+static const char *probe(struct ctl *ctl, unsigned endpoint, uint64_t timeout_ms)
 {
     struct ctl_reply reply = {0};
     struct fault fault;
     enum ctl_try result =
         ctl_http_try(ctl, endpoint, &(struct ctl_request){.method = "GET", .path = "/healthz"},
-                     PROBE_TIMEOUT_MS, &reply, &fault);
+                     timeout_ms, &reply, &fault);
 
     ctl_reply_release(&reply);
     return result == TRY_ANSWERED ? ctl_http_header(ctl, "Florin-Shard") : NULL;
 }
 
+/* If no endpoint answers quickly, each gets a second try with its share of --timeout. */
 static bool is_sharded(struct ctl *ctl)
 {
     const char *shard = NULL;
 
-    for (unsigned i = 0; shard == NULL && i < ctl->n_endpoints; i++) {
-        shard = probe(ctl, i);
+    for (unsigned i = 0, n = ctl->n_endpoints; shard == NULL && i < 2 * n; i++) {
+        shard = probe(ctl, i % n, i < n ? PROBE_TIMEOUT_MS : ctl->options.timeout_ms / n + 1);
     }
     return shard != NULL && shard[0] != '\0';
 }
@@ -67,7 +68,7 @@ static const char *shard_of_endpoint(struct ctl *ctl, const json_t *shards, unsi
             }
         }
     }
-    const char *shard = probe(ctl, endpoint);
+    const char *shard = probe(ctl, endpoint, PROBE_TIMEOUT_MS);
     return shard == NULL ? "" : shard;
 }
 
