@@ -1,0 +1,29 @@
+/* The command line of florind. One thread. */
+#ifndef FLORIN_ARGUMENTS_H
+#define FLORIN_ARGUMENTS_H
+
+#include "node/datadir/recover.h"
+#include "node/datadir/restore_archive.h"
+
+/* The texts point into argv. */
+struct arguments {
+    const char *configs[CONFIG_MEMBERS_MAX];
+    size_t n_configs;
+    bool format, join, check, facts;
+    bool help, version;  /* the words after either are not read */
+    const char *restore; /* the backup */
+    const char *plan;
+    struct restore_options restoring;
+    struct archive_options archive;
+    bool recover;
+    struct recover_options recovery;
+    const char *other_configs[CONFIG_MEMBERS_MAX];
+    size_t n_other_configs;
+};
+
+/* Fills in the zeroed *a. Returns 0, or -1 after a message on stderr. */
+int arguments_parse(int argc, char **argv, struct arguments *a);
+
+void arguments_print_usage(void);
+
+#endif
