@@ -37,6 +37,17 @@ static bool has_lost_majority(const struct model *m, const struct world *w, unsi
     return lost;
 }
 
+static node_set usable_standbys(const struct model *m, const struct world *w, unsigned shard)
+{
+    node_set usable = 0;
+
+    each_node(n, hosts_of(m, shard))
+    {
+        usable |= (node_set)(!is_old_voter(m, n) && !w->hosts[n].dead && !w->hosts[n].damaged) << n;
+    }
+    return usable;
+}
+
 /* Changes the command line as the refusal says. False if the operator has come to an end. */
 static bool heed(struct model *m, const struct world *w, const struct decision *d, struct choice *c)
 {
@@ -59,14 +70,21 @@ static bool heed(struct model *m, const struct world *w, const struct decision *
     default:
         break;
     }
-    if ((d->refused & ~d->reached & ~c->silent) != 0 && d->instead == 0) {
-        c->named |=
-            d->refused & ~d->reached & ~c->silent; /* hosts that the named ones do not know */
+    /* "If that generation has other hosts, name them." A damaged one would be refused again. */
+    node_set others = 0;
+
+    each_node(n, d->refused & ~d->reached & ~c->silent)
+    {
+        others |= (node_set)!w->hosts[n].damaged << n;
+    }
+    if (others != 0 && d->instead == 0) {
+        c->named |= others;
         return true;
     }
     for (unsigned s = 0; s < m->layout.shards; s++) {
         if ((d->refused & hosts_of(m, s)) != 0 && (d->instead & hosts_of(m, s)) == 0) {
-            require(m, has_lost_majority(m, w, s), "the advice is disaster recovery, without need");
+            require(m, has_lost_majority(m, w, s) || set_size(usable_standbys(m, w, s)) < 2,
+                    "the advice is disaster recovery, without need");
             return false;
         }
     }
@@ -134,14 +152,14 @@ void check_advice(struct model *m, const struct world *start)
         bool applies = true;
 
         for (unsigned s = 0; s < m->layout.shards; s++) {
-            node_set usable = standbys & sound & hosts_of(m, s), informed = 0;
+            node_set informed = 0;
 
             /* Someone must know of the switchover. */
             each_node(n, sound & hosts_of(m, s))
             {
                 informed |= (node_set)!w->hosts[n].stale << n;
             }
-            applies &= set_size(usable) >= 2 && (named & usable) != 0 && informed != 0;
+            applies &= (named & usable_standbys(m, w, s)) != 0 && informed != 0;
         }
         for (int undo = 0; applies && undo <= 1; undo++) {
             follow_advice(m, *w, (struct choice){.undo = undo, .named = named, .silent = dead},
