@@ -182,10 +182,14 @@ void explain_leads(const struct run *run)
     }
 }
 
-void explain_lost_tail(const struct run *run)
+void explain_done(const struct run *run, bool acted)
 {
-    const char *earliest = "";
+    const char *earliest = "", *endpoints = getenv("FLORIN_ENDPOINTS");
 
+    if (run->undo) {
+        puts("The failover is undone.");
+        return;
+    }
     for (size_t i = 0; i < run->remotes.n; i++) {
         const char *from = text_at(run->remotes.all[i]->facts, "lost_tail_from");
 
@@ -194,21 +198,13 @@ void explain_lost_tail(const struct run *run)
             earliest = from;
         }
     }
+    fputs(acted ? "The failover is done."
+                : "These hosts already serve as the voters. Nothing was done.",
+          stdout);
+    puts(acted || earliest[0] != '\0' ? " Reopen this site: see docs/operating/reopening.md." : "");
     if (earliest[0] != '\0') {
         printf("lost_tail_from: %s\n", earliest);
     }
-}
-
-void explain_done(const struct run *run)
-{
-    const char *endpoints = getenv("FLORIN_ENDPOINTS");
-
-    if (run->undo) {
-        puts("The failover is undone.");
-        return;
-    }
-    puts("The failover is done. Reopen this site: see docs/operating/reopening.md.");
-    explain_lost_tail(run);
     printf("export FLORIN_ENDPOINTS=%s\n", endpoints == NULL ? "" : endpoints);
 }
 
@@ -298,26 +294,6 @@ int explain_refusal(const struct run *run)
         say(stderr, " and repeat with --fenced=%s", names, ',');
     }
     fputc('\n', stderr);
-    json_decref(names);
-    return SITE_FAILED;
-}
-
-int explain_failure(const struct run *run)
-{
-    json_t *names = json_object();
-
-    for (size_t i = 0; i < run->remotes.n; i++) {
-        const struct remote *host = run->remotes.all[i];
-
-        if (host->facts != NULL && host->state != REMOTE_REACHED) {
-            note(names, host->name);
-        }
-    }
-    fflush(stdout);
-    say(stderr,
-        "florin-site: this failed on %s. Remove the cause, and repeat the command. See "
-        "docs/operating/warm-failover.md\n",
-        names, ' ');
     json_decref(names);
     return SITE_FAILED;
 }

@@ -7,12 +7,10 @@
 /* These print to stdout. */
 void explain_plan(const struct run *run);
 void explain_leads(const struct run *run); /* after STEP_LEAD: what each lead has appended */
-void explain_lost_tail(const struct run *run);
-void explain_done(const struct run *run);
+void explain_done(const struct run *run, bool acted);
 
 /* These print to stderr, and return SITE_FAILED. */
 int explain_refusal(const struct run *run);
-int explain_failure(const struct run *run); /* of the plan's step */
 int site_fail(const char *message);
 
 #endif

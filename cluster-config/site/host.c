@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <signal.h>
 #include <sys/file.h>
 #include <sys/mman.h>
@@ -64,6 +65,11 @@ static int open_host(struct host *h, bool changes)
     char path[PATH_BYTES];
 
     h->has_node = config_load(h->path, &h->config, &h->no_node) == 0;
+    snprintf(path, sizeof path, "%s", h->path);
+    /* The archiver's host need not have the folder of --config. */
+    if (changes && !h->has_node && as_root(h, WORDS("mkdir", "-p", dirname(path))) != 0) {
+        return -1;
+    }
     snprintf(path, sizeof path, "%s.failover", h->path);
     h->fd = open(path, O_CLOEXEC | O_NOFOLLOW | (changes ? O_RDWR | O_CREAT : O_RDONLY), 0644);
     if (h->fd < 0 ? changes || errno != ENOENT : flock(h->fd, LOCK_EX) != 0) {

@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* strcasestr */
+#define _GNU_SOURCE /* O_TMPFILE */
 #include "cluster-config/site/remote.h"
 
 #include <ctype.h>
@@ -80,7 +80,7 @@ static int scratch_file(void)
     return open(folder != NULL ? folder : "/var/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
 }
 
-static void start(const struct remotes *remotes, struct job *job)
+static void start(const struct remotes *remotes, struct job *job, bool probes)
 {
     struct remote *host = job->host;
     const char *user = user_of(remotes, host);
@@ -88,12 +88,14 @@ static void start(const struct remotes *remotes, struct job *job)
     struct words w = remotes->via;
 
     if (w.n == 0) {
-        words_add(&w,
-                  WORDS("ssh", "-oBatchMode=yes", "-oConnectTimeout=5", "-oServerAliveInterval=5"));
+        words_add(&w, WORDS("ssh", "-oBatchMode=yes", "-oConnectTimeout=5",
+                            "-oServerAliveInterval=5", probes ? "-oLogLevel=DEBUG1" : NULL));
         user = user[0] == '\0' ? "root" : user;
     }
     snprintf(login, sizeof login, "%s%s%s", user, user[0] == '\0' ? "" : "@", host->name);
-    words_add(&w, WORDS(login, user[0] == '\0' || strcmp(user, "root") == 0 ? NULL : "sudo", "-n"));
+    bool sudo = !probes && user[0] != '\0' && strcmp(user, "root") != 0;
+
+    words_add(&w, WORDS(login, sudo ? "sudo" : NULL, "-n"));
     words_add(&w, host->command.list);
     if (host->input >= 0) { /* opened again, so that each reader has its own position */
         snprintf(input, sizeof input, "/proc/self/fd/%d", host->input);
@@ -130,31 +132,32 @@ static void read_error(struct job *job)
     close(job->messages);
 }
 
-/* ssh exits with 255 for all of its own failures, so only its message tells whether the port gave
- * no answer. Any message but these counts as an answer, which is the safe side. */
+/* ssh exits with 255 for all of its own failures, so only its messages tell whether the port gave
+ * no answer. Any other text counts as an answer, which is the safe side. The last message is about
+ * a name's last address; only the debug messages show that an earlier address has refused. */
 static bool is_silence(const struct remotes *remotes, int status, const char *error)
 {
-    static const char *const causes[] = {"timed out", "no route to host", "network is unreachable",
-                                         "host is down"};
+    static const char *const causes[] = {"timed out", "No route to host", "Network is unreachable",
+                                         "Host is down"};
+    const char *failure = strstr(error, "ssh: connect to host");
     bool found = strstr(error, "ssh: Could not resolve hostname") != NULL;
 
-    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
-        found |=
-            strstr(error, "ssh: connect to host") != NULL && strcasestr(error, causes[i]) != NULL;
+    for (size_t i = 0; failure != NULL && i < sizeof causes / sizeof *causes; i++) {
+        found |= strstr(failure, causes[i]) != NULL && strstr(error, "Connection refused") == NULL;
     }
-    return remotes->via.n > 0 || (found && WIFEXITED(status) && WEXITSTATUS(status) == 255);
+    return remotes->via.n > 0 ? status != 0 : found && status == W_EXITCODE(255, 0);
 }
 
 /* Moves the job on, `now_ms` after its first attempt began. */
 static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms, uint64_t limit_ms,
-                 bool persists)
+                 bool probes)
 {
     struct remote *host = job->host;
     int status = -1;
 
     if (job->pid == 0) {
         if (now_ms >= job->start_ms) {
-            start(remotes, job);
+            start(remotes, job, probes);
         }
         return;
     }
@@ -167,21 +170,27 @@ static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms
         return;
     }
     read_error(job);
-    bool silent = persists && job->pid > 0 && is_silence(remotes, status, host->error);
-
-    host->state = status == 0 ? REMOTE_REACHED : silent ? REMOTE_SILENT : REMOTE_FAILED;
-    if (late) {
+    host->state = status == 0 ? REMOTE_REACHED : REMOTE_FAILED;
+    if (probes && job->pid > 0 && is_silence(remotes, status, host->error)) {
+        host->state = REMOTE_SILENT;
+        snprintf(host->error, sizeof host->error, "no answer for %d s", SILENCE_MS / 1000);
+    } else if (late) {
         snprintf(host->error, sizeof host->error, "no result after %u s; --timeout allows more",
                  (unsigned)(limit_ms / 1000));
+    } else if (probes) {
+        host->state = REMOTE_UNASKED;
+    } else if (status == W_EXITCODE(2, 0) || status == W_EXITCODE(127, 0)) { /* never of a step */
+        fprintf(stderr, "%s: if it has an earlier florin package, install this version there\n",
+                host->name);
     }
     *job = (struct job){host->state == REMOTE_SILENT && now_ms < SILENCE_MS ? host : NULL,
                         .start_ms = now_ms + RETRY_MS};
 }
 
-bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists)
+static bool run_jobs(struct remotes *remotes, unsigned limit_s, bool probes)
 {
     uint64_t begun_us = monotonic_us(), notice_ms = remotes->timeout_s * UINT64_C(1000);
-    uint64_t limit_ms = MAX(limit_s * UINT64_C(1000), persists ? SILENCE_MS + LAST_ATTEMPT_MS : 0);
+    uint64_t limit_ms = MAX(limit_s * UINT64_C(1000), probes ? SILENCE_MS + LAST_ATTEMPT_MS : 0);
     struct job jobs[REMOTES_MAX];
     bool busy = true, succeeded = true;
 
@@ -200,7 +209,7 @@ bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists)
                         jobs[i].host->name, (unsigned)(now_ms / 1000), limit_s);
             }
             if (jobs[i].host != NULL) {
-                tend(remotes, &jobs[i], now_ms, limit_ms, persists);
+                tend(remotes, &jobs[i], now_ms, limit_ms, probes);
                 busy = true;
             }
         }
@@ -208,7 +217,7 @@ bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists)
     for (size_t i = 0; i < remotes->n; i++) {
         struct remote *host = remotes->all[i];
 
-        if (host->command.n > 0 && host->state != REMOTE_REACHED) {
+        if (host->command.n > 0 && host->state >= REMOTE_FAILED) {
             fprintf(stderr, "%s: %s\n", host->name,
                     host->error[0] != '\0' ? host->error : "failed");
             succeeded = false;
@@ -217,6 +226,23 @@ bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists)
         host->input = -1;
     }
     return succeeded;
+}
+
+bool remotes_run(struct remotes *remotes, unsigned limit_s)
+{
+    return run_jobs(remotes, limit_s, false);
+}
+
+/* `true` also runs on a host with an earlier release, which must not pass for a lost one. */
+bool remotes_find_silent(struct remotes *remotes)
+{
+    for (size_t i = 0; i < remotes->n; i++) {
+        struct remote *host = remotes->all[i];
+
+        words_add(&host->command,
+                  WORDS(host->state == REMOTE_UNASKED && !host->fenced ? "true" : NULL));
+    }
+    return !run_jobs(remotes, remotes->timeout_s, true);
 }
 
 void remotes_release(struct remotes *remotes)

@@ -44,9 +44,13 @@ bool remote_is_word(const char *text);
 /* Finds or adds the host of "[USER@]HOST". NULL if that is no such name, or with too many hosts. */
 struct remote *remote_get(struct remotes *remotes, const char *login);
 
-/* Runs the commands at once, and kills those that take more than `limit_s`. If `persists`, it
- * keeps trying each host that does not answer. Sets each host's state. False if any failed. */
-bool remotes_run(struct remotes *remotes, unsigned limit_s, bool persists);
+/* Runs the commands at once, and kills those that take more than `limit_s`. Sets each host's state.
+ * False if any failed. */
+bool remotes_run(struct remotes *remotes, unsigned limit_s);
+
+/* Keeps trying each host that is unasked and not fenced, until it answers or counts as silent. A
+ * host that answers stays unasked. True if some host was silent, or hung. */
+bool remotes_find_silent(struct remotes *remotes);
 
 void remotes_release(struct remotes *remotes);
 

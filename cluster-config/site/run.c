@@ -46,7 +46,7 @@ static void set_step(const struct run *run, struct remote *host, const char *nam
 
 static bool run_commands(struct run *run)
 {
-    return remotes_run(&run->remotes, run->remotes.timeout_s * STEP_TIMEOUTS, false);
+    return remotes_run(&run->remotes, run->remotes.timeout_s * STEP_TIMEOUTS);
 }
 
 /* --- the survey --- */
@@ -59,11 +59,6 @@ static bool is_unasked_named(const struct remote *host)
 static bool is_unasked(const struct remote *host)
 {
     return host->state == REMOTE_UNASKED;
-}
-
-static bool is_unasked_and_unfenced(const struct remote *host)
-{
-    return host->state == REMOTE_UNASKED && !host->fenced;
 }
 
 static bool has_facts(const struct remote *host)
@@ -79,7 +74,7 @@ static bool may_have_changed(const struct remote *host)
 
 /* Gets the facts of the hosts that `is_due` selects. Returns whether there was such a host. */
 static bool ask(struct run *run, const char *how, bool (*is_due)(const struct remote *),
-                unsigned limit_s, bool persists)
+                unsigned limit_s)
 {
     struct remote *due[REMOTES_MAX];
     size_t n = 0;
@@ -90,7 +85,7 @@ static bool ask(struct run *run, const char *how, bool (*is_due)(const struct re
             set_step(run, run->remotes.all[i], how, run->key_file);
         }
     }
-    remotes_run(&run->remotes, limit_s, persists);
+    remotes_run(&run->remotes, limit_s);
     for (size_t i = 0; i < n; i++) {
         struct remote *host = due[i];
 
@@ -177,7 +172,6 @@ static bool has_unreadable(const struct site *site)
 static int decide(struct run *run, const char *how)
 {
     struct site *site = &run->survey.site;
-    unsigned limit_s = run->remotes.timeout_s;
     struct fault fault;
     bool refused;
 
@@ -187,9 +181,8 @@ static int decide(struct run *run, const char *how)
             return SITE_USAGE;
         }
         refused = !run->undo && has_unreadable(site); /* so that no other host delays that */
-    } while (!refused &&
-             ((run->bare_fenced && ask(run, how, is_unasked_and_unfenced, limit_s, true)) ||
-              ask(run, how, is_unasked, limit_s, false)));
+    } while (!refused && ((run->bare_fenced && remotes_find_silent(&run->remotes)) ||
+                          ask(run, how, is_unasked, run->remotes.timeout_s)));
     site->undo = run->undo;
     site->new_archive = run->new_archive;
     site->admitted = run->admitted;
@@ -280,9 +273,7 @@ static bool admit(struct run *run)
     }
     run->admitted = done && (!sharded || florinctl(WORDS("shard", "repair")));
     if (!run->admitted) {
-        fputs("florin-site: the shards are not admitted. See docs/operating/restoring-shards.md, "
-              "and repeat the command\n",
-              stderr);
+        site_fail("the shards are not admitted. See docs/operating/restoring-shards.md");
     }
     return run->admitted;
 }
@@ -395,7 +386,7 @@ static bool can_read_archive(struct run *run)
             words_add(&run->remotes.all[i]->command, WORDS(run->archive, run->identity));
         }
     }
-    return remotes_run(&run->remotes, run->remotes.timeout_s, false);
+    return remotes_run(&run->remotes, run->remotes.timeout_s);
 }
 
 static bool is_confirmed(void)
@@ -417,7 +408,7 @@ int run_prepare(struct run *run, bool *proceed)
     run->other_shards = json_object();
     run->key_file = memfd_create("key", MFD_CLOEXEC);
     dprintf(run->key_file, "%s", run->key);
-    ask(run, "peek", is_unasked_named, run->remotes.timeout_s, false);
+    ask(run, "peek", is_unasked_named, run->remotes.timeout_s);
     int code = decide(run, "peek");
 
     /* An undo that finds nothing to do must still cancel the steps that are on their way. */
@@ -427,8 +418,8 @@ int run_prepare(struct run *run, bool *proceed)
         return code;
     }
     if (run->plan.refusal == REFUSAL_NONE && run->plan.step == STEP_NONE) {
-        puts("These hosts already serve as the voters. Nothing was done.");
-        explain_lost_tail(run);
+        point_at_home(run);
+        explain_done(run, false);
         return SITE_DONE;
     }
     if (run->plan.refusal == REFUSAL_NONE || run->plan.refusal == REFUSAL_UNFENCED) {
@@ -453,7 +444,7 @@ int run_steps(struct run *run)
     unsigned limit_s = run->remotes.timeout_s * STEP_TIMEOUTS;
 
     run->bare_fenced = false; /* it covers only the hosts that the plan has shown */
-    ask(run, "claim", has_facts, limit_s, false);
+    ask(run, "claim", has_facts, limit_s);
     for (int round = 0; round < ROUNDS_MAX; round++) {
         int code = decide(run, "claim");
 
@@ -462,13 +453,14 @@ int run_steps(struct run *run)
         }
         if (run->plan.step == STEP_NONE) {
             point_at_home(run);
-            explain_done(run);
+            explain_done(run, true);
             return SITE_DONE;
         }
         if (run->plan.step == STEP_ADMIT ? !admit(run) : !run_step(run)) {
-            return run->plan.step == STEP_ADMIT ? SITE_FAILED : explain_failure(run);
+            return site_fail("this failed. Remove the cause, and repeat the command. See "
+                             "docs/operating/warm-failover.md");
         }
-        ask(run, "look", may_have_changed, limit_s, false);
+        ask(run, "look", may_have_changed, limit_s);
     }
     return site_fail(
         "the steps succeed, and change nothing. Check what else starts or stops florind");

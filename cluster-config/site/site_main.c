@@ -1,5 +1,6 @@
 /* florin-site: parses the command line, and keeps that of a failover for a later `undo`. */
 #include <errno.h>
+#include <getopt.h>
 #include <sodium.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include "statemachine/base/bytes.h"
 
 enum { TIMEOUT_DEFAULT_S = 30, TIMEOUT_MAX_S = 3600, VIA_WORDS_MAX = 32, PATH_BYTES = 4096 };
+enum { OPERAND = 1 }; /* what getopt_long returns for a word that is no option */
 
 static const char usage[] =
     "florin-site: fail every shard over to its warm standby\n"
@@ -58,147 +60,146 @@ static const char usage[] =
 
 struct arguments {
     struct run *run;
-    json_t *texts; /* owns the parts of arguments that the run borrows */
+    json_t *record; /* of the failover under way, or NULL; an undo borrows its words */
     const char *command;
     size_t n_hosts;
     bool help;
     struct fault fault;
 };
 
-static const char *keep(struct arguments *a, const char *text, size_t len)
-{
-    json_t *kept = json_stringn_nocheck(text, len);
-
-    json_array_append_new(a->texts, kept);
-    return json_string_value(kept);
-}
-
-static struct remote *take_host(struct arguments *a, const char *login)
+static int take_host(struct arguments *a, const char *login, int option)
 {
     struct remote *host = remote_get(&a->run->remotes, login);
 
     if (host == NULL) {
-        fault_set(
+        return fault_set(
             &a->fault,
             "'%.100s' is no host of letters, digits and . _ : + -, or there are more than %d hosts",
             login, REMOTES_MAX);
     }
-    return host;
-}
-
-/* Takes each word of --via, or each host of --fenced. */
-static int take_list(struct arguments *a, const char *list, bool via)
-{
-    const char *separators = via ? " \t" : ", ";
-
-    for (size_t len; *(list += strspn(list, separators)) != '\0'; list += len) {
-        len = strcspn(list, separators);
-        const char *word = keep(a, list, len);
-        struct remote *host = via ? NULL : take_host(a, word);
-
-        if (host != NULL) {
-            host->fenced = true;
-        } else if (!via) {
-            return -1;
-        } else if (a->run->remotes.via.n == VIA_WORDS_MAX) {
-            return fault_set(&a->fault, "--via takes at most %d words", VIA_WORDS_MAX);
-        } else {
-            words_add(&a->run->remotes.via, WORDS(word));
-        }
+    if (option == OPERAND && host->named) {
+        return fault_set(&a->fault, "%s names a node a second time", host->name);
     }
+    a->n_hosts += option == OPERAND;
+    host->named |= option == OPERAND;
+    host->archiver |= option == 'A';
+    host->fenced |= option == 'f';
     return 0;
 }
 
-static int take_value(struct arguments *a, struct slice name, const char *value)
+static int take_fenced(struct arguments *a, char *list)
+{
+    char *login;
+    int rc = 0;
+
+    a->run->bare_fenced |= list == NULL;
+    while (rc == 0 && list != NULL && (login = strtok_r(list, ", ", &list)) != NULL) {
+        rc = take_host(a, login, 'f');
+    }
+    return rc;
+}
+
+static int take_via(struct arguments *a, char *command)
+{
+    struct words *via = &a->run->remotes.via;
+    char *word;
+
+    *via = (struct words){0};
+    while ((word = strtok_r(command, " \t", &command)) != NULL && via->n < VIA_WORDS_MAX) {
+        words_add(via, WORDS(word));
+    }
+    return word == NULL ? 0 : fault_set(&a->fault, "--via takes at most %d words", VIA_WORDS_MAX);
+}
+
+static int take_path(struct arguments *a, const char **path, const char *value)
+{
+    *path = value;
+    return remote_is_word(value)
+               ? 0
+               : fault_set(&a->fault, "'%.100s' is no path of letters, digits and / . _ : + -",
+                           value);
+}
+
+static int take_option(struct arguments *a, int option, char *value)
 {
     struct run *run = a->run;
-    const char **path = slice_is(name, "--archive")    ? &run->archive
-                        : slice_is(name, "--identity") ? &run->identity
-                        : slice_is(name, "--config")   ? &run->config
-                                                       : NULL;
     uint64_t seconds;
 
-    if (path == NULL && !slice_is(name, "--via") && !slice_is(name, "--fenced") &&
-        !slice_is(name, "--archiver") && !slice_is(name, "--timeout")) {
-        return fault_set(&a->fault, "unknown option %.*s; see florin-site --help", (int)name.len,
-                         name.base);
+    run->dry_run |= option == 'n';
+    run->yes |= option == 'y';
+    run->force |= option == 'F';
+    a->help |= option == 'h';
+    if (option == OPERAND && a->command == NULL) {
+        a->command = value;
+        return 0;
     }
-    if (value == NULL || value[0] == '\0') {
-        return fault_set(&a->fault, "%.*s needs a value", (int)name.len, name.base);
-    }
-    if (path != NULL) {
-        *path = value;
-        return remote_is_word(value)
-                   ? 0
-                   : fault_set(&a->fault, "'%.100s' is no path of letters, digits and / . _ : + -",
-                               value);
-    }
-    if (slice_is(name, "--timeout")) {
+    switch (option) {
+    case OPERAND:
+    case 'A':
+        return take_host(a, value, option);
+    case 'f':
+        return take_fenced(a, value);
+    case 'v':
+        return take_via(a, value);
+    case 'a':
+        return take_path(a, &run->archive, value);
+    case 'i':
+        return take_path(a, &run->identity, value);
+    case 'c':
+        return take_path(a, &run->config, value);
+    case 't':
         if (slice_number(slice_of(value), &seconds) != 0 || seconds == 0 ||
             seconds > TIMEOUT_MAX_S) {
             return fault_set(&a->fault, "--timeout takes 1 to %d seconds", TIMEOUT_MAX_S);
         }
         run->remotes.timeout_s = (unsigned)seconds;
         return 0;
+    default:
+        return option == '?' ? fault_set(&a->fault, "see florin-site --help") : 0;
     }
-    if (slice_is(name, "--archiver")) {
-        struct remote *host = take_host(a, value);
-
-        if (host != NULL) {
-            host->archiver = true;
-        }
-        return host == NULL ? -1 : 0;
-    }
-    if (slice_is(name, "--via")) {
-        run->remotes.via = (struct words){0};
-    }
-    return take_list(a, value, slice_is(name, "--via"));
 }
 
-static int take_word(struct arguments *a, const char *word)
+/* Cuts the lists in `argv` into words, which the run borrows. */
+static int parse(struct arguments *a, int argc, char **argv)
 {
-    if (a->command == NULL) {
-        a->command = word;
-        return 0;
-    }
-    struct remote *host = take_host(a, word);
+    static const struct option options[] = {
+        {"archive", required_argument, NULL, 'a'},
+        {"archiver", required_argument, NULL, 'A'},
+        {"config", required_argument, NULL, 'c'},
+        {"dry-run", no_argument, NULL, 'n'},
+        {"fenced", optional_argument, NULL, 'f'},
+        {"force", no_argument, NULL, 'F'},
+        {"identity", required_argument, NULL, 'i'},
+        {"help", no_argument, NULL, 'h'},
+        {"timeout", required_argument, NULL, 't'},
+        {"via", required_argument, NULL, 'v'},
+        {"yes", no_argument, NULL, 'y'},
+        {NULL, 0, NULL, 0},
+    };
+    int rc = 0, option, n = 0;
 
-    if (host == NULL || host->named) {
-        return host == NULL ? -1
-                            : fault_set(&a->fault, "%s names a node a second time", host->name);
+    optind = 0;
+    a->command = NULL;
+    while (rc == 0 && (option = getopt_long(argc, argv, "-h", options, &n)) != -1) {
+        rc = option != OPERAND && optarg != NULL && optarg[0] == '\0'
+                 ? fault_set(&a->fault, "--%s needs a value", options[n].name)
+                 : take_option(a, option, optarg);
     }
-    host->named = true;
-    a->n_hosts++;
-    return 0;
+    return rc == 0 && optind < argc ? fault_set(&a->fault, "unknown option --") : rc;
 }
 
-/* `words` is a JSON list of texts, and outlives the run. */
-static int parse(struct arguments *a, const json_t *words)
+static int parse_record(struct arguments *a)
 {
-    struct run *run = a->run;
-    const char *word;
-    int rc = 0;
+    const json_t *words = json_object_get(a->record, "words");
+    char **argv = xcalloc(json_array_size(words) + 1, sizeof *argv);
+    int argc = 0;
 
-    for (size_t i = 0; rc == 0 && (word = json_string_value(json_array_get(words, i))) != NULL;
-         i++) {
-        struct slice whole = slice_of(word), name = {word, strcspn(word, "=")};
-        bool *flag = slice_is(whole, "--fenced")                          ? &run->bare_fenced
-                     : slice_is(whole, "--dry-run")                       ? &run->dry_run
-                     : slice_is(whole, "--yes")                           ? &run->yes
-                     : slice_is(whole, "--force")                         ? &run->force
-                     : slice_is(whole, "--help") || slice_is(whole, "-h") ? &a->help
-                                                                          : NULL;
-
-        if (flag != NULL) {
-            *flag = true;
-        } else if (word[0] != '-') {
-            rc = take_word(a, word);
-        } else {
-            rc = take_value(a, name,
-                            name.len < whole.len ? word + name.len + 1
-                                                 : json_string_value(json_array_get(words, ++i)));
-        }
+    while ((argv[argc] = (char *)json_string_value(json_array_get(words, (size_t)argc))) != NULL) {
+        argc++;
     }
+    int rc = argc == 0 ? -1 : parse(a, argc, argv);
+
+    free(argv);
     return rc;
 }
 
@@ -262,24 +263,20 @@ static int fail_over_or_undo(struct arguments *a, json_t *words)
 
     snprintf(path, sizeof path, "%s%s/florin-site/failover",
              state != NULL ? state : setting("HOME", "."), state != NULL ? "" : "/.local/state");
-    json_t *record = json_load_file(path, 0, NULL);
-
-    json_array_append_new(a->texts, record);
-    if (run->undo && a->n_hosts == 0 && !run->dry_run) {
-        a->command = NULL;
-        if (record == NULL || parse(a, json_object_get(record, "words")) != 0) {
-            return site_fail("no failover is under way from this account; see florin-site --help");
-        }
+    a->record = json_load_file(path, 0, NULL);
+    if (run->undo && a->n_hosts == 0 && !run->dry_run && parse_record(a) != 0) {
+        return site_fail("no failover is under way from this account; see florin-site --help");
     }
     if (misfit(a) != NULL) {
         return fail_usage(misfit(a));
     }
     run->bare_fenced &= !run->undo;
-    run->new_archive = run->archive != NULL && !json_is_true(json_object_get(record, "archive"));
+    run->new_archive = run->archive != NULL && !json_is_true(json_object_get(a->record, "archive"));
     int code = run_prepare(run, &proceed);
 
     if (proceed && !run->undo) {
-        record = json_pack("{sO sb}", "words", words, "archive", run->archive != NULL);
+        json_t *record = json_pack("{sO sb}", "words", words, "archive", run->archive != NULL);
+
         write_record(path, record);
         json_decref(record);
         run->new_archive = false;
@@ -292,9 +289,6 @@ static int fail_over_or_undo(struct arguments *a, json_t *words)
 
 static int act(struct arguments *a, json_t *words)
 {
-    if (parse(a, words) != 0) {
-        return fail_usage(a->fault.text);
-    }
     struct slice command = slice_of(a->command == NULL ? "" : a->command);
 
     if (a->help) {
@@ -322,21 +316,21 @@ int main(int argc, char **argv)
     if (sodium_init() < 0) {
         return site_fail("libsodium could not be set up");
     }
-    struct arguments a = {.run = xcalloc(1, sizeof *a.run), .texts = json_array()};
+    struct arguments a = {.run = xcalloc(1, sizeof *a.run)};
     json_t *words = json_array();
 
-    for (int i = 1; i < argc; i++) {
+    for (int i = 0; i < argc; i++) {
         json_array_append_new(words, json_string_nocheck(argv[i]));
     }
     setvbuf(stdout, NULL, _IOLBF, 0);
     a.run->config = "/etc/florin/florin.conf";
     a.run->remotes.timeout_s = TIMEOUT_DEFAULT_S;
     a.run->key = setting("FLORIN_OPERATOR_KEY", setting("FLORIN_KEY", NULL));
-    int code = act(&a, words);
+    int code = parse(&a, argc, argv) != 0 ? fail_usage(a.fault.text) : act(&a, words);
 
     run_release(a.run);
     free(a.run);
-    json_decref(a.texts);
+    json_decref(a.record);
     json_decref(words);
     return code;
 }

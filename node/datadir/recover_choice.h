@@ -10,7 +10,7 @@
  * do not count. */
 const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o);
 
-/* One line: the label, and " ID=ADDRESS" for each voter. */
+/* One line: the label, and " ID=ADDRESS" for each voter. florin-site 0.6.0 reads it. */
 void choice_print_voters(const struct survivor *s, const char *label);
 void choice_print_survivor(const struct survivor *s);
 void choice_print(const struct survivor *s, const struct recover_options *o);

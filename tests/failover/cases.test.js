@@ -53,7 +53,7 @@ describe('a failover', { concurrency: 2 }, () => {
     await waitFor('the bet', async () => (await status(kept[0])).applied_seq >= (await status(sites.old[0])).applied_seq);
     await lose(sites, sites.old);
     sites.allow = (host, step) => !(step === 'follow' && hosts(left).includes(host)) && without(sites.old)(host);
-    await refuses(sites.run('failover', ...hosts(sites.standbys), fenced(sites.old), '--yes'), /this failed on 127.0.1.5 127.0.1.6/);
+    await refuses(sites.run('failover', ...hosts(sites.standbys), fenced(sites.old), '--yes'), /^127.0.1.5: .*\n127.0.1.6: .*\n.*this failed/m);
     sites.allow = without([...sites.old, ...left]);
     await refuses(sites.run('failover', ...hosts(kept), fenced(sites.old), '--yes'), /cannot reach 127.0.1.5 127.0.1.6/);
     await succeeds(sites.run('failover', ...hosts(kept), fenced([...sites.old, ...left]), '--yes'));
@@ -94,8 +94,10 @@ describe('a failover', { concurrency: 2 }, () => {
     const [lost, ...living] = sites.old;
     const failover = () => sites.run('failover', ...hosts(sites.standbys), '--fenced', '--yes');
     await lost.kill();
-    sites.allow = (host) => !hosts(sites.old).includes(host) || 'refused';
-    await refuses(failover(), /cannot reach 127.0.1.1 127.0.1.2 127.0.1.3/);
+    for (const failure of ['refused', 'refusedFirst']) {
+      sites.allow = (host) => !hosts(sites.old).includes(host) || failure;
+      await refuses(failover(), /cannot reach 127.0.1.1 127.0.1.2 127.0.1.3/);
+    }
     assert.ok(living.every((node) => node.process));
 
     let attempts = 0;
@@ -190,12 +192,25 @@ describe('a failover', { concurrency: 2 }, () => {
     }
   });
 
+  test('stops an archiver on a host without the folder of --config, and a repeat says how to go on', async (t) => {
+    const sites = await startSites(t, { standbys: 2 });
+    const archiver = Object.assign(sites.cluster.newNode(), { archiving: true, configPath: sites.cluster.path('none/florin.conf') });
+    const failover = () => succeeds(sites.run('failover', ...hosts(sites.standbys), '--archiver', hostOf(archiver), '--yes'));
+    const closing = (said) => /Reopen this site[^]*lost_tail_from[^]*export FLORIN_ENDPOINTS=http.*/.exec(said)[0];
+    const first = closing(await failover());
+    assert.equal(archiver.archiving, false);
+    assert.equal(closing(await failover()), first);
+    await reopen(sites.cluster);
+    assert.match(await failover(), /Nothing was done\.\n/);
+  });
+
   test('admits a shard whose new voter is slow to answer', async (t) => {
-    const deployment = await startShards(2, { nodes: 1, config: CONFIG });
+    const deployment = await startShards(1, { nodes: 1, config: CONFIG });
     t.after(() => deployment.stop());
     const { home } = deployment;
     let delayMs = () => 0;
     const standbys = await addStandbys(home, [await behindSlowLink(t, home.newNode(), () => delayMs()), home.newNode()]);
+    await deployment.addShard('s2');
     const site = await siteOf(home, (host, step) => {
       if (step === 'mark') delayMs = () => (standbys.some((node) => node.log().includes('outcome=shard_conflict')) ? 0 : Infinity);
       return true;

@@ -1,12 +1,13 @@
-// A generation of this build beside nodes of 0.5.0, which stop for any later one that is proved.
+// A generation of this build beside nodes of 0.5.0, which stop for any later one that is proved,
+// and florin-site in the middle of an upgrade from 0.6.0.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { startCluster } from '../e2e/support/cluster.js';
-import { addStandbys } from '../e2e/support/site.js';
+import { addStandbys, hostOf, siteOf } from '../e2e/support/site.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, statusOf, until, V5 } from './support.js';
+import { NEW, statusOf, treeOf, until, V5, V6 } from './support.js';
 
 test('an old voter stops only once the lead has committed with an old follower', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V5, config: { http_threads: 16 } });
@@ -28,4 +29,28 @@ test('an old voter stops only once the lead has committed with an old follower',
   await recover(follower, '--follow', join(lead.dataDir, 'before-recovery/lead'));
   await follower.start().ready();
   assert.equal(await voter.exited, 3);
+});
+
+test('a host with the package of 0.6.0 never passes for a lost one', async (t) => {
+  const cluster = await startCluster({ nodes: 1, binary: V6, config: { http_threads: 16 } });
+  t.after(() => cluster.stop());
+  const [voter] = cluster.founders;
+  const standbys = await addStandbys(cluster, [cluster.newNode(), cluster.newNode()]);
+  for (const node of standbys) node.binary = NEW; // the package is installed, and the old processes still run
+  const script = join(treeOf('0.6.0'), 'cluster-config/site/florin-site.sh');
+  const site = await siteOf(cluster, (host, step) => !step || standbys.map(hostOf).includes(host) || voter.binary === NEW || `${script} step ${step}`);
+  const failover = () => site('failover', ...standbys.map(hostOf), '--fenced', '--yes', '--via', 'via');
+
+  const refused = await failover();
+  assert.equal(refused.code, 1, refused.stdout);
+  assert.match(refused.stderr, /127.0.0.1: if it has an earlier florin package, install this version[^]*cannot reach 127.0.0.1/);
+  assert.equal(cluster.running.length, 3);
+  await standbys[1].stop();
+  await cluster.ok('platform', 'POST', '/v1/players', { id: 'ann' });
+
+  voter.binary = NEW;
+  const { code, stderr } = await failover();
+  assert.equal(code, 0, stderr);
+  assert.equal(await voter.start().exited, 3);
+  await cluster.ok('platform', 'GET', '/v1/players/ann');
 });

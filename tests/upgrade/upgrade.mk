@@ -28,6 +28,6 @@ upgrade-test: ## earlier releases beside this build: rolling upgrade, downgrade,
 ifdef NO_HISTORY
 	@$(call say_skipped,building the earlier releases)
 else
-upgrade-test: $(BINARIES) $(NPM_TOOLS) $(STATE_DIGEST) $(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built)
+upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST) $(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built)
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
 endif

@@ -31,13 +31,15 @@ eval "$script"
 const FAILURES = {
   silent: 'echo "ssh: connect to host h port 22: No route to host" >&2; exit 255',
   refused: 'echo "ssh: connect to host h port 22: Connection refused" >&2; exit 255',
+  // A name has two addresses, and ssh reports the first only in its debug messages.
+  refusedFirst: 'echo "debug1: connect to address a port 22: Connection refused ssh: connect to host h port 22: Network is unreachable" >&2; exit 255',
   hang: 'exec sleep 120',
 };
 
 /**
  * Returns a function that runs florin-site. `before(host, step, command)` sees each remote step:
- * it returns true, or `silent`, `refused` or `hang`; false is `refused`. `command()` runs a failed step
- * at any later time. A node is enabled unless its `disabled` is set; `archiving` is its host's archiver.
+ * it returns true, a name in FAILURES, or a script to run in the step's place; false is `refused`.
+ * `command()` runs a failed step at any later time. A node is enabled unless its `disabled` is set; `archiving` is its host's archiver.
  */
 export async function siteOf(clusters, before = () => true) {
   const [home] = [clusters].flat();
@@ -45,7 +47,7 @@ export async function siteOf(clusters, before = () => true) {
   const env = () => ({ ...home.env, PATH: `${bin}:${BUILD}:${process.env.PATH}`, XDG_STATE_HOME: home.dir });
   const nodeAt = (host) => [clusters].flat().flatMap(({ nodes }) => nodes)
     .find((node) => hostOf(node) === host || node.peerAddress.startsWith(`${host}:`));
-  const configOf = (node) => node.cluster.path(`node${node.id}.conf`);
+  const configOf = (node) => node.configPath ?? node.cluster.path(`node${node.id}.conf`);
   const execute = (node, [program, ...words], input) => run(program, words, { env: { ...env(), SITE_HOST: hostOf(node) }, input });
   let logins = 0;
 
@@ -56,7 +58,7 @@ export async function siteOf(clusters, before = () => true) {
     const words = given.slice(given.indexOf('florin-site')).map((word) => word.replace('/etc/florin/florin.conf', configOf(node)));
     const input = home.path(`input-${++logins}`);
     const verdict = await before(hostOf(node), words[3], () => execute(node, words, readFileSync(input)));
-    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : `cat >${input}; ${FAILURES[verdict || 'refused']}`;
+    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : `cat >${input}; ${FAILURES[verdict || 'refused'] ?? verdict}`;
   }
 
   async function systemctl(node, [verb, , unit]) {
