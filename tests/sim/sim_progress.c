@@ -95,16 +95,20 @@ static bool connected(struct world *w, unsigned nodes)
     return true;
 }
 
-/* During a change of members, nodes disagree about the voters. `voters` has each node's opinion. */
+/* During a change of members, nodes disagree about the voters. `voters` has each node's opinion.
+ * A new member with an empty log has none, and is no majority when only such nodes run. */
 static bool is_majority(const struct world *w, unsigned nodes, const unsigned *voters)
 {
+    unsigned known = 0;
+
     for (unsigned i = 0; i < w->n_nodes; i++) {
         if (2 * __builtin_popcount(nodes & voters[i]) <= __builtin_popcount(voters[i]) &&
             voters[i] != 0) {
             return false;
         }
+        known |= voters[i];
     }
-    return true;
+    return known != 0;
 }
 
 static unsigned voters_of(const struct node *n)
@@ -389,8 +393,9 @@ static void check_lag(struct world *w, const struct node *n)
 
 /* ---- a node knows that it is behind ---- */
 
-/* A node cannot tell the age of a frame. It trusts late frames, and those that waited for the end
- * of its pause, for its patience. The factor of two covers drifting clocks and deposed leaders. */
+/* A node learns the age of frames only from the next probe. It may trust late frames, and those
+ * that waited for the end of its pause, for its patience. The factor of two covers drifting clocks
+ * and deposed leaders. */
 static void check_fresh(struct world *w, const struct node *n)
 {
     const uint64_t trust_us = 2 * MAX(PATIENCE_MIN_US, PATIENCE_TIMEOUTS * timeout_us(w));
