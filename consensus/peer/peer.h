@@ -20,6 +20,7 @@
 #include "consensus/peer/handshake.h"
 #include "consensus/peer/tls.h"
 #include "consensus/transport.h"
+#include "statemachine/base/mutant.h"
 #include "statemachine/base/report.h"
 
 struct peer_links;
@@ -41,6 +42,9 @@ struct peer_options {
     unsigned user_timeout_ms;      /* sent but not acknowledged for so long: lost; 5,000 */
 
     struct reporter *reporter; /* may be NULL; must outlive the links */
+#ifdef FLORIN_MUTANTS
+    enum mutant mutant;
+#endif
 
     /* One frame of a peer; the payload is valid during the call only. Never called from within a
      * function of this header or of the transport; it may call any of them. */

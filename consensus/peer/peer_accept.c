@@ -49,20 +49,26 @@ static void inbound_refuse(struct peer_inbound *in, unsigned reason, const char 
     peer_inbound_drop(in);
 }
 
+/* A peer that reconnects can overtake the end of its own older connection. Only two processes with
+ * one id go on replacing each other's new connections. */
+bool peer_inbound_replaces(struct peer_inbound *in, const struct peer_inbound *older,
+                           uint64_t now_ms)
+{
+    const unsigned turns = MUTANT(&in->links->options, MUTANT_TWIN_AT_ONCE) ? 1 : PEER_TWIN_TURNS;
+
+    in->replaced = now_ms < older->deadline_ms ? older->replaced + 1 : 0;
+    return in->replaced >= turns;
+}
+
 static void inbound_is_proven(struct peer_inbound *in)
 {
     struct peer_links *links = in->links;
     struct peer_inbound *other;
 
-    /* Frames of the older connection must not come after frames of the newer one. A peer that
-     * reconnects can overtake the end of its own older connection. Only two processes with one id
-     * go on replacing each other. */
+    /* Frames of the older connection must not come after frames of the newer one. */
     for (other = links->inbound; other != NULL; other = other->next) {
         if (other->proven && other->handshake.peer == in->handshake.peer) {
-            bool is_new = uv_now(links->options.loop) < other->deadline_ms;
-
-            in->replaced = is_new ? other->replaced + 1 : 0;
-            if (in->replaced >= PEER_TWIN_TURNS) {
+            if (peer_inbound_replaces(in, other, uv_now(links->options.loop))) {
                 peer_links_warn(links, PEER_TWICE,
                                 "two connections claim the same node_id: closing the older one",
                                 "peer=%llu from=%s and=%s", (unsigned long long)in->handshake.peer,

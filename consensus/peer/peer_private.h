@@ -162,5 +162,8 @@ void peer_links_end_turn(struct peer_links *links);
 /* peer_accept.c */
 void peer_links_on_connection(uv_stream_t *listener, int status);
 void peer_inbound_drop(struct peer_inbound *in);
+/* Counts that `in` takes the place of `older`. True if that shows two processes with one id. */
+bool peer_inbound_replaces(struct peer_inbound *in, const struct peer_inbound *older,
+                           uint64_t now_ms);
 
 #endif

@@ -4,7 +4,6 @@
 #include "consensus/raft/driver_private.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "consensus/raft/message.h"
 #include "statemachine/base/alloc.h"
@@ -305,10 +304,14 @@ static bool awaits_vote(const struct driver *d)
 }
 
 /* The core would repeat a lost election at once in a new term, and after a transfer with the right
- * to depose a leader. A candidate that hears nobody would depose every leader that way. */
+ * to depose a leader. A candidate that hears nobody would depose every leader that way.
+ *
+ * An election whose timeout has just been lengthened is not lost: its votes must still count. */
 static void return_to_pre_vote(struct driver *d)
 {
-    if (d->raft.state == RAFT_CANDIDATE && !MUTANT(&d->options, MUTANT_SKIP_PRE_VOTE) &&
+    bool lost = d->now_ms >= raft_timeout(&d->raft) || MUTANT(&d->options, MUTANT_DROP_VOTES);
+
+    if (d->raft.state == RAFT_CANDIDATE && lost && !MUTANT(&d->options, MUTANT_SKIP_PRE_VOTE) &&
         !MUTANT(&d->options, MUTANT_ELECT_UNWRITTEN)) {
         d->raft.candidate_state.in_pre_vote = true;
         d->raft.candidate_state.disrupt_leader = false;
@@ -334,45 +337,19 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
         d->raft.election_timer_start = now_ms;
         return 0;
     }
-    return_to_pre_vote(d);
     if (d->raft.state == RAFT_CANDIDATE && ++d->hurried_tries >= HURRIED_TRIES &&
         !MUTANT(&d->options, MUTANT_HURRY_ON)) {
         hurry(d, false);
     }
+    return_to_pre_vote(d);
     if (driver_step(d, &event, fault) != 0) {
         return -1;
     }
-    if (led && driver_is_leader(d)) {
-        backdate_election_timer(d, timer_start_ms);
+    if (!led || !driver_is_leader(d)) {
+        return 0;
     }
-    return 0;
-}
-
-/* A new leader's commit index may be lower than what earlier leaders have committed. Two messages
- * show a bound: one that reaches into the leader's own term, and a heartbeat at the commit index,
- * which a leader sends only when that index is complete (driver_send.c). */
-static uint64_t inherited_bound(const struct driver *d, const struct raft_append_entries *m)
-{
-    uint64_t last_term = m->n_entries > 0 ? m->entries[m->n_entries - 1].term : m->prev_log_term;
-    bool at_commit = m->n_entries == 0 && m->prev_log_index == m->leader_commit;
-
-    return last_term == m->term || at_commit || MUTANT(&d->options, MUTANT_FIRST_MESSAGE)
-               ? m->prev_log_index + m->n_entries
-               : UINT64_MAX;
-}
-
-static void note_append(struct driver *d, const struct raft_append_entries *m)
-{
-    if (m->term != driver_term(d)) {
-        return; /* a late message from the same leader's earlier term */
-    }
-    if (m->term != d->leader_heard_term) {
-        d->leader_heard_term = m->term;
-        d->leader_inherited = UINT64_MAX;
-    }
-    d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
-    d->leader_heard_ms = d->now_ms;
-    d->leader_commit = m->leader_commit;
+    backdate_election_timer(d, timer_start_ms);
+    return driver_retry_transfer(d, fault);
 }
 
 int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slice frame,
@@ -411,7 +388,7 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     event.receive.message = &message;
     rv = driver_step(d, &event, fault);
     if (message.type == RAFT_APPEND_ENTRIES && peer == driver_leader(d)) {
-        note_append(d, &message.append_entries);
+        driver_note_append(d, &message.append_entries);
     }
     if (message.type == RAFT_APPEND_ENTRIES) {
         raft_free(message.append_entries.entries); /* the batch is the core's or gone */
@@ -554,30 +531,6 @@ uint64_t driver_applicable(const struct driver *d)
         return d->raft.last_stored;
     }
     return d->commit < d->raft.last_stored ? d->commit : d->raft.last_stored;
-}
-
-uint64_t driver_leader_commit(const struct driver *d)
-{
-    if (driver_is_leader(d)) {
-        return d->commit;
-    }
-    return driver_leader(d) != 0 && d->install == INSTALL_NONE ? d->leader_commit : 0;
-}
-
-bool driver_commit_news(const struct driver *d, struct commit_news *news)
-{
-    if (driver_is_leader(d)) {
-        *news = (struct commit_news){driver_term(d), d->now_ms, d->commit,
-                                     MAX(d->commit, d->led_from - 1),
-                                     driver_only_voter(d, &d->raft.configuration)};
-        return true;
-    }
-    if (driver_leader(d) == 0 || d->leader_heard_term != driver_term(d)) {
-        return false;
-    }
-    *news = (struct commit_news){driver_term(d), d->leader_heard_ms, d->leader_commit,
-                                 MAX(d->leader_commit, d->leader_inherited), false};
-    return true;
 }
 
 bool driver_is_voter(const struct driver *d)

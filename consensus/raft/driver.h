@@ -155,7 +155,8 @@ uint64_t driver_successor(const struct driver *d, unsigned excluded);
 /* For a leader: whether a member's log lacks no more than is on its way under load. */
 bool driver_caught_up(const struct driver *d, uint64_t peer);
 
-/* Hands leadership to `target` (0: the successor). *accepted says if it began. */
+/* Hands leadership to `target`. *accepted says if it began. Target 0 means the successor, and a
+ * second one if the first does not take over within an election timeout. */
 int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *accepted,
                     struct fault *fault);
 

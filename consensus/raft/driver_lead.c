@@ -17,14 +17,20 @@ enum {
     PAUSE_ELECTION_TIMEOUTS = 10,   /* between two handovers by this node */
 };
 
-bool driver_is_silent(const struct driver *d, uint64_t peer)
+/* `times_ms` is one of the arrays of struct own_disk. */
+static bool is_recent(const struct driver *d, const uint64_t *times_ms, uint64_t peer)
 {
     for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
         if (d->raft.configuration.servers[i].id == peer) {
-            return d->now_ms - d->own_disk.answered_ms[i] > d->options.election_timeout_ms / 2;
+            return d->now_ms - times_ms[i] <= d->options.election_timeout_ms / 2;
         }
     }
-    return true;
+    return false;
+}
+
+bool driver_advances(const struct driver *d, uint64_t peer)
+{
+    return is_recent(d, d->own_disk.advanced_ms, peer);
 }
 
 static uint64_t match_of(const struct driver *d, uint64_t peer)
@@ -60,7 +66,7 @@ static unsigned troubles_of(const struct driver *d, uint64_t peer)
     if (MUTANT(&d->options, MUTANT_SICK_SUCCESSOR)) {
         return troubles;
     }
-    troubles |= driver_is_silent(d, peer) ? TROUBLE_SILENT : 0;
+    troubles |= is_recent(d, d->own_disk.answered_ms, peer) ? 0 : TROUBLE_SILENT;
     troubles |= trails(d, peer) ? TROUBLE_TRAILS : 0;
     return troubles | (reports->troubles != NULL ? reports->troubles(reports->impl, peer) : 0);
 }
@@ -98,13 +104,38 @@ int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *ac
     if (!driver_is_leader(d) || driver_transferring(d)) {
         return 0;
     }
-    target = target != 0 ? target : driver_successor(d, 0);
-    if (target == d->options.id || !driver_votes(&d->raft.configuration, target)) {
+    uint64_t to = target != 0 ? target : driver_successor(d, 0);
+
+    if (to == d->options.id || !driver_votes(&d->raft.configuration, to)) {
         return 0;
     }
     *accepted = true;
-    event.transfer.server_id = target;
+    d->retry_term = target == 0 ? driver_term(d) : 0;
+    event.transfer.server_id = to;
     return driver_step(d, &event, fault);
+}
+
+/* An idle voter's sick disk shows only when that voter fails to take over. Commands wait during a
+ * transfer, so there is only one more try, and only with a voter that can take over at once. */
+int driver_retry_transfer(struct driver *d, struct fault *fault)
+{
+    bool accepted;
+
+    if (d->retry_term != driver_term(d) || driver_transferring(d) ||
+        MUTANT(&d->options, MUTANT_ONE_SUCCESSOR)) {
+        return 0;
+    }
+    uint64_t next = driver_successor(d, TROUBLE_DISCONNECTED | TROUBLE_SILENT | TROUBLE_TRAILS);
+
+    d->retry_term = 0;
+    if (next == 0) {
+        return 0;
+    }
+    report(d->options.reporter, LEVEL_WARN, "consensus",
+           "the successor did not take over in time: transferring leadership again",
+           "to=%llu remedy=\"check the disks and links of the other voters\"",
+           (unsigned long long)next);
+    return driver_transfer(d, d->now_ms, next, &accepted, fault);
 }
 
 void driver_note_commit(struct driver *d)
@@ -213,7 +244,7 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
     if (disk->debt_ms < d->options.election_timeout_ms || driver_transferring(d) || pauses(d)) {
         return 0;
     }
-    if (driver_transfer(d, d->now_ms, 0, &accepted, fault) != 0) {
+    if (driver_transfer(d, d->now_ms, driver_successor(d, 0), &accepted, fault) != 0) {
         return -1;
     }
     disk->debt_ms = 0;

@@ -100,7 +100,8 @@ struct driver {
     struct read_peer read_peers[STATUS_MEMBERS_MAX]; /* in the order of the configuration */
     struct roster roster;
     uint64_t members_committed, members_uncommitted; /* what the roster knows of the core's */
-    uint64_t led_from; /* as leader: the first index that its own term may have */
+    uint64_t led_from;   /* as leader: the first index that its own term may have */
+    uint64_t retry_term; /* in which a transfer to anybody has a second try left; 0: none */
     uint64_t leader_seen;
     uint64_t leader_heard_ms; /* when it last sent entries or a heartbeat */
     uint64_t leader_heard_term;
@@ -128,8 +129,13 @@ void driver_note_commit(struct driver *d); /* the commit index has moved */
 /* Before the core sees it. */
 void driver_note_answer(struct driver *d, uint64_t peer,
                         const struct raft_append_entries_result *answer);
-bool driver_is_silent(const struct driver *d, uint64_t peer); /* as TROUBLE_SILENT */
+/* Whether the member has stored anything more within half an election timeout. */
+bool driver_advances(const struct driver *d, uint64_t peer);
+int driver_retry_transfer(struct driver *d, struct fault *fault); /* after a leader's timeout */
 int driver_judge_own_disk(struct driver *d, struct fault *fault);
+
+/* driver_news.c: after the core has taken a message from the leader. */
+void driver_note_append(struct driver *d, const struct raft_append_entries *m);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);

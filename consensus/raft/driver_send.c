@@ -95,15 +95,15 @@ static void fit_inflight(struct driver *d, size_t entry_bytes)
  * has already let go are simply not sent: the core's next try will be a snapshot.
  *
  * Nor are entries beyond the bound in bytes, which happens when large entries follow small ones:
- * the follower refuses the next message, and the core resumes from there. A silent follower gets
- * the same entries with each heartbeat, so it gets few. */
+ * the follower refuses the next message, and the core resumes from there. A follower that stores
+ * nothing gets the same entries with each heartbeat, so it gets few, even if it answers. */
 static int send_append(struct driver *d, uint64_t peer, const struct raft_append_entries *message,
                        struct fault *fault)
 {
     struct raft_append_entries m = *message;
     uint64_t end = m.prev_log_index + m.n_entries;
     uint64_t first_withheld = withheld(d, peer);
-    bool silent = driver_is_silent(d, peer);
+    bool advances = driver_advances(d, peer) || MUTANT(&d->options, MUTANT_RESEND_ALL);
     size_t bytes = 0;
     struct append_encoder encoder;
     struct bytes frame;
@@ -139,11 +139,11 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
             m.prev_log_index++;
             m.prev_log_term = e.term;
             bytes += e.len;
-            if (!silent) {
+            if (advances) {
                 fit_inflight(d, e.len);
             }
             if (m.prev_log_index - message->prev_log_index >= d->options.inflight &&
-                (silent || bytes > 2 * d->options.inflight_bytes)) {
+                (!advances || bytes > 2 * d->options.inflight_bytes)) {
                 end = m.prev_log_index;
             }
         }

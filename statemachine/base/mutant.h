@@ -47,6 +47,10 @@ enum mutant {
     MUTANT_NEWS_BY_ARRIVAL,  /* date the leader's commit index by its arrival */
     MUTANT_WAIT_FOR_AHEAD,   /* lead on with a hung disk until a majority has stored more */
     MUTANT_FIRST_MESSAGE,    /* take a new leader's first message for the end of its log */
+    MUTANT_ONE_SUCCESSOR,    /* give up a transfer to anybody when its first target fails */
+    MUTANT_DROP_VOTES,       /* return to the pre-vote while the election's timeout still runs */
+    MUTANT_RESEND_ALL,       /* send a follower that stores nothing the whole window again */
+    MUTANT_TWIN_AT_ONCE,     /* take one quick reconnect for a second process with that id */
     MUTANT_IGNORE_SYNC,      /* go on after a sync of the log that failed */
     MUTANT_SKIP_DEDUPE,      /* decide an id that is known as if it were new */
     MUTANT_FORGET_FROZEN,    /* forget ids while a checkpoint with them is being written */

@@ -1,7 +1,8 @@
-/* Scripts of handovers, elections and distant followers. Node 1 is on the rig; nodes 2 and 3 are
- * voters, and node 4 is a standby. The election timeout is 1 s. */
+/* Scripts of handovers, elections, distant followers and reconnects. Node 1 is on the rig; nodes 2
+ * and 3 are voters, and node 4 is a standby. The election timeout is 1 s. */
 #include <stdlib.h>
 
+#include "consensus/peer/peer_private.h"
 #include "consensus/raft/message.h"
 #include "tests/sim/guards.h"
 #include "tests/sim/rig.h"
@@ -133,6 +134,32 @@ static const char *transfers_wait_for_the_whole_log(enum mutant mutant)
     return close_scene(&s);
 }
 
+/* For an election timeout only `peer` answers. Returns the target of the transfer after that. */
+static uint64_t target_after_timeout(struct scene *s, uint64_t peer)
+{
+    for (unsigned i = 0; i < 11; i++) {
+        rig_forget_sent(&s->rig);
+        rig_answer(&s->rig, peer, 0, last_index(s));
+        must(rig_pass(&s->rig, 100));
+    }
+    return driver_transferee(s->rig.driver);
+}
+
+static const char *a_transfer_to_anybody_tries_a_second_voter(enum mutant mutant)
+{
+    struct scene s;
+    bool accepted;
+
+    open_leader(&s, mutant);
+    must(driver_transfer(s.rig.driver, s.rig.now_ms, 0, &accepted, &s.rig.fault));
+    expect(&s, driver_transferee(s.rig.driver) == 2, "the first of equal voters is not chosen");
+    expect(&s, target_after_timeout(&s, 3) == 3, "a transfer ends although a voter is healthy");
+    expect(&s, target_after_timeout(&s, 2) == 0, "commands wait for a third try");
+    must(driver_transfer(s.rig.driver, s.rig.now_ms, 2, &accepted, &s.rig.fault));
+    expect(&s, accepted && target_after_timeout(&s, 3) == 0, "a named target is replaced");
+    return close_scene(&s);
+}
+
 /* The leader's disk hangs. Node 2 stores everything, and node 3 catches up on older entries. */
 static bool hands_over_beside(struct scene *s, bool advances)
 {
@@ -202,6 +229,38 @@ static const char *lost_elections_return_to_the_pre_vote(enum mutant mutant)
     return close_scene(&s);
 }
 
+static void grant(struct scene *s, const struct raft_request_vote *asked)
+{
+    const struct raft_message m = {.type = RAFT_REQUEST_VOTE_RESULT,
+                                   .request_vote_result = {.term = asked->term,
+                                                           .vote_granted = true,
+                                                           .pre_vote = asked->pre_vote}};
+
+    must(rig_receive(&s->rig, 2, &m));
+}
+
+/* Node 2's votes wait for its disk, and miss the short timeouts. The third timeout is lengthened.
+ */
+static const char *a_lengthened_election_counts_its_votes(enum mutant mutant)
+{
+    struct scene s;
+    struct raft_message m;
+
+    open_follower(&s, mutant);
+    must(rig_pass(&s.rig, 450));
+    for (unsigned election = 0; election < 3; election++) {
+        must(!rig_last(&s.rig, RAFT_REQUEST_VOTE, &m));
+        grant(&s, &m.request_vote); /* the pre-vote, if there is one */
+        rig_write_all(&s.rig);
+        must(rig_pass(&s.rig, 450));
+        rig_write_all(&s.rig);
+    }
+    must(!rig_last(&s.rig, RAFT_REQUEST_VOTE, &m));
+    grant(&s, &m.request_vote);
+    expect(&s, driver_is_leader(s.rig.driver), "a vote that comes in time is ignored");
+    return close_scene(&s);
+}
+
 /* ---- distant followers ---- */
 
 /* The last entry in the kept messages to the standby; 0: they have none. */
@@ -231,6 +290,30 @@ static const char *entries_on_their_way_are_bounded_in_bytes(enum mutant mutant)
     rig_answer(&s.rig, 4, 0, last_index(&s));
     propose(&s, INFLIGHT + 1, LARGE_BYTES);
     expect(&s, sent_to_standby(&s) == 0, "large entries are sent without bound");
+    return close_scene(&s);
+}
+
+/* The standby's disk hangs. It answers once it gets the same entries again. */
+static const char *a_hung_follower_gets_few_entries(enum mutant mutant)
+{
+    struct scene s;
+
+    open_leader(&s, mutant);
+    const uint64_t stored = last_index(&s);
+
+    propose(&s, 4 * INFLIGHT, 8);
+    rig_write_all(&s.rig);
+    for (unsigned i = 0; i < 10; i++) {
+        rig_answer(&s.rig, 2, 0, last_index(&s));
+        if (i >= 8) {
+            rig_answer(&s.rig, 4, 0, stored);
+        }
+        rig_forget_sent(&s.rig);
+        must(rig_pass(&s.rig, 100));
+    }
+    expect(&s, sent_to_standby(&s) == stored + INFLIGHT, "each heartbeat repeats the whole window");
+    rig_answer(&s.rig, 4, 0, stored + 1);
+    expect(&s, sent_to_standby(&s) == last_index(&s), "a follower that has recovered gets few");
     return close_scene(&s);
 }
 
@@ -287,16 +370,44 @@ static const char *an_incomplete_commit_index_is_not_claimed(enum mutant mutant)
     return close_scene(&s);
 }
 
+/* ---- connections ---- */
+
+static const char *only_a_series_of_reconnects_shows_twins(enum mutant mutant)
+{
+    struct peer_links links = {0};
+    struct peer_inbound older = {.deadline_ms = 5000}, newer = {.links = &links};
+
+#ifdef FLORIN_MUTANTS
+    links.options.mutant = mutant;
+#else
+    (void)mutant;
+#endif
+    for (unsigned turn = 1; turn < PEER_TWIN_TURNS; turn++) {
+        if (peer_inbound_replaces(&newer, &older, 100)) {
+            return "a quick reconnect passes for a second process";
+        }
+        older.replaced = newer.replaced;
+    }
+    if (peer_inbound_replaces(&newer, &older, 5000)) {
+        return "a connection that has lasted does not end the series";
+    }
+    return peer_inbound_replaces(&newer, &older, 100) ? NULL : "twins go unnoticed";
+}
+
 const struct guard guards_lead[] = {
     {"successors_answer_and_keep_up", successors_answer_and_keep_up},
     {"transfers_wait_for_the_whole_log", transfers_wait_for_the_whole_log},
+    {"a_transfer_to_anybody_tries_a_second_voter", a_transfer_to_anybody_tries_a_second_voter},
     {"a_hung_leader_counts_on_trailing_voters", a_hung_leader_counts_on_trailing_voters},
     {"a_hung_leader_stays_beside_a_hung_voter", a_hung_leader_stays_beside_a_hung_voter},
     {"elections_wait_for_the_vote", elections_wait_for_the_vote},
     {"lost_elections_return_to_the_pre_vote", lost_elections_return_to_the_pre_vote},
+    {"a_lengthened_election_counts_its_votes", a_lengthened_election_counts_its_votes},
     {"entries_on_their_way_are_bounded_in_bytes", entries_on_their_way_are_bounded_in_bytes},
+    {"a_hung_follower_gets_few_entries", a_hung_follower_gets_few_entries},
     {"a_distant_standby_has_caught_up", a_distant_standby_has_caught_up},
     {"old_entries_bound_no_commit", old_entries_bound_no_commit},
     {"an_incomplete_commit_index_is_not_claimed", an_incomplete_commit_index_is_not_claimed},
+    {"only_a_series_of_reconnects_shows_twins", only_a_series_of_reconnects_shows_twins},
 };
 const size_t n_guards_lead = sizeof guards_lead / sizeof guards_lead[0];

@@ -1,0 +1,55 @@
+/* What this node has heard of its cluster's commit index, whether or not it has those entries. */
+#include "consensus/raft/driver_private.h"
+
+#include <sys/param.h>
+
+/* A new leader's commit index may be lower than what earlier leaders have committed. Two messages
+ * show a bound: one that reaches into the leader's own term, and a heartbeat at the commit index,
+ * which a leader sends only when that index is complete (driver_send.c). */
+static uint64_t inherited_bound(const struct driver *d, const struct raft_append_entries *m)
+{
+    uint64_t last_term = m->n_entries > 0 ? m->entries[m->n_entries - 1].term : m->prev_log_term;
+    bool at_commit = m->n_entries == 0 && m->prev_log_index == m->leader_commit;
+
+    return last_term == m->term || at_commit || MUTANT(&d->options, MUTANT_FIRST_MESSAGE)
+               ? m->prev_log_index + m->n_entries
+               : UINT64_MAX;
+}
+
+void driver_note_append(struct driver *d, const struct raft_append_entries *m)
+{
+    if (m->term != driver_term(d)) {
+        return; /* a late message from the same leader's earlier term */
+    }
+    if (m->term != d->leader_heard_term) {
+        d->leader_heard_term = m->term;
+        d->leader_inherited = UINT64_MAX;
+    }
+    d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
+    d->leader_heard_ms = d->now_ms;
+    d->leader_commit = m->leader_commit;
+}
+
+uint64_t driver_leader_commit(const struct driver *d)
+{
+    if (driver_is_leader(d)) {
+        return d->commit;
+    }
+    return driver_leader(d) != 0 && d->install == INSTALL_NONE ? d->leader_commit : 0;
+}
+
+bool driver_commit_news(const struct driver *d, struct commit_news *news)
+{
+    if (driver_is_leader(d)) {
+        *news = (struct commit_news){driver_term(d), d->now_ms, d->commit,
+                                     MAX(d->commit, d->led_from - 1),
+                                     driver_only_voter(d, &d->raft.configuration)};
+        return true;
+    }
+    if (driver_leader(d) == 0 || d->leader_heard_term != driver_term(d)) {
+        return false;
+    }
+    *news = (struct commit_news){driver_term(d), d->leader_heard_ms, d->leader_commit,
+                                 MAX(d->leader_commit, d->leader_inherited), false};
+    return true;
+}
