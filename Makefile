@@ -118,6 +118,7 @@ JEPSEN_OBJECTS  := $(BUILD)/jepsen/main.o $(call objects,jepsen/runner)
 POWER           := $(BUILD)/jepsen/power.so
 NAMES           := $(BUILD)/jepsen/names.so
 COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance
+APPEND_COMMANDS := $(BUILD)/tests/e2e/support/append_commands
 SLOW_DISK       := $(BUILD)/tests/e2e/support/slow_disk.so
 MODEL           := $(BUILD)/tests/model/model
 
@@ -205,7 +206,7 @@ $(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield,--wrap=fee
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
-$(COPY_BALANCE): %: %.o $(ROOMS_ARCHIVE)
+$(COPY_BALANCE) $(APPEND_COMMANDS): %: %.o $(ROOMS_ARCHIVE)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(MODEL): $(call objects,tests/model) $(ROOMS_ARCHIVE)

@@ -7,7 +7,7 @@ E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/% restore/%),$(E2E_TESTS))
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 
-e2e: $(BINARIES) $(SITE) $(NAMES) $(COPY_BALANCE) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
+e2e: $(BINARIES) $(SITE) $(NAMES) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
@@ -19,7 +19,7 @@ e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end 
 
 # The nodes come from a subdirectory of BUILD; florinctl is the plain one. These tests start
 # no browser and wait more, so one more runs at once.
-e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(SLOW_DISK) $(NPM_TOOLS)
+e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS)
 	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
 # `make check-slow` runs the others.

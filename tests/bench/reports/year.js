@@ -1,7 +1,12 @@
 // What staff's pages cost in month 1 and in month 25, and what a rebuild of the reports costs:
 // node year.js PLAYERS STEP_MINUTES [FLORIND OF 0.6.0]
+//
+// The casino is saved after months 1, 12 and 25, and each measurement runs on a copy. DATA names a
+// directory that keeps the saved months, so that a later run need not play them. ONLY names parts.
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { reportMetric, upgrade } from '../../e2e/reports/support.js';
 import { waitFor } from '../../e2e/support/util.js';
@@ -10,66 +15,96 @@ import { Casino, SILENT } from './casino.js';
 import { cpuSeconds, show } from './support.js';
 
 const [PLAYERS, STEP_MINUTES] = process.argv.slice(2, 4).map(Number);
-const BASE = process.argv[4];
-const [MONTHS, RUNS, GROWTH_MAX] = [25, 5, 3];
+const OLD = process.argv[4];
+const DATA = process.env.DATA || mkdtempSync(`${tmpdir()}/florin-year.`);
+const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 5, 3, 5];
 
-/** Nothing else writes: the node is idle, and has stored its state. */
-async function rebuild({ cluster, node }, binary) {
-  const { seq } = await cluster.ok('auditor', 'GET', '/v1/ledger/position');
-  await node.stop();
-  rmSync(`${node.dataDir}/reports`, { recursive: true });
-  Object.assign(node, { binary, env: {} }); // without libfaketime, which slows every look at the clock
-  await node.start().ready();
-  await waitFor('the rebuild', async () => await reportMetric(node, 'seq') >= seq, 36e6);
-  await waitFor('its commit', async () => (await node.request('auditor', 'GET', '/v1/reports/trial-balance')).status === 200, 36e5);
-  const written = Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${node.process.pid}/io`, 'utf8'))[1]);
-  return { seq, cpu: cpuSeconds(node, 'reports'), written, size: statSync(`${node.dataDir}/reports/reports.db`).size };
+/** Runs `work` on a new casino, or on a copy of a saved month. */
+async function withCasino(month, work) {
+  const casino = new Casino({ players: PLAYERS, visits: 0.022 * PLAYERS, stepMinutes: STEP_MINUTES });
+  try {
+    await (month ? casino.load(`${DATA}/${month}`) : casino.open({ initial_feature_level: 6 })); // for 0.6.0
+    return await work(casino);
+  } finally {
+    await casino.cluster?.stop();
+  }
 }
 
-function showRebuild(name, { cpu, written, size }) {
-  show(name, `${cpu.toFixed(1)} s of CPU, ${(written / 1e6).toFixed(0)} MB written: ` +
-    `${(written / size).toFixed(1)} times its file of ${(size / 1e6).toFixed(0)} MB`);
+async function play(casino) {
+  for (const month of [1, YEAR, MONTHS]) {
+    await casino.playUntil(month);
+    show(`played until ${casino.today}`, `months that equal the casino's own totals: ${await casino.checkMonths()}`);
+    await casino.save(`${DATA}/${month}`);
+  }
 }
 
-/** Returns the names of the calls that grew too much. */
-function showCalls(early, late) {
+async function compareCalls() {
+  const measure = async (casino) => {
+    await casino.node.start().ready();
+    await upgrade(casino.cluster);
+    const costs = await measureCalls(casino, RUNS);
+    for (const id of SILENT) await casino.cluster.ok('operator', 'PATCH', `/v1/providers/${id}`, { silent_losses: true });
+    await casino.checkMonths({ silent: true });
+    return costs;
+  };
+  const [early, late] = [await withCasino(1, measure), await withCasino(MONTHS, measure)];
   const cell = ({ ms, rows }) => `${ms.toFixed(1).padStart(9)} ms ${`${rows}`.padStart(6)} rows`;
   show('CPU of a call', `${'month 1'.padStart(24)}${`month ${MONTHS}`.padStart(24)}   growth for the same rows`);
   return [...early].filter(([name, first]) => {
     const times = growth(first, late.get(name), 'ms');
     show(name, `${cell(first)}${cell(late.get(name))}   ${times.toFixed(1)}`);
     return times > GROWTH_MAX;
-  }).map(([name]) => name);
+  }).map(([name]) => `${name} costs over ${GROWTH_MAX} times as much`);
 }
 
-const casino = new Casino({ players: PLAYERS, visits: 0.022 * PLAYERS, stepMinutes: STEP_MINUTES });
-try {
-  await casino.open({ initial_feature_level: 6 }); // which 0.6.0 can read
-  const costs = [];
-  for (let month = 1; month <= MONTHS; month++) {
-    await casino.setRates(await casino.playMonth());
-    if (month === 1 || month === MONTHS) {
-      await casino.queueWithdrawals();
-      costs.push(await measureCalls(casino, RUNS));
-    }
-    show(`played until ${casino.today}`, `months that equal the casino's own totals: ${await casino.checkMonths()}`);
-  }
-  const slower = showCalls(...costs);
-
-  const own = casino.node.binary;
-  const base = BASE && await rebuild(casino, BASE);
-  const ours = await rebuild(casino, own);
-  show('ledger', `${ours.seq} entries, ${PLAYERS} players`);
-  showRebuild('rebuild', ours);
-  if (base) {
-    showRebuild('rebuild by 0.6.0', base);
-    show('CPU against 0.6.0 (target: at most 0.33)', (ours.cpu / base.cpu).toFixed(2));
-  }
+/** Nothing else writes: the node is idle, and has stored its state. */
+const rebuild = (month, binary) => withCasino(month, async (casino) => {
+  const { cluster, node } = casino;
+  rmSync(`${node.dataDir}/reports`, { recursive: true });
+  Object.assign(node, { binary: binary ?? node.binary, env: {} }); // libfaketime slows every look at the clock
+  await node.start().ready();
+  const began = performance.now();
+  const { seq } = await cluster.ok('auditor', 'GET', '/v1/ledger/position');
+  while (await reportMetric(node, 'seq') < seq) await sleep(500);
+  await waitFor('its commit', async () => (await node.request('auditor', 'GET', '/v1/reports/trial-balance')).status === 200, 36e5);
+  const seconds = (performance.now() - began) / 1000;
+  const cpu = cpuSeconds(node, 'reports');
+  const written = Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${node.process.pid}/io`, 'utf8'))[1]);
+  const { size } = statSync(`${node.dataDir}/reports/reports.db`);
+  show(`rebuild of ${month} months${binary ? ' by 0.6.0' : ''}`,
+    `${seq} entries in ${seconds.toFixed(0)} s, ${cpu.toFixed(1)} s of CPU, ${(written / 1e6).toFixed(0)} MB written: ` +
+    `${(written / size).toFixed(1)} times its file of ${(size / 1e6).toFixed(0)} MB`);
   await casino.checkMonths();
-  await upgrade(casino.cluster);
-  for (const id of SILENT) await casino.cluster.ok('operator', 'PATCH', `/v1/providers/${id}`, { silent_losses: true });
-  await casino.checkMonths({ silent: true });
-  assert.deepEqual(slower, [], `calls that cost more than ${GROWTH_MAX} times as much`);
+  return { cpu, timesWritten: written / size };
+});
+
+async function compareRebuilds(month) {
+  const { cpu, timesWritten } = await rebuild(month);
+  const share = OLD ? cpu / (await rebuild(month, OLD)).cpu : 0;
+  if (OLD) show('CPU against 0.6.0', share.toFixed(2));
+  return [
+    timesWritten > WRITTEN_MAX && `a rebuild of ${month} months writes over ${WRITTEN_MAX} times its file`,
+    share > 1 / 3 && `a rebuild of ${month} months takes over a third of the CPU time of 0.6.0`,
+  ].filter(Boolean);
+}
+
+/** Each resolves to the targets that it has missed. */
+const PARTS = {
+  calls: compareCalls,
+  [`rebuild-${YEAR}`]: () => compareRebuilds(YEAR),
+  [`rebuild-${MONTHS}`]: () => compareRebuilds(MONTHS),
+};
+
+try {
+  const parts = process.env.ONLY?.match(/[^ ,]+/g) ?? Object.keys(PARTS);
+  assert.ok(parts.every((part) => part in PARTS), `ONLY: expected some of ${Object.keys(PARTS).join(', ')}`);
+  if (!existsSync(`${DATA}/${MONTHS}/casino.json`)) {
+    assert.ok(!existsSync(`${DATA}/1`), `${DATA} has an unfinished run: empty it`);
+    await withCasino(0, play);
+  }
+  const missed = [];
+  for (const part of parts) missed.push(...await PARTS[part]());
+  assert.deepEqual(missed, []);
 } finally {
-  await casino.cluster?.stop();
+  if (!process.env.DATA) rmSync(DATA, { recursive: true });
 }

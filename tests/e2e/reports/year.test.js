@@ -13,12 +13,9 @@ after(() => casino.cluster?.stop());
 test('no call of the console or of month end reads more in month 25 than in month 1', async () => {
   await casino.open();
   const costs = [];
-  for (let month = 1; month <= 25; month++) {
-    await casino.setRates(await casino.playMonth());
-    if (month === 1 || month === 25) {
-      await casino.queueWithdrawals();
-      costs.push(await measureCalls(casino, 1));
-    }
+  for (const month of [1, 25]) {
+    await casino.playUntil(month);
+    costs.push(await measureCalls(casino, 1));
   }
   assert.equal(await casino.checkMonths(), 25);
   const [early, late] = costs;
