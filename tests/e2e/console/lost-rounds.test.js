@@ -22,7 +22,19 @@ const send = (who, transactions) => cluster.ok(who, 'POST', '/v1/batches', { tra
 const rounds = Array.from({ length: 120 }, (_, i) => `old${i}`);
 await send('quiet', rounds.flatMap((round, i) => [play('bet', round), ...(i % 4 ? [] : [play('win', round)])]));
 await send('provider', rounds.flatMap((round) => [play('bet', round), play('win', round)]));
-await clock.advance(9 * DAY_S);
+
+// This provider closes its lost rounds, and is busy enough to miss over 500 results all the same.
+await cluster.ctlOk('provider', 'add', 'busy');
+cluster.keys.busy = await cluster.addKey('busy', 'provider');
+await cluster.addPlayer('bob', '1000');
+for (const day of [1, 2]) {
+  const bets = Array.from({ length: 2300 }, (_, i) =>
+    ({ type: 'transaction', id: `day${day}-${i}`, round: `day${day}-${i}`, player: 'bob', currency: 'EUR',
+      items: [{ type: 'bet', id: `bet${day}-${i}`, amount: '0.01' }], close_round: i >= 260 }));
+  await send('busy', bets);
+  await clock.advance(DAY_S);
+}
+await clock.advance(7 * DAY_S);
 await send('provider', [play('bet', 'missing-win')]);
 await clock.advance(DAY_S);
 
@@ -32,10 +44,10 @@ test('yesterday’s missing win is on the first screen, and a provider’s page 
   const silentLosses = async () => (await cluster.ok('operator', 'GET', '/v1/providers/quiet')).silent_losses;
   await tab.open('attention', { queue: 'stuck-rounds' });
   assert.match(await tab.main.getByRole('row').nth(1).textContent(), /missing-win/);
-  await tab.see('old119');
+  await tab.see('day2-259');
 
-  await Promise.all([tab.page.waitForResponse(/reports\/ggr/), tab.open('provider', { id: 'demo' })]);
-  assert.equal(await offer.count(), 0);
+  const seemsSilent = (id) => tab.page.evaluate(`import('./pages/providers.js').then((page) => page.seemsSilent('${id}'))`);
+  assert.deepEqual([await seemsSilent('demo'), await seemsSilent('busy')], [false, false]);
   await tab.open('provider', { id: 'quiet' });
   await tab.see('Most rounds of this provider have no result');
   await tab.look('silent-losses');
@@ -43,6 +55,7 @@ test('yesterday’s missing win is on the first screen, and a provider’s page 
   assert.equal(await silentLosses(), true);
   await tab.see(/Sends nothing for a lost roundYes/, tab.card('Policies'));
   assert.equal(await offer.count(), 0);
+  await cluster.ctlOk('provider', 'set', 'busy', '--silent-losses', 'yes');
   await tab.open('attention', { queue: 'stuck-rounds' });
   assert.equal(await tab.main.getByRole('row').count(), 2);
 

@@ -1,5 +1,5 @@
 // The list of providers and gateways, and the page of one of them.
-/** @import {Counts, Kind, Params, Principal, Report, RequestCounts} from '../lib/types.js' */
+/** @import {Counts, Kind, Params, Principal, Report, RequestCounts, Row} from '../lib/types.js' */
 import { createKey } from '../actions/keys.js';
 import { editLaunch } from '../actions/launch.js';
 import {
@@ -12,7 +12,7 @@ import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { formatCount, label, plural } from '../lib/text.js';
-import { addDays, formatTime, today, zone } from '../lib/time.js';
+import { addDays, endOfDay, formatTime, today, zone } from '../lib/time.js';
 import { idLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
@@ -23,6 +23,7 @@ import { keyList } from './keys.js';
 import { refusedList } from './refused.js';
 
 const [SAMPLE_DAYS, SAMPLE_BETS_MIN, SAMPLE_ROUNDS_MAX] = [30, 20, 500];
+const DAY_MS = 86_400_000;
 
 /** @returns {Promise<RequestCounts>} */
 const readCounts = () => get('/request-counts');
@@ -124,16 +125,24 @@ const connection = ({ dialect }) => [
  * Whether most bets of the days before today have neither a win nor the end of their round.
  * @param {string} provider
  */
-async function seemsSilent(provider) {
+export async function seemsSilent(provider) {
   const query = { provider, from: addDays(today(), -SAMPLE_DAYS), to: addDays(today(), -1), tz: zone() };
   /** @type {Report} */
-  const { rows } = await get('/reports/ggr', { ...query, group_by: 'currency', limit: 1000 });
-  const count = (/** @type {string} */ column) => rows.reduce((sum, row) => sum + row[column], 0);
-  const half = Math.floor(count('bet_count') / 2);
-  if (count('bet_count') < SAMPLE_BETS_MIN || count('win_count') > half) return false;
+  const { rows } = await get('/reports/ggr', { ...query, group_by: 'day', limit: 1000 });
+  const count = (/** @type {(row: Row) => number} */ of) => rows.reduce((sum, row) => sum + of(row), 0);
+  const half = Math.floor(count((row) => row.bet_count) / 2);
+  if (2 * half < SAMPLE_BETS_MIN || count((row) => row.win_count) > half) return false;
+  if ((await readCluster()).feature_level < 7) return false;
   const stuck = await get('/reports/exceptions',
-    { ...query, kind: 'stuck_round', limit: Math.min(half, SAMPLE_ROUNDS_MAX) });
-  return stuck.next !== null && (await readCluster()).feature_level >= 7;
+    { ...query, kind: 'stuck_round', order: 'newest', limit: Math.min(half, SAMPLE_ROUNDS_MAX) });
+  if (stuck.next === null) return false;
+
+  // A busy provider fills the sample with a tiny share of its rounds, so compare it with the bets of
+  // the same hours. Only each day's total is known, hence the margin.
+  const sinceMs = Date.parse(stuck.rows.at(-1).at);
+  const share = (/** @type {string} */ day) =>
+    Math.min(Math.max((Date.parse(endOfDay(day, query.tz)) - sinceMs) / DAY_MS, 0), 1);
+  return 4 * stuck.rows.length > count((row) => row.bet_count * share(row.day));
 }
 
 /**
