@@ -1,6 +1,6 @@
 // A casino that plays month after month on one node under a stepped clock, and keeps its own totals.
 //
-// It has 30 providers with 100 games each, three brands and three currencies. Six providers send
+// It has 30 providers, three brands and three currencies. Six providers send
 // nothing for a lost round. Some withdrawals expire, and some wins are held. Newcomers get a bonus,
 // and close their accounts without playing.
 //
@@ -44,7 +44,7 @@ export class Casino {
   /** Cents, by month, then by "REPORT COLUMN CURRENCY". */
   #totals = new Map();
 
-  /** @param {{players: number, visits: number, stepMinutes: number}} size `visits` are of a day. */
+  /** @param {{players: number, visits: number, games: number, stepMinutes: number}} size `visits` are of a day, and `games` of a provider. */
   constructor(size) {
     this.size = size;
   }
@@ -124,7 +124,7 @@ export class Casino {
   }
 
   #rounds(wallet, provider) {
-    const game = `game${this.#random.int(100)}`;
+    const game = `game${this.#random.int(this.size.games)}`;
     for (let left = 1 + this.#random.int(3); left > 0; left--) {
       const played = { principal: provider, ...wallet, game, round: `r${++this.#ids}` };
       const stake = 10 + this.#random.int(490);

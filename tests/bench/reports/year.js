@@ -21,7 +21,7 @@ const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 5, 3, 5];
 
 /** Runs `work` on a new casino, or on a copy of a saved month. */
 async function withCasino(month, work) {
-  const casino = new Casino({ players: PLAYERS, visits: 0.022 * PLAYERS, stepMinutes: STEP_MINUTES });
+  const casino = new Casino({ players: PLAYERS, visits: 0.022 * PLAYERS, games: 100, stepMinutes: STEP_MINUTES });
   try {
     await (month ? casino.load(`${DATA}/${month}`) : casino.open({ initial_feature_level: 6 })); // for 0.6.0
     return await work(casino);

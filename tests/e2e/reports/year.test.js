@@ -1,14 +1,28 @@
 // A short run of `make bench-year`, which counts what each call reads instead of timing it.
 import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
 import { after, test } from 'node:test';
 
-import { growth, measureCalls } from '../../bench/reports/calls.js';
+import { NOT_MEASURED, callsOf, growth, measureCalls } from '../../bench/reports/calls.js';
 import { Casino, SILENT } from '../../bench/reports/casino.js';
+import { ROOT } from '../support/cluster.js';
 import { allRows } from './support.js';
 
 // A step of almost a week drifts through the hours of the day.
-const casino = new Casino({ players: 60, visits: 3, stepMinutes: 6 * 1440 + 1365 });
+const casino = new Casino({ players: 60, visits: 3, games: 1, stepMinutes: 6 * 1440 + 1365 });
 after(() => casino.cluster?.stop());
+
+test('the benchmark makes every read that the console names', () => {
+  const web = `${ROOT}/api/console/web`;
+  const sources = readdirSync(web, { recursive: true }).filter((name) => name.endsWith('.js'))
+    .map((name) => readFileSync(`${web}/${name}`, 'utf8')).join('\n');
+  const named = [...sources.matchAll(/\b(?:get|getSome|reader)\((?:path)?['`]\/(.+?)['`]/g)]
+    .map(([, path]) => path.replaceAll(/\$\{.+?\}/g, '*'));
+  assert.ok(named.length > 50);
+  const made = callsOf('2025-01-31', { id: 'b', player: 'p', provider: 'v', round: 'r' }).map(([, path]) => path);
+  const isMade = (path) => made.some((each) => new RegExp(`^${path.replaceAll('*', '[^/]+')}$`).test(each));
+  assert.deepEqual(named.filter((path) => !isMade(path) && !NOT_MEASURED.includes(path)), []);
+});
 
 test('no call of the console or of month end reads more in month 25 than in month 1', async () => {
   await casino.open();

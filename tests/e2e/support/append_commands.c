@@ -113,9 +113,9 @@ static void append_line(struct appender *a, char *line)
                            NULL, 0);
         c.token_hash = token_hash;
     } else if (c.type == COMMAND_PLAYER_CREATE || c.type == COMMAND_PLAYER_UPDATE) {
-        c.by[c.n_by++] = (struct actor){slice_of("office"),  slice_of("office"),
-                                        slice_of("unknown"), slice_of("appended"),
-                                        ROLE_PLATFORM,       .node = 1};
+        c.by[c.n_by++] =
+            (struct actor){slice_of("office"),   slice_of("office"), slice_of("unknown"),
+                           slice_of("appended"), ROLE_PLATFORM,      .node = 1};
     }
     append(a, time_ms, &c);
 }
