@@ -157,7 +157,7 @@ async function counters(node) {
 /** Of a workbook, this says nothing. */
 function rowsOf({ body, text, headers }) {
   if (!body) return headers['content-type'].includes('csv') ? text.split('\n').length - 2 : 0;
-  const lists = body.rows ? [body.rows] : Object.values(body).filter(Array.isArray);
+  const lists = Array.isArray(body.rows) ? [body.rows] : Object.values(body).filter(Array.isArray);
   return Math.max(0, ...lists.map((list) => list.length));
 }
 
