@@ -95,7 +95,7 @@ translate() { # PAGE
 }
 
 for page; do
-    if [ "$page" = haproxy ] && ! command -v haproxy >/dev/null; then
+    if [[ $page = *haproxy ]] && ! command -v haproxy >/dev/null; then
         echo "skipped: haproxy is not installed"
     else
         translate "$page" >>"$work/all.sh"
