@@ -95,7 +95,8 @@ void money_count_reversal(struct money *m, const struct record *member)
     }
     if (original->type != COMMAND_BET) {
         round.wins -= original->type == COMMAND_WIN && member == original;
-        round.leg.wins -= in_leg(&round, member->seq);
+        round.leg.wins -= in_leg(&round, member->seq) &&
+                          !(member == original && m->original.transaction.of_earlier_leg);
         if (round.closed_by != 0 && record_is(&m->record, CATEGORY_UNSETTLES)) {
             reopen(&round, m->state, member->player);
         }
@@ -128,6 +129,23 @@ static void count_rollback(struct money *m)
     money_count_reversal(m, original);
 }
 
+/* Whether the win takes the place of one from before the round's current leg, whose bets therefore
+ * still wait for their result. */
+static bool corrects_earlier_leg(const struct money *m)
+{
+    struct transaction row = {0};
+    struct record old;
+
+    if (m->corrected_seq == 0 || m->round.leg.since == 0 ||
+        (m->has_bet && in_leg(&m->round, m->original.record.seq))) {
+        return false;
+    }
+    TRY(state_record, m->state, m->corrected_seq, &old);
+    TRY(state_transaction_of, m->state, &old, &row);
+    return slice_equal(old.round, m->record.round) &&
+           (row.of_earlier_leg || !in_leg(&m->round, old.seq));
+}
+
 void money_count_round(struct money *m)
 {
     const struct record *r = &m->record;
@@ -146,7 +164,8 @@ void money_count_round(struct money *m)
         add_bet(m);
     } else if (counts_as_win(m->state, r)) {
         m->round.wins++;
-        m->round.leg.wins++;
+        m->transaction.of_earlier_leg = corrects_earlier_leg(m);
+        m->round.leg.wins += !m->transaction.of_earlier_leg;
     } else if (m->has_round) {
         return;
     }

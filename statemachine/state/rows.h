@@ -349,6 +349,8 @@ struct transaction {
     struct bonus_balance bonus; /* level 3: right after it, for replays */
     /* Level 7, of a held credit: the part that has lowered the loss already (netting.h). */
     int64_t offset_minor;
+    /* Level 7, of a win that corrects the result of an earlier leg: it is no result of its own. */
+    bool of_earlier_leg;
 };
 
 #endif

@@ -12,15 +12,16 @@ enum {
     ROW_UNAVAILABLE = 4, /* i64 */
     ROW_LIMIT = 8,       /* u8 kind, u8 period */
     ROW_INHERITED = 16,
-    ROW_DEPOSIT = 32,         /* u64 */
-    ROW_WINS = 64,            /* u64 */
-    ROW_MORE_FLAGS = 128,     /* the flags have a second byte */
-    ROW_REPEATS = 256,        /* u64 */
-    ROW_REINSTATED_BY = 512,  /* u64 */
-    ROW_FEE = 1024,           /* i64 */
-    ROW_SETTLE = 2048,        /* u64 seq, i64 prepaid */
-    ROW_OFFSET = 4096,        /* i64 */
-    ROW_BONUS = 8192,         /* i64 funds */
+    ROW_DEPOSIT = 32,        /* u64 */
+    ROW_WINS = 64,           /* u64 */
+    ROW_MORE_FLAGS = 128,    /* the flags have a second byte */
+    ROW_REPEATS = 256,       /* u64 */
+    ROW_REINSTATED_BY = 512, /* u64 */
+    ROW_FEE = 1024,          /* i64 */
+    ROW_SETTLE = 2048,       /* u64 seq, i64 prepaid */
+    ROW_OFFSET = 4096,       /* i64 */
+    ROW_BONUS = 8192,        /* i64 funds */
+    ROW_EARLIER_LEG = 16384,
     ROW_PAST_PERIODS = 32768, /* u8 */
 };
 
@@ -36,6 +37,7 @@ static uint16_t row_flags(const struct transaction *t)
                       (t->past_periods != 0 ? ROW_MORE_FLAGS | ROW_PAST_PERIODS : 0) |
                       (t->bonus.active ? ROW_MORE_FLAGS | ROW_BONUS : 0) |
                       (t->offset_minor != 0 ? ROW_MORE_FLAGS | ROW_OFFSET : 0) |
+                      (t->of_earlier_leg ? ROW_MORE_FLAGS | ROW_EARLIER_LEG : 0) |
                       (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0) |
                       (t->settle_seq != 0 ? ROW_MORE_FLAGS | ROW_SETTLE : 0));
 }
@@ -115,6 +117,7 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->settle_seq = flags & ROW_SETTLE ? cursor_u64(in) : 0;
     t->prepaid_minor = flags & ROW_SETTLE ? (int64_t)cursor_u64(in) : 0;
     t->offset_minor = flags & ROW_OFFSET ? (int64_t)cursor_u64(in) : 0;
+    t->of_earlier_leg = (flags & ROW_EARLIER_LEG) != 0;
     t->bonus = flags & ROW_BONUS ? bonus_balance_take(in) : (struct bonus_balance){0};
     t->past_periods = flags & ROW_PAST_PERIODS ? cursor_u8(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t));

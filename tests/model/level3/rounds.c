@@ -136,7 +136,8 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
             leg.gross_minor += r->amount_minor;
             leg.settled |= has_early_win(m, r);
         } else if (r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) {
-            leg.settled |= settles(r->bet, r->win_kind) && model_stands(m, r);
+            leg.settled |= settles(r->bet, r->win_kind) && model_stands(m, r) &&
+                           !m->notes[r->seq - 1].of_earlier_leg;
         }
     }
     return leg;

@@ -50,6 +50,20 @@ const struct record *model_corrected(struct model *m, const struct command *cred
     return found;
 }
 
+bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round)
+{
+    const struct record *old = model_corrected(m, win);
+
+    if (old == NULL || round.len == 0 || !slice_equal(old->round, round)) {
+        return false;
+    }
+    const struct record *bet = model_named_bet(m, win);
+    const uint64_t since = model_round(m, win->principal, win->player, round)->leg_since;
+
+    return (bet == NULL || bet->seq < since) &&
+           (old->seq < since || m->notes[old->seq - 1].of_earlier_leg);
+}
+
 wide_sum model_reserved(struct model *m)
 {
     bool has_credit = false;
