@@ -49,7 +49,7 @@ static bool is_sharded(struct ctl *ctl)
 {
     const char *shard = NULL;
 
-    for (unsigned i = 0, n = ctl->n_endpoints; shard == NULL && i < 2 * n; i++) {
+    for (unsigned i = 0, n = ctl->n_endpoints; n > 0 && shard == NULL && i < 2 * n; i++) {
         shard = probe(ctl, i % n, i < n ? PROBE_TIMEOUT_MS : ctl->options.timeout_ms / n + 1);
     }
     return shard != NULL && shard[0] != '\0';

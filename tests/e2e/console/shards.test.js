@@ -21,7 +21,7 @@ test('support and finance work across shards', async (t) => {
   const tab = await signIn(t, 'platform');
   await tab.open('overview');
   await tab.see(/bob.*ann/, tab.card('Live transactions'));
-  await tab.see(/review1.*credited2.*payout1/, tab.card('Needs attention'));
+  await tab.see(/released1.*credited2.*payout1/, tab.card('Needs attention'));
   await choose(tab, 'home');
   assert.doesNotMatch(await tab.card('Live transactions').innerText(), /bob/);
   await tab.follow('ann');
