@@ -2,6 +2,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
+#include "statemachine/rules/netting.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
@@ -129,21 +130,30 @@ static void count_rollback(struct money *m)
     money_count_reversal(m, original);
 }
 
-/* Whether the win takes the place of one from before the round's current leg, whose bets therefore
+/* Whether the win corrects only wins from before the round's current leg, whose bets therefore
  * still wait for their result. */
 static bool corrects_earlier_leg(const struct money *m)
 {
-    struct transaction row = {0};
+    bool corrects = false;
     struct record old;
 
-    if (m->corrected_seq == 0 || m->round.leg.since == 0 ||
-        (m->has_bet && in_leg(&m->round, m->original.record.seq))) {
+    if (m->round.leg.since == 0 || (m->has_bet && in_leg(&m->round, m->original.record.seq))) {
         return false;
     }
-    TRY(state_record, m->state, m->corrected_seq, &old);
-    TRY(state_transaction_of, m->state, &old, &row);
-    return slice_equal(old.round, m->record.round) &&
-           (row.of_earlier_leg || !in_leg(&m->round, old.seq));
+    for (unsigned next = 0;
+         netting_next_old_win(m->options.netting, m->state, &m->record, &next, &old);) {
+        struct transaction row = {0};
+
+        if (!slice_equal(old.round, m->record.round)) {
+            continue;
+        }
+        TRY(state_transaction_of, m->state, &old, &row);
+        if (in_leg(&m->round, old.seq) && !row.of_earlier_leg) {
+            return false;
+        }
+        corrects = true;
+    }
+    return corrects;
 }
 
 void money_count_round(struct money *m)

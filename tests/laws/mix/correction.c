@@ -3,7 +3,8 @@
  *
  * One run corrects the win `t2` once or twice. The other only waits as long, and releases `t2` when
  * its replacement becomes available. A bet may come between the new win and the rollback. If the
- * first run accepts that bet, the other must accept it alone. Both runs may then roll back a stake.
+ * first run accepts that bet, the other must accept it alone. Both runs then bet in the round
+ * again, or roll back a stake.
  */
 #include <assert.h>
 
@@ -75,12 +76,15 @@ static bool send_earlier(struct mix *x)
     struct trial *t = x->trial;
 
     for (unsigned n = chance_below(&t->chance, EARLIER_MAX + 1); n > 0; n--) {
-        const unsigned choice = chance_below(&t->chance, 10);
+        const unsigned choice = chance_below(&t->chance, 12);
 
         if (choice == 0) {
             settle_late(x);
-        } else if (choice == 1) {
+        } else if (choice <= 2) {
             deliver(t, any_grant(t, "later"));
+        } else if (choice <= 4) {
+            deliver(t, bet(t, any_route(t), expand(t, "t%u", ++x->n_ids).chars, any_amount(t),
+                           "round r"));
         } else {
             const struct message m = mix_any_message(x);
 
@@ -127,11 +131,17 @@ static void wait_a_while(struct mix *x, struct story *s)
     note_step(x->trial, s);
 }
 
-/* The rollback of a stake splits the later wins of its leg again. It must treat a corrected win as
- * it would have treated the old one. */
-static void expect_same_split(struct trial *t, struct text undo, const struct books *corrected)
+/* Any record lets an expired hold repay a debt, as the new win has in the first run. */
+static void book_any_record(struct mix *x)
 {
-    if (deliver(t, undo)) {
+    submit(x->trial, "win n%u other ann @ 0", ++x->n_ids);
+}
+
+/* The rollback of a stake splits the later wins of its leg again, and a bet may begin a new leg.
+ * Each must treat a corrected win as it would have treated the old one. */
+static void expect_same_sequel(struct trial *t, struct text sequel, const struct books *corrected)
+{
+    if (deliver(t, sequel)) {
         expect_books(t, corrected, ONLY(BONUS_VALUE) | ONLY(TO_WAGER));
     }
 }
@@ -166,9 +176,13 @@ static void correction_changes_nothing(struct trial *t)
     sometimes(t, deliver(t, release(t, expand(t, "t%u", s.win).chars)) && x.has_waited,
               "a corrected win is released on a later day");
     note_step(t, &s);
-    const struct text undo = expand(t, "rollback v game ann @ of t%u", mix_any_bet(&x));
-    const bool is_undone = deliver(t, undo);
-    const struct books undone = books_now(t);
+    const struct text sequel = one_in(t, 2)
+                                   ? expand(t, "rollback v game ann @ of t%u", mix_any_bet(&x))
+                                   : expand(t, "bet v game ann @ {1|5} round r");
+
+    book_any_record(&x);
+    const bool has_sequel = deliver(t, sequel);
+    const struct books after_sequel = books_now(t);
 
     rewind_to(t, start);
     for (const struct step *step = s.steps; step < s.steps + s.n; step++) {
@@ -177,15 +191,15 @@ static void correction_changes_nothing(struct trial *t)
             deliver(t, release(t, "t2"));
         }
         if (step->bet.chars[0] != '\0') {
-            /* Any record lets an expired hold repay a debt, as the new win has in the first run. */
-            submit(t, "win nothing other ann @ 0");
+            book_any_record(&x);
             expect(t, deliver(t, step->bet), "a bet that passes within a correction passes alone");
         }
         expect_no_more_room(t, &step->books);
     }
     expect_books(t, &s.steps[s.n - 1].books, EVERYTHING & ~USAGE(LOST));
-    if (is_undone) {
-        expect_same_split(t, undo, &undone);
+    if (has_sequel) {
+        book_any_record(&x);
+        expect_same_sequel(t, sequel, &after_sequel);
     }
 }
 

@@ -258,7 +258,7 @@ static void begin_round(struct mix *x)
     struct message m = {.route = any_route(t), .bets = {{1}, 1}};
 
     x->n_ids = 2;
-    x->first_amount = any_amount(t);
+    x->first_amount = one_in(t, 6) ? 0 : any_amount(t); /* many providers report a loss so */
     turn_on(x, FEATURE_IMPORT, expand(t, "moved bet t1 game ann @ %u round r", stake));
     if (has(x, FEATURE_IMPORT)) {
         add_id(&x->bets, 1);
