@@ -16,7 +16,7 @@ docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's 
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
-	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
+	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy tls" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
 	    "$(RUNBOOKS) $(BUILD) install archive reopening standby" \
 	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover" \

@@ -15,6 +15,10 @@ get() { # PATH JQ_CONDITION
         "${FLORIN_ENDPOINTS%%,*}$1" | jq -en "input | $2"
 }
 
+serves() { # ADDRESS CERTIFICATE
+    [ "$(openssl s_client -connect "$1" </dev/null 2>/dev/null | openssl x509)" = "$(openssl x509 -in "$2")" ]
+}
+
 archive_has_opened() {
     florinctl --json verify "$RCLONE_CONFIG_OFFSITE_REMOTE/florin" --identity archive-identity.txt |
         jq -en 'input | .cluster | contains(".gen-")' &&
@@ -58,6 +62,7 @@ tls)
         eventually grep 'the certificate of HTTPS was read again' "$log"
         eventually grep 'the certificates were read again' "$log"
     done
+    for url in ${FLORIN_ENDPOINTS//,/ }; do eventually serves "${url#https://}" pki/api.crt; done
     ;;
 secret-box)
     eventually get /v1/secret-box '.consistent and (.keys | length) == 1 and (.nodes | length) == 3'

@@ -45,7 +45,11 @@ florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
     stop "$last"
     start "$last"
     ;;
-"systemctl reload") kill -HUP "$(cat "$host/$last.pid")" ;;
+"systemctl reload")
+    [ "$last" = haproxy ] || exec kill -HUP "$(cat "$host/$last.pid")"
+    stop "$last"
+    start "$last"
+    ;;
 ssh*)
     while [[ $1 = -o* ]]; do shift; done
     HOST=${1##*.}
