@@ -41,6 +41,7 @@
     X(ctl_backup_commands)                                                                         \
     X(ctl_reopening_commands)                                                                      \
     X(ctl_archive_commands)                                                                        \
+    X(ctl_deployment_commands)                                                                     \
     X(ctl_pki_commands)
 
 #define DECLARE(group) extern const struct ctl_command group[];

@@ -1,0 +1,37 @@
+/* Decides what a playbook of the collection florin.cluster may do.
+ *
+ * Guarantees: a node id is formatted at most once; a cluster is founded only while none of its
+ * nodes has ever run; a node is started only if a playbook formatted it and has not finished with
+ * it; only `replace` changes a role. A plan with a refusal has no steps.
+ *
+ * The facts, which the collection's modules gather:
+ *
+ *   action        install, renew, upgrade or replace
+ *   lost, new     for replace: the host of the lost node, and the host of its successor
+ *   voting_site   where the first shard is founded
+ *   workstation   {box, recipient: digests of box.key and archive.pub; operator_key: bool}
+ *   listed        the ids of the shards that the home shard knows; empty if it has not said
+ *   shards        {ID: {cluster_id, secret: digest, authority: bool, founding: bool,
+ *                  highest_issued: node id, denied: bool, views: [GET /v1/cluster]}}
+ *   hosts         [{name, shard (absent without a node), site, archives: bool, reports: bool,
+ *                  facts: those of host_facts.py, absent if the host did not answer}]
+ *
+ * The plan:
+ *
+ *   refusals, notes   sentences for the operator
+ *   nodes         {HOST: {id, format: bool, founder: bool, start: bool, replaces: id, votes: bool}}
+ *                 The playbook leaves the node of any other host alone.
+ *   shards        {ID: {founding: bool, founders: [member line], hosts: [HOST],
+ *                  commands: [command line of florinctl]}}
+ *   archiver      the host whose archiver is to run, or ""
+ *
+ * A pure function, for any thread. */
+#ifndef FLORIN_CTL_DEPLOYMENT_PLAN_H
+#define FLORIN_CTL_DEPLOYMENT_PLAN_H
+
+#include <jansson.h>
+
+/* Borrows `facts`, and returns a new reference. A missing fact counts as false, 0 or "". */
+json_t *deployment_plan(json_t *facts);
+
+#endif
