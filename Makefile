@@ -293,6 +293,7 @@ clean: ## stop the nodes, then remove build/ and run/ with all data
 PREFIX     ?= /usr/local
 DESTDIR    ?=
 SYSCONFDIR ?= $(if $(filter /usr,$(PREFIX)),/etc,$(PREFIX)/etc)
+COLLECTION := $(PREFIX)/share/ansible/collections/ansible_collections/florin/cluster
 MAN        := $(BUILD)/florind.8 $(BUILD)/florinctl.1 $(BUILD)/florin-site.1 $(BUILD)/florin.conf.5
 
 $(BUILD)/florind.8 $(BUILD)/florinctl.1: $(BUILD)/%: $(BINARIES) docs/man/page.sh
@@ -315,7 +316,9 @@ install: $(BINARIES) $(SITE) $(MAN) ## install under DESTDIR= PREFIX= (/usr/loca
 	install -D -m 644 cluster-config/florin.conf.example $(DESTDIR)$(SYSCONFDIR)/florin/florin.conf.example
 	install -D -m 644 cluster-config/deploy/haproxy.cfg $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.cfg.example
 	install -D -m 644 cluster-config/deploy/journal.rules $(DESTDIR)$(PREFIX)/share/florin/journal.rules
-	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
+	install -d $(DESTDIR)$(COLLECTION) $(DESTDIR)$(PREFIX)/lib/systemd/system
+	cp -RL cluster-config/deploy/ansible/. $(DESTDIR)$(COLLECTION)
+	chmod -R u=rwX,go=rX $(DESTDIR)$(COLLECTION)
 	set -e; for unit in florind.service florin-archive.service florin-publish@.service; do \
 	    sed -e 's|/usr/\(s\?bin\)/|$(PREFIX)/\1/|' -e 's|/etc/florin/|$(SYSCONFDIR)/florin/|' \
 	        cluster-config/deploy/systemd/$$unit >$(DESTDIR)$(PREFIX)/lib/systemd/system/$$unit; \

@@ -46,7 +46,7 @@ want_group() {
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
             ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
-            pmccabe flake8 mypy xlsx2csv zstd procps)
+            pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps)
         want_group site
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
@@ -68,6 +68,7 @@ want_group() {
         command -v node >/dev/null || wanted+=(nodejs)
         ;;
     chroot) wanted+=(debootstrap) ;;
+    deployment) wanted+=(debootstrap apt-utils systemd-container iproute2 openssh-client ansible-core) ;;
     container) wanted+=(buildah docker-compose iproute2 jq python3-yaml) ;;
     kubernetes) wanted+=(iproute2 jq openssl python3) ;;
     *) die "unknown group $1; want_group in cluster-config/tools/deps.sh has them" ;;

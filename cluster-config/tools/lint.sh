@@ -1,6 +1,6 @@
 #!/bin/bash
 # Lints the files added since release 0.1.0: clang-tidy for C, shellcheck for scripts, ESLint for
-# JavaScript, tsc for JavaScript that has a jsconfig.json, and flake8 and mypy for Python.
+# JavaScript, tsc for JavaScript that has a jsconfig.json, flake8 and mypy for Python, and ansible-lint.
 #
 #   cluster-config/tools/lint.sh [FILE...]      only these files
 #   cluster-config/tools/lint.sh --list         print the files that would be checked
@@ -36,7 +36,7 @@ else
     files=$(printf '%s\n' "$@")
 fi
 matching() { grep -E "$1" <<<"$files" || true; }
-files=$(matching '\.([ch]|sh|bash|m?js|py)$')
+files=$(matching '\.([ch]|sh|bash|m?js|py)$|^cluster-config/deploy/ansible/.*\.yml$')
 [ "${1:-}" != --list ] || exec echo "$files"
 
 # New headers are checked through the files that include them. max-nodes bounds the analyzer's
@@ -58,6 +58,17 @@ check_types() {
     done
 }
 
+# Ansible finds a collection only under its own name, so a copy is checked.
+lint_ansible() (
+    [ -n "$(matching '\.yml$')" ] || exit 0
+    copy=$(mktemp -d)
+    trap 'rm -rf "$copy"' EXIT
+    mkdir -p "$copy/ansible_collections/florin"
+    cp -RL cluster-config/deploy/ansible "$copy/ansible_collections/florin/cluster"
+    cd "$copy/ansible_collections/florin/cluster" && rm galaxy.yml
+    HOME=$copy ANSIBLE_COLLECTIONS_PATH=$copy LC_ALL=C.UTF-8 ansible-lint --offline --strict -q playbooks roles </dev/null 2>&1 | cat
+)
+
 failed=()
 lint_c || failed+=(clang-tidy)
 matching '\.(ba)?sh$' | xargs -r shellcheck -x || failed+=(shellcheck)
@@ -67,6 +78,7 @@ check_types || failed+=(tsc)
 matching '\.py$' | xargs -r flake8 --max-line-length 100 || failed+=(flake8)
 matching '^(cluster-config|api|node)/.*\.py$' | xargs -r mypy --strict --ignore-missing-imports \
     --no-error-summary --cache-dir /dev/null || failed+=(mypy)
+lint_ansible || failed+=(ansible-lint)
 
 if [ ${#failed[@]} != 0 ]; then
     echo "lint: FAILED: ${failed[*]}"

@@ -1,0 +1,8 @@
+---
+namespace: florin
+name: cluster
+version: 0.7.0
+description: Installs and maintains a Florin deployment on Debian hosts
+readme: README.md
+authors: [The Florin maintainers]
+tags: [database]

@@ -1,0 +1,9 @@
+---
+- name: Replace a node whose disk or host is lost
+  hosts: florin:florin_archiver
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  roles:
+    - role: florin.cluster.deployment
+      florin_action: replace

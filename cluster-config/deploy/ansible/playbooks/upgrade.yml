@@ -1,0 +1,9 @@
+---
+- name: Install a package or reboot, one host at a time
+  hosts: florin:florin_archiver
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  roles:
+    - role: florin.cluster.deployment
+      florin_action: upgrade

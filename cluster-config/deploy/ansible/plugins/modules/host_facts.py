@@ -1,0 +1,98 @@
+#!/usr/bin/python
+"""Reports a host's Florin files and units. It needs no Florin package, and changes nothing."""
+import hashlib
+import json
+import os
+import re
+import subprocess
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: host_facts
+short_description: Report a host's Florin files and units
+description:
+  - The result `facts` is input for `florinctl deployment plan`. It holds no secret.
+  - The fact `florin` has the latest result.
+author: The Florin maintainers
+"""
+
+ETC = Path("/etc/florin")
+PROXY = Path("/etc/haproxy")
+
+
+def output(*command: str) -> str:
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+def read(path: Path) -> bytes:
+    return path.read_bytes() if path.is_file() else b""
+
+
+def digest(path: Path) -> str:
+    content = read(path).strip()
+    return hashlib.sha256(content).hexdigest() if content else ""
+
+
+def has_files(directory: Path) -> bool:
+    def fail(error: OSError) -> None:
+        raise error  # A failing disk is not an empty one.
+
+    return directory.exists() and any(files for _, _, files in os.walk(directory, onerror=fail))
+
+
+def unit(name: str, loaded_at: str, files: list[Path]) -> dict[str, bool]:
+    """A running unit is stale if one of its files is newer than its property `loaded_at`."""
+    shown = subprocess.check_output(["systemctl", "show", "--timestamp=us+utc", name], text=True)
+    state = dict(re.findall(r"^(\w+)=(.*)", shown, re.MULTILINE))
+    active = state["ActiveState"] in ("active", "reloading")
+    stale = outdated = False
+    if active:
+        since = datetime.strptime(state[loaded_at], "%a %Y-%m-%d %H:%M:%S.%f UTC")
+        since_s = since.replace(tzinfo=timezone.utc).timestamp()
+        stale = any(file.exists() and file.stat().st_mtime > since_s for file in files)
+        outdated = os.path.realpath(f"/proc/{state['MainPID']}/exe").endswith(" (deleted)")
+    enabled = state.get("UnitFileState") == "enabled"
+    return {"active": active, "enabled": enabled, "stale": stale, "outdated": outdated}
+
+
+def gather() -> dict[str, Any]:
+    config = read(ETC / "florin.conf").decode("utf-8-sig")
+    pairs = re.findall(r"^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)(?:[ \t]+#.*)?\s*?$", config, re.MULTILINE)
+    settings = {key: value.strip('"') for key, value in pairs}
+    installed = output("dpkg-query", "-W", "-f=${Package} ${db:Status-Status}\n")
+    proxy_files = [PROXY / "haproxy.cfg", *PROXY.glob("florin/*")]
+    facts = {
+        "packages": re.findall(r"^(florin|haproxy|age|rclone) installed$", installed, re.MULTILINE),
+        "config": config.splitlines(),
+        "cluster_id": settings.get("cluster_id", ""),
+        "node_id": int(settings.get("node_id", 0)),
+        "members": [value for key, value in pairs if key == "member"],
+        "secret": digest(ETC / settings.get("cluster_secret_file", "secret")),
+        "box": digest(ETC / settings.get("secret_box_file", "box.key")),
+        "data": has_files(ETC / settings.get("data_dir", "/var/lib/florin")),
+        **unit("florind", "ExecMainStartTimestamp", [ETC / "florin.conf"]),
+        "proxied": (PROXY / "florin/api.pem").exists(),
+        "proxy": unit("haproxy", "StateChangeTimestamp", proxy_files),
+        "archiver": {
+            "configured": (ETC / "archive.env").exists(),
+            "recipient": digest(ETC / "archive.pub"),
+            **unit("florin-archive", "ExecMainStartTimestamp", [ETC / "archive.env"]),
+        },
+    }
+    if (ETC / "newcomer.json").exists():
+        facts["newcomer"] = json.loads(read(ETC / "newcomer.json"))
+    return facts
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
+    facts = gather()
+    module.exit_json(changed=False, facts=facts, ansible_facts={"florin": facts})
+
+
+if __name__ == "__main__":
+    main()

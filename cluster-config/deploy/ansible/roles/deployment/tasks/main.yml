@@ -1,0 +1,63 @@
+---
+- name: Read each host's state
+  florin.cluster.host_facts:
+  register: found
+  ignore_unreachable: true
+  any_errors_fatal: false
+
+- name: Describe each host
+  ansible.builtin.set_fact:
+    described: >-
+      {{ {'name': inventory_hostname, 'site': florin_site | string, 'reports': florin_reports | bool,
+          'archives': 'florin_archiver' in group_names}
+         | combine({'shard': florin_shard | string} if 'florin' in group_names else {},
+                   {'facts': found.facts} if 'facts' in found else {}) }}
+
+- name: Check the inventory
+  ansible.builtin.assert:
+    quiet: true
+    that:
+      - groups.florin | default([]) | length > 0
+      - groups.florin_archiver | default([]) | length == 1
+      - florin_cluster is defined and florin_public_name is defined
+      - ansible_play_hosts_all | length == groups.florin | union(groups.florin_archiver) | length
+      - florin_action != 'replace' or florin_lost is defined
+    fail_msg: >-
+      The inventory needs the group florin, one host in florin_archiver, florin_cluster and florin_public_name.
+      The playbooks take no --limit, and replace needs -e florin_lost=HOST.
+  run_once: true
+
+- name: Stop if a host has answered with an error
+  ansible.builtin.assert:
+    quiet: true
+    that: ansible_play_hosts | length == ansible_play_hosts_all | length
+  run_once: true
+
+- name: Ask florinctl for a plan
+  florin.cluster.plan:
+    directory: "{{ secrets_dir }}"
+    cluster: "{{ florin_cluster }}"
+    request:
+      action: "{{ florin_action }}"
+      voting_site: "{{ florin_voting_site }}"
+      lost: "{{ florin_lost if florin_action == 'replace' else '' }}"
+      new: "{{ florin_new if florin_action == 'replace' else '' }}"
+      hosts: "{{ ansible_play_hosts_all | map('extract', hostvars, 'described') | list }}"
+  register: planned
+  run_once: true
+  delegate_to: localhost
+  become: false
+
+- name: Show the plan
+  ansible.builtin.debug:
+    var: plan
+  run_once: true
+  when: ansible_check_mode
+
+- name: Leave the other hosts alone
+  ansible.builtin.meta: end_host
+  when: ansible_check_mode or not (has_node or is_archiver)
+
+- name: Carry out the plan
+  ansible.builtin.include_tasks:
+    file: "{{ 'install' if florin_action == 'replace' else florin_action }}.yml"

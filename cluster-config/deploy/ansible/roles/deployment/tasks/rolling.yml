@@ -1,0 +1,23 @@
+---
+# florinctl chooses the order and the moment, and calls Ansible for each node. The public ports
+# come last among the endpoints: they matter only for a node that has no HAProxy yet.
+- name: Restart one node at a time
+  ansible.builtin.shell: |
+    set -e
+    {% for id in (due or '').split() %}
+    {{ florinctl }} cluster rolling-restart --timeout 60s --wait {{ florin_wait }} \
+      --endpoints {{ (plan.shards[id].urls + plan.shards[id].public_urls) | join(',') }} \
+      {{ '--shard ' ~ id if planned.listed | length > 1 else '' }} \
+      --restart-command {{ ('a={address}; ansible "${a%:*}" --become ' ~ inventories ~ ' ' ~ restart) | quote }}
+    {% endfor %}
+  vars:
+    inventories: -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
+    due: >-
+      {% for id, shard in plan.shards.items() if not shard.founding and
+         (reason == 'reboot' or shard.hosts | map('extract', hostvars, ['ansible_facts', 'florin', reason]) is any) %}
+      {{ id }} {% endfor %}
+  when: florin_action != 'replace' and (due or '').split() | length > 0
+  run_once: true
+  delegate_to: localhost
+  become: false
+  changed_when: true

@@ -1,0 +1,21 @@
+---
+- name: Create the secrets of new shards
+  ansible.builtin.script: create-secrets.sh {{ [secrets_dir, item.value.directory, item.value.cluster_id] | map('quote') | join(' ') }}
+  loop: "{{ plan.shards | dict2items | selectattr('value.founding') | list }}"
+  loop_control: {label: "{{ item.key }}"}
+
+- name: Write the workstation's files
+  florin.cluster.files:
+    files:
+      - {path: "{{ secrets_dir }}/ca.crt", mode: "0644", content: "{{ lookup('template', 'ca.crt.j2') }}"}
+      - {path: "{{ secrets_dir }}/env", mode: "0644", content: "{{ lookup('template', 'env.j2') }}"}
+      - {path: "{{ secrets_dir }}/prometheus.yml", mode: "0644", content: "{{ lookup('template', 'prometheus.yml.j2') }}"}
+      - {path: "{{ secrets_dir }}/florin-alerts.yml", mode: "0644", content: "{{ lookup('file', 'florin-alerts.yml') }}"}
+
+- name: Write each site's failover command
+  florin.cluster.files:
+    files:
+      - {path: "{{ secrets_dir }}/failover-to-{{ item }}", mode: "0755", content: "{{ lookup('template', 'failover.j2') }}"}
+  loop: "{{ sites if sites | length > 1 else [] }}"
+  vars:
+    sites: "{{ plan.nodes.values() | map(attribute='site') | unique | list }}"
