@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { captures, pages, read } from './pages.js';
+import { captures, files, pages, read } from './pages.js';
 import { errors, generate } from './reference.js';
 
 const generated = await generate();
@@ -17,10 +17,12 @@ test('every error has advice that fits a response and is not its title', () => {
   }
 });
 
-test('cited metrics exist', () => {
+test('cited metrics and variables of the playbooks exist', () => {
+  const source = files.filter((file) => /^cluster-config\/deploy\/ansible\/.*(tasks|templates|vars|defaults)/.test(file)).map(read).join('');
+  const variables = new Set(captures(source, /\b(florin_\w+)/g));
   for (const page of pages) {
     for (const name of captures(read(page), /`(florin_\w+)/g)) {
-      assert.ok(generated['docs/reference/metrics.md'].includes(`\`${name}\``), `${page}: ${name}`);
+      assert.ok(variables.has(name) || generated['docs/reference/metrics.md'].includes(`\`${name}\``), `${page}: ${name}`);
     }
   }
 });
