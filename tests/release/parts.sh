@@ -46,5 +46,8 @@ while read -r targets; do
 done < <(basename -s .c tests/fuzz/fuzz_*.c | sed 's/^fuzz_//' | xargs -n 4)
 
 piece deb-test 60m 'root namespaces' "${make[@]}" deb-test
+for seed in 1 2 3; do
+    piece "deployment-test/$seed" 120m 'root namespaces git_history' "${make[@]}" deployment-test "SEED=$seed"
+done
 piece container-test 60m 'root namespaces' "${make[@]}" container-test
 piece kubernetes-test 90m 'root namespaces micromamba' "${parallel[@]}" kubernetes-test

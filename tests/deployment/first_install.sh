@@ -1,0 +1,77 @@
+# shellcheck shell=bash
+# Three bare hosts become a cluster, although the playbook is killed on the way. Then its refusals.
+: "${work:?}" "${home:?}"
+
+trial_hosts=(10.2.0.1 10.2.0.2 10.2.0.3)
+
+write_trial_inventory() { # the manual's own, with other addresses
+    awk '/^```/ { on = $0 == "```ini"; next } on' docs/operating/install.md |
+        sed 's/10\.0\.0\./10.2.0./; s|^florin_package=.*|florin_package=../florin.deb|' >"$home/trial/inventory"
+    (($(wc -l <"$home/trial/inventory") < 20)) || fail "the manual's inventory has 20 lines or more"
+}
+
+# KILL_EVERY=1 kills the playbook at each of its tasks.
+install_although_killed() {
+    local every=${KILL_EVERY:-9} task
+    for ((task = SEED % every + 5; ; task += every)); do
+        kill_install_at "$task" || break
+        say "  killed at $(grep '^TASK' "$work/last.log" | tail -n 1 | grep -o ': .*]' | tr -d ':]')"
+    done
+    play install
+}
+
+check_refusals() {
+    on 10.2.0.2 'systemctl stop florind; mv /var/lib/florin /var/lib/unmounted; mkdir /var/lib/florin'
+    install_refuses 'Node 2 at 10.2.0.2:7001 has an empty disk' "${trial_hosts[@]}"
+    on 10.2.0.2 'rmdir /var/lib/florin; mv /var/lib/unmounted /var/lib/florin'
+    install_refuses 'Node 2 at 10.2.0.2:7001 is stopped' "${trial_hosts[@]}"
+    on 10.2.0.2 'systemctl start florind'
+
+    mv "$home/trial/secrets" "$home/lost"
+    install_refuses 'the workstation lacks' "${trial_hosts[@]}"
+    mv "$home/lost" "$home/trial/secrets"
+
+    sed -i 's/^florin_cluster=.*/florin_cluster=other/' "$home/trial/inventory"
+    install_refuses 'belongs to the cluster my-florin, not to other' "${trial_hosts[@]}"
+    write_trial_inventory
+}
+
+# One more line moves the reports to a node without a vote.
+add_report_node() {
+    trial_hosts+=(10.2.0.4)
+    bare_hosts 10.2.0.4
+    sed -i 's/^10\.2\.0\.2$/&\n10.2.0.4 florin_reports=true/' "$home/trial/inventory"
+    play install
+    doctor_is_content
+    operator 'florinctl --json cluster status' >"$work/status"
+    jq -e '(map(select(.reports == "current").node) == [4]) and .[0].members[3].role == "standby"' "$work/status" >/dev/null ||
+        fail "node 4 is not the only node with reports, or it votes"
+    operator 'florinctl report liability --endpoints https://10.2.0.1:8443' >/dev/null
+}
+
+first_install() {
+    # shellcheck disable=SC2034 # for operator.sh
+    local site=trial
+    say "install on three bare hosts"
+    bare_hosts "${trial_hosts[@]}"
+    write_trial_inventory
+    install_although_killed
+    install_changes_nothing "${trial_hosts[@]}"
+    doctor_is_content
+    prometheus_sees 3
+    on 10.2.0.1 'test ! -e /etc/florin/operator.key' || fail "the first key is still on a host"
+    say "refusals"
+    check_refusals
+    say "a node for reports"
+    add_report_node
+    no_log_has_a_secret "${trial_hosts[@]}"
+}
+
+# The trial cluster has the same name as the production cluster, but other secrets.
+check_foreign_host() {
+    sed -i "s/^\[florin\]/&\n${trial_hosts[0]}/" "$home/production/inventory"
+    # shellcheck disable=SC2046 # words
+    install_refuses 'may belong to another cluster' "${trial_hosts[0]}" $(all_hosts)
+    write_inventory
+    power_off "${trial_hosts[@]}"
+}

@@ -1,0 +1,47 @@
+#!/bin/bash
+# What `make deployment-test` does, inside the namespaces of run.sh. SEED orders the steps, unless
+# STEPS names them.
+set -euo pipefail
+: "${work:?}" "${SEED:?}"
+. tests/deployment/hosts.sh
+. tests/deployment/operator.sh
+. tests/deployment/first_install.sh
+. tests/deployment/steps.sh
+
+finish() {
+    local code=$?
+    [ "$code" = 0 ] || save_journals
+    [ -z "${KEEP:-}" ] || { say "ended with $code; the hosts run in $work" && sleep infinity; }
+    exit "$code"
+}
+trap finish EXIT
+
+# A switchover and a failover need the second site.
+seeded_order() {
+    local left=(shard site renew reboot replace drill) step rest
+    while ((${#left[@]} > 0)); do
+        draw "${left[@]}"
+        echo "$drawn"
+        rest=()
+        for step in "${left[@]}"; do [ "$step" = "$drawn" ] || rest+=("$step"); done
+        [ "$drawn" != site ] || rest+=(switchover failover)
+        left=("${rest[@]}")
+    done
+}
+
+read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
+say "seed $SEED: ${steps[*]}"
+create_network
+set_up_workstation
+say "$(operator 'ansible --version' </dev/null 2>&1 | sed -n 1p)"
+first_install
+say "release 0.6.0, set up by its guide"
+set_up_by_hand
+start_bets
+check_foreign_host
+for step in adopt upgrade "${steps[@]}"; do run_step "$step"; done
+stop_bets
+prometheus_sees $((3 * n_sites * n_shards))
+# shellcheck disable=SC2046 # words
+no_log_has_a_secret $(node_hosts)
+say "passed"
