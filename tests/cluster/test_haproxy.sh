@@ -179,6 +179,9 @@ wait_for "bets go to node 2 again" go_to_leader 2
 kill -9 "$(node_pid 2)"
 status=$(https_bet 2 "$(api_port 1)" after-leader -H 'Florin-Timeout-Ms: 30000')
 [[ $status == 200 || $status == 504 ]] || fail "a bet does not wait out the election: $status $(cat "$answer")"
+https 2 "$(node_port 2)" /healthz >/dev/null
+expect "the dead node's proxy" 200 "$(https 2 "$(node_port 2)" /haproxy-metrics)"
+grep -qx 'haproxy_backend_retry_warnings_total{proxy="this_node"} 0' "$answer" || fail "a proxy waits for its dead node"
 up_or_die
 
 # --- who the client is -------------------------------------------------------------------------
