@@ -41,12 +41,12 @@ add_report_node() {
     trial_hosts+=(10.2.0.4)
     bare_hosts 10.2.0.4
     sed -i 's/^10\.2\.0\.2$/&\n10.2.0.4 florin_reports=true/' "$home/trial/inventory"
-    play install
+    play install -vvv # for the search for secrets
     doctor_is_content
     operator 'florinctl --json cluster status' >"$work/status"
     jq -e '(map(select(.reports == "current").node) == [4]) and .[0].members[3].role == "standby"' "$work/status" >/dev/null ||
         fail "node 4 is not the only node with reports, or it votes"
-    operator 'florinctl report liability --endpoints https://10.2.0.1:8443' >/dev/null
+    operator 'florinctl --key-file secrets/operator.key report liability --endpoints https://10.2.0.1:8443' >/dev/null
 }
 
 first_install() {

@@ -31,6 +31,11 @@ FILE = {
 }
 
 
+class SilentModule(AnsibleModule):  # type: ignore[misc]
+    def log(self, *args: Any, **kwargs: Any) -> None:
+        """Ansible's entry in the journal would have each nested secret of several lines."""
+
+
 def write(module: AnsibleModule, file: dict[str, Any]) -> bool:
     path, new = Path(file["path"]), Path(file["path"] + ".new")
     content = (file["content"].rstrip("\n") + "\n").encode()
@@ -56,7 +61,7 @@ def write(module: AnsibleModule, file: dict[str, Any]) -> bool:
 
 def main() -> None:
     files = {"type": "list", "elements": "dict", "required": True, "options": FILE}
-    module = AnsibleModule(argument_spec={"files": files})
+    module = SilentModule(argument_spec={"files": files})
     os.umask(0o077)
     written = [write(module, file) for file in module.params["files"] if file["content"]]
     module.exit_json(changed=any(written))
