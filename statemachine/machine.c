@@ -88,8 +88,9 @@ void machine_close(struct machine *m)
     bytes_release(&m->records);
     free(m->expiries.recent.list);
     free(m->expiries.other.list);
-    bytes_release(&m->ended_withdrawals);
-    bytes_release(&m->ended_wins);
+    for (enum queue queue = 0; queue < QUEUES; queue++) {
+        shortlist_release(&m->found[queue]);
+    }
     free(m->ahead);
     free(m);
 }

@@ -153,6 +153,14 @@ bool machine_take_players(struct machine *m, const struct bytes *part);
 /* How often one had to be looked for in the store since the machine was opened. */
 uint64_t machine_players_missed(const struct machine *m);
 
+/* The list of a queue scans its whole table until the open items are known (queries/queues.c). The
+ * first three are used like those for ids; may_read_queues can stay true after a reading. The loop
+ * calls tidy_queues often, between commands. It does a short step, and returns 0 or -1. */
+bool machine_may_read_queues(const struct machine *m);
+int machine_read_queues(struct machine *m, const atomic_bool *stop, struct fault *fault);
+void machine_end_read_queues(struct machine *m);
+int machine_tidy_queues(struct machine *m, struct fault *fault);
+
 /* Writes the durable state (the last checkpoint, whole) to `fd` in the form that the store is
  * opened from. Any thread, while the machine stays open. And about how many bytes that is: loop
  * thread. */

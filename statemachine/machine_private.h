@@ -34,8 +34,8 @@ struct machine {
     struct bytes records; /* of the answer that is being made; or its rounds */
     uint64_t ledger_ms;   /* during a query, whose state.clock_ms may be later */
     struct expiry_windows expiries;
-    struct bytes ended_withdrawals, ended_wins; /* see queries/lists/open_holds.c */
-    unsigned ended_resets;                      /* the clock resets that they know of */
+    struct shortlist found[QUEUES]; /* machine_read_queues owns both while it runs */
+    uint64_t found_seq;             /* of the checkpoint that it has read */
 };
 
 /* dispatch.c: decides and books one command. It may leave by rules/exit.h. */
@@ -43,6 +43,15 @@ void machine_decide(struct state *s, const struct command *c, struct decision *d
 
 /* queries_events.c */
 int query_events(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
+
+/* queues.c. queue_check takes a key off its shortlist if the item has ended by the ledger's time.
+ */
+int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t ledger_ms,
+                struct fault *fault);
+/* Whether the account is closed, and the player and the house owe each other anything: 1, 0 or -1.
+ */
+int player_is_closed_with_funds(const struct state *s, struct slice name, const struct player *p,
+                                struct fault *fault);
 
 /* queries_feed.c */
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);

@@ -13,6 +13,7 @@
 
 enum { IDS_MOST_MS = 1000, PLAYERS_MOST_MS = 8000, LOOK_US = 100 }; /* of a start */
 enum { SAVE_RETRY_MS = 600000 };
+enum { QUEUES_RETRY_MS = 10000, QUEUES_REST = 100 }; /* times as long as the reading took */
 
 /* ---- the thread ---- */
 
@@ -68,6 +69,16 @@ static void *read_ids(void *context)
     return NULL;
 }
 
+static void *read_queues(void *context)
+{
+    struct node *n = context;
+
+    pthread_setname_np(pthread_self(), "queues");
+    background_begin(BACKGROUND_NICE);
+    end(n, machine_read_queues(n->machine, &n->recall.stop, &n->recall.fault));
+    return NULL;
+}
+
 static void *save_filter(void *context)
 {
     struct node *n = context;
@@ -85,6 +96,7 @@ static const struct {
 } jobs[] = {
     [RECALL_IDS] = {read_ids, "all known ids were read"},
     [RECALL_PLAYERS] = {read_players, "players and balances were read"},
+    [RECALL_QUEUES] = {read_queues, "the open items of the queues were read"},
     [RECALL_SAVE] = {save_filter, "saved the filter of ids"},
 };
 
@@ -155,6 +167,13 @@ static void finish(struct node *n)
     if (what == RECALL_IDS && r->rv == 1) {
         machine_end_read_ids(n->machine);
     }
+    if (what == RECALL_QUEUES && r->rv == 1) {
+        machine_end_read_queues(n->machine);
+    }
+    if (what == RECALL_QUEUES && !r->stop) {
+        r->queues_from_ms =
+            node_now_ms(n) + QUEUES_RETRY_MS + QUEUES_REST * (node_now_ms(n) - r->began_ms);
+    }
     r->has_players = r->has_players || (what == RECALL_PLAYERS && !r->stop);
     if (what == RECALL_PLAYERS ? r->has_players : r->rv == 1) {
         report(n->reporter, LEVEL_DEBUG, "node", jobs[what].done, "duration_ms=%llu",
@@ -198,6 +217,9 @@ static void go_on(struct node *n)
         r->stop = true;
         return;
     }
+    if (r->busy == RECALL_QUEUES && machine_may_read_ids(n->machine)) {
+        r->stop = true; /* bets need those */
+    }
     if (r->busy != RECALL_NOTHING || n->install_ready) {
         return; /* that state is to go */
     }
@@ -207,6 +229,9 @@ static void go_on(struct node *n)
         begin(n, RECALL_PLAYERS);
     } else if (should_save(n)) {
         begin(n, RECALL_SAVE);
+    } else if (!r->goes_first && machine_may_read_queues(n->machine) &&
+               node_now_ms(n) >= r->queues_from_ms) {
+        begin(n, RECALL_QUEUES);
     }
 }
 
@@ -219,7 +244,11 @@ static bool leads(const struct node *n)
 void recall_look(struct node *n)
 {
     struct recall *r = &n->recall;
+    struct fault fault;
 
+    if (machine_tidy_queues(n->machine, &fault) != 0) {
+        node_fatal(n, &fault);
+    }
     go_on(n);
     watch_memory(n);
     if (r->goes_first && ((r->busy == RECALL_NOTHING && r->has_players) || n->room.is_short ||
@@ -276,4 +305,5 @@ void recall_stop(struct node *n)
         finish(n);
     }
     r->has_players = false;
+    r->queues_from_ms = 0;
 }

@@ -2,6 +2,7 @@
  * ids after a start, after another state was installed, and whenever it was full; and once after
  * those, players with their balances. Ids come first: without the filter each new one must be
  * looked for in every run of the store. When it has nothing to read, the thread saves the filter.
+ * Last of all it finds the open items of staff's queues.
  *
  * Loop thread. */
 #ifndef FLORIN_RECALL_H
@@ -17,7 +18,7 @@
 
 struct node;
 
-enum recalled { RECALL_NOTHING, RECALL_IDS, RECALL_PLAYERS, RECALL_SAVE };
+enum recalled { RECALL_NOTHING, RECALL_IDS, RECALL_PLAYERS, RECALL_QUEUES, RECALL_SAVE };
 
 struct recall {
     bool has_players;   /* of this machine, as many as it wanted */
@@ -30,8 +31,9 @@ struct recall {
     int rv;
     struct fault fault;
     uint64_t began_ms;
-    uint64_t save_from_ms; /* after a save that failed */
-    bool lacks_memory;     /* as last logged */
+    uint64_t save_from_ms;   /* after a save that failed */
+    uint64_t queues_from_ms; /* after a reading */
+    bool lacks_memory;       /* as last logged */
 
     struct bytes filling; /* the thread's */
     struct bytes part;

@@ -53,6 +53,11 @@ static void add(struct index_sink sink, enum index_kind kind, struct slice name,
     sink.add(sink.context, (struct slice){key.bytes, sizeof key.bytes});
 }
 
+static bool begins_hold(const struct record *r)
+{
+    return (r->type == COMMAND_WITHDRAW || r->held) && r->verdict == VERDICT_APPLIED;
+}
+
 void index_record_keys(const struct record *r, struct id_space ids, struct index_sink sink)
 {
     if (r->round.len > 0) {
@@ -68,7 +73,7 @@ void index_record_keys(const struct record *r, struct id_space ids, struct index
     if (r->hash[0] % SAMPLE_EVERY == 0) {
         add(sink, INDEX_SAMPLE, r->player, NONE, r->seq);
     }
-    if ((r->type == COMMAND_WITHDRAW || r->held) && r->verdict == VERDICT_APPLIED) {
+    if (begins_hold(r)) {
         enum index_kind kind = r->held ? INDEX_HELD_WIN : INDEX_WITHDRAWAL;
 
         add(sink, kind, r->player, NONE, r->seq);
@@ -82,6 +87,13 @@ void index_record(struct state *s, const struct record *r, struct id_space ids,
     struct index_sink sink = index_sink_of(s);
 
     index_record_keys(r, ids, sink);
+    if (begins_hold(r)) {
+        const struct index_key key =
+            index_key(r->held ? INDEX_HELD_WIN : INDEX_WITHDRAWAL, NONE, NONE, r->seq);
+
+        state_shortlist(s, r->held ? QUEUE_HELD_WINS : QUEUE_WITHDRAWALS,
+                        (struct slice){key.bytes, sizeof key.bytes});
+    }
     if (p->n_held > 1) {
         add(sink, INDEX_CURRENCY, r->player, r->currency, r->seq);
         if (n_held_before == 1) { /* where the unindexed records of the first currency end */

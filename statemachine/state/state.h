@@ -14,6 +14,7 @@
 #include "statemachine/state/rows.h"
 #include "statemachine/types/action.h"
 #include "statemachine/store/layers.h"
+#include "statemachine/store/shortlist.h"
 #include "statemachine/base/mutant.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/record.h"
@@ -49,6 +50,16 @@ struct due_decision {
     bool is_due;     /* the decision `name` must be reversed first */
     bool is_ignored; /* decisions stop no undo */
     uint8_t name[HASH_BYTES];
+};
+
+/* See queries/queues.c. The keys of the first two are those of the index of all players. */
+enum queue {
+    QUEUE_NONE, /* its shortlist is never whole */
+    QUEUE_WITHDRAWALS,
+    QUEUE_HELD_WINS,
+    QUEUE_CLOSED_ACCOUNTS,
+    QUEUE_PAYMENTS,
+    QUEUES
 };
 
 struct state {
@@ -96,6 +107,8 @@ struct state {
     struct bytes payers;       /* cache of the platforms and gateways (state_payment.c) */
     uint64_t payers_directory; /* `directory` when it was filled */
 
+    struct shortlist shortlists[QUEUES];
+
     struct bytes value;  /* of the put that is being made */
     struct bytes sealed; /* the record that is being made, or that was looked up */
     struct bytes items;  /* the outcomes of an atomic command's items, as they are made */
@@ -104,6 +117,11 @@ struct state {
     enum mutant mutant;
 #endif
 };
+
+static inline void state_shortlist(struct state *s, enum queue queue, struct slice key)
+{
+    shortlist_add(&s->shortlists[queue], key, s->seq);
+}
 
 static inline void state_name_actor(const struct state *s, struct record *r)
 {

@@ -147,6 +147,9 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
     if (p->withdrawals_locked) {
         bytes_append_u8(&s->value, p->locked_by_compliance ? 2 : 1);
     }
+    if (p->closed) {
+        state_shortlist(s, QUEUE_CLOSED_ACCOUNTS, (struct slice){key->text, key->len});
+    }
     state_put_at(s, key);
 }
 

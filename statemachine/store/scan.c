@@ -53,14 +53,9 @@ void scan_open(struct scan *scan, const struct layers *l, enum store_table table
 
 void scan_seek(struct scan *scan, struct slice prefix)
 {
-    scan_seek_within(scan, prefix, prefix);
-}
-
-void scan_seek_within(struct scan *scan, struct slice prefix, struct slice from)
-{
-    assert(from.len > 0 && from.len <= STORE_KEY_MAX);
-    memcpy(scan->last, from.base, from.len);
-    scan->last_len = from.len;
+    assert(prefix.len > 0 && prefix.len <= STORE_KEY_MAX);
+    memcpy(scan->last, prefix.base, prefix.len);
+    scan->last_len = prefix.len;
     scan->prefix = prefix;
     scan->in_store = true;
     scan->store_key.len = 0;
@@ -70,7 +65,7 @@ void scan_seek_within(struct scan *scan, struct slice prefix, struct slice from)
         while (low < high) {
             size_t middle = low + (high - low) / 2;
 
-            if (key_compare(change_key(scan->lists[i][middle]), from) < 0) {
+            if (key_compare(change_key(scan->lists[i][middle]), prefix) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -182,6 +177,34 @@ void scan_close(struct scan *scan)
     free(scan->lists[1]);
 }
 
+/* The next search begins right behind this key: the key and one zero byte. */
+static void pass(struct scan *scan, struct slice key)
+{
+    assert(key.len <= STORE_KEY_MAX);
+    memcpy(scan->last, key.base, key.len);
+    scan->last[key.len] = 0;
+    scan->last_len = key.len + 1;
+}
+
+static int next_listed(struct scan *scan, struct slice *key, struct slice *value,
+                       struct fault *fault)
+{
+    for (int rc;;) {
+        const size_t at =
+            shortlist_find(scan->only, (struct slice){(const char *)scan->last, scan->last_len});
+
+        if (at == shortlist_count(scan->only) ||
+            !begins_with(shortlist_at(scan->only, at), scan->prefix)) {
+            return 0;
+        }
+        pass(scan, shortlist_at(scan->only, at));
+        *key = (struct slice){(const char *)scan->last, scan->last_len - 1};
+        if ((rc = layers_get(scan->layers, scan->table, *key, value, fault)) != 0) {
+            return rc;
+        }
+    }
+}
+
 /* Loads the store's next pair unless one waits already. */
 static int fill_from_store(struct scan *scan, struct fault *fault)
 {
@@ -205,11 +228,7 @@ static int fill_from_store(struct scan *scan, struct fault *fault)
         scan->store_key = copies_add(scan->layers->copies, scan->store_key);
         scan->store_value = copies_add(scan->layers->copies, scan->store_value);
     }
-    /* The next search begins right behind this key: the key and one zero byte. */
-    assert(scan->store_key.len <= STORE_KEY_MAX);
-    memcpy(scan->last, scan->store_key.base, scan->store_key.len);
-    scan->last[scan->store_key.len] = 0;
-    scan->last_len = scan->store_key.len + 1;
+    pass(scan, scan->store_key);
     return 0;
 }
 
@@ -218,6 +237,9 @@ int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct 
     bool found = false;
     int i;
 
+    if (scan->only != NULL) {
+        return next_listed(scan, key, value, fault);
+    }
     if (fill_from_store(scan, fault) != 0) {
         return -1;
     }

@@ -9,6 +9,7 @@
 #define FLORIN_SCAN_H
 
 #include "statemachine/store/layers.h"
+#include "statemachine/store/shortlist.h"
 
 struct scan {
     const struct layers *layers;
@@ -20,7 +21,8 @@ struct scan {
     struct slice store_key, store_value;
     uint8_t last[STORE_KEY_MAX + 1]; /* where the store is searched from */
     size_t last_len;
-    struct slice prefix; /* borrowed; what does not begin with it ends the scan */
+    struct slice prefix;          /* borrowed; what does not begin with it ends the scan */
+    const struct shortlist *only; /* borrowed; NULL: every key */
 };
 
 void scan_open(struct scan *scan, const struct layers *l, enum store_table table);
@@ -29,6 +31,12 @@ void scan_open(struct scan *scan, const struct layers *l, enum store_table table
  */
 void scan_open_part(struct scan *scan, const struct layers *l, enum store_table table,
                     struct slice prefix, struct slice after, size_t most);
+/* After that: visits only the keys of the shortlist, if that is whole. It may lose keys meanwhile.
+ */
+static inline void scan_restrict(struct scan *scan, const struct shortlist *list)
+{
+    scan->only = list->is_whole ? list : NULL;
+}
 
 /* Opening a scan walks the memtables. To read many prefixes, open one scan whose filter keeps every
  * key under them, and seek to each. The scan borrows the prefix. */
@@ -41,8 +49,6 @@ void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_ta
 /* The same for the last checkpoint alone. */
 void scan_open_stored(struct scan *scan, const struct layers *l, enum store_table table);
 void scan_seek(struct scan *scan, struct slice prefix);
-/* The same, from the first key that is not below `from`. */
-void scan_seek_within(struct scan *scan, struct slice prefix, struct slice from);
 
 /* 1 and the next pair (borrowed), 0 at the end, -1 the store failed. */
 int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct fault *fault);

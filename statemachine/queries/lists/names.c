@@ -15,22 +15,6 @@ static int add_player(struct step *step, struct slice name, const struct player 
     return 0;
 }
 
-/* Whether the player and the house owe each other anything: 1, 0 or -1. */
-static int has_funds(const struct step *step, struct slice name, const struct player *p)
-{
-    for (uint8_t i = 0; i < p->n_held; i++) {
-        struct purse purse;
-
-        if (state_purse(step->state, name, p->held[i], &purse, step->fault) < 0) {
-            return -1;
-        }
-        if (purse.balance_minor != purse.debt_minor || purse_held(&purse) != 0) {
-            return 1;
-        }
-    }
-    return 0;
-}
-
 static int player_row(struct step *step, struct slice name)
 {
     static const enum item_state states[] = {
@@ -45,7 +29,7 @@ static int player_row(struct step *step, struct slice name)
         return -1;
     }
     if (step->filter->state == ITEM_CLOSED_WITH_FUNDS) {
-        int rc = p.closed ? has_funds(step, name, &p) : 0;
+        int rc = player_is_closed_with_funds(step->state, name, &p, step->fault);
 
         return rc == 1 ? add_player(step, name, &p) : rc;
     }
@@ -58,6 +42,8 @@ static int player_row(struct step *step, struct slice name)
 
 int list_players(struct step *step)
 {
+    step->queue =
+        step->filter->state == ITEM_CLOSED_WITH_FUNDS ? QUEUE_CLOSED_ACCOUNTS : QUEUE_NONE;
     return step_scan(step, TABLE_PLAYER, step->filter->prefix, player_row);
 }
 

@@ -185,32 +185,13 @@ static int record_row(struct step *step, struct slice key)
     return step_matches(step->query->id, r.id) ? add_if_wanted(step, &r) : 0;
 }
 
-static int open_hold_row(struct step *step, uint64_t seq, bool *ended)
-{
-    struct list_item item = {.state = ITEM_NONE};
-    struct record r;
-
-    if (state_record(step->state, seq, &r, step->fault) != 0 ||
-        record_state(step, &r, &item) != 0) {
-        return -1;
-    }
-    if (step_wants_state(step, item.state)) {
-        return step_wants_record(step, &r) ? add_with_lifecycle(step, item, &r) : 0;
-    }
-    /* A query's clock is ahead of the ledger's, by which the withdrawal could still be kept. And a
-     * settle is held again if the win that replaced it is rolled back. */
-    *ended = item.ends_at_ms <= step->machine->ledger_ms &&
-             (r.type != COMMAND_SETTLE || item.state == ITEM_VOIDED);
-    return 0;
-}
-
 int list_holds(struct step *step)
 {
     enum index_kind kind = step->filter->kind == LIST_HELD_WINS ? INDEX_HELD_WIN : INDEX_WITHDRAWAL;
     enum item_state open = kind == INDEX_HELD_WIN ? ITEM_HELD : ITEM_PENDING;
 
     if (step->query->player.len == 0 && step->filter->state == open) {
-        return step_scan_open_holds(step, kind, open_hold_row);
+        step->queue = kind == INDEX_HELD_WIN ? QUEUE_HELD_WINS : QUEUE_WITHDRAWALS;
     }
     return step_scan_index(step, kind, step->query->player, slice_of(NULL), record_row);
 }

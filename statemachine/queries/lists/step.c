@@ -57,12 +57,17 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
         after.len = 0;
     }
     scan_open_part(&scan, &step->state->layers, table, prefix, after, LIST_STEP_ROWS + 1);
+    scan_restrict(&scan, &step->state->shortlists[step->queue]);
     while ((rc = scan_next(&scan, &key, &value, step->fault)) == 1 && !step_is_full(step)) {
         assert(key.len <= sizeof step->cursor);
         memcpy(step->cursor, key.base, key.len);
         step->cursor_len = key.len;
         step->n_rows++;
-        if (row(step, key) != 0) {
+        const uint32_t n_items = step->n_items;
+
+        if (row(step, key) != 0 || (scan.only != NULL && step->n_items == n_items &&
+                                    queue_check(step->state, step->queue, key,
+                                                step->machine->ledger_ms, step->fault) != 0)) {
             rc = -1;
             break;
         }

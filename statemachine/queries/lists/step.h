@@ -13,6 +13,7 @@ struct step {
     const struct list_filter *filter;
     struct fault *fault;
     struct record subject; /* a record that a list keeps from row to row */
+    enum queue queue;      /* whose items are all that step_scan needs to visit */
 
     enum verdict verdict;
     struct bytes items;
@@ -43,11 +44,6 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
 /* The same over an index. An empty `second` matches every second name. */
 int step_scan_index(struct step *step, enum index_kind kind, struct slice name, struct slice second,
                     step_row_fn *row);
-
-/* open_holds.c: scans the index of all players' withdrawals or held wins, for those still open.
- * `row` sets *ended if its record can never be open again. */
-typedef int open_hold_fn(struct step *step, uint64_t seq, bool *ended);
-int step_scan_open_holds(struct step *step, enum index_kind kind, open_hold_fn *row);
 
 /* One function for each kind of list: names.c, records.c, history.c, activity.c. */
 typedef int list_fn(struct step *step);

@@ -92,6 +92,25 @@ async function compareStatements(node, naive, tz) {
   }
 }
 
+/** The queues of all players visit only their shortlists. The full lists skip nothing. */
+async function compareQueues(node) {
+  const read = async (path, member, status) => {
+    const items = [];
+    for (let after = ''; after !== null;) {
+      const page = await node.request('auditor', 'GET', `/v1/${path}?${new URLSearchParams({ status, after, limit: 7 })}`);
+      if (page.body.code === 'upgrade_required') break;
+      assert.equal(page.status, 200, page.text);
+      items.push(...page.body[member].map(({ seq, state }) => ({ seq, state })));
+      after = page.body.next;
+    }
+    return items;
+  };
+  for (const [path, member, open] of [['withdrawals', 'withdrawals', 'pending'], ['held-wins', 'wins', 'held']]) {
+    const all = await read(path, member, 'all');
+    assert.deepEqual(await read(path, member, open), all.filter(({ state }) => state === open), path);
+  }
+}
+
 /** Returns the names of the columns and exception kinds that had a value. */
 export async function compare(cluster, traffic, now, zones) {
   const ledger = await cluster.ledger();
@@ -117,5 +136,6 @@ export async function compare(cluster, traffic, now, zones) {
       }
     }
   }
+  await Promise.all(cluster.nodes.map(compareQueues));
   return seen;
 }

@@ -4,11 +4,12 @@ import { after, test } from 'node:test';
 
 import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
+import { Stripe, payment, refund } from '../support/providers/stripe.js';
 import { Deployment } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { allRows, getReport } from './support.js';
 
-const home = await createCluster({ nodes: 1 });
+const home = await createCluster({ nodes: 1, config: { log_level: 'debug' } });
 const [node] = home.nodes;
 const site = new Deployment(home, { nodes: 1 });
 after(() => site.stop());
@@ -39,7 +40,24 @@ async function list(path, member) {
   return { ids, steps: await reads() - before };
 }
 
-test('the queue of held wins reads the past ones only once', async () => {
+/** Returns once the node has done its work in the background, for which no list is needed. */
+async function restart(meanwhile) {
+  await node.stop();
+  meanwhile?.();
+  const logged = node.log().length;
+  await node.start().ready();
+  await waitFor('the queues', () => node.log().slice(logged).includes('the queues were read'));
+}
+
+/** A scan would take three steps, and the request may also read its key. */
+async function assertShortList(path, member, expected) {
+  await home.ok('auditor', 'GET', '/v1/whoami');
+  const { ids, steps } = await list(path, member);
+  assert.deepEqual(ids, expected);
+  assert.ok(steps <= 2, `${steps} steps`);
+}
+
+test('the queue of held wins reads no past ones, also after a start and without reports', async () => {
   const wallet = { player: 'ann', currency: 'EUR' };
   const open = ['w4099', 'w2000', 'w1', 'w0'];
   await importPlayers(['ann']);
@@ -48,12 +66,12 @@ test('the queue of held wins reads the past ones only once', async () => {
   const ids = range(4100).map((i) => `w${i}`);
   await inBatches(ids.map((id) => ({ type: 'win', id, amount: '2', ...wallet })));
   await inBatches(ids.filter((id) => !open.includes(id)).map((id) => ({ type: 'rollback', id: `x${id}`, original: id, ...wallet })));
-  const first = await held();
-  assert.deepEqual(first.ids, open);
-  assert.ok(first.steps >= 3);
-  const later = [await held(), await held(), await held()]; // any one may also read its key
-  assert.deepEqual(later.map((each) => each.ids), [open, open, open]);
-  assert.equal(Math.min(...later.map(({ steps }) => steps)), 1);
+  assert.deepEqual((await held()).ids, open);
+  await assertShortList('held-wins?limit=100', 'wins', open);
+  for (const meanwhile of [() => (node.config.reports = 'no'), () => delete node.config.reports]) {
+    await restart(meanwhile);
+    await assertShortList('held-wins?limit=100', 'wins', open);
+  }
   assert.deepEqual((await held(1)).ids, open);
 
   await post('platform', 'wins/w2000/release', { provider: 'demo', player: 'ann' });
@@ -74,10 +92,63 @@ test('the queue of withdrawals loses those that end or expire, whatever an earli
   await clock.advance(7200);
   assert.deepEqual(await pending(), ['d', 'b']);
   assert.deepEqual(await pending('&limit=1'), ['d', 'b']);
+
+  // A refused confirmation keeps its withdrawal pending beyond its expiry.
+  await post('platform', 'withdrawals', { id: 'kept', player: 'ann', currency: 'EUR', amount: '1', gateway: 'bank', expires_s: 60 });
+  await home.ok('platform', 'PATCH', '/v1/players/ann', { frozen: true, reason: 'review' });
+  assert.equal((await home.request('platform', 'POST', '/v1/withdrawals/kept/confirm', {})).body.code, 'player_frozen');
+  await clock.advance(120);
+  await home.addPlayer('bob', '1');
+  await restart();
+  assert.deepEqual(await pending('&limit=1'), ['kept', 'd', 'b']);
+});
+
+test('the list of closed accounts reads only those that have had funds, also after a start', async () => {
+  const closed = (ids) => assertShortList('players?status=closed_with_funds', 'players', ids);
+  const lateWin = (player) => post('provider', 'wins', { id: `late-${player}`, player, currency: 'EUR', amount: '1' });
+  for (const first of [0, 2000, 4000]) await importPlayers(range(2000).map((i) => `open${first + i}`));
+  for (const player of ['a', 'm', 'x', 'z']) {
+    await home.addPlayer(player);
+    await home.ok('platform', 'PATCH', `/v1/players/${player}`, { status: 'closed' });
+  }
+  await closed([]);
+  for (const player of ['z', 'a', 'x']) await lateWin(player);
+  await closed(['a', 'x', 'z']);
+  await restart();
+  await lateWin('m');
+  await closed(['a', 'm', 'x', 'z']);
+  assert.deepEqual((await list('players?status=closed_with_funds&limit=1', 'players')).ids, ['a', 'm', 'x', 'z']);
+  assert.deepEqual((await list('players?status=closed_with_funds&prefix=m', 'players')).ids, ['m']);
+
+  await post('provider', 'rollbacks', { id: 'undo-m', original: 'late-m', player: 'm', currency: 'EUR' });
+  await home.ok('platform', 'PATCH', '/v1/players/x', { status: 'active' });
+  await closed(['a', 'z']);
+  await post('provider', 'wins', { id: 'later', player: 'm', currency: 'EUR', amount: '1' });
+  await closed(['a', 'm', 'z']);
+});
+
+test('the queue of unallocated payments passes over the resolved ones, and takes a reopened one back', async () => {
+  const stripe = await new Stripe(home).create();
+  stripe.clockOffsetS = 7320;
+  const send = async (event) => assert.equal(await stripe.deliver(event), 200);
+  for (const id of ['a', 'b', 'c']) await send(payment(id, undefined, 1000));
+  for (const id of ['b', 'c']) await send(refund(`re-${id}`, id, 1000));
+  await restart();
+  // A scan would end this page at payment b, and name a next one.
+  for (const status of ['open', 'unresolved']) {
+    const { payments, next } = await home.ok('auditor', 'GET', `/v1/unallocated?status=${status}&limit=1`);
+    assert.deepEqual([payments.map(({ id }) => id), next], [['a'], null]);
+  }
+  await send(refund('re-c', 'c', 1000, 'failed'));
+  await send(payment('0', undefined, 1000));
+  const ids = async (filter) => (await list(`unallocated?limit=1&${filter}`, 'payments')).ids;
+  assert.deepEqual(await ids(`status=unresolved&gateway=${stripe.id}`), ['0', 'a', 'c']);
+  assert.deepEqual(await ids('status=unresolved&gateway=bank'), []);
+  assert.deepEqual(await ids('status=all'), ['0', 'a', 'b', 'c']);
 });
 
 test('exceptions come newest first, in pages and downloads, from every shard', async () => {
-  await site.addShard('s2', await site.startCandidate({ prepare: (cluster) => fakeClock(cluster, 7200) }));
+  await site.addShard('s2', await site.startCandidate({ prepare: (cluster) => fakeClock(cluster, 7320) }));
   const players = range(12).map((i) => `p${i}`);
   await importPlayers(players);
   for (const round of ['first', 'second']) { // the bets of a batch share their time

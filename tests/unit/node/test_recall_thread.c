@@ -117,7 +117,7 @@ static void count(struct reporter *r, enum level level, const char *room, const 
                   const char *fields)
 {
     (void)level, (void)room, (void)fields;
-    ((struct counter *)r)->successes += strstr(message, "were read") != NULL;
+    ((struct counter *)r)->successes += strstr(message, "balances were read") != NULL;
 }
 
 static void a_stopped_job_logs_no_success(void **state)
