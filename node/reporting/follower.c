@@ -24,12 +24,14 @@
 #include "node/reporting/player_indexer.h"
 #include "node/reporting/read_model_private.h"
 #include "node/reporting/rows.h"
+#include "statemachine/store/changes.h"
 
 enum {
     NICE = 5, /* below bets, but above other background work: requests wait for this thread */
     PAGE_ENTRIES = 32000,
     BATCH_ENTRIES = 1000000,
     BATCH_ACTIONS = 20000,
+    SEGMENTS_MAX = 1 << 17, /* players */
     PAGE_ENTRIES_MIN = 100,
     AHEAD_ENTRIES_MIN = 2000,
     LOGGED_LAG_ENTRIES = 400000,
@@ -49,6 +51,7 @@ struct follower {
     struct read_model *model;
     struct database *db;
     struct rollup *rollup;
+    struct changes *segments; /* see feed_scan */
     struct bytes buffer;
     struct fault fault;
     struct work_pace pace;
@@ -200,9 +203,13 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
 static int index_page(struct follower *f, bool from_checkpoint_only)
 {
     const struct database_position *position = database_position(f->db);
-    const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, f, proceed};
+    const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, f,
+                                   proceed,           f->segments};
     struct feed_source *source = &f->model->source;
 
+    if (changes_count(f->segments) > SEGMENTS_MAX) {
+        changes_clear(f->segments);
+    }
     f->page_cut = false;
     int rc = from_checkpoint_only ? feed_source_scan_checkpoint(source, &scan, &f->fault)
                                   : feed_source_scan(source, &scan, &f->fault);
@@ -464,7 +471,7 @@ static void recover(struct follower *f)
 
 void *follower_run(void *model)
 {
-    struct follower f = {.model = model, .page_entries = PAGE_ENTRIES};
+    struct follower f = {.model = model, .page_entries = PAGE_ENTRIES, .segments = changes_new()};
 
     pthread_setname_np(pthread_self(), "reports");
     background_begin(NICE);
@@ -477,6 +484,7 @@ void *follower_run(void *model)
         }
     }
     close_database(&f);
+    changes_free(f.segments);
     bytes_release(&f.buffer);
     return NULL;
 }

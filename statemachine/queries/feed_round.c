@@ -28,10 +28,10 @@ static int was_overtaken(const struct feed_window *w, const struct record *bet,
     uint64_t seq = bet->previous;
     struct record r;
 
-    if (feed_window_predates(w, seq, round->opened_at_ms)) {
-        return 0;
-    }
     for (int n = 0; seq != 0 && n < LOOK_BACK_MAX; n++, seq = r.previous) {
+        if (feed_window_predates(w, seq, round->opened_at_ms)) {
+            return round_has_win;
+        }
         if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
             return -1;
         }

@@ -94,6 +94,23 @@ static int read_segment(const struct state *s, struct slice player, struct slice
     return player.len > 0 && state_player_segment(s, player, segment, fault) < 0 ? -1 : 0;
 }
 
+static int recall_segment(const struct state *s, struct changes *known, struct slice player,
+                          struct slice *segment, struct fault *fault)
+{
+    if (known == NULL || player.len == 0) {
+        return read_segment(s, player, segment, fault);
+    }
+    const uint64_t hash = changes_hash(s->layers.hash_key, TABLE_PROFILE, player);
+    const struct change *entry = changes_get(known, TABLE_PROFILE, player, hash);
+
+    if (entry == NULL && read_segment(s, player, segment, fault) != 0) {
+        return -1;
+    }
+    *segment = change_value(
+        entry != NULL ? entry : changes_put(known, TABLE_PROFILE, player, hash, *segment));
+    return 0;
+}
+
 int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
                         struct fault *fault)
 {
@@ -169,7 +186,9 @@ static int read_rows(struct feed_window *w, const struct changes *rounds,
             crediting = read_crediting(w->state, provider, fault);
         }
         slot->credits_each_bet = crediting == 1;
-        rc = crediting < 0 ? -1 : read_segment(w->state, slot->player, &slot->segment, fault);
+        rc = crediting < 0
+                 ? -1
+                 : recall_segment(w->state, scan->segments, slot->player, &slot->segment, fault);
         if (rc == 0 && slot->names_round) {
             rc = layers_get(&w->state->layers, TABLE_ROUND, sorted[i].key, &slot->round_row, fault);
         }

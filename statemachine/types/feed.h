@@ -76,6 +76,8 @@ struct feed_scan {
     /* May be NULL. A scan calls it before each step, also while it prepares its entries. It may
      * rest. Once it returns false it must keep doing so, and the scan ends. */
     bool (*proceed)(void *context);
+    /* May be NULL. The scan keeps players' segments here for later scans, as none ever changes. */
+    struct changes *segments;
 };
 
 static inline bool feed_scan_proceeds(const struct feed_scan *scan)

@@ -98,8 +98,10 @@ static void test_an_ended_scan_visits_one_entry(void **state)
     struct fixture *f = *state;
     unsigned n = 0;
 
-    assert_int_equal(
-        machine_feed(f->machine, &(struct feed_scan){1, PLAYERS, count, &n, refuse}, &f->fault), 0);
+    assert_int_equal(machine_feed(f->machine,
+                                  &(struct feed_scan){1, PLAYERS, count, &n, .proceed = refuse},
+                                  &f->fault),
+                     0);
     assert_int_equal(n, 1);
 }
 
