@@ -61,6 +61,7 @@ struct follower {
     unsigned copy_retry_ms;
     char copy_directory[PATH_MAX + sizeof "/copy"];
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
+    int64_t committed_ms; /* the position's last_ms at the last commit */
     uint32_t page_entries;
     bool page_cut;    /* the rollup had no room for the next entry */
     bool far_behind;  /* by more than a batch */
@@ -129,6 +130,7 @@ static void publish_commit(struct follower *f)
     struct read_model *model = f->model;
     uint64_t bytes = database_size(model->directory);
 
+    f->committed_ms = database_position(f->db)->last_ms;
     pthread_mutex_lock(&model->lock);
     model->readable = true;
     model->committed_seq = model->status.seq = database_position(f->db)->seq;
@@ -283,6 +285,7 @@ static int index_batch(struct follower *f)
     }
     rollup_flush(f->rollup);
     expired_holds_book(f->db, &f->model->source);
+    series_retire(f->db, f->committed_ms);
     database_commit(f->db);
     if (database_check(f->db, &f->fault) != 0) {
         return -1;

@@ -153,7 +153,7 @@ static bool has_segment(struct report_snapshot *snapshot, struct slice segment)
     struct fault ignored; /* reading the report's rows meets it again */
     bool found = false;
 
-    series_scan(snapshot->db, SERIES_ALL_PLAYERS, slice_of(""));
+    series_scan(snapshot->db, SERIES_ALL_PLAYERS, slice_of(""), 0);
     while (series_next(snapshot->db, &series)) {
         found |= slice_equal(series.key.segment, segment);
     }

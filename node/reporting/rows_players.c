@@ -52,7 +52,8 @@ int rows_of_players(const struct player_scan *scan)
         return -1;
     }
     series_scan(scan->db, SERIES_PLAYER,
-                only.len > 0 ? only : report_cursor_key(table->after, BY_PLAYER));
+                only.len > 0 ? only : report_cursor_key(table->after, BY_PLAYER),
+                query->type == REPORT_THRESHOLDS ? threshold_oldest_bucket(scan) : last_bucket);
     while (n_rows <= table->limit && !table->stopped && series_next(scan->db, &series) &&
            matches(query, BY_PLAYER, series.key.name)) {
         struct player_finding finding = {0};

@@ -47,6 +47,9 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
 int dormancy_find(const struct player_scan *scan, struct series series,
                   struct player_finding *finding);
 
+/* No player is listed for changes before this bucket alone. */
+int64_t threshold_oldest_bucket(const struct player_scan *scan);
+
 /* Waits until this node has every check that was acknowledged. Returns 0 or -1. */
 int checks_await(const struct player_scan *scan);
 /* Adds the check to a finding. Returns as the conditions do. */

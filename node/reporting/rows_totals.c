@@ -346,7 +346,9 @@ static void scan_series(struct scan *scan)
     if (in_order && first.len == 0) {
         first = report_cursor_key(scan->table->after, BY_PLAYER);
     }
-    series_scan(scan->db, scan->kind, first);
+    /* A statement has its two rows however long the player has been idle. */
+    series_scan(scan->db, scan->kind, first,
+                scan->query->type == REPORT_STATEMENT ? 0 : scan->periods[0].start_ms / BUCKET_MS);
     while (!scan->table->stopped && database_proceeds(scan->db) && series_next(scan->db, &series) &&
            matches(scan, scan->name_key, series.key.name)) {
         if (in_order && !slice_equal(series.key.name, slice_of_bytes(&previous))) {

@@ -123,8 +123,10 @@ static struct range range_of(const struct player_scan *scan)
 
 /* A sum rises only when a change enters or leaves the window, so older changes alone list nobody.
  */
-static int64_t oldest_bucket(const struct player_scan *scan, struct range range)
+int64_t threshold_oldest_bucket(const struct player_scan *scan)
 {
+    const struct range range = range_of(scan);
+
     return range.first - (scan->query->threshold.window_days == 0 ? 0 : range.span);
 }
 
@@ -192,7 +194,7 @@ static int find_converted(const struct player_scan *scan, struct series *first,
 
     series_scan_named(scan->db, SERIES_PLAYER, first->key.name);
     while (next_currency(scan, &own) && own.id != first->id) {
-        if (own.bucket >= oldest_bucket(scan, range)) {
+        if (own.bucket >= threshold_oldest_bucket(scan)) {
             return 0;
         }
     }
@@ -224,7 +226,7 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
 {
     const struct range range = range_of(scan);
 
-    if (at_end->bucket < oldest_bucket(scan, range)) {
+    if (at_end->bucket < threshold_oldest_bucket(scan)) {
         return 0;
     }
     if (scan->query->conversion != NULL) {
@@ -240,7 +242,7 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
         return 0;
     }
     finding->mark = series.totals.of[SUM_MIGRATIONS] != 0 ? "yes" : "no";
-    read_changes(scan, &series, oldest_bucket(scan, range), &changes);
+    read_changes(scan, &series, threshold_oldest_bucket(scan), &changes);
     if (threshold->window_days == 0) { /* all that came before the period, as one change */
         bytes_append(
             &changes,

@@ -61,6 +61,7 @@ struct database {
         sqlite3_stmt *prepared;
     } statements[STATEMENTS_MAX];
     size_t n_statements;
+    int history_bound;
     int64_t pages_read, n_pages;      /* of a frozen file */
     const struct report_query *query; /* borrowed; see database_begin_report */
     uint64_t ask_due_us;
@@ -209,6 +210,11 @@ struct slice sql_slice(sqlite3_stmt *statement, int column)
     return (struct slice){base, (size_t)sqlite3_column_bytes(statement, column)};
 }
 
+int *sql_history_bound(struct database *db)
+{
+    return &db->history_bound;
+}
+
 void sql_overwrite(struct database *db, const char *table, const char *column, int64_t rowid,
                    int offset, struct slice data)
 {
@@ -261,6 +267,7 @@ void database_commit(struct database *db)
 {
     const struct database_position *p = &db->position;
 
+    history_flush(db);
     player_text_save_version(db);
     execute(db, "DELETE FROM position");
     SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iibiiiiibi",

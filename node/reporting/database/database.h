@@ -20,7 +20,7 @@ enum { BUCKET_MS = 15 * 60 * 1000 };
 
 /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of another
  * version is rebuilt. */
-enum { SCHEMA_VERSION = 13 };
+enum { SCHEMA_VERSION = 14 };
 
 struct database;
 
@@ -119,6 +119,7 @@ struct series {
     int64_t first_bucket;
     int64_t bucket;     /* -1: before the first change */
     struct sums totals; /* at the end of that bucket */
+    bool is_retired;    /* from series_find, for series_store */
 };
 
 /* With the latest totals, which are zero if the series is new. The result borrows from `key`. */
@@ -131,14 +132,21 @@ void series_store(struct database *db, const struct series *series);
 void series_add(struct database *db, const struct series_key *key, int64_t bucket,
                 const struct sums *change);
 
-/* Iterates in key order, with the latest totals. A key is valid until the next step. */
-void series_scan(struct database *db, enum series_kind kind, struct slice first_name);
+/* Iterates in key order, with the latest totals. A key is valid until the next step. The scan may
+ * leave out a series that has no change from `first_bucket` on, and no balance, debt, bonus funds
+ * or open stakes. */
+void series_scan(struct database *db, enum series_kind kind, struct slice first_name,
+                 int64_t first_bucket);
 bool series_next(struct database *db, struct series *series);
-/* The same for one name, which is borrowed. It does not disturb the scan above. */
+/* Every series of one name, which is borrowed. It does not disturb the scan above. */
 void series_scan_named(struct database *db, enum series_kind kind, struct slice name);
 bool series_next_named(struct database *db, struct series *series);
 
-/* Steps back to the totals at the start of `bucket`. */
+/* Takes long idle series out of the way of scans, once in a week of ledger time. `previous_ms` is
+ * the position's last_ms at the previous call. */
+void series_retire(struct database *db, int64_t previous_ms);
+
+/* Steps back to the totals at the start of `bucket`. A writer must commit first. */
 void series_rewind(struct database *db, struct series *series, int64_t bucket);
 
 /* --- events.c --- */

@@ -93,8 +93,6 @@ static int compare_events(const void *left, const void *right)
     return order != 0 ? order : COMPARE(a->seq, b->seq);
 }
 
-#define FOUR_TIMES(text) text "," text "," text "," text
-
 /* Within one statement, SQLite appends sorted rows without searching the tree for each. */
 static void insert_bets(struct database *db, const struct round_event *bets, size_t n)
 {

@@ -2,6 +2,9 @@
  * A row of `history` is filed under the bucket that replaced it (`until`), so new rows all fall
  * into the newest era.
  *
+ * A series that has long been idle and carries nothing over is retired: its row moves to another
+ * kind, where the scan for a recent period does not pass it. A change brings the row back.
+ *
  * SQLite's integers have 64 bits, so totals are a blob: a bitmap of the non-zero measures, then
  * their zigzag-encoded values, all as LEB128 varints. */
 #include "node/reporting/database/sql.h"
@@ -10,13 +13,30 @@ typedef unsigned __int128 wide_bits;
 
 enum { VARINT_BYTES_MAX = 19, TOTALS_BYTES_MAX = (MEASURES + 1) * VARINT_BYTES_MAX };
 
-static const char scan_sql[] =
-    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment, first FROM series "
-    "WHERE kind = ? AND name >= ? ORDER BY name, detail, currency, segment";
+enum { RETIRED = 64, NO_KIND = -1 }; /* RETIRED is added to the stored kind */
+/* Last month stays recent until this month ends. */
+enum { IDLE_BUCKETS = 63 * 96, RETIRE_EVERY_BUCKETS = 7 * 96 };
 
-static const char named_sql[] =
+#define SELECT_SERIES                                                                              \
     "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment, first FROM series "
-    "WHERE kind = ? AND name = ? ORDER BY detail, currency, segment";
+#define OF_KEY "WHERE kind = ? AND name = ? AND detail = ? AND currency = ? AND segment = ?"
+/* SQLite merges the two ranges without a sort. */
+#define SELECT_TWO_KINDS(condition)                                                                \
+    SELECT_SERIES "WHERE kind = ?1 AND " condition " UNION ALL " SELECT_SERIES                     \
+                  "WHERE kind = ?2 AND " condition " ORDER BY name, detail, currency, segment"
+
+static const char scan_sql[] = SELECT_TWO_KINDS("name >= ?3");
+static const char named_sql[] = SELECT_TWO_KINDS("name = ?3");
+
+/* One statement for many rows is much cheaper. OR IGNORE skips the rows that are left unbound. */
+static const char history_sql[] =
+    "INSERT OR IGNORE INTO history VALUES " FOUR_TIMES(FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?)")));
+
+/* Every retired series had its last change before this bucket. */
+static int64_t horizon(int64_t last_ms)
+{
+    return (last_ms / BUCKET_MS - IDLE_BUCKETS) / RETIRE_EVERY_BUCKETS * RETIRE_EVERY_BUCKETS;
+}
 
 static uint8_t *put_varint(uint8_t *at, wide_bits value)
 {
@@ -77,35 +97,71 @@ static void read_totals(struct database *db, sqlite3_stmt *row, struct series *s
     }
 }
 
+static sqlite3_stmt *bind_key(struct database *db, const char *sql, const struct series_key *key,
+                              bool is_retired)
+{
+    return sql_bind(db, sql, "ibbbb", (int64_t)key->kind + (is_retired ? RETIRED : 0), key->name,
+                    key->detail, key->currency, key->segment);
+}
+
 struct series series_find(struct database *db, const struct series_key *key)
 {
-    sqlite3_stmt *row =
-        sql_bind(db,
-                 "SELECT id, bucket, totals, first FROM series "
-                 "WHERE kind = ? AND name = ? AND detail = ? AND currency = ? AND segment = ?",
-                 "ibbbb", (int64_t)key->kind, key->name, key->detail, key->currency, key->segment);
     struct series series = {*key, .bucket = -1};
 
-    if (sql_step(db, row)) {
-        read_totals(db, row, &series);
-        series.first_bucket = sqlite3_column_int64(row, 3);
+    for (int retired = 0; retired <= 1 && series.bucket < 0; retired++) {
+        sqlite3_stmt *row =
+            bind_key(db, "SELECT id, bucket, totals, first FROM series " OF_KEY, key, retired);
+
+        if (sql_step(db, row)) {
+            read_totals(db, row, &series);
+            series.first_bucket = sqlite3_column_int64(row, 3);
+            series.is_retired = retired;
+        }
+        sqlite3_reset(row);
     }
-    sqlite3_reset(row);
     return series;
+}
+
+void history_flush(struct database *db)
+{
+    sqlite3_stmt *insert = sql_statement(db, history_sql);
+
+    if (insert != NULL && *sql_history_bound(db) > 0) {
+        sql_step(db, insert);
+        sqlite3_reset(insert);
+        sqlite3_clear_bindings(insert);
+    }
+    *sql_history_bound(db) = 0;
+}
+
+static void history_add(struct database *db, const struct series *series, int64_t until)
+{
+    uint8_t blob[TOTALS_BYTES_MAX];
+    const struct slice totals = encode_totals(&series->totals, blob);
+    sqlite3_stmt *insert = sql_statement(db, history_sql);
+    int *bound = sql_history_bound(db);
+
+    if (insert == NULL) {
+        return;
+    }
+    sqlite3_bind_int64(insert, ++*bound, until / HISTORY_ERA_BUCKETS);
+    sqlite3_bind_int64(insert, ++*bound, series->id);
+    sqlite3_bind_int64(insert, ++*bound, until);
+    sqlite3_bind_int64(insert, ++*bound, series->bucket);
+    sqlite3_bind_blob(insert, ++*bound, totals.base, (int)totals.len, SQLITE_TRANSIENT);
+    if (*bound == sqlite3_bind_parameter_count(insert)) {
+        history_flush(db);
+    }
 }
 
 void series_change(struct database *db, struct series *series, int64_t bucket,
                    const struct sums *change)
 {
-    uint8_t blob[TOTALS_BYTES_MAX];
-
     if (series->bucket < 0) {
         series->id = ++database_position(db)->n_series;
         series->first_bucket = bucket;
     } else if (series->bucket != bucket) {
-        SQL_RUN(db, "INSERT INTO history VALUES (?, ?, ?, ?, ?)", "iiiib",
-                bucket / HISTORY_ERA_BUCKETS, series->id, bucket, series->bucket,
-                encode_totals(&series->totals, blob));
+        history_add(db, series, bucket);
     }
     series->bucket = bucket;
     for (int m = 0; m < MEASURES; m++) {
@@ -118,6 +174,9 @@ void series_store(struct database *db, const struct series *series)
     const struct series_key *key = &series->key;
     uint8_t blob[TOTALS_BYTES_MAX];
 
+    if (series->is_retired) {
+        sql_step(db, bind_key(db, "DELETE FROM series " OF_KEY, key, true));
+    }
     SQL_RUN(db, "REPLACE INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "ibbbbiiiib",
             (int64_t)key->kind, key->name, key->detail, key->currency, key->segment,
             (int64_t)key->scale, series->id, series->first_bucket, series->bucket,
@@ -133,14 +192,18 @@ void series_add(struct database *db, const struct series_key *key, int64_t bucke
     series_store(db, &series);
 }
 
-void series_scan(struct database *db, enum series_kind kind, struct slice first_name)
+void series_scan(struct database *db, enum series_kind kind, struct slice first_name,
+                 int64_t first_bucket)
 {
-    sql_bind(db, scan_sql, "ib", (int64_t)kind, first_name);
+    const bool is_recent = first_bucket >= horizon(database_position(db)->last_ms);
+
+    sql_bind(db, scan_sql, "iib", (int64_t)kind, is_recent ? NO_KIND : (int64_t)kind + RETIRED,
+             first_name);
 }
 
 void series_scan_named(struct database *db, enum series_kind kind, struct slice name)
 {
-    sql_bind(db, named_sql, "ib", (int64_t)kind, name);
+    sql_bind(db, named_sql, "iib", (int64_t)kind, (int64_t)kind + RETIRED, name);
 }
 
 static bool read_next(struct database *db, sqlite3_stmt *row, struct series *series)
@@ -151,7 +214,7 @@ static bool read_next(struct database *db, sqlite3_stmt *row, struct series *ser
     read_totals(db, row, series);
     series->first_bucket = sqlite3_column_int64(row, 9);
     series->key = (struct series_key){
-        .kind = (enum series_kind)sqlite3_column_int(row, 3),
+        .kind = (enum series_kind)(sqlite3_column_int(row, 3) % RETIRED),
         .name = sql_slice(row, 4),
         .detail = sql_slice(row, 5),
         .currency = sql_slice(row, 6),
@@ -175,6 +238,29 @@ bool series_next(struct database *db, struct series *series)
 bool series_next_named(struct database *db, struct series *series)
 {
     return read_next(db, sql_statement(db, named_sql), series);
+}
+
+void series_retire(struct database *db, int64_t previous_ms)
+{
+    const int64_t bucket = horizon(database_position(db)->last_ms);
+    struct series series;
+
+    if (bucket == horizon(previous_ms)) {
+        return;
+    }
+    sqlite3_stmt *row =
+        sql_bind(db, SELECT_SERIES "WHERE kind < ? AND bucket < ?", "ii", (int64_t)RETIRED, bucket);
+
+    while (read_next(db, row, &series)) {
+        const struct series_key *key = &series.key;
+        const wide_sum *of = series.totals.of;
+
+        if (of[SUM_BALANCE] == 0 && of[SUM_DEBT_CHANGE] == 0 && of[SUM_BONUS_CHANGE] == 0 &&
+            of[SUM_OPEN_STAKES] == 0) {
+            SQL_RUN(db, "UPDATE series SET kind = kind + ? " OF_KEY, "iibbbb", (int64_t)RETIRED,
+                    (int64_t)key->kind, key->name, key->detail, key->currency, key->segment);
+        }
+    }
 }
 
 void series_rewind(struct database *db, struct series *series, int64_t bucket)

@@ -10,6 +10,8 @@
 enum { HISTORY_ERA_BUCKETS = 2048, OPEN_BET_ERA_SHIFT = 31 };
 #define OPEN_BET_ERA "opened_ms >> 31"
 
+#define FOUR_TIMES(text) text "," text "," text "," text
+
 /* The statement for a constant string, which is cached by its address. NULL after an error. */
 sqlite3_stmt *sql_statement(struct database *db, const char *sql);
 
@@ -22,6 +24,11 @@ bool sql_step(struct database *db, sqlite3_stmt *statement);
 
 /* Valid until the statement is stepped or reset. */
 struct slice sql_slice(sqlite3_stmt *statement, int column);
+
+/* How many parameters series.c has bound for rows of `history` that are not yet written. */
+int *sql_history_bound(struct database *db);
+/* Writes those rows. */
+void history_flush(struct database *db);
 
 /* Changes part of a blob in place. */
 void sql_overwrite(struct database *db, const char *table, const char *column, int64_t rowid,

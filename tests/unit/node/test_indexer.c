@@ -21,7 +21,7 @@ static wide_sum stored_stakes(struct database *db)
     struct series series;
     wide_sum sum = 0;
 
-    series_scan(db, SERIES_PLAYER, slice_of(""));
+    series_scan(db, SERIES_PLAYER, slice_of(""), 0);
     while (series_next(db, &series)) {
         sum += series.totals.of[SUM_BETS];
     }
@@ -132,7 +132,7 @@ static void test_a_full_rollup_loses_nothing(void **state)
     rollup_make_room(rollup);
     assert_true(rollup_reserve(rollup, 0, 1));
     assert_true(stored_stakes(db) == n + 10);
-    series_scan(db, SERIES_PLAYER, slice_of(""));
+    series_scan(db, SERIES_PLAYER, slice_of(""), 0);
     assert_true(series_next(db, &series));
     for (int m = SUM_BETS + 1; m < SUM_OPENING; m++) {
         assert_true(series.totals.of[m] == 1);
@@ -173,6 +173,7 @@ static void test_totals_are_kept_for_each_bucket(void **state)
     assert_true(rollup_reserve(rollup, 9 * FIRST, 1));
     rollup_add(rollup, &key, &ones, seven);
     rollup_flush(rollup);
+    database_commit(db);
     assert_int_equal(flushes, 1);
     for (int64_t bucket = FIRST - 1; bucket < 2 * FIRST; bucket += 11) {
         struct series series = series_find(db, &key);
