@@ -4,8 +4,8 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 import { waitFor } from '../../e2e/support/util.js';
 import { BRANDS, PROVIDERS, SILENT, TZ } from './casino.js';
-import { median } from './support.js';
 
+const CALL_BUDGET_MS = 1500;
 const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
 const GROUPS = {
   ggr: ['provider', 'game', 'day,provider', 'month,segment'],
@@ -133,11 +133,13 @@ export function callsOf(today, entry) {
   ];
 }
 
-/** CPU nanoseconds by thread. Unlike the process's total, they are exact, but idle threads end. */
+/** CPU nanoseconds by thread. Unlike the process's total, they are exact, but idle threads end.
+ * The scrubber is left out: it checks the store after a start, whatever is asked. */
 function threadTimes(node) {
   const tasks = `/proc/${node.process.pid}/task`;
   return new Map(readdirSync(tasks).flatMap((task) => {
     try {
+      if (readFileSync(`${tasks}/${task}/comm`, 'utf8') === 'scrub\n') return [];
       return [[task, parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'))]];
     } catch (error) {
       if (error.code === 'ENOENT' || error.code === 'ESRCH') return [];
@@ -161,34 +163,51 @@ function rowsOf({ body, text, headers }) {
   return Math.max(0, ...lists.map((list) => list.length));
 }
 
-/**
- * By the name of each call: the rows of its answer, the steps of the report database, the questions
- * to the main loop, and the median CPU time of `runs` repetitions. A first call is not counted.
- * @returns {Promise<Map<string, {rows: number, steps: number, reads: number, ms: number}>>}
- */
-export async function measureCalls({ cluster, node, today }, runs) {
+/** For each call of a casino: its name, and a function that makes it. */
+async function prepareCalls({ cluster, node, today }) {
   const { seq } = await cluster.ok('auditor', 'GET', '/v1/ledger/position');
   const { entries } = await cluster.ok('auditor', 'GET', `/v1/ledger?from=${Math.max(1, seq - 499)}&limit=500`);
-  const costs = new Map();
-  for (const [name, path, query, statement] of callsOf(today, entries.findLast(({ type }) => type === 'bet'))) {
-    const call = () => waitFor(name, async () => {
+  return callsOf(today, entries.findLast(({ type }) => type === 'bet')).map(([name, path, query, statement]) =>
+    [name, () => waitFor(name, async () => {
       const response = await node.request('auditor', statement ? 'POST' : 'GET',
         `/v1/${path}?${new URLSearchParams(query)}`, statement, statement && { 'content-type': 'text/csv' });
       return response.status !== 503 && response;
-    }, 36e5);
-    const first = await call();
-    assert.equal(first.status, 200, `${name}: ${first.text}`);
-    const before = await counters(node);
-    const times = [];
-    for (let run = 0; run < runs; run++) {
-      const began = threadTimes(node);
-      await call();
-      times.push(cpuMsSince(node, began));
+    }, 36e5)]);
+}
+
+/**
+ * For each casino, by the name of each call: the rows of its answer, the steps of the report
+ * database, the questions to the main loop, and the least CPU time of `runs` repetitions, or of fewer for a
+ * costly call. A first call is not counted.
+ * The casinos take turns, so that other work on the machine slows them alike.
+ * @returns {Promise<Map<string, {rows: number, steps: number, reads: number, ms: number}>[]>}
+ */
+export async function measureCalls(casinos, runs) {
+  const sides = await Promise.all(casinos.map(async (casino) =>
+    ({ node: casino.node, calls: new Map(await prepareCalls(casino)), costs: new Map() })));
+  for (const name of sides[0].calls.keys()) {
+    for (const side of sides) {
+      const first = await side.calls.get(name)();
+      assert.equal(first.status, 200, `${name}: ${first.text}`);
+      side.costs.set(name, { rows: rowsOf(first), ms: Infinity });
+      side.before = await counters(side.node);
     }
-    const [steps, reads] = (await counters(node)).map((after, i) => (after - before[i]) / runs);
-    costs.set(name, { rows: rowsOf(first), steps, reads, ms: median(times) });
+    let run = 0;
+    for (let spentMs = 0; run < runs && (run < 2 || spentMs < CALL_BUDGET_MS); run++) {
+      for (const { node, calls, costs } of sides) {
+        const began = threadTimes(node);
+        await calls.get(name)();
+        const ms = cpuMsSince(node, began);
+        costs.get(name).ms = Math.min(costs.get(name).ms, ms);
+        spentMs += ms;
+      }
+    }
+    for (const { node, costs, before } of sides) {
+      const [steps, reads] = (await counters(node)).map((after, i) => (after - before[i]) / run);
+      Object.assign(costs.get(name), { steps, reads });
+    }
   }
-  return costs;
+  return sides.map(({ costs }) => costs);
 }
 
 /** How many times as much a call costs later, for an answer of the same size. */

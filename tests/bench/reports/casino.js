@@ -44,7 +44,8 @@ export class Casino {
   /** Cents, by month, then by "REPORT COLUMN CURRENCY". */
   #totals = new Map();
 
-  /** @param {{players: number, visits: number, games: number, stepMinutes: number}} size `visits` are of a day, and `games` of a provider. */
+  /** @param {{players: number, visits: number, games: number, stepMinutes: number, visitsPerNewcomer?: number}} size
+   * `visits` are of a day, and `games` of a provider. */
   constructor(size) {
     this.size = size;
   }
@@ -176,7 +177,7 @@ export class Casino {
       const fate = this.#random.pick(['confirm', 'confirm', 'confirm', 'cancel', undefined]);
       this.#withdraw(wallet, fate, fate ? undefined : 600);
     }
-    if (this.#random.int(200) === 0) this.#welcome(wallet.currency);
+    if (this.#random.int(this.size.visitsPerNewcomer ?? 200) === 0) this.#welcome(wallet.currency);
   }
 
   /** Yields the lines of each step, until the next one would begin a later month. */

@@ -17,7 +17,7 @@ import { cpuSeconds, show } from './support.js';
 const [PLAYERS, STEP_MINUTES] = process.argv.slice(2, 4).map(Number);
 const OLD = process.argv[4];
 const DATA = process.env.DATA || mkdtempSync(`${tmpdir()}/florin-year.`);
-const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 5, 3, 5];
+const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 10, 3, 5];
 
 /** Runs `work` on a new casino, or on a copy of a saved month. */
 async function withCasino(month, work) {
@@ -39,21 +39,27 @@ async function play(casino) {
 }
 
 async function compareCalls() {
-  const measure = async (casino) => {
-    await casino.node.start().ready();
-    await upgrade(casino.cluster);
-    const costs = await measureCalls(casino, RUNS);
-    for (const id of SILENT) await casino.cluster.ok('operator', 'PATCH', `/v1/providers/${id}`, { silent_losses: true });
-    await casino.checkMonths({ silent: true });
+  const measure = async (...casinos) => {
+    for (const { cluster, node } of casinos) {
+      node.config.log_level = 'debug';
+      await node.start().ready();
+      await upgrade(cluster);
+      await waitFor('the last work of a start', () => node.log().includes('the queues were read'), 36e5);
+    }
+    const costs = await measureCalls(casinos, RUNS);
+    for (const casino of casinos) {
+      for (const id of SILENT) await casino.cluster.ok('operator', 'PATCH', `/v1/providers/${id}`, { silent_losses: true });
+      await casino.checkMonths({ silent: true });
+    }
     return costs;
   };
-  const [early, late] = [await withCasino(1, measure), await withCasino(MONTHS, measure)];
+  const [early, late] = await withCasino(1, (first) => withCasino(MONTHS, (last) => measure(first, last)));
   const cell = ({ ms, rows }) => `${ms.toFixed(1).padStart(9)} ms ${`${rows}`.padStart(6)} rows`;
   show('CPU of a call', `${'month 1'.padStart(24)}${`month ${MONTHS}`.padStart(24)}   growth for the same rows`);
   return [...early].filter(([name, first]) => {
     const times = growth(first, late.get(name), 'ms');
     show(name, `${cell(first)}${cell(late.get(name))}   ${times.toFixed(1)}`);
-    return times > GROWTH_MAX;
+    return !(times <= GROWTH_MAX);
   }).map(([name]) => `${name} costs over ${GROWTH_MAX} times as much`);
 }
 

@@ -9,7 +9,7 @@ import { ROOT } from '../support/cluster.js';
 import { allRows } from './support.js';
 
 // A step of almost a week drifts through the hours of the day.
-const casino = new Casino({ players: 60, visits: 3, games: 1, stepMinutes: 6 * 1440 + 1365 });
+const casino = new Casino({ players: 60, visits: 3, games: 1, visitsPerNewcomer: 3, stepMinutes: 6 * 1440 + 1365 });
 after(() => casino.cluster?.stop());
 
 test('the benchmark makes every read that the console names', () => {
@@ -29,7 +29,7 @@ test('no call of the console or of month end reads more in month 25 than in mont
   const costs = [];
   for (const month of [1, 25]) {
     await casino.playUntil(month);
-    costs.push(await measureCalls(casino, 1));
+    costs.push(...await measureCalls([casino], 1));
   }
   assert.equal(await casino.checkMonths(), 25);
   const [early, late] = costs;
@@ -37,7 +37,7 @@ test('no call of the console or of month end reads more in month 25 than in mont
   // The floors stand for what any request costs.
   const slower = [...early].map(([name, first]) => [name, first, late.get(name)]).filter(([, first, last]) =>
     growth(first, last, 'steps', 500) > 3 || growth(first, last, 'reads', 3) > 3);
-  assert.deepEqual(slower, []);
+  assert.deepEqual(slower.map((call) => JSON.stringify(call)), []);
 });
 
 test('silent_losses ends the earlier rounds too, until it is turned off', async () => {
