@@ -14,6 +14,7 @@
 #include "jepsen/power/power.h"
 
 enum { LOOK_US = 1000, CUT_LIMIT_US = 20000000, ROOM_MAX_KB = 2048 };
+enum { ANSWER_LOOK_US = 100000, ANSWER_LIMIT_US = 10000000 };
 enum { BEFORE_HANG_US = 1000000, BEFORE_HANG_SYNC_US = 50000 };
 
 /* --- power ------------------------------------------------------------------------------------ */
@@ -177,6 +178,19 @@ static void disk_full_start(struct attack *a)
     }
 }
 
+/* A node that has met the full disk may still be on its way out. */
+static void restart_until_it_answers(struct run *run, int i)
+{
+    const uint64_t until_us = test_now_us() + ANSWER_LIMIT_US;
+    char url[URL_MAX];
+
+    cluster_url(&run->cluster, i, url, "/healthz");
+    do {
+        usleep(ANSWER_LOOK_US);
+        run_restart_if_ended(run, i);
+    } while (http_call(&run->http, "GET", url, NULL, NULL, NULL) == 0 && test_now_us() < until_us);
+}
+
 static void disk_full_stop(struct attack *a)
 {
     struct run *run = a->run;
@@ -187,8 +201,8 @@ static void disk_full_stop(struct attack *a)
         if (attack_has(a, i)) {
             ballast_path(run, i, path);
             unlink(path);
+            restart_until_it_answers(run, i);
             run->away[i] = false;
-            run_restart_if_ended(run, i);
         }
     }
 }
