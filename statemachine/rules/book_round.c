@@ -2,7 +2,6 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
-#include "statemachine/rules/netting.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
@@ -130,30 +129,21 @@ static void count_rollback(struct money *m)
     money_count_reversal(m, original);
 }
 
-/* Whether the win corrects only wins from before the round's current leg, whose bets therefore
+/* Whether the win takes the place of one from before the round's current leg, whose bets therefore
  * still wait for their result. */
 static bool corrects_earlier_leg(const struct money *m)
 {
-    bool corrects = false;
+    struct transaction row = {0};
     struct record old;
 
-    if (m->round.leg.since == 0 || (m->has_bet && in_leg(&m->round, m->original.record.seq))) {
+    if (m->corrected_seq == 0 || m->round.leg.since == 0 ||
+        (m->has_bet && in_leg(&m->round, m->original.record.seq))) {
         return false;
     }
-    for (unsigned next = 0;
-         netting_next_old_win(m->options.netting, m->state, &m->record, &next, &old);) {
-        struct transaction row = {0};
-
-        if (!slice_equal(old.round, m->record.round)) {
-            continue;
-        }
-        TRY(state_transaction_of, m->state, &old, &row);
-        if (in_leg(&m->round, old.seq) && !row.of_earlier_leg) {
-            return false;
-        }
-        corrects = true;
-    }
-    return corrects;
+    TRY(state_record, m->state, m->corrected_seq, &old);
+    TRY(state_transaction_of, m->state, &old, &row);
+    return slice_equal(old.round, m->record.round) &&
+           (row.of_earlier_leg || !in_leg(&m->round, old.seq));
 }
 
 void money_count_round(struct money *m)

@@ -79,41 +79,27 @@ static bool has_same_names(const struct record *old, const struct record *win)
            (win->bet.len > 0 || slice_equal(old->round, win->round));
 }
 
-bool netting_next_old_win(const struct netting *n, const struct state *s, const struct record *win,
-                          unsigned *next, struct record *old)
-{
-    /* A win that names no bet is the result of a bet before it in its operation. */
-    if (n == NULL || win->type != COMMAND_WIN || (n->has_bet && win->bet.len == 0) ||
-        MUTANT(s, MUTANT_LONE_WIN)) {
-        return false;
-    }
-    while (*next < n->n_old_wins) {
-        TRY(state_record, s, n->old_wins[(*next)++].seq, old);
-        if (has_same_names(old, win)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win)
 {
     uint64_t seq = 0;
     struct record old;
 
-    for (unsigned next = 0; netting_next_old_win(n, s, win, &next, &old);) {
-        struct old_win *found = &n->old_wins[next - 1];
-
-        if (old.amount_minor == 0) { /* it has told nothing about a bonus or a settle */
+    /* A win that names no bet is the result of a bet before it in its operation. */
+    if (n == NULL || win->type != COMMAND_WIN || (n->has_bet && win->bet.len == 0)) {
+        return 0;
+    }
+    for (struct old_win *each = n->old_wins; each < n->old_wins + n->n_old_wins; each++) {
+        TRY(state_record, s, each->seq, &old);
+        if (!has_same_names(&old, win)) {
             continue;
         }
-        seq = old.seq;
-        if (!found->is_corrected) {
-            found->is_corrected = true;
+        seq = each->seq;
+        if (!each->is_corrected) {
+            each->is_corrected = true;
             break;
         }
     }
-    return seq;
+    return MUTANT(s, MUTANT_LONE_WIN) ? 0 : seq;
 }
 
 wide_sum netting_reserved_minor(const struct netting *n, const struct state *s)

@@ -49,18 +49,14 @@ typedef bool netted_steps(void *context, struct netting *netting);
 /* Begins *draft and decides the steps in it. Returns their result; the caller ends the draft. */
 bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
 
-/* The next four accept a NULL netting. */
+/* The next three accept a NULL netting. */
 
 /* Before the first step: says that a step rolls `original` back. */
 void netting_expect_rollback(struct netting *n, const struct state *s, struct id_space ids,
                              struct slice original);
 
-/* Reads the next old win with the names of `win` into *old, if there is one. Start *next at 0. */
-bool netting_next_old_win(const struct netting *n, const struct state *s, const struct record *win,
-                          unsigned *next, struct record *old);
-
-/* The seq of the old win above zero whose place `win` takes, or 0. Several are taken in order, and
- * any further new win shares the last one's place. Call it once for each win. */
+/* The seq of the old win that `win` corrects, or 0. Several with the same names are taken in order,
+ * and any further new win shares the last one's place. Call it once for each win. */
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win);
 
 /* What a stake must leave alone: after a credit, the old wins that are still to be rolled back. */

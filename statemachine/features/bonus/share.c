@@ -198,15 +198,22 @@ static void find_stakes(struct money *m, struct basis *basis)
 }
 
 /* A win that corrects another has that win's share, or none. It follows the old share in the leg's
- * list, so that only the stakes before the old win split it again. */
+ * list, so that only the stakes before the old win split it again. A loss has never been split, so
+ * its correction keeps its own basis. */
 static void take_old_share(struct money *m, struct basis *basis)
 {
     struct bonus_plan *p = &m->bonus;
+    struct record corrected;
     struct share old;
+    const bool has_share = TRY(state_share, m->state, m->corrected_seq, &old);
 
+    TRY(state_record, m->state, m->corrected_seq, &corrected);
+    if (!has_share && corrected.amount_minor == 0) {
+        return;
+    }
     p->leg = (struct bonus_leg){0};
     basis->share = (struct share){.seq = money_seq(m)};
-    if (TRY(state_share, m->state, m->corrected_seq, &old)) {
+    if (has_share) {
         basis->share = old;
         basis->share.paid_minor = 0;
         basis->share.seq = old.previous = money_seq(m);
@@ -215,22 +222,26 @@ static void take_old_share(struct money *m, struct basis *basis)
     basis->since = basis->share.bonus_seq;
 }
 
-static void find_basis(struct money *m, struct basis *basis)
+static void find_own_basis(struct money *m, struct basis *basis)
 {
     const struct record *r = &m->record;
     struct bonus spins;
 
-    bonus_begin(m);
-    *basis = (struct basis){.share.seq = money_seq(m)};
-    if (r->amount_minor == 0) {
-        return;
-    }
     if (find_spins(m, &spins) != 0 && slice_equal(spins.currency, r->currency)) {
         give_to_spins(basis, spins.seq);
     } else if (r->win_kind == WIN_PROMO) {
         basis->doubted = missed_spins(m);
     } else {
         find_stakes(m, basis);
+    }
+}
+
+static void find_basis(struct money *m, struct basis *basis)
+{
+    bonus_begin(m);
+    *basis = (struct basis){.share.seq = money_seq(m)};
+    if (m->record.amount_minor > 0) {
+        find_own_basis(m, basis);
     }
     if (m->corrected_seq != 0) {
         take_old_share(m, basis);

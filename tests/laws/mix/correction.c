@@ -1,13 +1,14 @@
 /* Law 10: rolling a win back and paying the same amount in one operation changes nothing, once any
  * hold is released, and no limit gains room.
  *
- * One run corrects the win `t2` once or twice. The other only waits as long, and releases `t2` when
- * its replacement becomes available. A bet may come between the new win and the rollback. If the
- * first run accepts that bet, the other must accept it alone. Both runs then bet in the round
- * again, or roll back a stake.
+ * One run corrects the win `t2` once or twice, at times by way of zero. The other only waits as
+ * long, and releases `t2` when its replacement becomes available. A bet may come between the new
+ * win and the rollback. If the first run accepts that bet, the other must accept it alone. Both
+ * runs then bet in the round again, or roll back a stake.
  */
 #include <assert.h>
 
+#include "statemachine/features/bonus/state_bonus.h"
 #include "statemachine/machine_private.h"
 #include "tests/laws/mix/mix.h"
 
@@ -94,6 +95,32 @@ static bool send_earlier(struct mix *x)
     return x->has_first_win && find_win(t, 2).transaction.rolled_by == 0;
 }
 
+/* Whether a zero keeps all that there is to know about the win's split. */
+static bool keeps_split(struct trial *t, unsigned number)
+{
+    struct fixture *f = &t->run.memory;
+    const uint64_t seq = find_win(t, number).record.seq;
+
+    return !t->has_bonuses ||
+           state_share(&f->machine->state, seq, &(struct share){0}, &f->fault) == 1;
+}
+
+/* Under another policy this operation could write a part of the win off. */
+static bool correct_to_zero(struct mix *x, struct story *s)
+{
+    struct trial *t = x->trial;
+    const unsigned id = ++x->n_ids;
+
+    if (policy_of(t, "game").shortfall != SHORTFALL_DEBT || is_held(t, s->win) ||
+        !keeps_split(t, s->win) ||
+        !submit(t, "{play|together} game ann @ round r : rollback u%u of t%u ; win t%u 0 %s", id,
+                s->win, id, x->first_names.chars)) {
+        return false;
+    }
+    s->win = id;
+    return true;
+}
+
 static bool correct(struct mix *x, struct story *s, bool may_stake)
 {
     struct trial *t = x->trial;
@@ -168,9 +195,13 @@ static void correction_changes_nothing(struct trial *t)
 
     for (unsigned i = 0, n = 1 + one_in(t, 3); i < n; i++) {
         wait_a_while(&x, &s);
-        if (!correct(&x, &s, i == 0)) {
+        const bool by_zero = one_in(t, 2) && correct_to_zero(&x, &s);
+
+        /* A held win offsets only a rollback of its own operation. */
+        if (!correct(&x, &s, i == 0 && !by_zero) || (by_zero && is_held(t, s.win))) {
             return;
         }
+        sometimes(t, by_zero, "a win is corrected to zero and back");
     }
     wait_a_while(&x, &s);
     sometimes(t, deliver(t, release(t, expand(t, "t%u", s.win).chars)) && x.has_waited,

@@ -285,10 +285,21 @@ static uint64_t choose_own_basis(struct model *m, struct deed *d)
     return !staked && c->win_kind == WIN_PLAIN && live != 0 ? live : suspected;
 }
 
-static uint64_t choose_basis(struct model *m, struct deed *d)
+/* The win whose basis this one takes, or NULL. A zero has only what it took from another. */
+static const struct record *lender_of(struct model *m, const struct deed *d)
 {
     const struct record *old = model_corrected(m, d->c);
-    const uint64_t doubted = choose_own_basis(m, d);
+    const struct m_basis *basis = old != NULL ? basis_of(m, old) : NULL;
+
+    return old != NULL && (old->amount_minor > 0 || basis->leg != 0 || basis->fixed.bonus != 0)
+               ? old
+               : NULL;
+}
+
+static uint64_t choose_basis(struct model *m, struct deed *d)
+{
+    const struct record *old = lender_of(m, d);
+    const uint64_t doubted = d->asked > 0 ? choose_own_basis(m, d) : 0;
 
     if (old != NULL) {
         d->basis = *basis_of(m, old);
@@ -297,9 +308,9 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     return doubted;
 }
 
-static bool is_plain_cash(const struct model *m, const struct deed *d)
+static bool is_plain_cash(struct model *m, const struct deed *d)
 {
-    return m->bonuses.n == 0 || d->asked == 0;
+    return m->bonuses.n == 0 || (d->asked == 0 && lender_of(m, d) == NULL);
 }
 
 uint64_t model_spins_taking(struct model *m, const struct deed *d)

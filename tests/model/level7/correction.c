@@ -24,34 +24,24 @@ static bool is_named_like(const struct record *r, const struct command *win)
            r->win_kind == win->win_kind && slice_equal(r->spins, win->spins);
 }
 
-static bool may_correct(const struct model *m, const struct command *credit)
-{
-    if (credit->type != COMMAND_WIN || m->call.n_old_wins == 0) {
-        return false;
-    }
-    for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
-        if (m->records[i].type == COMMAND_BET && credit->bet.len == 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
 const struct record *model_corrected(struct model *m, const struct command *credit)
 {
     const struct record *found = NULL;
     unsigned earlier = 0; /* wins of the operation with these names */
 
-    if (!may_correct(m, credit)) {
+    if (credit->type != COMMAND_WIN || m->call.n_old_wins == 0) {
         return NULL;
     }
     for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
+        if (m->records[i].type == COMMAND_BET && credit->bet.len == 0) {
+            return NULL;
+        }
         earlier += is_named_like(&m->records[i], credit);
     }
     for (unsigned i = 0, n = 0; i < m->call.n_old_wins && n <= earlier; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
 
-        if (is_named_like(old, credit) && old->amount_minor > 0) {
+        if (is_named_like(old, credit)) {
             found = old;
             n++;
         }
@@ -61,28 +51,16 @@ const struct record *model_corrected(struct model *m, const struct command *cred
 
 bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round)
 {
-    if (round.len == 0 || !may_correct(m, win)) {
+    const struct record *old = model_corrected(m, win);
+
+    if (old == NULL || round.len == 0 || !slice_equal(old->round, round)) {
         return false;
     }
     const struct record *bet = model_named_bet(m, win);
-    unsigned earlier = 0, current = 0;
+    const uint64_t since = model_round(m, win->principal, win->player, round)->leg_since;
 
-    for (unsigned i = 0; i < m->call.n_old_wins; i++) {
-        const struct record *old = &m->records[m->call.old_wins[i] - 1];
-
-        if (!is_named_like(old, win) || !slice_equal(old->round, round)) {
-            continue;
-        }
-        const uint64_t since = model_round(m, win->principal, win->player, round)->leg_since;
-
-        if ((bet == NULL || bet->seq < since) &&
-            (old->seq < since || m->notes[old->seq - 1].of_earlier_leg)) {
-            earlier++;
-        } else {
-            current++;
-        }
-    }
-    return earlier > 0 && current == 0;
+    return (bet == NULL || bet->seq < since) &&
+           (old->seq < since || m->notes[old->seq - 1].of_earlier_leg);
 }
 
 wide_sum model_reserved(struct model *m)
