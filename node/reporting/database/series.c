@@ -28,9 +28,17 @@ enum { IDLE_BUCKETS = 63 * 96, RETIRE_EVERY_BUCKETS = 7 * 96 };
 static const char scan_sql[] = SELECT_TWO_KINDS("name >= ?3");
 static const char named_sql[] = SELECT_TWO_KINDS("name = ?3");
 
-/* One statement for many rows is much cheaper. OR IGNORE skips the rows that are left unbound. */
+/* One statement for many rows is much cheaper. OR IGNORE skips the rows left unbound (NULL). */
 static const char history_sql[] =
-    "INSERT OR IGNORE INTO history VALUES " FOUR_TIMES(FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?)")));
+    "INSERT OR IGNORE INTO history VALUES " FOUR_TIMES(FOUR_TIMES(FOUR_TIMES("(?, ?, ?)")));
+
+/* The key of `history`: the era, the series and the bucket within the era. SQLite searches for one
+ * integer much faster than for three. The year 9999 leaves 34 bits for the series. */
+static int64_t place_of(const struct series *series, int64_t until)
+{
+    return ((until / HISTORY_ERA_BUCKETS << 34) + series->id) * HISTORY_ERA_BUCKETS +
+           until % HISTORY_ERA_BUCKETS;
+}
 
 /* Every retired series had its last change before this bucket. */
 static int64_t horizon(int64_t last_ms)
@@ -144,9 +152,7 @@ static void history_add(struct database *db, const struct series *series, int64_
     if (insert == NULL) {
         return;
     }
-    sqlite3_bind_int64(insert, ++*bound, until / HISTORY_ERA_BUCKETS);
-    sqlite3_bind_int64(insert, ++*bound, series->id);
-    sqlite3_bind_int64(insert, ++*bound, until);
+    sqlite3_bind_int64(insert, ++*bound, place_of(series, until));
     sqlite3_bind_int64(insert, ++*bound, series->bucket);
     sqlite3_bind_blob(insert, ++*bound, totals.base, (int)totals.len, SQLITE_TRANSIENT);
     if (*bound == sqlite3_bind_parameter_count(insert)) {
@@ -268,13 +274,14 @@ void series_rewind(struct database *db, struct series *series, int64_t bucket)
     if (series->bucket < bucket) {
         return;
     }
-    for (int64_t era = bucket / HISTORY_ERA_BUCKETS;
-         bucket > series->first_bucket && era <= series->bucket / HISTORY_ERA_BUCKETS; era++) {
+    for (int64_t from = bucket, end; bucket > series->first_bucket && from <= series->bucket;
+         from = end) {
+        end = (from / HISTORY_ERA_BUCKETS + 1) * HISTORY_ERA_BUCKETS;
         sqlite3_stmt *row =
             sql_bind(db,
-                     "SELECT id, bucket, totals FROM history "
-                     "WHERE era = ? AND id = ? AND until >= ? ORDER BY until LIMIT 1",
-                     "iii", era, series->id, bucket);
+                     "SELECT ?, bucket, totals FROM history "
+                     "WHERE place BETWEEN ? AND ? ORDER BY place LIMIT 1",
+                     "iii", series->id, place_of(series, from), place_of(series, end - 1));
 
         if (sql_step(db, row)) {
             read_totals(db, row, series);
