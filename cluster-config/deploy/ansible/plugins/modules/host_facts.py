@@ -22,6 +22,7 @@ author: The Florin maintainers
 
 ETC = Path("/etc/florin")
 PROXY = Path("/etc/haproxy")
+PACKAGES = "age|ca-certificates|florin|haproxy|openssl|rclone"
 
 
 def output(*command: str) -> str:
@@ -66,7 +67,7 @@ def gather() -> dict[str, Any]:
     installed = output("dpkg-query", "-W", "-f=${Package} ${db:Status-Status}\n")
     proxy_files = [PROXY / "haproxy.cfg", *PROXY.glob("florin/*")]
     facts = {
-        "packages": re.findall(r"^(florin|haproxy|age|rclone) installed$", installed, re.MULTILINE),
+        "packages": re.findall(f"^({PACKAGES}) installed$", installed, re.MULTILINE),
         "config": config.splitlines(),
         "cluster_id": settings.get("cluster_id", ""),
         "node_id": int(settings.get("node_id", 0)),

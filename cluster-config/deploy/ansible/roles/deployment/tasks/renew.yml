@@ -2,7 +2,7 @@
 - name: Renew the certificates of each node and its proxy
   when: has_node
   block:
-    - name: Refuse to replace another CA's certificate
+    - name: Refuse to replace another CA's certificate, unless florin_api_pem is set
       ansible.builtin.command: openssl verify -no_check_time -CAfile /dev/stdin /etc/haproxy/florin/api.pem
       args:
         stdin: "{{ lookup('file', secrets_dir ~ '/pki/ca.crt') }}"
