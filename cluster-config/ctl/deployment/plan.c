@@ -1,9 +1,10 @@
 #include "cluster-config/ctl/deployment/plan.h"
 
-#include <stdarg.h>
 #include <string.h>
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/deployment/facts.h"
+#include "cluster-config/ctl/deployment/host.h"
+#include "statemachine/base/feature_level.h"
 
 #define HOME      "home"
 #define PEER_PORT ":7001"
@@ -12,6 +13,7 @@ struct planner {
     json_t *facts;
     json_t *refusals, *notes, *nodes, *shards;
     const char *voting_site;
+    bool is_upgrading; /* the home shard is below the highest feature level */
 };
 
 struct shard {
@@ -23,38 +25,14 @@ struct shard {
     json_t *founders, *planned_hosts, *commands;
 };
 
-static bool flag(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
-
-static json_int_t number(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 static json_int_t larger(json_int_t a, json_int_t b)
 {
     return a > b ? a : b;
 }
 
-__attribute__((format(printf, 2, 3))) static void say(json_t *list, const char *format, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, format);
-    json_array_append_new(list, json_vsprintf(format, arguments));
-    va_end(arguments);
-}
-
 static bool does(const struct planner *p, const char *action)
 {
     return ctl_text_is(p->facts, "action", action);
-}
-
-static const json_t *facts_of(const json_t *host)
-{
-    return json_object_get(host, "facts");
 }
 
 /* What a playbook noted on the host before it formatted the node, until the node is a member. */
@@ -132,36 +110,6 @@ static bool is_listed(const struct planner *p, const char *shard)
         }
     }
     return false;
-}
-
-/* --- whose hosts these are --- */
-
-static void check_owner(struct planner *p, const struct shard *s, const json_t *host)
-{
-    const json_t *workstation = json_object_get(p->facts, "workstation"), *facts = facts_of(host);
-    const char *name = ctl_text(host, "name"), *cluster = ctl_text(facts, "cluster_id");
-
-    if (cluster[0] == '\0') {
-        if (flag(facts, "data")) {
-            say(p->refusals, "%s has a node's data but no florin.conf. Put that file back.", name);
-        }
-    } else if (!ctl_text_is(s->facts, "cluster_id", cluster)) {
-        say(p->refusals, "%s belongs to the cluster %s, not to %s. Correct the inventory.", name,
-            cluster, ctl_text(s->facts, "cluster_id"));
-    } else if (!flag(s->facts, "authority") || ctl_text(s->facts, "secret")[0] == '\0' ||
-               ctl_text(workstation, "box")[0] == '\0' || !flag(workstation, "operator_key")) {
-        say(p->refusals,
-            "%s is set up for %s, but the workstation lacks its pki, secret, box.key or "
-            "operator.key. Restore the directory of secrets, or name it in florin_dir.",
-            name, cluster);
-    } else if (!ctl_text_is(facts, "secret", ctl_text(s->facts, "secret"))) {
-        say(p->refusals,
-            "%s has another cluster secret than the workstation, so it may belong to another "
-            "cluster named %s. Correct the inventory or florin_dir.",
-            name, cluster);
-    } else if (!ctl_text_is(facts, "box", ctl_text(workstation, "box"))) {
-        say(p->refusals, "%s has another secret box key than box.key on the workstation.", name);
-    }
 }
 
 /* --- steps --- */
@@ -246,7 +194,7 @@ static void plan_founding(struct planner *p, struct shard *s)
     {
         const char *name = ctl_text(host, "name");
 
-        has_run |= flag(facts_of(host), "data") && flag(facts_of(host), "enabled");
+        has_run |= number(facts_of(host), "node_id") != 0 && flag(facts_of(host), "enabled");
         if (facts_of(host) == NULL) {
             say(p->refusals, "%s does not answer, and a new shard needs all its hosts.", name);
         } else if (flag(facts_of(host), "data") && newcomer(host) == NULL) {
@@ -258,6 +206,10 @@ static void plan_founding(struct planner *p, struct shard *s)
         } else {
             json_array_append(standbys, host);
         }
+    }
+    if (p->is_upgrading) {
+        say(p->refusals, "Finish the upgrade with `florinctl cluster upgrade` before you add %s.",
+            s->id);
     }
     if (id != 3 && id != 5) {
         say(p->refusals,
@@ -288,8 +240,13 @@ static void plan_member(struct planner *p, struct shard *s, const json_t *member
     if (host == NULL) {
         say(trouble, "Node %lld at %s is a member of the shard %s. Add its host to the inventory.",
             id, address, s->id);
+    } else if (facts == NULL && does(p, "upgrade") && ctl_text_is(member, "role", "standby") &&
+               !flag(member, "connected")) {
+        say(p->notes, "The standby at %s is down. Repeat the playbook when it is back.", address);
     } else if (facts == NULL) {
-        say(trouble, "The host of node %lld at %s does not answer. Start it, or replace the node.",
+        say(trouble,
+            "The host of node %lld at %s does not answer. Start it, replace the node, or give it "
+            "up with `florinctl cluster remove`.",
             id, address);
     } else if (!flag(facts, "data")) {
         say(trouble, "Node %lld at %s has an empty disk. Mount the disk, or replace the node.", id,
@@ -299,9 +256,15 @@ static void plan_member(struct planner *p, struct shard *s, const json_t *member
             address, number(facts, "node_id"));
     } else if (!flag(facts, "active") && newcomer(host) == NULL) {
         say(trouble, "Node %lld at %s is stopped. Start it by hand, or replace it.", id, address);
+    } else if (!flag(facts, "enabled") && does(p, "upgrade")) {
+        say(trouble, "Node %lld at %s would not start after a reboot. Enable florind.", id,
+            address);
     } else {
         json_t *node = plan_node(p, s, host, id);
 
+        if (!does(p, "upgrade")) {
+            deployment_check_adoption(host, p->refusals);
+        }
         if (does(p, "replace")) {
             json_object_set(node, "start", json_false());
         }
@@ -391,6 +354,7 @@ static void plan_running(struct planner *p, struct shard *s)
         /* The cluster says who votes: a new shard is founded beside the home shard's leader. */
         if (strcmp(s->id, HOME) == 0 && number(member, "id") == number(s->leader, "node")) {
             p->voting_site = ctl_text(host_of(s, member), "site");
+            p->is_upgrading = number(s->leader, "feature_level") < FEATURE_LEVEL_MAX;
         }
     }
     json_array_foreach(s->hosts, i, host)
@@ -452,7 +416,8 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
         if (ctl_text_is(host, "shard", id)) {
             json_array_append(s.hosts, host);
             s.last_id = larger(s.last_id, number(facts_of(host), "node_id"));
-            check_owner(p, &s, host);
+            deployment_check_owner(json_object_get(p->facts, "workstation"), facts, host,
+                                   p->refusals);
         }
     }
     if (json_array_size(p->refusals) > refused) {
@@ -509,6 +474,9 @@ static const char *plan_archiver(struct planner *p)
         } else {
             chosen = name;
         }
+        if (chosen == name && does(p, "install") && !flag(host, "names_remote")) {
+            say(p->notes, "Without florin_archive_remote, a new archiver uploads nothing.");
+        }
     }
     return chosen;
 }
@@ -526,6 +494,9 @@ static void check_inventory(struct planner *p)
     }
     if (json_object_get(shards, HOME) == NULL) {
         say(p->refusals, "The inventory has no host of the shard " HOME ".");
+    }
+    if (does(p, "renew") && json_array_size(p->refusals) == 0 && json_object_size(p->nodes) == 0) {
+        say(p->refusals, "No host with a node answers.");
     }
     if (does(p, "replace") && json_array_size(p->refusals) == 0 &&
         json_object_get(p->nodes, ctl_text(p->facts, "new")) == NULL) {

@@ -13,7 +13,8 @@
  *   listed        the ids of the shards that the home shard knows; empty if it has not said
  *   shards        {ID: {cluster_id, secret: digest, authority: bool, founding: bool,
  *                  highest_issued: node id, denied: bool, views: [GET /v1/cluster]}}
- *   hosts         [{name, shard (absent without a node), site, archives: bool, reports: bool,
+ *   hosts         [{name, shard (absent without a node), site, listen: address,
+ *                  archives, reports, names_sample, names_remote: bool,
  *                  facts: those of host_facts.py, absent if the host did not answer}]
  *
  * The plan:

@@ -358,8 +358,9 @@ static void expect(const char *action, const char *shards, const char *hosts, co
     expect_in(plan_for(action, "'home'", shards, hosts), part);
 }
 
-#define HOME(views)    "'home':{'cluster_id':'c','secret':'s','authority':true,'views':[" views "]}"
-#define LEADER         "{'state':'leader','node':1,'members':[{'id':1,'address':'h:7001'}]}"
+#define HOME(views) "'home':{'cluster_id':'c','secret':'s','authority':true,'views':[" views "]}"
+#define LEADER                                                                                     \
+    "{'state':'leader','node':1,'feature_level':99,'members':[{'id':1,'address':'h:7001'}]}"
 #define NODE           "'cluster_id':'c','secret':'s','box':'b','node_id':1,'data':true,'active':true"
 #define HOST(facts)    "{'name':'h','shard':'home','site':'b','facts':{" facts "}}"
 #define EU(name, site) ",{'name':'" name "','shard':'eu','site':'" site "','facts':{}}"
@@ -407,6 +408,61 @@ static void a_listed_shard_is_not_founded_again(void **state)
               "already run");
 }
 
+static void no_shard_is_added_during_an_upgrade(void **state)
+{
+    (void)state;
+    expect("install",
+           "'eu':{}," HOME("{'state':'leader','node':1,'feature_level':6,'members':[{'id':1,'"
+                           "address':'h:7001'}]}"),
+           HOST(NODE) EU("q", "b") EU("r", "b") EU("s", "b"), "Finish the upgrade");
+}
+
+static void an_enabled_founder_with_an_empty_disk_has_run(void **state)
+{
+    (void)state;
+    expect("install", "'home':{'founding':true}",
+           "{'name':'h','shard':'home','site':'a','facts':{'node_id':1,'enabled':true}}",
+           "already run");
+}
+
+#define ADOPTED(listen, listeners)                                                                 \
+    "{'name':'h','shard':'home','listen':'" listen "','facts':{" NODE ",'listeners':{" listeners   \
+    "}}}"
+#define LOCAL "'http_listen':'127.0.0.1:8081',"
+
+static void adoption_takes_nothing_from_clients(void **state)
+{
+    static const char *const cases[][2] = {
+        {ADOPTED("h", LOCAL "'https_listen':'h:8443'"), "\"refusals\":[]"},
+        {ADOPTED("0.0.0.0", LOCAL "'https_listen':'public:8443'"), "\"refusals\":[]"},
+        {ADOPTED("h", LOCAL "'https_listen':'0.0.0.0:8443'"), "serves clients at"},
+        {ADOPTED("h", LOCAL "'https_listen':'h2:8443'"), "serves clients at"},
+        {ADOPTED("h", LOCAL "'https_listen':'h:9443'"), "serves clients at"},
+        {ADOPTED("h", "'http_listen':'h:8081'"), "its own http_listen"},
+        {ADOPTED("h", LOCAL "'http_trusted_proxies':'10.0.0.9'"), "its own http_listen"},
+        {ADOPTED("h", LOCAL "'haproxy':true"), "its own haproxy.cfg"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        expect("install", HOME(LEADER), cases[i][0], cases[i][1]);
+    }
+}
+
+#define WITH(role)                                                                                 \
+    HOME("{'state':'leader','node':1,'members':[{'id':1,'address':'h:7001'},{'id':2,'address':'s:" \
+         "7001','role':'" role "'}]}")
+
+static void an_upgrade_skips_only_a_standby_that_is_down(void **state)
+{
+    const char *hosts = HOST(NODE ",'enabled':true") ",{'name':'s','shard':'home'}";
+
+    (void)state;
+    expect("upgrade", WITH("standby"), hosts, "\"refusals\":[]");
+    expect("upgrade", WITH("voter"), hosts, "does not answer. Start it");
+    expect("upgrade", HOME(LEADER), HOST(NODE), "would not start after a reboot");
+}
+
 static void an_archiver_runs_on_one_host_unless_it_was_disabled(void **state)
 {
     (void)state;
@@ -425,6 +481,7 @@ static void renewing_needs_no_leader(void **state)
     (void)state;
     expect("renew", HOME(""), HOST(NODE ",'proxied':true"), "\"h\":{\"id\":1,\"format\":false");
     expect("renew", HOME(""), HOST(NODE), "has no HAProxy yet");
+    expect("renew", HOME(""), "{'name':'h','shard':'home'}", "No host with a node answers");
 }
 
 int main(void)
@@ -436,6 +493,10 @@ int main(void)
         cmocka_unit_test(a_node_for_reports_is_no_founder),
         cmocka_unit_test(a_missing_list_of_shards_is_refused),
         cmocka_unit_test(a_listed_shard_is_not_founded_again),
+        cmocka_unit_test(no_shard_is_added_during_an_upgrade),
+        cmocka_unit_test(an_enabled_founder_with_an_empty_disk_has_run),
+        cmocka_unit_test(adoption_takes_nothing_from_clients),
+        cmocka_unit_test(an_upgrade_skips_only_a_standby_that_is_down),
         cmocka_unit_test(an_archiver_runs_on_one_host_unless_it_was_disabled),
         cmocka_unit_test(renewing_needs_no_leader),
     };

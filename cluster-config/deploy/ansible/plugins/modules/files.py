@@ -1,4 +1,3 @@
-#!/usr/bin/python
 """Writes several files in one call. The module `copy` needs five round trips for each."""
 import os
 import shutil

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 """Reports a host's Florin files and units. It needs no Florin package, and changes nothing."""
 import hashlib
 import json
@@ -84,6 +83,11 @@ def gather() -> dict[str, Any]:
             **unit("florin-archive", "ExecMainStartTimestamp", [ETC / "archive.env"]),
         },
     }
+    proxy_config = read(PROXY / "haproxy.cfg")
+    if not proxy_config.startswith(b"# Written by the playbook"):
+        keys = ("http_listen", "https_listen", "http_trusted_proxies")
+        listeners = {key: settings.get(key, "") for key in keys}
+        facts["listeners"] = {**listeners, "haproxy": b"\nbackend " in proxy_config}
     if (ETC / "newcomer.json").exists():
         facts["newcomer"] = json.loads(read(ETC / "newcomer.json"))
     return facts

@@ -1,8 +1,8 @@
-#!/usr/bin/python
 """Adds the workstation's and the cluster's facts to the hosts', and asks florinctl for a plan."""
 import hashlib
 import json
 import re
+import socket
 import ssl
 from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
@@ -94,18 +94,34 @@ def describe_site(node: dict[str, Any], own: dict[str, Any], hosts: list[dict[st
     node["settings"] = {"reports": own["reports"]} if len(balanced) < len(site) else {}
 
 
+def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, Any]]) -> None:
+    names = [host[key] for host in hosts for key in ("name", "shard", "site") if key in host]
+    for name in [module.params["cluster"], *names]:
+        if not NAME.fullmatch(name):
+            module.fail_json(msg=f"'{name}' may have only letters, digits, '.', '_' and '-'.")
+    for name in (host["name"] for host in hosts if "shard" in host and "facts" in host):
+        try:
+            socket.gethostbyname(name)
+        except OSError:
+            module.fail_json(msg=f"'{name}' must be the host's IPv4 address or DNS name.")
+    # Any other form is taken byte for byte, and would not survive as text.
+    for path in (directory / "box.key", directory / "secret", *directory.glob("shards/*/secret")):
+        if path.exists() and not re.fullmatch(rb"[0-9a-fA-F]{64}\r?\n?", path.read_bytes()):
+            module.fail_json(msg=f"The playbooks need {path} to be 64 hexadecimal digits.")
+    # A florinctl can outlive the playbook that started it.
+    if directory.exists() and module.run_command(["flock", "-w10", str(directory), "true"])[0] != 0:
+        module.fail_json(msg="An earlier playbook's florinctl still runs. Wait for it, or end it.")
+
+
 def main() -> None:
     types = {"directory": "path", "cluster": "str", "request": "dict"}
     module = AnsibleModule(
         argument_spec={name: {"type": kind, "required": True} for name, kind in types.items()},
         supports_check_mode=True,
     )
-    cluster, request = module.params["cluster"], module.params["request"]
-    keys = ("name", "shard", "site")
-    for name in [cluster, *(host[key] for host in request["hosts"] for key in keys if key in host)]:
-        if not NAME.fullmatch(name):
-            module.fail_json(msg=f"'{name}' may have only letters, digits, '.', '_' and '-'.")
-    facts = gather(Path(module.params["directory"]), cluster, request)
+    directory, request = Path(module.params["directory"]), module.params["request"]
+    check_input(module, directory, request["hosts"])
+    facts = gather(directory, module.params["cluster"], request)
     florinctl = module.get_bin_path("florinctl", required=True)
     code, out, error = module.run_command([florinctl, "deployment", "plan"], data=json.dumps(facts))
     if code not in (0, 1):

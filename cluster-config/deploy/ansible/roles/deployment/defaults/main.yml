@@ -8,7 +8,6 @@ florin_dir: secrets
 florin_settings: {}
 florin_monitoring: 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16
 florin_listen: "{{ inventory_hostname if inventory_hostname is match('[0-9.]+$') else '0.0.0.0' }}"
-florin_haproxy_sample: "{{ role_path }}/files/haproxy.cfg"
 florin_wait: 10min
 florin_reboot: false
 florin_new: "{{ florin_lost }}"

@@ -21,6 +21,7 @@
         chdir: "{{ secrets_dir }}"
       delegate_to: localhost
       become: false
+      vars: {ansible_become: false}
       changed_when: true
 
     # The unit does not start without archive.env.

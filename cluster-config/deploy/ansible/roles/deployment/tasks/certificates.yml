@@ -7,6 +7,7 @@
       {{ florin_public_name.split() | map('quote') | join(' ') }} --force
   delegate_to: localhost
   become: false
+  vars: {ansible_become: false}
   changed_when: true
 
 # Renewing keeps HAProxy's ca.crt, which holds two CAs while the CA is being replaced.
@@ -14,13 +15,20 @@
 - name: Copy the certificates
   florin.cluster.files:
     files:
+      - path: /etc/florin/node-{{ node.id }}.crt
+        owner: florin
+        content: "{{ lookup('file', own ~ '.crt') }}"
+        validate: openssl verify -CAfile /etc/florin/ca.crt %s
       - {path: "/etc/florin/node-{{ node.id }}.key", owner: florin, content: "{{ lookup('file', own ~ '.key') }}"}
-      - {path: "/etc/florin/node-{{ node.id }}.crt", owner: florin, content: "{{ lookup('file', own ~ '.crt') }}"}
       - path: /etc/haproxy/florin/ca.crt
         content: "{{ '' if florin_action == 'renew' else lookup('file', shard_dir ~ '/pki/ca.crt') }}"
       - path: /etc/haproxy/florin/node-{{ node.id }}.pem
         content: "{{ query('file', own ~ '.key', own ~ '.crt') | join('\n') }}"
       - path: /etc/haproxy/florin/api.pem
         content: "{{ query('file', *api_files) | join('\n') }}"
+        validate: >-
+          sh -c 'openssl x509 -in $0 -checkend 0 >&2 &&
+          test "$(openssl x509 -in $0 -pubkey -noout)" = "$(openssl pkey -in $0 -passin pass: -pubout)" ||
+          { echo "It needs a current certificate and its key." >&2; exit 1; }' %s
   vars:
     own: "{{ shard_dir }}/pki/node-{{ node.id }}"

@@ -12,6 +12,7 @@
   run_once: true
   delegate_to: localhost
   become: false
+  vars: {ansible_become: false}
 
 - name: Give new nodes and proxies their secrets and certificates
   ansible.builtin.include_tasks: "{{ item }}"
@@ -71,6 +72,7 @@
   run_once: true
   delegate_to: localhost
   become: false
+  vars: {ansible_become: false}
   block:
     - name: Wait until the home shard accepts the operator's key
       ansible.builtin.command: "{{ florinctl }} whoami --endpoints {{ plan.shards.home.urls | join(',') }}"

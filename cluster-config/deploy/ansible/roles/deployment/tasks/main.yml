@@ -9,7 +9,8 @@
   ansible.builtin.set_fact:
     described: >-
       {{ {'name': inventory_hostname, 'site': florin_site | string, 'reports': florin_reports | bool,
-          'archives': 'florin_archiver' in group_names}
+          'listen': florin_listen, 'archives': 'florin_archiver' in group_names,
+          'names_sample': florin_haproxy_sample is defined, 'names_remote': florin_archive_remote is defined}
          | combine({'shard': florin_shard | string} if 'florin' in group_names else {},
                    {'facts': found.facts} if 'facts' in found else {}) }}
 
@@ -19,7 +20,7 @@
     that:
       - groups.florin | default([]) | length > 0
       - groups.florin_archiver | default([]) | length == 1
-      - florin_cluster is defined and florin_public_name is defined
+      - florin_cluster is defined and florin_public_name | default(none) is string
       - ansible_play_hosts_all | length == groups.florin | union(groups.florin_archiver) | length
       - florin_action != 'replace' or florin_lost is defined
     fail_msg: >-
@@ -39,7 +40,7 @@
     cluster: "{{ florin_cluster }}"
     request:
       action: "{{ florin_action }}"
-      voting_site: "{{ florin_voting_site }}"
+      voting_site: "{{ florin_voting_site | string }}"
       lost: "{{ florin_lost if florin_action == 'replace' else '' }}"
       new: "{{ florin_new if florin_action == 'replace' else '' }}"
       hosts: "{{ ansible_play_hosts_all | map('extract', hostvars, 'described') | list }}"
@@ -47,6 +48,7 @@
   run_once: true
   delegate_to: localhost
   become: false
+  vars: {ansible_become: false}
 
 - name: Show the plan
   ansible.builtin.debug:

@@ -36,3 +36,12 @@
       retries: 10
       delay: 1
       changed_when: false
+
+- name: Fail if a host was left out
+  ansible.builtin.assert:
+    quiet: true
+    that: silent | length == 0
+    fail_msg: "{{ silent | join(', ') }} did not answer, and has its old certificates."
+  vars:
+    silent: "{{ groups.florin | map('extract', hostvars, 'described') | rejectattr('facts', 'defined') | map(attribute='name') | list }}"
+  run_once: true

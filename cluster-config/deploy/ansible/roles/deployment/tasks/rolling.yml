@@ -10,7 +10,10 @@
       {{ '--shard ' ~ id if planned.listed | length > 1 else '' }} \
       --restart-command {{ ('a={address}; ansible "${a%:*}" --become ' ~ inventories ~ ' ' ~ restart) | quote }}
     {% endfor %}
+  args:
+    chdir: "{{ lookup('env', 'PWD') or base_dir }}"  # where the operator's ansible.cfg may be
   vars:
+    ansible_become: false
     inventories: -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
     due: >-
       {% for id, shard in plan.shards.items() if not shard.founding and

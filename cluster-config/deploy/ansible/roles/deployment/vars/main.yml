@@ -3,7 +3,9 @@
 base_dir: "{{ hostvars[groups.florin[0]].inventory_dir }}"
 secrets_dir: "{{ [base_dir, florin_dir | expanduser] | path_join }}"
 shard_dir: "{{ secrets_dir if florin_shard == 'home' else secrets_dir ~ '/shards/' ~ florin_shard }}"
-florinctl: florinctl --ca {{ (secrets_dir ~ '/ca.crt') | quote }} --key-file {{ (secrets_dir ~ '/operator.key') | quote }}
+# The lock keeps two rolling restarts apart.
+florinctl: >-
+  flock {{ secrets_dir | quote }} florinctl --ca {{ (secrets_dir ~ '/ca.crt') | quote }} --key-file {{ (secrets_dir ~ '/operator.key') | quote }}
 
 plan: "{{ planned.plan }}"
 node: "{{ plan.nodes[inventory_hostname] }}"

@@ -1,0 +1,61 @@
+#include "cluster-config/ctl/deployment/host.h"
+
+#include <string.h>
+
+#include "cluster-config/ctl/deployment/facts.h"
+
+void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
+                            json_t *refusals)
+{
+    const json_t *facts = facts_of(host);
+    const char *name = ctl_text(host, "name"), *cluster = ctl_text(facts, "cluster_id");
+
+    if (cluster[0] == '\0') {
+        if (flag(facts, "data")) {
+            say(refusals, "%s has a node's data but no florin.conf. Put that file back.", name);
+        }
+    } else if (!ctl_text_is(shard, "cluster_id", cluster)) {
+        say(refusals, "%s belongs to the cluster %s, not to %s. Correct the inventory.", name,
+            cluster, ctl_text(shard, "cluster_id"));
+    } else if (!flag(shard, "authority") || ctl_text(shard, "secret")[0] == '\0' ||
+               ctl_text(workstation, "box")[0] == '\0' || !flag(workstation, "operator_key")) {
+        say(refusals,
+            "%s is set up for %s, but the workstation lacks its pki, secret, box.key or "
+            "operator.key. Restore the directory of secrets, or name it in florin_dir.",
+            name, cluster);
+    } else if (!ctl_text_is(facts, "secret", ctl_text(shard, "secret"))) {
+        say(refusals,
+            "%s has another cluster secret than the workstation, so it may belong to another "
+            "cluster named %s. Correct the inventory or florin_dir.",
+            name, cluster);
+    } else if (!ctl_text_is(facts, "box", ctl_text(workstation, "box"))) {
+        say(refusals, "%s has another secret box key than box.key on the workstation.", name);
+    }
+}
+
+void deployment_check_adoption(const json_t *host, json_t *refusals)
+{
+    const json_t *facts = facts_of(host), *own = json_object_get(facts, "listeners");
+    const char *name = ctl_text(host, "name"), *listen = ctl_text(host, "listen");
+    const char *https = ctl_text(own, "https_listen"), *port = strrchr(https, ':');
+    const char *proxies = ctl_text(own, "http_trusted_proxies");
+    bool covers = strcmp(listen, "0.0.0.0") == 0 ||
+                  (strncmp(https, listen, strlen(listen)) == 0 && https + strlen(listen) == port);
+
+    if (own == NULL) {
+        return;
+    }
+    if (https[0] != '\0' && (!covers || port == NULL || strcmp(port, ":8443") != 0)) {
+        say(refusals,
+            "%s serves clients at %s, but HAProxy would listen at %s:8443. See florin_listen.",
+            name, https, listen);
+    } else if (!ctl_text_is(own, "http_listen", "127.0.0.1:8081") ||
+               (proxies[0] != '\0' && strcmp(proxies, "127.0.0.1") != 0)) {
+        say(refusals,
+            "%s has its own http_listen or http_trusted_proxies, which the playbook would replace.",
+            name);
+    } else if (flag(own, "haproxy") && !flag(host, "names_sample")) {
+        say(refusals, "%s has its own haproxy.cfg. Name its successor in florin_haproxy_sample.",
+            name);
+    }
+}

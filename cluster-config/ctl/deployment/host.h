@@ -1,0 +1,15 @@
+/* Whether a playbook may take charge of a host. Both functions borrow the facts of plan.h, and
+ * append their objections to `refusals`. Pure functions, for any thread. */
+#ifndef FLORIN_CTL_DEPLOYMENT_HOST_H
+#define FLORIN_CTL_DEPLOYMENT_HOST_H
+
+#include <jansson.h>
+
+/* The host must be bare, or belong to this shard and have the workstation's secrets. */
+void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
+                            json_t *refusals);
+
+/* A member that was set up by hand must not lose a listener or its proxy's rules. */
+void deployment_check_adoption(const json_t *host, json_t *refusals);
+
+#endif
