@@ -34,6 +34,17 @@ check_refusals() {
     sed -i 's/^florin_cluster=.*/florin_cluster=other/' "$home/trial/inventory"
     install_refuses 'belongs to the cluster my-florin, not to other' "${trial_hosts[@]}"
     write_trial_inventory
+
+    flock "$home/trial/secrets" bash -c "until [ -e $work/unlock ]; do sleep 0.2; done" &
+    install_refuses 'florinctl still runs' "${trial_hosts[@]}"
+    touch "$work/unlock"
+}
+
+check_bad_certificates() {
+    renew_fails 'needs a current certificate and its key' -e florin_api_pem=secrets/pki/api-home-1.crt
+    operator 'mv secrets/pki ../pki && florinctl pki init secrets/pki my-florin' >/dev/null
+    renew_fails 'node-1.crt was not changed' -e florin_api_pem=/dev/null
+    operator 'rm -r secrets/pki && mv ../pki secrets/pki'
 }
 
 # One more line moves the reports to a node without a vote.
@@ -62,6 +73,7 @@ first_install() {
     on 10.2.0.1 'test ! -e /etc/florin/operator.key' || fail "the first key is still on a host"
     say "refusals"
     check_refusals
+    check_bad_certificates
     say "a node for reports"
     add_report_node
     no_log_has_a_secret "${trial_hosts[@]}"

@@ -21,6 +21,9 @@ operator() { # COMMAND
 set_up_workstation() {
     bare_hosts "$WORKSTATION"
     mkdir "$home"/{production,trial,offsite}
+    # With their default threads, 16 nodes would take most of the kernel's 32,768 process ids.
+    mkdir "$home"/{production,trial}/group_vars
+    echo 'florin_settings: {http_threads: 400}' | tee "$home"/{production,trial}/group_vars/all.yml >/dev/null
     cp "$package" "$home/florin.deb"
     cp "$old_package" "$home/old.deb"
     cp "$work/id" "$home/.ssh/id_ed25519"
@@ -81,6 +84,11 @@ install_refuses() { # MESSAGE HOST...
     ! playbook install || fail "install did not refuse: $1"
     grep -q "$1" "$work/last.log" || { tail "$work/last.log" >&2 && fail "install did not say: $1"; }
     fingerprint "${@:2}" | diff "$work/before" - || fail "a refused install changed these"
+}
+
+renew_fails() { # MESSAGE [OPTION...]
+    ! playbook renew "${@:2}" || fail "renew did not fail: $1"
+    grep -q "$1" "$work/last.log" || { tail "$work/last.log" >&2 && fail "renew did not say: $1"; }
 }
 
 # Kills the playbook, with its ssh connections, soon after its Nth task has begun. Fails if it has fewer.

@@ -29,7 +29,7 @@ write_inventory() {
             IFS=. read -ra place <<<"$host"
             echo "$host florin_site=${site_names[place[1]]} florin_shard=${shard_names[place[2]]}"
         done
-        printf '%s\n' '[florin_archiver]' "$archiver" '[all:vars]' ansible_user=admin florin_cluster=my-florin \
+        printf '%s\n' '[florin_archiver]' "$archiver" '[all:vars]' ansible_user=admin ansible_become=true florin_cluster=my-florin \
             florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package"
         [ -z "$remote" ] || echo "florin_archive_remote=$remote"
     } >"$home/production/inventory"
@@ -154,6 +154,10 @@ versions() { operator "florinctl --json cluster status" | jq -r '[.[].members[].
 step_adopt() {
     florin_package=../florin.deb
     write_inventory
+    on 10.0.0.1 "echo 'http_trusted_proxies = 10.0.0.9' >>/etc/florin/florin.conf"
+    # shellcheck disable=SC2046 # words
+    install_refuses 'has its own http_listen' $(all_hosts)
+    on 10.0.0.1 'sed -i /^http_trusted_proxies/d /etc/florin/florin.conf'
     play install
     [ "$(versions)" = 0.6.0 ] || fail "install changed the version to $(versions)"
     on 10.0.0.2 'grep -q "^operator_name = Example Gaming" /etc/florin/florin.conf' || fail "install dropped a setting"
