@@ -6,8 +6,6 @@
  * win and the rollback. If the first run accepts that bet, the other must accept it alone. Both
  * runs then bet in the round again, or roll back a stake.
  */
-#include <assert.h>
-
 #include "statemachine/features/bonus/state_bonus.h"
 #include "statemachine/machine_private.h"
 #include "tests/laws/mix/mix.h"
@@ -28,23 +26,9 @@ struct story {
     unsigned win; /* the number in the id of the newest corrected win */
 };
 
-static struct entry_ref find_win(struct trial *t, unsigned number)
-{
-    struct fixture *f = &t->run.memory;
-    const struct text id = expand(t, "t%u", number);
-    struct entry_ref win;
-    struct id_space ids;
-    bool found = state_id_space(&f->machine->state, slice_of("game"), slice_of("ann"), &ids,
-                                &f->fault) == 0 &&
-                 state_entry(&f->machine->state, ids, slice_of(id.chars), &win, &f->fault) == 1;
-
-    assert(found);
-    return win;
-}
-
 static bool is_held(struct trial *t, unsigned number)
 {
-    const struct entry_ref win = find_win(t, number);
+    const struct entry_ref win = mix_find(t, number);
 
     return entry_is_held(&win);
 }
@@ -92,14 +76,14 @@ static bool send_earlier(struct mix *x)
             mix_send(x, &m);
         }
     }
-    return x->has_first_win && find_win(t, 2).transaction.rolled_by == 0;
+    return x->has_first_win && mix_find(t, 2).transaction.rolled_by == 0;
 }
 
 /* Whether a zero keeps all that there is to know about the win's split. */
 static bool keeps_split(struct trial *t, unsigned number)
 {
     struct fixture *f = &t->run.memory;
-    const uint64_t seq = find_win(t, number).record.seq;
+    const uint64_t seq = mix_find(t, number).record.seq;
 
     return !t->has_bonuses ||
            state_share(&f->machine->state, seq, &(struct share){0}, &f->fault) == 1;

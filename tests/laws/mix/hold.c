@@ -25,6 +25,17 @@ static bool is_exception(struct mix *x, const struct story *s, const struct mess
     return (m->stakes || m->waits) && (s->has_held || m->credits.n > 0) && mix_has_active_bonus(x);
 }
 
+/* Even a credit that its own operation rolls back has changed which other credit repaid a debt. */
+static bool held_a_credit(struct trial *t, const struct message *m)
+{
+    bool held = false;
+
+    for (unsigned i = 0; i < m->credits.n; i++) {
+        held |= mix_find(t, m->credits.of[i]).record.held;
+    }
+    return held;
+}
+
 static void tell(struct mix *x, struct story *s)
 {
     struct trial *t = x->trial;
@@ -40,7 +51,7 @@ static void tell(struct mix *x, struct story *s)
             const bool holds = rise(t, &before, HELD_WINS) > 0;
 
             s->accepted[s->n++] = m;
-            s->has_held |= holds;
+            s->has_held |= holds || held_a_credit(t, &m);
             sometimes(t,
                       holds && rise(t, &before, DEBT) > 0 &&
                           policy_of(t, "game").shortfall != SHORTFALL_DEBT,

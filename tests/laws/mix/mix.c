@@ -34,6 +34,20 @@ struct purse mix_purse(const struct mix *x)
     return purse;
 }
 
+struct entry_ref mix_find(struct trial *t, unsigned number)
+{
+    struct fixture *f = &t->run.memory;
+    const struct text id = expand(t, "t%u", number);
+    struct entry_ref entry;
+    struct id_space ids;
+    bool found = state_id_space(&f->machine->state, slice_of("game"), slice_of("ann"), &ids,
+                                &f->fault) == 0 &&
+                 state_entry(&f->machine->state, ids, slice_of(id.chars), &entry, &f->fault) == 1;
+
+    assert(found);
+    return entry;
+}
+
 bool mix_has_active_bonus(const struct mix *x)
 {
     const struct purse purse = mix_purse(x);

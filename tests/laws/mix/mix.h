@@ -6,6 +6,7 @@
 #define FLORIN_LAWS_MIX_H
 
 #include "statemachine/state/rows.h"
+#include "statemachine/state/state.h"
 #include "tests/laws/laws.h"
 
 enum { MIX_IDS_MAX = 48, MIX_ITEMS_MAX = 3 };
@@ -49,6 +50,8 @@ bool mix_send(struct mix *x, const struct message *message);
 /* Staff release each credit that is held, as a win of its own. */
 void mix_release_all(struct mix *x);
 struct purse mix_purse(const struct mix *x);
+/* The transaction `t<number>`, which must have been booked. */
+struct entry_ref mix_find(struct trial *t, unsigned number);
 bool mix_has_active_bonus(const struct mix *x);
 
 #endif
