@@ -61,13 +61,17 @@ play() {
 }
 
 # Each running host's files, packages and processes, and the workstation's secrets.
+# A node with an empty disk is started again and again, but is never active.
 fingerprint() { # HOST...
     local host
     for host; do
         [ -e "$work/hosts/$host/pid" ] || continue
         on "$host" "find /etc/florin /etc/haproxy /var/lib/dpkg/status -type f -printf '%p %T@\n' 2>&1 | sort || true
             [ ! -d /var/lib/florin/raft ] || echo formatted
-            systemctl show -p MainPID -p UnitFileState florind haproxy florin-archive"
+            for unit in florind haproxy florin-archive; do
+                systemctl show -p UnitFileState \$unit
+                ! systemctl -q is-active \$unit || systemctl show -p MainPID \$unit
+            done"
     done
     find "$home/$site" -type f -printf '%p %T@\n' | sort
 }
