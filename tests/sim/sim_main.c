@@ -199,6 +199,9 @@ static void note_death(const struct arguments *a, struct tally *t, int status)
     if (!a->mutants) {
         printf("seed %llu FAILED: %s\n", (unsigned long long)t->seed, how);
     }
+    if (a->mutants && (WTERMSIG(status) == SIGTERM || WTERMSIG(status) == SIGKILL)) {
+        return; /* it was ended from outside, which catches no mutant */
+    }
     t->failed++;
     if (t->first_failed == 0) {
         t->first_failed = t->seed;
