@@ -79,7 +79,7 @@ static bool send_earlier(struct mix *x)
     return x->has_first_win && mix_find(t, 2).transaction.rolled_by == 0;
 }
 
-/* Whether a zero keeps all that there is to know about the win's split. */
+/* Known fault: a zero does not remember that the win which it corrects was all cash. */
 static bool keeps_split(struct trial *t, unsigned number)
 {
     struct fixture *f = &t->run.memory;
