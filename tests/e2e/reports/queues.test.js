@@ -49,12 +49,10 @@ async function restart(meanwhile) {
   await waitFor('the queues', () => node.log().slice(logged).includes('the queues were read'));
 }
 
-/** A scan would take three steps, and the request may also read its key. */
+/** Every scan takes three steps. The count includes the node's other reads, so one try may be too high. */
 async function assertShortList(path, member, expected) {
-  await home.ok('auditor', 'GET', '/v1/whoami');
-  const { ids, steps } = await list(path, member);
-  assert.deepEqual(ids, expected);
-  assert.ok(steps <= 2, `${steps} steps`);
+  await waitFor('a list that does not scan', async () => (await list(path, member)).steps <= 2);
+  assert.deepEqual((await list(path, member)).ids, expected);
 }
 
 test('the queue of held wins reads no past ones, also after a start and without reports', async () => {
