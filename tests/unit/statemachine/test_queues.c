@@ -3,7 +3,10 @@
 
 enum { SEEDS = 12, STEPS = 400, GUESTS = 6, HOUR_MS = 3600000 };
 
-static const struct list_filter lists[] = {
+static const struct {
+    enum list_kind kind;
+    enum item_state state;
+} lists[] = {
     [QUEUE_WITHDRAWALS] = {LIST_WITHDRAWALS, ITEM_PENDING},
     [QUEUE_HELD_WINS] = {LIST_HELD_WINS, ITEM_HELD},
     [QUEUE_CLOSED_ACCOUNTS] = {LIST_PLAYERS, ITEM_CLOSED_WITH_FUNDS},
@@ -94,7 +97,7 @@ static void play(struct fixture *f, unsigned *seed, unsigned step)
 /* Asked by a clock that is ahead of the ledger's. Returns the number of items. */
 static unsigned read_list(struct fixture *f, enum queue queue, uint64_t ahead_ms, struct bytes *all)
 {
-    struct query q = {QUERY_LIST, .limit = 3, .list = lists[queue]};
+    struct query q = {QUERY_LIST, .limit = 3, .list = {lists[queue].kind, lists[queue].state}};
     struct bytes in = {0}, out = {0};
     struct list_item item;
     struct answer a;
