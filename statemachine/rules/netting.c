@@ -81,7 +81,7 @@ static bool has_same_names(const struct record *old, const struct record *win)
 
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win)
 {
-    uint64_t seq = 0;
+    struct old_win *taken = NULL;
     struct record old;
 
     /* A win that names no bet is the result of a bet before it in its operation. */
@@ -90,16 +90,25 @@ uint64_t netting_corrected_win(struct netting *n, const struct state *s, const s
     }
     for (struct old_win *each = n->old_wins; each < n->old_wins + n->n_old_wins; each++) {
         TRY(state_record, s, each->seq, &old);
-        if (!has_same_names(&old, win)) {
-            continue;
-        }
-        seq = each->seq;
-        if (!each->is_corrected) {
-            each->is_corrected = true;
-            break;
+        each->is_candidate = has_same_names(&old, win);
+        if (each->is_candidate && (taken == NULL || taken->is_corrected)) {
+            taken = each;
         }
     }
-    return MUTANT(s, MUTANT_LONE_WIN) ? 0 : seq;
+    if (taken == NULL || MUTANT(s, MUTANT_LONE_WIN)) {
+        return 0;
+    }
+    taken->is_corrected = true;
+    return taken->seq;
+}
+
+bool netting_has_split(const struct state *s, uint64_t seq)
+{
+    struct entry_ref old;
+
+    TRY(state_record, s, seq, &old.record);
+    read_row(s, &old);
+    return old.record.amount_minor > 0 || old.transaction.keeps_split;
 }
 
 wide_sum netting_reserved_minor(const struct netting *n, const struct state *s)

@@ -27,6 +27,7 @@ struct net {
 struct old_win {
     uint64_t seq;
     bool is_corrected; /* a new win has taken its place */
+    bool is_candidate; /* it has the names of the newest win, which may have meant it */
 };
 
 struct netting {
@@ -49,7 +50,7 @@ typedef bool netted_steps(void *context, struct netting *netting);
 /* Begins *draft and decides the steps in it. Returns their result; the caller ends the draft. */
 bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
 
-/* The next three accept a NULL netting. */
+/* Up to netting_reserved_minor, the netting may be NULL. */
 
 /* Before the first step: says that a step rolls `original` back. */
 void netting_expect_rollback(struct netting *n, const struct state *s, struct id_space ids,
@@ -58,6 +59,9 @@ void netting_expect_rollback(struct netting *n, const struct state *s, struct id
 /* The seq of the old win that `win` corrects, or 0. Several with the same names are taken in order,
  * and any further new win shares the last one's place. Call it once for each win. */
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win);
+
+/* Whether the win `seq` has a split for its correction to take. A loss has none. */
+bool netting_has_split(const struct state *s, uint64_t seq);
 
 /* What a stake must leave alone: after a credit, the old wins that are still to be rolled back. */
 wide_sum netting_reserved_minor(const struct netting *n, const struct state *s);

@@ -168,6 +168,8 @@ enum verdict rules_win(struct money *m)
         return verdict;
     }
     m->corrected_seq = netting_corrected_win(m->options.netting, m->state, &m->record);
+    m->transaction.keeps_split = m->record.amount_minor == 0 && m->corrected_seq != 0 &&
+                                 netting_has_split(m->state, m->corrected_seq);
     bool in_doubt = hook_win_planned(m, &verdict); /* takes back what was paid in advance */
 
     rules_place_credit(m, in_doubt || hook_doubts_win(m, round_of_win(m)), &verdict);

@@ -351,6 +351,8 @@ struct transaction {
     int64_t offset_minor;
     /* Level 7, of a win that corrects the result of an earlier leg: it is no result of its own. */
     bool of_earlier_leg;
+    /* Level 7, of a win of zero: it corrects a win that paid, and keeps that win's split. */
+    bool keeps_split;
 };
 
 #endif

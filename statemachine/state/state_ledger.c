@@ -12,18 +12,25 @@ enum {
     ROW_UNAVAILABLE = 4, /* i64 */
     ROW_LIMIT = 8,       /* u8 kind, u8 period */
     ROW_INHERITED = 16,
-    ROW_DEPOSIT = 32,        /* u64 */
-    ROW_WINS = 64,           /* u64 */
-    ROW_MORE_FLAGS = 128,    /* the flags have a second byte */
-    ROW_REPEATS = 256,       /* u64 */
-    ROW_REINSTATED_BY = 512, /* u64 */
-    ROW_FEE = 1024,          /* i64 */
-    ROW_SETTLE = 2048,       /* u64 seq, i64 prepaid */
-    ROW_OFFSET = 4096,       /* i64 */
-    ROW_BONUS = 8192,        /* i64 funds */
-    ROW_EARLIER_LEG = 16384,
+    ROW_DEPOSIT = 32,         /* u64 */
+    ROW_WINS = 64,            /* u64 */
+    ROW_MORE_FLAGS = 128,     /* the flags have a second byte */
+    ROW_REPEATS = 256,        /* u64 */
+    ROW_REINSTATED_BY = 512,  /* u64 */
+    ROW_FEE = 1024,           /* i64 */
+    ROW_SETTLE = 2048,        /* u64 seq, i64 prepaid */
+    ROW_OFFSET = 4096,        /* i64 */
+    ROW_BONUS = 8192,         /* i64 funds */
+    ROW_CORRECTION = 16384,   /* u8: the bits below */
     ROW_PAST_PERIODS = 32768, /* u8 */
 };
+enum { CORRECTION_EARLIER_LEG = 1, CORRECTION_KEEPS_SPLIT = 2 };
+
+static uint8_t correction_bits(const struct transaction *t)
+{
+    return (t->of_earlier_leg ? CORRECTION_EARLIER_LEG : 0) |
+           (t->keeps_split ? CORRECTION_KEEPS_SPLIT : 0);
+}
 
 static uint16_t row_flags(const struct transaction *t)
 {
@@ -37,7 +44,7 @@ static uint16_t row_flags(const struct transaction *t)
                       (t->past_periods != 0 ? ROW_MORE_FLAGS | ROW_PAST_PERIODS : 0) |
                       (t->bonus.active ? ROW_MORE_FLAGS | ROW_BONUS : 0) |
                       (t->offset_minor != 0 ? ROW_MORE_FLAGS | ROW_OFFSET : 0) |
-                      (t->of_earlier_leg ? ROW_MORE_FLAGS | ROW_EARLIER_LEG : 0) |
+                      (correction_bits(t) != 0 ? ROW_MORE_FLAGS | ROW_CORRECTION : 0) |
                       (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0) |
                       (t->settle_seq != 0 ? ROW_MORE_FLAGS | ROW_SETTLE : 0));
 }
@@ -88,6 +95,9 @@ static void append_optional(const struct transaction *t, struct bytes *out)
     if (flags & ROW_OFFSET) {
         bytes_append_u64(out, (uint64_t)t->offset_minor);
     }
+    if (flags & ROW_CORRECTION) {
+        bytes_append_u8(out, correction_bits(t));
+    }
     if (flags & ROW_BONUS) {
         bonus_balance_append(out, t->bonus);
     }
@@ -117,10 +127,13 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->settle_seq = flags & ROW_SETTLE ? cursor_u64(in) : 0;
     t->prepaid_minor = flags & ROW_SETTLE ? (int64_t)cursor_u64(in) : 0;
     t->offset_minor = flags & ROW_OFFSET ? (int64_t)cursor_u64(in) : 0;
-    t->of_earlier_leg = (flags & ROW_EARLIER_LEG) != 0;
+    const uint8_t correction = flags & ROW_CORRECTION ? cursor_u8(in) : 0;
+
+    t->of_earlier_leg = (correction & CORRECTION_EARLIER_LEG) != 0;
+    t->keeps_split = (correction & CORRECTION_KEEPS_SPLIT) != 0;
     t->bonus = flags & ROW_BONUS ? bonus_balance_take(in) : (struct bonus_balance){0};
     t->past_periods = flags & ROW_PAST_PERIODS ? cursor_u8(in) : 0;
-    in->failed |= any && (flags == 0 || flags != row_flags(t));
+    in->failed |= any && (flags == 0 || flags != row_flags(t) || correction != correction_bits(t));
 }
 
 /* No id begins with a zero: it says that a player stands between. */

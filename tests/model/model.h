@@ -182,6 +182,7 @@ struct m_note {
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
+    bool keeps_split;      /* of a win of zero: it corrects one that was split, or all cash */
     bool of_earlier_leg;   /* of a win: it corrects one from before its round's leg */
     int64_t offset_minor;  /* of a held credit: what it has taken off the loss already */
     int64_t offsets_minor; /* of an operation's last record: that of all its credits */
@@ -552,6 +553,8 @@ void model_sessions(struct model *m, const struct command *c, struct outcome *o)
 void model_expect_rollback(struct model *m, const struct command *c, struct slice original);
 /* The win whose place this credit takes, or NULL. */
 const struct record *model_corrected(struct model *m, const struct command *credit);
+bool model_is_named_like(const struct record *r, const struct command *win);
+bool model_has_split(const struct model *m, const struct record *win);
 bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round);
 /* What a stake of the operation must leave of the cash, and of the room under a loss limit. */
 wide_sum model_reserved(struct model *m);

@@ -392,9 +392,11 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     r.debt_minor = model_debt(m, c->player, d->currency);
     const bool of_earlier_leg =
         verdict == VERDICT_APPLIED && model_corrects_earlier_leg(m, c, r.round);
+    const bool keeps_split = model_has_split(m, model_corrected(m, c));
 
     model_append(m, &r);
     m->notes[r.seq - 1].of_earlier_leg = of_earlier_leg;
+    m->notes[r.seq - 1].keeps_split = keeps_split;
     m->notes[r.seq - 1].limit = d->limit;
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
     m->notes[r.seq - 1].subject_seq = d->subject_seq;

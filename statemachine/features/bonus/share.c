@@ -5,6 +5,7 @@
  *
  * A settle never decides how a win is split. The split decides whether the win follows it. */
 #include "statemachine/features/bonus/plan.h"
+#include "statemachine/rules/netting.h"
 
 /* Adds the share to the plan, with `more_minor` paid. */
 static void pay(struct money *m, struct share share, int64_t more_minor,
@@ -43,6 +44,7 @@ struct basis {
     uint64_t
         since; /* the seq at which its leg began or its spins were granted; 0 without a bonus */
     uint64_t doubted; /* a bonus that may be owed some of its cash part, or 0 */
+    bool is_guess;    /* a correction whose cash part may also be too small */
 };
 
 uint64_t bonus_leg_of_round(const struct money *m, const struct round *round)
@@ -198,28 +200,52 @@ static void find_stakes(struct money *m, struct basis *basis)
 }
 
 /* A win that corrects another has that win's share, or none. It follows the old share in the leg's
- * list, so that only the stakes before the old win split it again. A loss has never been split, so
- * its correction keeps its own basis. */
+ * list, so that only the stakes before the old win split it again. */
 static void take_old_share(struct money *m, struct basis *basis)
 {
     struct bonus_plan *p = &m->bonus;
-    struct record corrected;
     struct share old;
-    const bool has_share = TRY(state_share, m->state, m->corrected_seq, &old);
 
-    TRY(state_record, m->state, m->corrected_seq, &corrected);
-    if (!has_share && corrected.amount_minor == 0) {
-        return;
-    }
     p->leg = (struct bonus_leg){0};
     basis->share = (struct share){.seq = money_seq(m)};
-    if (has_share) {
+    if (TRY(state_share, m->state, m->corrected_seq, &old)) {
         basis->share = old;
         basis->share.paid_minor = 0;
         basis->share.seq = old.previous = money_seq(m);
         p->shares[p->n_shares++] = old;
     }
     basis->since = basis->share.bonus_seq;
+}
+
+static int64_t part_by(const struct money *m, const struct share *share)
+{
+    return share->fallback.all_minor > 0 ? share_part(share, m->record.amount_minor) : 0;
+}
+
+/* No identifier says which of several old wins with its names a win corrects, nor which leg a loss
+ * was for if one has begun since. `own` is the win's basis as a late win. */
+static void doubt_correction(const struct money *m, const struct basis *own, struct basis *basis)
+{
+    const struct netting *n = m->options.netting;
+    const int64_t part_minor = part_by(m, &basis->share);
+
+    for (const struct old_win *old = n->old_wins; old < n->old_wins + n->n_old_wins; old++) {
+        struct share other = own->share;
+
+        if (!old->is_candidate) {
+            continue;
+        }
+        const bool is_loss = !netting_has_split(m->state, old->seq);
+
+        if (!is_loss && !TRY(state_share, m->state, old->seq, &other)) {
+            other = (struct share){0};
+        }
+        if (part_by(m, &other) != part_minor || (is_loss && own->since > old->seq) ||
+            (part_minor > 0 && other.bonus_seq != basis->share.bonus_seq)) {
+            basis->doubted = other.bonus_seq != 0 ? other.bonus_seq : basis->share.bonus_seq;
+            basis->is_guess = true;
+        }
+    }
 }
 
 static void find_own_basis(struct money *m, struct basis *basis)
@@ -243,9 +269,15 @@ static void find_basis(struct money *m, struct basis *basis)
     if (m->record.amount_minor > 0) {
         find_own_basis(m, basis);
     }
-    if (m->corrected_seq != 0) {
+    if (m->corrected_seq == 0) {
+        return;
+    }
+    const struct basis own = *basis;
+
+    if (netting_has_split(m->state, m->corrected_seq)) {
         take_old_share(m, basis);
     }
+    doubt_correction(m, &own, basis);
 }
 
 bool bonus_doubts_win(struct money *m)
@@ -294,7 +326,7 @@ void bonus_win(struct money *m, enum verdict *verdict)
         change.amount_minor = share_part(&basis.share, r->amount_minor);
         pay(m, basis.share, r->held ? prepaid : r->amount_minor, &change);
     }
-    if (basis.doubted != 0 && change.amount_minor < r->amount_minor) {
+    if (basis.is_guess || (basis.doubted != 0 && change.amount_minor < r->amount_minor)) {
         change.exception = BONUS_UNMATCHED_WIN;
     }
     pay_settle(m, m->transaction.settle_seq, -prepaid, &change);

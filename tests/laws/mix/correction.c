@@ -6,8 +6,6 @@
  * win and the rollback. If the first run accepts that bet, the other must accept it alone. Both
  * runs then bet in the round again, or roll back a stake.
  */
-#include "statemachine/features/bonus/state_bonus.h"
-#include "statemachine/machine_private.h"
 #include "tests/laws/mix/mix.h"
 
 enum { EARLIER_MAX = 4, STEPS_MAX = 6 };
@@ -79,16 +77,6 @@ static bool send_earlier(struct mix *x)
     return x->has_first_win && mix_find(t, 2).transaction.rolled_by == 0;
 }
 
-/* Known fault: a zero does not remember that the win which it corrects was all cash. */
-static bool keeps_split(struct trial *t, unsigned number)
-{
-    struct fixture *f = &t->run.memory;
-    const uint64_t seq = mix_find(t, number).record.seq;
-
-    return !t->has_bonuses ||
-           state_share(&f->machine->state, seq, &(struct share){0}, &f->fault) == 1;
-}
-
 /* Under another policy this operation could write a part of the win off. */
 static bool correct_to_zero(struct mix *x, struct story *s)
 {
@@ -96,7 +84,6 @@ static bool correct_to_zero(struct mix *x, struct story *s)
     const unsigned id = ++x->n_ids;
 
     if (policy_of(t, "game").shortfall != SHORTFALL_DEBT || is_held(t, s->win) ||
-        !keeps_split(t, s->win) ||
         !submit(t, "{play|together} game ann @ round r : rollback u%u of t%u ; win t%u 0 %s", id,
                 s->win, id, x->first_names.chars)) {
         return false;
@@ -218,8 +205,58 @@ static void correction_changes_nothing(struct trial *t)
     }
 }
 
+/* Corrects `t2` and rolls back `t<other>`, which has the same names. Returns whether the new win
+ * was paid without a question for staff. */
+static bool correct_both(struct mix *x, unsigned other, bool other_first)
+{
+    struct trial *t = x->trial;
+
+    if (!submit(t,
+                "play game ann @ round r : rollback v1 of t%u ; rollback v2 of t%u ; win t0 %u %s",
+                other_first ? other : 2, other_first ? 2 : other, x->first_amount,
+                x->first_names.chars)) {
+        return false;
+    }
+    return !sometimes(t, mix_find(t, 0).record.bonus.exception == BONUS_UNMATCHED_WIN,
+                      "a corrected win is listed") &&
+           !is_held(t, 0);
+}
+
+/* No identifier says which of two wins with the same names a new win corrects. So either that
+ * makes no difference, or staff are told. */
+static void rollback_order_splits_nothing(struct trial *t)
+{
+    struct mix x;
+
+    mix_begin(&x, t);
+    if (!send_earlier(&x)) {
+        return;
+    }
+    const unsigned other = ++x.n_ids;
+
+    if (!submit(t, "{play|together} game ann @ round r : win t%u {0|$} %s", other,
+                x.first_names.chars) ||
+        !send_earlier(&x)) {
+        return;
+    }
+    const unsigned start = t->n_lines;
+
+    if (!correct_both(&x, other, true)) {
+        return;
+    }
+    const int64_t part_minor = mix_find(t, 0).record.bonus.amount_minor;
+
+    rewind_to(t, start);
+    if (correct_both(&x, other, false)) {
+        sometimes(t, part_minor > 0, "a bonus gets a part of a win that corrects two");
+        expect(t, mix_find(t, 0).record.bonus.amount_minor == part_minor,
+               "the order of two rollbacks changes no split");
+    }
+}
+
 const struct law law_correction = {
     "an equal correction changes nothing",
     {MUTANT_PAST_WIN, MUTANT_ROOM_AT_RELEASE, MUTANT_LONE_WIN},
-    {PROPERTY_AT(FEATURE_LEVEL_7, correction_changes_nothing)},
+    {PROPERTY_AT(FEATURE_LEVEL_7, correction_changes_nothing),
+     PROPERTY_AT(FEATURE_LEVEL_7, rollback_order_splits_nothing)},
 };

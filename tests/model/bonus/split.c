@@ -289,11 +289,16 @@ static uint64_t choose_own_basis(struct model *m, struct deed *d)
 static const struct record *lender_of(struct model *m, const struct deed *d)
 {
     const struct record *old = model_corrected(m, d->c);
-    const struct m_basis *basis = old != NULL ? basis_of(m, old) : NULL;
 
-    return old != NULL && (old->amount_minor > 0 || basis->leg != 0 || basis->fixed.bonus != 0)
-               ? old
-               : NULL;
+    return model_has_split(m, old) ? old : NULL;
+}
+
+static struct m_basis lent_basis(struct model *m, const struct record *old)
+{
+    struct m_basis basis = *basis_of(m, old);
+
+    basis.place = basis.place != 0 ? basis.place : old->seq;
+    return basis;
 }
 
 static uint64_t choose_basis(struct model *m, struct deed *d)
@@ -302,10 +307,38 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     const uint64_t doubted = d->asked > 0 ? choose_own_basis(m, d) : 0;
 
     if (old != NULL) {
-        d->basis = *basis_of(m, old);
-        d->basis.place = d->basis.place != 0 ? d->basis.place : old->seq;
+        d->basis = lent_basis(m, old);
     }
     return doubted;
+}
+
+/* A bonus that another reading of the correction would treat otherwise than `ratio` does, or 0. */
+static uint64_t guessed_bonus(struct model *m, const struct deed *d, const struct record *win,
+                              struct m_ratio ratio)
+{
+    const int64_t part = part_of(d->asked, ratio);
+    struct deed late = *d;
+    uint64_t seq = 0;
+
+    if (d->asked == 0 || model_corrected(m, d->c) == NULL) {
+        return 0;
+    }
+    choose_own_basis(m, &late);
+    const uint64_t since = late.basis.is_spin ? late.basis.fixed.bonus : late.basis.leg;
+
+    for (unsigned i = 0; i < m->call.n_old_wins; i++) {
+        const struct record *old = &m->records[m->call.old_wins[i] - 1];
+        const bool is_loss = !model_has_split(m, old);
+        const struct m_basis basis = is_loss ? late.basis : lent_basis(m, old);
+        const struct m_ratio other = ratio_of(m, win, &basis, NULL);
+
+        if (model_is_named_like(old, d->c) &&
+            (part_of(d->asked, other) != part || (part > 0 && other.bonus != ratio.bonus) ||
+             (is_loss && since > old->seq))) {
+            seq = other.bonus != 0 ? other.bonus : ratio.bonus;
+        }
+    }
+    return seq;
 }
 
 static bool is_plain_cash(struct model *m, const struct deed *d)
@@ -356,7 +389,9 @@ void model_split_win(struct model *m, struct deed *d)
     d->bonus.seq = is_plain_cash(m, d) ? 0 : choose_basis(m, d);
     bool doubted = d->bonus.seq != 0;
     struct m_ratio ratio = ratio_of(m, &win, &d->basis, NULL);
+    const uint64_t guessed = guessed_bonus(m, d, &win, ratio);
 
+    d->bonus.seq = guessed != 0 ? guessed : d->bonus.seq;
     count(m, d, ratio, 0, held ? d->prepaid_minor : d->asked);
     d->bonus.part = part_of(d->asked, ratio);
     if (settle != NULL) {
@@ -364,7 +399,7 @@ void model_split_win(struct model *m, struct deed *d)
 
         count_settle(m, d, settle, left - smaller(left, d->asked));
     }
-    d->bonus.unmatched = doubted && d->bonus.part < d->asked;
+    d->bonus.unmatched = guessed != 0 || (doubted && d->bonus.part < d->asked);
 
     /* The settle that it replaces may have paid more in cash, which may be spent. */
     int64_t cash =

@@ -16,7 +16,7 @@ void model_expect_rollback(struct model *m, const struct command *c, struct slic
     m->call.old_wins[m->call.n_old_wins++] = old->seq;
 }
 
-static bool is_named_like(const struct record *r, const struct command *win)
+bool model_is_named_like(const struct record *r, const struct command *win)
 {
     return r->type == COMMAND_WIN && slice_equal(r->player, win->player) &&
            slice_equal(r->currency, win->currency) && slice_equal(r->bet, win->bet) &&
@@ -36,17 +36,22 @@ const struct record *model_corrected(struct model *m, const struct command *cred
         if (m->records[i].type == COMMAND_BET && credit->bet.len == 0) {
             return NULL;
         }
-        earlier += is_named_like(&m->records[i], credit);
+        earlier += model_is_named_like(&m->records[i], credit);
     }
     for (unsigned i = 0, n = 0; i < m->call.n_old_wins && n <= earlier; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
 
-        if (is_named_like(old, credit)) {
+        if (model_is_named_like(old, credit)) {
             found = old;
             n++;
         }
     }
     return found;
+}
+
+bool model_has_split(const struct model *m, const struct record *win)
+{
+    return win != NULL && (win->amount_minor > 0 || m->notes[win->seq - 1].keeps_split);
 }
 
 bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round)
