@@ -73,7 +73,8 @@ static void note(struct record *r, const struct bonus *b, const struct bonus_cha
         .id = b->id,
         .campaign = b->terms.campaign,
         .state = b->state,
-        .exception = falls_short ? BONUS_UNDERWAGERED : c->exception,
+        .exception =
+            falls_short && c->exception == BONUS_NO_EXCEPTION ? BONUS_UNDERWAGERED : c->exception,
         .value_minor = b->value_minor,
         .amount_minor = c->amount_minor,
         .won_minor = (int64_t)c->won,

@@ -44,7 +44,7 @@ struct basis {
     uint64_t
         since; /* the seq at which its leg began or its spins were granted; 0 without a bonus */
     uint64_t doubted; /* a bonus that may be owed some of its cash part, or 0 */
-    bool is_guess;    /* a correction whose cash part may also be too small */
+    bool is_guess;    /* a correction whose split is uncertain, in either direction */
 };
 
 uint64_t bonus_leg_of_round(const struct money *m, const struct round *round)
@@ -217,35 +217,45 @@ static void take_old_share(struct money *m, struct basis *basis)
     basis->since = basis->share.bonus_seq;
 }
 
-static int64_t part_by(const struct money *m, const struct share *share)
+/* The bonus that had a part in an old win, or for which that win was listed; or 0. */
+static uint64_t bonus_of_win(const struct money *m, const struct record *win)
 {
-    return share->fallback.all_minor > 0 ? share_part(share, m->record.amount_minor) : 0;
+    struct share share;
+    uint64_t seq = 0;
+
+    if (TRY(state_share, m->state, win->seq, &share)) {
+        return share.bonus_seq;
+    }
+    if (win->bonus.exception == BONUS_UNMATCHED_WIN) {
+        TRY(state_find_bonus, m->state, win->player, win->bonus.id, &seq);
+    }
+    return seq;
 }
 
-/* No identifier says which of several old wins with its names a win corrects, nor which leg a loss
- * was for if one has begun since. `own` is the win's basis as a late win. */
-static void doubt_correction(const struct money *m, const struct basis *own, struct basis *basis)
+/* The split of a correction is certain only if it has one old win, whose split was certain.
+ * Otherwise this returns any bonus that is involved. `own_seq` would split the win as a late one.
+ */
+static uint64_t guessed_bonus(const struct money *m, uint64_t own_seq)
 {
     const struct netting *n = m->options.netting;
-    const int64_t part_minor = part_by(m, &basis->share);
+    unsigned n_candidates = 0;
+    bool is_certain = true;
+    uint64_t seq = 0;
+    struct record win;
 
     for (const struct old_win *old = n->old_wins; old < n->old_wins + n->n_old_wins; old++) {
-        struct share other = own->share;
-
         if (!old->is_candidate) {
             continue;
         }
+        TRY(state_record, m->state, old->seq, &win);
         const bool is_loss = !netting_has_split(m->state, old->seq);
+        const uint64_t involved = bonus_of_win(m, &win);
 
-        if (!is_loss && !TRY(state_share, m->state, old->seq, &other)) {
-            other = (struct share){0};
-        }
-        if (part_by(m, &other) != part_minor || (is_loss && own->since > old->seq) ||
-            (part_minor > 0 && other.bonus_seq != basis->share.bonus_seq)) {
-            basis->doubted = other.bonus_seq != 0 ? other.bonus_seq : basis->share.bonus_seq;
-            basis->is_guess = true;
-        }
+        seq = involved != 0 ? involved : is_loss && own_seq != 0 ? own_seq : seq;
+        is_certain = ++n_candidates == 1 && win.bonus.exception != BONUS_UNMATCHED_WIN &&
+                     !(is_loss && m->record.amount_minor > 0);
     }
+    return is_certain ? 0 : seq;
 }
 
 static void find_own_basis(struct money *m, struct basis *basis)
@@ -266,18 +276,21 @@ static void find_basis(struct money *m, struct basis *basis)
 {
     bonus_begin(m);
     *basis = (struct basis){.share.seq = money_seq(m)};
-    if (m->record.amount_minor > 0) {
+    if (m->record.amount_minor > 0 || m->corrected_seq != 0) {
         find_own_basis(m, basis);
     }
     if (m->corrected_seq == 0) {
         return;
     }
-    const struct basis own = *basis;
+    const uint64_t guessed = guessed_bonus(m, basis->share.bonus_seq);
 
-    if (netting_has_split(m->state, m->corrected_seq)) {
+    if (guessed != 0) {
+        basis->doubted = guessed;
+        basis->is_guess = true;
+    }
+    if (m->record.amount_minor == 0 || netting_has_split(m->state, m->corrected_seq)) {
         take_old_share(m, basis);
     }
-    doubt_correction(m, &own, basis);
 }
 
 bool bonus_doubts_win(struct money *m)

@@ -205,26 +205,27 @@ static void correction_changes_nothing(struct trial *t)
     }
 }
 
-/* Corrects `t2` and rolls back `t<other>`, which has the same names. Returns whether the new win
- * was paid without a question for staff. */
-static bool correct_both(struct mix *x, unsigned other, bool other_first)
+/* Corrects `t2` to `t0`, and rolls back `t<other>`, which has the same names. Unless `by_way_of` is
+ * NULL, a win of that amount comes between. */
+static bool correct_both(struct mix *x, unsigned other, bool other_first, const char *by_way_of)
 {
     struct trial *t = x->trial;
+    const char *names = x->first_names.chars;
+    const struct text undo =
+        expand(t, "play game ann @ round r : rollback v1 of t%u ; rollback v2 of t%u",
+               other_first ? other : 2, other_first ? 2 : other);
 
-    if (!submit(t,
-                "play game ann @ round r : rollback v1 of t%u ; rollback v2 of t%u ; win t0 %u %s",
-                other_first ? other : 2, other_first ? 2 : other, x->first_amount,
-                x->first_names.chars)) {
-        return false;
+    if (by_way_of == NULL) {
+        return submit(t, "%s ; win t0 %u %s", undo.chars, x->first_amount, names);
     }
-    return !sometimes(t, mix_find(t, 0).record.bonus.exception == BONUS_UNMATCHED_WIN,
-                      "a corrected win is listed") &&
-           !is_held(t, 0);
+    return submit(t, "%s ; win v3 %s %s", undo.chars, by_way_of, names) &&
+           submit(t, "play game ann @ round r : rollback v4 of v3 ; win t0 %u %s", x->first_amount,
+                  names);
 }
 
 /* No identifier says which of two wins with the same names a new win corrects. So either that
  * makes no difference, or staff are told. */
-static void rollback_order_splits_nothing(struct trial *t)
+static void uncertain_split_is_listed(struct trial *t)
 {
     struct mix x;
 
@@ -239,24 +240,31 @@ static void rollback_order_splits_nothing(struct trial *t)
         !send_earlier(&x)) {
         return;
     }
+    const char *by_way_of = one_in(t, 2) ? NULL : one_in(t, 2) ? "0" : "1";
     const unsigned start = t->n_lines;
 
-    if (!correct_both(&x, other, true)) {
+    if (!correct_both(&x, other, true, by_way_of)) {
         return;
     }
-    const int64_t part_minor = mix_find(t, 0).record.bonus.amount_minor;
+    const struct bonus_entry first = mix_find(t, 0).record.bonus;
 
     rewind_to(t, start);
-    if (correct_both(&x, other, false)) {
-        sometimes(t, part_minor > 0, "a bonus gets a part of a win that corrects two");
-        expect(t, mix_find(t, 0).record.bonus.amount_minor == part_minor,
-               "the order of two rollbacks changes no split");
+    if (!correct_both(&x, other, false, by_way_of)) {
+        return;
     }
+    const struct bonus_entry second = mix_find(t, 0).record.bonus;
+    const bool differ = sometimes(t, first.amount_minor != second.amount_minor,
+                                  "the order of two rollbacks changes a split");
+
+    expect(t,
+           !differ ||
+               (first.exception == BONUS_UNMATCHED_WIN && second.exception == first.exception),
+           "a win whose split depends on that order is listed");
 }
 
 const struct law law_correction = {
     "an equal correction changes nothing",
     {MUTANT_PAST_WIN, MUTANT_ROOM_AT_RELEASE, MUTANT_LONE_WIN},
     {PROPERTY_AT(FEATURE_LEVEL_7, correction_changes_nothing),
-     PROPERTY_AT(FEATURE_LEVEL_7, rollback_order_splits_nothing)},
+     PROPERTY_AT(FEATURE_LEVEL_7, uncertain_split_is_listed)},
 };

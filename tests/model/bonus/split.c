@@ -293,52 +293,49 @@ static const struct record *lender_of(struct model *m, const struct deed *d)
     return model_has_split(m, old) ? old : NULL;
 }
 
-static struct m_basis lent_basis(struct model *m, const struct record *old)
-{
-    struct m_basis basis = *basis_of(m, old);
-
-    basis.place = basis.place != 0 ? basis.place : old->seq;
-    return basis;
-}
-
 static uint64_t choose_basis(struct model *m, struct deed *d)
 {
     const struct record *old = lender_of(m, d);
     const uint64_t doubted = d->asked > 0 ? choose_own_basis(m, d) : 0;
 
     if (old != NULL) {
-        d->basis = lent_basis(m, old);
+        d->basis = *basis_of(m, old);
+        d->basis.place = d->basis.place != 0 ? d->basis.place : old->seq;
     }
     return doubted;
 }
 
-/* A bonus that another reading of the correction would treat otherwise than `ratio` does, or 0. */
-static uint64_t guessed_bonus(struct model *m, const struct deed *d, const struct record *win,
-                              struct m_ratio ratio)
+static uint64_t bonus_of_basis(const struct m_basis *basis)
 {
-    const int64_t part = part_of(d->asked, ratio);
+    return basis->leg != 0 ? basis->bonus_seq : basis->fixed.bonus;
+}
+
+/* A bonus that is involved in a correction whose split is uncertain, or 0. */
+static uint64_t guessed_bonus(struct model *m, const struct deed *d)
+{
     struct deed late = *d;
+    unsigned doubts = 0, n = 0;
     uint64_t seq = 0;
 
-    if (d->asked == 0 || model_corrected(m, d->c) == NULL) {
+    if (model_corrected(m, d->c) == NULL) {
         return 0;
     }
     choose_own_basis(m, &late);
-    const uint64_t since = late.basis.is_spin ? late.basis.fixed.bonus : late.basis.leg;
-
     for (unsigned i = 0; i < m->call.n_old_wins; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
+        const struct m_shift *shift = &note_of(m, old)->bonus;
         const bool is_loss = !model_has_split(m, old);
-        const struct m_basis basis = is_loss ? late.basis : lent_basis(m, old);
-        const struct m_ratio other = ratio_of(m, win, &basis, NULL);
+        uint64_t involved = bonus_of_basis(basis_of(m, old));
 
-        if (model_is_named_like(old, d->c) &&
-            (part_of(d->asked, other) != part || (part > 0 && other.bonus != ratio.bonus) ||
-             (is_loss && since > old->seq))) {
-            seq = other.bonus != 0 ? other.bonus : ratio.bonus;
+        if (!model_is_named_like(old, d->c)) {
+            continue;
         }
+        involved = involved == 0 && shift->unmatched ? shift->seq : involved;
+        involved = involved == 0 && is_loss ? bonus_of_basis(&late.basis) : involved;
+        seq = involved != 0 ? involved : seq;
+        doubts += n++ > 0 || shift->unmatched || (is_loss && d->asked > 0);
     }
-    return seq;
+    return doubts > 0 ? seq : 0;
 }
 
 static bool is_plain_cash(struct model *m, const struct deed *d)
@@ -386,10 +383,11 @@ void model_split_win(struct model *m, struct deed *d)
     if (m->bonuses.n == 0) {
         return;
     }
+    const uint64_t guessed = guessed_bonus(m, d);
+
     d->bonus.seq = is_plain_cash(m, d) ? 0 : choose_basis(m, d);
     bool doubted = d->bonus.seq != 0;
     struct m_ratio ratio = ratio_of(m, &win, &d->basis, NULL);
-    const uint64_t guessed = guessed_bonus(m, d, &win, ratio);
 
     d->bonus.seq = guessed != 0 ? guessed : d->bonus.seq;
     count(m, d, ratio, 0, held ? d->prepaid_minor : d->asked);
