@@ -90,7 +90,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
             *deputy = offer;
             found = true;
         }
-        deputy->expected = !found && (deputy->expected || r->body.len > 0);
+        deputy->expected = !found && (deputy->expected || r->body.len > 0 || !r->answered);
         bytes_release(&r->body);
     }
     return found;

@@ -21,7 +21,7 @@ struct deputy {
     uint8_t secret[SHARD_SECRET_BYTES];
     uint64_t seq; /* the last entry that it has indexed */
     uint32_t schema;
-    bool expected; /* if none was found: a member serves reports, but is not current yet */
+    bool expected; /* if none was found: a member is not current yet, or did not answer */
 };
 
 /* Loop thread: appends the reply to DEPUTY_QUESTION. */

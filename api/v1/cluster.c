@@ -277,6 +277,17 @@ int handle_health(struct exchange *x)
     return 0;
 }
 
+/* `start` ends with the equals sign. */
+static bool has_parameter(const char *query, const char *start)
+{
+    for (const char *at = query; at != NULL && (at = strstr(at, start)) != NULL; at++) {
+        if (at == query || at[-1] == '&') {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A query without `voter` or `leader` is ignored: probes may add parameters of their own. */
 static int check_fitness(struct exchange *x)
 {
@@ -287,8 +298,7 @@ static int check_fitness(struct exchange *x)
     };
     struct gate_view view;
 
-    if (x->query != NULL &&
-        (strstr(x->query, "voter=") != NULL || strstr(x->query, "leader=") != NULL) &&
+    if ((has_parameter(x->query, "voter=") || has_parameter(x->query, "leader=")) &&
         parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0) {
         return -1;
     }

@@ -230,10 +230,11 @@ static int respond(struct exchange *x, struct job *job)
     if (run->backend == NULL && !run->has_deputy) {
         return run->deputy.expected
                    ? problem_set(&x->problem, PROBLEM_REPORT_NOT_READY,
-                                 "The member that serves reports is behind. Retry shortly.")
+                                 "This node has `reports = no`, and a member that may serve "
+                                 "reports is behind or does not answer. Retry shortly.")
                    : problem_set(&x->problem, PROBLEM_REPORTS_DISABLED,
                                  "This node has `reports = no` in its configuration, and no "
-                                 "member that it reaches serves reports.");
+                                 "member that it can use serves reports.");
     }
     if ((!x->relayed && routing_cover_all(x, request->consistency) != 0) ||
         report_find_currencies(run, &job->request) != 0) {

@@ -109,7 +109,10 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     }
     if (shard == report_own_shard(run)) {
         return problem_set(call->problem, PROBLEM_REPORT_NOT_READY,
-                           "The member that serves reports sent no rows. Retry shortly.");
+                           "The member that serves reports sent no rows: %s. Retry shortly.",
+                           d.fault.text[0] != '\0'
+                               ? d.fault.text
+                               : "it is busy, or this node cannot reach its API");
     }
     return d.fault.text[0] == '\0' ? -1
                                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,

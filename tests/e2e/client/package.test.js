@@ -100,6 +100,7 @@ test('only the leader passes /readyz?leader=true', async () => {
   for (const node of cluster.nodes) {
     await waitFor('readiness', async () => (await node.request(null, 'GET', '/readyz?leader=false')).status === 200);
     assert.equal((await node.request(null, 'GET', '/readyz?leader=maybe')).status, 400);
+    await waitFor('a probe of its own', async () => (await node.request(null, 'GET', '/readyz?isleader=1')).status === 200);
   }
 });
 
@@ -124,6 +125,28 @@ test('writes follow the leader, spill over when it refuses, and leave reads wher
   assert.deepEqual([await route(), await route()], [[three, two], [one]]);
   Object.assign(state, { leader: 2, full: false });
   await waitFor('bets to go to the new leader', async () => (await route())[0] === two);
+});
+
+test('a leader that leaves a write unanswered gets no further ones', async (t) => {
+  let isFrozen = false;
+  const stranded = [];
+  const node = (id) => serve(t, (_, response) => {
+    response.setHeader('Florin-Node', id).setHeader('Florin-Leader', 2);
+    if (isFrozen && id === 2) stranded.push(response);
+    else response.end('{}');
+  });
+  const [follower, leader] = await Promise.all([1, 2].map(node));
+  const provider = client('provider', { endpoints: [follower, leader], attemptMs: 600_000, deadlineMs: 600_000 });
+  const served = [];
+  const send = () => provider.post('/v1/bets', { ...bet('b9', 'ann'), onAttempt: ({ endpoint }) => served.push(endpoint) });
+
+  await waitFor('a bet at the leader', () => send().then(() => served.pop() === leader));
+  isFrozen = true;
+  const bets = [];
+  await waitFor('a bet at the follower', () => bets.push(send()) && served.includes(follower));
+  isFrozen = false;
+  for (const response of stranded) response.end('{}');
+  await Promise.all(bets);
 });
 
 test('bets reach the leader of real nodes', async () => {

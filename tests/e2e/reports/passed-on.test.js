@@ -80,10 +80,10 @@ test('a rate that only one shard lacks is named on both', async () => {
   }
 });
 
-test('a reporting node that is behind is worth a retry, and one that is down is not', async () => {
+test('a reporting node that is down or behind is worth a retry', async () => {
   const [reporter] = reporters;
   await reporter.stop();
-  assert.equal(await codeOf(voters[0]), 'reports_disabled');
+  assert.equal(await codeOf(voters[0]), 'report_not_ready');
 
   const directory = `${reporter.dataDir}/reports`;
   rmSync(directory, { recursive: true });

@@ -33,6 +33,7 @@ const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIME
 const UNTRUSTED = /^(?!ERR_SSL).*CERT|^(UNABLE_TO_VERIFY_LEAF_SIGNATURE|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_EXCEEDED)$/;
 const LEADER_SEARCH_EVERY_MS = 5000;
 const LEADER_PROBE_MS = 2000;
+const LEADER_PATIENCE_MS = 1000;
 const DECIDED = ['idempotency_conflict', 'already_exists', 'approval_rejected', 'approval_expired'];
 
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
@@ -99,7 +100,7 @@ export class Transport {
   readonly #key: Options['key'];
   /** The node that is asked first. It changes only when that node fails. */
   #current = 0;
-  /** The node that writes go to instead, until it fails. */
+  /** The node that writes go to instead, until it fails or keeps a write waiting. */
   #leader?: number;
   #nextSearchMs = 0;
 
@@ -117,6 +118,10 @@ export class Transport {
   /** Prefers the next node from now on. */
   moveOn(): void {
     this.#current = (this.#current + 1) % this.#endpoints.length;
+  }
+
+  #distrust(node: number): void {
+    if (this.#leader === node) this.#leader = undefined;
   }
 
   /** No call waits for the search, and no call goes to a node that has not answered it. */
@@ -146,7 +151,8 @@ export class Transport {
     const first = isWrite(call) ? (this.#leader ?? this.#current) : this.#current;
     for (let tries = 1, node = first; ; tries++) {
       const limitMs = Math.max(1, Math.min(attemptMs, endMs - performance.now()));
-      const outcome = await this.#attempt(call, this.#endpoints[node]!, limitMs, type, bytes);
+      const patience = isWrite(call) ? setTimeout(() => this.#distrust(node), LEADER_PATIENCE_MS) : undefined;
+      const outcome = await this.#attempt(call, this.#endpoints[node]!, limitMs, type, bytes).finally(() => clearTimeout(patience));
       if ('result' in outcome) return outcome.result;
 
       const { error, unknown, final, untrusted, retryAfterMs = 0 } = outcome;
@@ -157,7 +163,7 @@ export class Transport {
 
       // A throttle is about the caller, so it is waited out on the same node.
       if (status !== 429) {
-        if (this.#leader === node) this.#leader = undefined;
+        this.#distrust(node);
         if (this.#current === node) this.moveOn();
         node = (node + 1) % nodes;
       }
