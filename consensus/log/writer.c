@@ -121,7 +121,7 @@ static int writer_perform(struct writer *w, const struct storage_write *first,
         return 0;
     }
     took_us = monotonic_us() - start;
-    pressure_note(w->options.pressure, took_us, start + took_us);
+    pressure_note(w->options.pressure, LATENCY_LOG_WRITE, took_us, start + took_us);
     pthread_mutex_lock(&w->lock);
     w->syncs++;
     status_histogram_add(&w->sync_latency, took_us);

@@ -5,13 +5,31 @@
 
 #include "consensus/os/monotonic.h"
 
-void pressure_note(struct pressure *p, uint64_t took_us, uint64_t now_us)
+static uint64_t note_quiet_us(struct quiet_latency *q, uint64_t took_us, uint64_t now_us)
+{
+    if (now_us >= q->period_ends_us) {
+        q->previous_us = q->period_ends_us > 0 ? q->current_us : took_us;
+        q->current_us = took_us;
+        q->period_ends_us = now_us + PRESSURE_QUIET_MS * UINT64_C(1000);
+    }
+    q->current_us = MIN(q->current_us, took_us);
+    return MIN(q->current_us, q->previous_us);
+}
+
+/* If two threads note at once, one excess may be lost, which does no harm. */
+void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us, uint64_t now_us)
 {
     if (p == NULL) {
         return;
     }
-    if (took_us > PRESSURE_FROM_US) {
-        p->slow_until_us = now_us + PRESSURE_MS * UINT64_C(1000);
+    const uint64_t limit_us =
+        2 * note_quiet_us(&p->quiet[kind], took_us, now_us) + PRESSURE_MARGIN_US;
+
+    if (took_us > limit_us) {
+        const uint64_t from_us = MAX(p->slow_until_us, now_us);
+
+        p->slow_until_us = MIN(from_us + PRESSURE_FACTOR * (took_us - limit_us),
+                               now_us + PRESSURE_MS * UINT64_C(1000));
     }
     p->until_us = MIN(p->slow_until_us, now_us + PRESSURE_IDLE_MS * UINT64_C(1000));
 }

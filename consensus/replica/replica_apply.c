@@ -100,7 +100,7 @@ static void answer_group(struct replica *r, struct group *g)
 
     status_histogram_add(&r->counters.commit_latency, took_us);
     replica_note_commit(r, took_us);
-    pressure_note(r->options.pressure, took_us, g->proposed_us + took_us);
+    pressure_note(r->options.pressure, LATENCY_COMMIT, took_us, g->proposed_us + took_us);
     for (i = 0; i < g->n_parts; i++) {
         struct work *w = g->parts[i].work;
 

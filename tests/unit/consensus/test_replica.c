@@ -91,14 +91,14 @@ static void test_a_slow_commit_is_pressure(void **state)
     struct host *h = host_new(1);
 
     (void)state;
-    for (unsigned took_ms = 1; took_ms <= 5; took_ms++) {
+    for (unsigned took_ms = 1; took_ms <= 7; took_ms++) {
         struct ticket *t = host_hand_in(h, TICKET_COMMANDS, 1, "a");
 
         host_pump(h);
         h->now_ms += took_ms;
         host_write_all(h);
         expect(t, RESULT_OK);
-        assert_int_equal(pressure_is_on(&h->pressure, h->now_ms * 1000), took_ms > 3);
+        assert_int_equal(pressure_is_on(&h->pressure, h->now_ms * 1000), took_ms > 2 + 3);
     }
     host_free(h);
 }
