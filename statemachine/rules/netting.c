@@ -91,14 +91,14 @@ uint64_t netting_corrected_win(struct netting *n, const struct state *s, const s
     for (struct old_win *each = n->old_wins; each < n->old_wins + n->n_old_wins; each++) {
         TRY(state_record, s, each->seq, &old);
         each->is_candidate = has_same_names(&old, win);
-        if (each->is_candidate && (taken == NULL || taken->is_corrected)) {
+        if (each->is_candidate && (taken == NULL || taken->n_new_wins > 0)) {
             taken = each;
         }
     }
     if (taken == NULL || MUTANT(s, MUTANT_LONE_WIN)) {
         return 0;
     }
-    taken->is_corrected = true;
+    taken->n_new_wins++;
     return taken->seq;
 }
 

@@ -26,8 +26,8 @@ struct net {
 /* A win from before the operation, which one of its steps rolls back. */
 struct old_win {
     uint64_t seq;
-    bool is_corrected; /* a new win has taken its place */
-    bool is_candidate; /* it has the names of the newest win, which may have meant it */
+    unsigned n_new_wins; /* that have taken its place */
+    bool is_candidate;   /* it has the names of the newest win, which may have meant it */
 };
 
 struct netting {

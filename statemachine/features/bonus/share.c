@@ -232,10 +232,9 @@ static uint64_t bonus_of_win(const struct money *m, const struct record *win)
     return seq;
 }
 
-/* The split of a correction is certain only if it has one old win, whose split was certain.
- * Otherwise this returns any bonus that is involved. `own_seq` would split the win as a late one.
- */
-static uint64_t guessed_bonus(const struct money *m, uint64_t own_seq)
+/* The split of a correction is certain only if it is the one new win of one old win, whose split
+ * was certain. Otherwise this returns any bonus that is involved. `own` is that of a late win. */
+static uint64_t guessed_bonus(struct money *m, const struct basis *own)
 {
     const struct netting *n = m->options.netting;
     unsigned n_candidates = 0;
@@ -248,14 +247,15 @@ static uint64_t guessed_bonus(const struct money *m, uint64_t own_seq)
             continue;
         }
         TRY(state_record, m->state, old->seq, &win);
-        const bool is_loss = !netting_has_split(m->state, old->seq);
-        const uint64_t involved = bonus_of_win(m, &win);
-
-        seq = involved != 0 ? involved : is_loss && own_seq != 0 ? own_seq : seq;
-        is_certain = ++n_candidates == 1 && win.bonus.exception != BONUS_UNMATCHED_WIN &&
-                     !(is_loss && m->record.amount_minor > 0);
+        seq = seq != 0 ? seq : bonus_of_win(m, &win);
+        is_certain = ++n_candidates == 1 && old->n_new_wins == 1 &&
+                     win.bonus.exception != BONUS_UNMATCHED_WIN &&
+                     (m->record.amount_minor == 0 || netting_has_split(m->state, old->seq));
     }
-    return is_certain ? 0 : seq;
+    if (is_certain) {
+        return 0;
+    }
+    return seq != 0 ? seq : own->share.bonus_seq != 0 ? own->share.bonus_seq : missed_spins(m);
 }
 
 static void find_own_basis(struct money *m, struct basis *basis)
@@ -282,7 +282,7 @@ static void find_basis(struct money *m, struct basis *basis)
     if (m->corrected_seq == 0) {
         return;
     }
-    const uint64_t guessed = guessed_bonus(m, basis->share.bonus_seq);
+    const uint64_t guessed = guessed_bonus(m, basis);
 
     if (guessed != 0) {
         basis->doubted = guessed;

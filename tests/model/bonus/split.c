@@ -320,22 +320,22 @@ static uint64_t guessed_bonus(struct model *m, const struct deed *d)
     if (model_corrected(m, d->c) == NULL) {
         return 0;
     }
-    choose_own_basis(m, &late);
+    for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
+        doubts += model_is_named_like(&m->records[i], d->c);
+    }
     for (unsigned i = 0; i < m->call.n_old_wins; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
         const struct m_shift *shift = &note_of(m, old)->bonus;
-        const bool is_loss = !model_has_split(m, old);
-        uint64_t involved = bonus_of_basis(basis_of(m, old));
 
-        if (!model_is_named_like(old, d->c)) {
-            continue;
+        if (model_is_named_like(old, d->c)) {
+            seq = seq != 0 ? seq : bonus_of_basis(basis_of(m, old));
+            seq = seq == 0 && shift->unmatched ? shift->seq : seq;
+            doubts += n++ > 0 || shift->unmatched || (d->asked > 0 && !model_has_split(m, old));
         }
-        involved = involved == 0 && shift->unmatched ? shift->seq : involved;
-        involved = involved == 0 && is_loss ? bonus_of_basis(&late.basis) : involved;
-        seq = involved != 0 ? involved : seq;
-        doubts += n++ > 0 || shift->unmatched || (is_loss && d->asked > 0);
     }
-    return doubts > 0 ? seq : 0;
+    choose_own_basis(m, &late);
+    seq = seq != 0 ? seq : bonus_of_basis(&late.basis);
+    return doubts == 0 ? 0 : seq != 0 ? seq : model_suspected_spins(m, d->c);
 }
 
 static bool is_plain_cash(struct model *m, const struct deed *d)
