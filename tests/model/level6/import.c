@@ -219,29 +219,32 @@ static enum verdict decide_reversal(struct model *m, struct m_row *row)
     return row->part_minor > left ? VERDICT_BAD_AMOUNT : VERDICT_APPLIED;
 }
 
-static bool has_settle(struct model *m, const struct command *c)
+static bool has_settle(struct model *m, struct slice player, struct slice currency)
 {
-    const struct record *r = newest_of(m, c->player);
+    const struct record *r = newest_of(m, player);
 
     while (r != NULL && (r->type != COMMAND_SETTLE || r->verdict != VERDICT_APPLIED ||
-                         !slice_equal(r->currency, c->currency))) {
+                         !slice_equal(r->currency, currency))) {
         r = older_than(m, r);
     }
     return r != NULL;
 }
 
+/* A reversal concerns the wallet of its original, even if it names another currency. */
 static enum verdict check_wallet(struct model *m, const struct m_row *row)
 {
     const struct command *c = &row->c;
+    const struct slice currency = c->type == COMMAND_REVERSAL
+                                      ? record_of(m, find(m, row, c->original))->currency
+                                      : c->currency;
 
     if (c->gateway.len > 0 && !model_principal(m, c->gateway)->policy.shared_ids) {
         return VERDICT_SHARED_IDS_REQUIRED;
     }
-    if (model_has_tombstone(m, &row->d) || has_settle(m, c)) {
+    if (model_has_tombstone(m, &row->d) || has_settle(m, c->player, currency)) {
         return VERDICT_ALREADY_BOOKED;
     }
-    return model_live_bonus(m, c->player, c->currency) != 0 ? VERDICT_BONUS_ACTIVE
-                                                            : VERDICT_APPLIED;
+    return model_live_bonus(m, c->player, currency) != 0 ? VERDICT_BONUS_ACTIVE : VERDICT_APPLIED;
 }
 
 static bool is_voided(struct model *m, const struct command *c, struct slice round)
