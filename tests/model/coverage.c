@@ -82,6 +82,7 @@ static void count_links(struct coverage *seen, struct model *m, const struct rec
         {"another win released", record_is(r, CATEGORY_ANOTHER_WIN)},
         {"held win offset a loss", note->offset_minor > 0},
         {"bonus win corrected", note->basis.place != 0 && r->bonus.amount_minor > 0},
+        {"uncertain correction listed", note->basis.place != 0 && note->bonus.unmatched},
         {"ticket unsettled", record_is(r, CATEGORY_UNSETTLES)},
         {"paid under a lock", record_is(r, CATEGORY_PAID_UNDER_LOCK)},
         {"paid after its hold",

@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 21 };
+enum { SITUATIONS = 23, LINKS = 22 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */

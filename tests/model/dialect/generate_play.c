@@ -1,5 +1,6 @@
 /* Random plays and grants. Each step is also remembered as a native command, so that later commands
  * of either kind settle, reverse and repeat it. */
+#include "tests/model/level2/rules.h"
 #include "tests/model/dialect/steps.h"
 #include "tests/model/generate.h"
 
@@ -140,10 +141,24 @@ static void undo_refund(struct generator *g, const struct command *c, struct ste
     }
 }
 
-/* The rollback of a win and a new win with its names, in either order and perhaps around a bet. */
-static void correct_win(struct generator *g, struct command *c, struct steps *steps)
+/* A standing win that concerns a bonus, if a few tries find one; or NULL. */
+static const struct command *win_near_bonus(struct generator *g)
 {
-    const struct command *old = generator_nearby(g, c, COMMAND_WIN);
+    for (unsigned i = 0; i < 40 && g->model.bonuses.n > 0; i++) {
+        const struct command *win = generator_earlier(g, COMMAND_WIN);
+        const struct record *r = win != NULL ? model_record(&g->model, win, win->id) : NULL;
+
+        if (r != NULL && r->bonus.id.len > 0 && model_stands(&g->model, r)) {
+            return win;
+        }
+    }
+    return NULL;
+}
+
+/* The rollback of a win and a new win with its names, in either order and perhaps around a bet. */
+static void correct_win(struct generator *g, struct command *c, struct steps *steps,
+                        const struct command *old)
+{
     const bool pays_first = generator_percent(g, 50);
 
     if (old == NULL) {
@@ -174,7 +189,11 @@ void generator_play(struct generator *g, struct command *c)
 {
     static const enum command_type types[] = {COMMAND_BET, COMMAND_BET, COMMAND_WIN,
                                               COMMAND_ROLLBACK};
-    const struct command *bet = generator_percent(g, 60) ? generator_earlier(g, COMMAND_BET) : NULL;
+    const struct command *win =
+        g->model.level_7 && generator_percent(g, 30) ? win_near_bonus(g) : NULL;
+    const struct command *bet = win != NULL                ? win
+                                : generator_percent(g, 60) ? generator_earlier(g, COMMAND_BET)
+                                                           : NULL;
     struct steps steps = {.flags = some_flags(g)};
     bool only_rollbacks = generator_percent(g, g->tight ? 40 : 25);
     unsigned n = generator_percent(g, 50) ? 1 : chance_below(&g->chance, 5);
@@ -188,13 +207,22 @@ void generator_play(struct generator *g, struct command *c)
     if (generator_percent(g, steps.flags & PLAY_NEEDS_TOKEN ? 90 : 15)) {
         add_token(g, c);
     }
-    if (generator_percent(g, 4)) {
+    if (win != NULL) {
+        correct_win(g, c, &steps, win);
+        const struct command *other = generator_nearby(g, c, COMMAND_WIN);
+
+        if (other != NULL && slice_equal(other->round, c->round) &&
+            slice_equal(other->spins, c->spins)) {
+            correct_win(g, c, &steps, other);
+        }
+        n = 0;
+    } else if (generator_percent(g, 4)) {
         pay_grant(g, c, &steps);
         n = 1;
     } else if (n > 1 && generator_percent(g, 25)) {
         undo_refund(g, c, &steps);
     } else if (n > 1 && g->model.level_7 && generator_percent(g, 60)) {
-        correct_win(g, c, &steps);
+        correct_win(g, c, &steps, generator_nearby(g, c, COMMAND_WIN));
     }
     while (steps.n < n) {
         steps.at[steps.n++] =
