@@ -2,6 +2,9 @@
 
 #include <assert.h>
 #include <sys/param.h>
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
 
 /* An operation is one byte: its kind in the top three bits, and a count less one. Stored: never
  * renumber. */
@@ -27,6 +30,7 @@ enum {
     REPEAT_MIN = 3,
     HEX_MIN = 4,
     COPY_MIN = 5,
+    WINDOW = 63, /* bytes that one mask describes; its top bit stays clear */
 };
 
 /* ---- packing ---- */
@@ -86,20 +90,32 @@ static bool is_uuid_tail(const uint8_t *at)
     return is_hex_4(at) && is_hex_4(at + 4);
 }
 
-static uint8_t *pack_hex(uint8_t *out, const uint8_t *at, size_t bytes)
+/* Eight digits, as load_le64 gives them, into four bytes. */
+static inline void pack_8_digits(uint8_t *out, uint64_t digits)
 {
-    for (size_t i = 0; i < bytes; i++) {
-        out[i] = (uint8_t)(DIGITS[at[2 * i]] << 4 | (DIGITS[at[2 * i + 1]] & 15));
+    const uint64_t ones = 0x0101010101010101U;
+    uint64_t v = (digits & 15 * ones) + 9 * (digits >> 6 & ones);
+
+    v = (v << 4 | v >> 8) & 0x00ff00ff00ff00ffU;
+    v = (v | v >> 8) & 0x0000ffff0000ffffU;
+    store_le32(out, (uint32_t)(v | v >> 16));
+}
+
+/* May read six bytes too many, and write three. */
+static inline uint8_t *pack_hex(uint8_t *out, const uint8_t *at, size_t bytes)
+{
+    for (size_t i = 0; i < bytes; i += 4) {
+        pack_8_digits(out + i, load_le64(at + 2 * i));
     }
     return out + bytes;
 }
 
-static uint8_t *pack_uuid_tail(uint8_t *out, const uint8_t *at)
+static inline uint8_t *pack_uuid_tail(uint8_t *out, const uint8_t *at)
 {
-    for (int i = 0; i < TAIL_DASHES; i++, at += GROUP_CHARS) {
-        out = pack_hex(out, at + 1, 2);
-    }
-    return pack_hex(out, at, 4);
+    pack_8_digits(out, load_le32(at + 1) | (uint64_t)load_le32(at + 6) << 32);
+    pack_8_digits(out + 4, load_le32(at + 11) | (uint64_t)load_le32(at + 16) << 32);
+    pack_8_digits(out + 8, load_le64(at + 20));
+    return out + TAIL_BYTES;
 }
 
 /* May read seven bytes beyond `most`. */
@@ -149,7 +165,7 @@ static inline size_t count_literals(const uint8_t *text, size_t distance)
                        (are_hex(a) & are_hex(b) & are_hex(c) & are_hex(load_16(text + 3))));
 }
 
-/* `found`: an earlier place that may have the same bytes, or NULL. */
+/* `found`: an earlier place that may have the same bytes. */
 static struct choice choose(const uint8_t *text, size_t left, size_t distance, const uint8_t *found)
 {
     static const uint8_t zeros[COUNT_MAX];
@@ -160,7 +176,7 @@ static struct choice choose(const uint8_t *text, size_t left, size_t distance, c
 
         c = len > c.len ? (struct choice){OP_ZEROS, len, distance} : c;
     }
-    if (found != NULL && found < text) {
+    if (found < text) {
         size_t back = (size_t)(text - found), len = count_repeat(text, back, left);
 
         c = len >= COPY_MIN && len > c.len + 2 ? (struct choice){OP_COPY, len, back} : c;
@@ -209,20 +225,21 @@ static uint8_t *put_choice(uint8_t *out, struct choice c, const uint8_t *text)
     }
 }
 
-/* Packs the row that was copied behind the block's text. Returns the block's length with it. */
-static inline size_t pack_row(struct block_writer *w, size_t end, bool searches)
+/* The next two pack the row that was copied behind the block's text, and return the block's length
+ * with it. */
+
+static size_t pack_searching(struct block_writer *w, size_t end)
 {
     size_t at = w->text_len, literal = at, distance = at - w->row_at;
     uint8_t *out = w->packed + w->len;
 
     while (at < end) {
         const size_t last = MIN(at + count_literals(w->text + at, distance), end - 1);
-        const uint8_t *found = searches ? w->text + swap_place(w, at) : NULL;
+        const uint8_t *found = w->text + swap_place(w, at);
 
-        while (searches && at < last && load_le32(found) != load_le32(w->text + at)) {
+        while (at < last && load_le32(found) != load_le32(w->text + at)) {
             found = w->text + swap_place(w, ++at);
         }
-        at = searches ? at : last;
         const uint8_t *text = w->text + at;
         struct choice c = choose(text, end - at, distance, found);
 
@@ -235,6 +252,94 @@ static inline size_t pack_row(struct block_writer *w, size_t end, bool searches)
         distance = c.distance;
     }
     out = put_operation(put_literal(out, w->text + literal, at - literal), OP_END, 1);
+    return (size_t)(out - w->packed);
+}
+
+/* Bit i is set if byte i is. */
+static inline uint64_t bits_of(bytes16 mask)
+{
+#ifdef __SSE2__
+    return (unsigned)_mm_movemask_epi8((__m128i)mask);
+#else
+    const uint64_t tops = 0x8080808080808080U, gather = 0x0002040810204081U;
+    const uint8_t *bytes = (const uint8_t *)&mask;
+
+    return (load_le64(bytes) & tops) * gather >> 56 |
+           (load_le64(bytes + 8) & tops) * gather >> 56 << 8;
+#endif
+}
+
+/* One bit for each of up to WINDOW bytes of a row. */
+struct window {
+    uint64_t same, zero, hex; /* same: as the byte at its place in the previous row */
+    uint64_t tail;            /* the end of a UUID begins here */
+};
+
+static inline struct window look_at(const uint8_t *text, size_t len, size_t distance)
+{
+    const uint64_t inside = (UINT64_C(1) << len) - 1;
+    uint64_t same = 0, zero = 0, hex = 0, dash = 0;
+
+    for (size_t i = 0; i < len; i += 16) {
+        const bytes16 c = load_16(text + i);
+
+        same |= bits_of(c == load_16(text + i - distance)) << i;
+        zero |= bits_of(c == 0) << i;
+        hex |= bits_of(are_hex(c)) << i;
+        dash |= bits_of(c == '-') << i;
+    }
+    hex &= inside;
+    const uint64_t four = hex & hex >> 1 & hex >> 2 & hex >> 3, group = dash & four >> 1;
+
+    return (struct window){distance > 0 ? same & inside : 0, zero & inside, hex,
+                           group & group >> 5 & group >> 10 & group >> 15 & four >> 20 &
+                               four >> 24};
+}
+
+static inline size_t count_set(uint64_t bits, size_t from)
+{
+    return (size_t)__builtin_ctzll(~(bits >> from));
+}
+
+/* A run's rows are packed again at each merge, so this looks at each byte only once or twice. */
+static size_t pack_quickly(struct block_writer *w, size_t end)
+{
+    const size_t distance = w->text_len - w->row_at;
+    const uint8_t *text = w->text + w->text_len, *literal = text, *const stop = w->text + end;
+    uint8_t *out = w->packed + w->len;
+
+    while (text < stop) {
+        const size_t len = MIN((size_t)(stop - text), WINDOW);
+        const size_t last = text + len == stop ? len : WINDOW - TAIL_CHARS; /* no tail is cut off */
+        const struct window v = look_at(text, len, distance);
+        const uint64_t starts = (v.same & v.same >> 1 & v.same >> 2) |
+                                (v.zero & v.zero >> 1 & v.zero >> 2) |
+                                (v.hex & v.hex >> 1 & v.hex >> 2 & v.hex >> 3) | v.tail;
+        size_t at = 0;
+
+        while ((at += (size_t)__builtin_ctzll((starts | UINT64_C(1) << MAX(last, at)) >> at)) <
+               last) {
+            const size_t same = MIN(count_set(v.same, at), MIN(distance, COUNT_MAX));
+            const size_t zeros = MIN(count_set(v.zero, at), COUNT_MAX);
+            size_t n = MAX(same, zeros);
+
+            out = put_literal(out, literal, (size_t)(text + at - literal));
+            if ((v.tail >> at & 1) && n < TAIL_CHARS - TAIL_BYTES) {
+                n = TAIL_CHARS;
+                out = pack_uuid_tail(put_operation(out, OP_UUID_TAIL, n), text + at);
+            } else if (n >= REPEAT_MIN) {
+                out = put_operation(out, zeros > same ? OP_ZEROS : OP_AGAIN, n);
+            } else {
+                n = count_set(v.hex, at) & ~1U;
+                assert(n >= HEX_MIN);
+                out = pack_hex(put_operation(out, OP_HEX, n / 2), text + at, n / 2);
+            }
+            at += n;
+            literal = text + at;
+        }
+        text += at;
+    }
+    out = put_operation(put_literal(out, literal, (size_t)(stop - literal)), OP_END, 1);
     return (size_t)(out - w->packed);
 }
 
@@ -260,7 +365,7 @@ bool block_add(struct block_writer *w, struct slice key, struct slice value)
     if (value.len > 0) {
         memcpy(row + KEY_LEN_BYTES + key.len, value.base, value.len);
     }
-    size_t len = w->searches ? pack_row(w, end, true) : pack_row(w, end, false);
+    size_t len = w->searches ? pack_searching(w, end) : pack_quickly(w, end);
 
     if (w->len > 0 && len + key.len > w->room) {
         return false;
