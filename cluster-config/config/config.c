@@ -60,7 +60,7 @@ static const struct config_key keys[] = {
     {"queue_target", KIND_DURATION, AT(queue_target_ms), 1, 30000, "25ms"},
     {"group_bytes", KIND_SIZE, AT(group_bytes), 8 * KIB, MIB, "256KiB"},
     {"segment_bytes", KIND_SIZE, AT(segment_bytes), 64 * KIB, 4 * GIB, "64MiB"},
-    {"checkpoint_bytes", KIND_SIZE, AT(checkpoint_bytes), 64 * KIB, 64 * GIB, "16MiB"},
+    {"checkpoint_bytes", KIND_SIZE, AT(checkpoint_bytes), 64 * KIB, 64 * GIB, "64MiB"},
     {"checkpoint_bytes_hard", KIND_SIZE, AT(checkpoint_bytes_hard), 128 * KIB, 64 * GIB, "512MiB"},
     {"checkpoint_interval", KIND_DURATION, AT(checkpoint_interval_ms), 100, 3600000, "30s"},
     {"copy_rate", KIND_SIZE, AT(copy_rate), MIB, 64 * GIB, "144MiB"},
@@ -298,7 +298,14 @@ int config_parse(struct slice text, const char *name, const char *folder,
     if (parse_lines(&p, value_without_bom(text)) != 0) {
         return -1;
     }
-    return fill_defaults(&p) != 0 ? -1 : check_together(&p);
+    if (fill_defaults(&p) != 0) {
+        return -1;
+    }
+    /* Whoever has lowered only the hard limit wants small memtables. */
+    if (line_of(&p, "checkpoint_bytes") == 0 && config->checkpoint_bytes_hard < 512 * MIB) {
+        config->checkpoint_bytes = 16 * MIB;
+    }
+    return check_together(&p);
 }
 
 /* Reads at most `cap` bytes; the count, or -1. */
