@@ -4,9 +4,10 @@
  * transfer. The three speeds are in bytes of the backup. Prints the figures and writes
  * tests/bench/results/ledger.json, where null stands for infinity.
  *
- * usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]
+ * usage: bench_ledger BUILD [PLAYERS [ENTRIES [load|apart]]]
  *   BUILD  the folder with florind and florinctl
  *   load   measure only the load
+ *   apart  the same, but only a fourth node without a vote has reports; its CPU time is left out
  * With KEEP set, the cluster's folder is kept, and the restore is skipped. */
 #include <errno.h>
 #include <math.h>
@@ -51,13 +52,31 @@ static void note(struct bench *b, const char *name, double value)
     json_object_set_new(b->figures, name, isinf(value) ? json_null() : json_real(value));
 }
 
-/* Adds the nodes' CPU time so far: -1 before the work and 1 after it leave the difference. */
+/* Adds the voters' CPU time so far: -1 before the work and 1 after it leave the difference. */
 static void count_cpu(struct bench *b, int sign)
 {
+    struct cluster voters = b->cluster;
+
+    voters.n = NODES;
     for (int i = 0; i < THREADS; i++) {
-        b->cpu[i] += sign * usage_of_thread(&b->cluster, threads[i]);
+        b->cpu[i] += sign * usage_of_thread(&voters, threads[i]);
     }
-    b->cpu[THREADS] += sign * usage_of(&b->cluster).cpu_s;
+    b->cpu[THREADS] += sign * usage_of(&voters).cpu_s;
+}
+
+static void add_reports_node(struct cluster *c)
+{
+    char address[32];
+
+    c->config = "";
+    const int i = cluster_add_node(c, NULL);
+
+    snprintf(address, sizeof address, "127.0.0.1:%u", c->nodes[i].peer_port);
+    cluster_start(c, i);
+    if (cluster_ctl(c, c->operator_key, "cluster", "add", "4", address) != 0) {
+        cluster_die(c, "cannot add the node for the reports");
+    }
+    cluster_wait_ready(c);
 }
 
 static void send_part(struct bench *b, int part)
@@ -171,15 +190,16 @@ static void measure_backup(struct bench *b)
 
 int main(int argc, char **argv)
 {
-    static struct bench b = {.cluster.config = ""};
+    static struct bench b;
     static const char *const verify[] = {"verify", NULL};
     long players = argc > 2 ? strtol(argv[2], NULL, 10) : 100000;
     long entries = argc > 3 ? strtol(argv[3], NULL, 10) : 4000000;
-    bool all = argc <= 4;
+    const bool all = argc <= 4, apart = !all && strcmp(argv[4], "apart") == 0;
     char florind[400], florinctl[400];
 
-    if (argc < 2 || players < 1 || entries < 1 || (!all && strcmp(argv[4], "load") != 0)) {
-        fprintf(stderr, "usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]\n");
+    if (argc < 2 || players < 1 || entries < 1 ||
+        (!all && !apart && strcmp(argv[4], "load") != 0)) {
+        fprintf(stderr, "usage: bench_ledger BUILD [PLAYERS [ENTRIES [load|apart]]]\n");
         return 2;
     }
     b.players = (unsigned)players;
@@ -188,12 +208,16 @@ int main(int argc, char **argv)
     snprintf(florind, sizeof florind, "%s/florind", argv[1]);
     snprintf(florinctl, sizeof florinctl, "%s/florinctl", argv[1]);
     b.cluster.florinctl = florinctl;
+    b.cluster.config = apart ? "reports = no\n" : "";
     setlinebuf(stdout);
     curl_global_init(CURL_GLOBAL_DEFAULT);
     cluster_make(&b.cluster, florind, NODES);
     cluster_start_all(&b.cluster);
     cluster_wait_ready(&b.cluster);
     cluster_seed(&b.cluster, 0, NULL);
+    if (apart) {
+        add_reports_node(&b.cluster);
+    }
     cluster_import_players(&b.cluster, (int)players, "1000000");
     settle(&b.cluster);
 

@@ -4,6 +4,7 @@ import { get } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { call, inMs, inSeconds, openLoop, percent } from './client.js';
+import { startBehindProxies } from './haproxy.js';
 import { asBeforeMs } from './trial.js';
 
 /** @typedef {import('./trial.js').Trial} Trial */
@@ -42,6 +43,31 @@ async function slowLeader(trial, syncMs, judge) {
 function checkResumes(trial) {
   const { outageMs } = trial.sick;
   trial.check(outageMs <= 2000, `no bet for ${inSeconds(outageMs)}`, 'at most 2 s');
+}
+
+/**
+ * The proxy prefers the sick leader until its check fails.
+ * @param {Trial} trial
+ * @param {(leader: object, load: import('./client.js').Load) => unknown} strike
+ */
+async function sickLeaderBehindProxy(trial, strike) {
+  const { newClient } = await startBehindProxies(trial);
+  const leader = await trial.site.home.leader();
+  const load = { ...trial.load([], 50), targets: newClient(Infinity) };
+  await trial.runHealthy(load);
+  await strike(leader, load);
+  await trial.runSick(load);
+  trial.disks.recover(leader);
+  checkResumes(trial);
+}
+
+/** @param {Trial} trial */
+function hungLeaderBehindProxy(trial) {
+  return sickLeaderBehindProxy(trial, async (leader, load) => {
+    trial.disks.slow(leader, 50);
+    await openLoop(load, 1);
+    trial.disks.slow(leader, Infinity);
+  });
 }
 
 /** @param {Trial} trial */
@@ -140,6 +166,12 @@ export const DISK_CASES = [
     title: "the leader's syncs take 900 ms",
     seconds: 20,
     run: (trial) => slowLeader(trial, 900, () => checkAsFastAsBefore(trial)),
+  },
+  { name: 'proxy-hangs', title: "the leader's syncs hang, behind HAProxy", run: hungLeaderBehindProxy },
+  {
+    name: 'proxy-frozen',
+    title: 'the leader is frozen, behind HAProxy',
+    run: (trial) => sickLeaderBehindProxy(trial, (leader) => trial.freeze([leader])),
   },
   { name: 'transfer', title: "the leader's syncs hang, and an operator transfers leadership", seconds: 8, run: transfer },
   { name: 'follower-hangs', title: "a follower's syncs hang, and a key is disabled", run: hungFollower },

@@ -1,12 +1,13 @@
 // The shipped HAProxy configuration in front of three nodes, with one proxy for each.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 
 import { ROOT } from '../../e2e/support/cluster.js';
+import { reservePorts } from '../../e2e/support/ports.js';
 import { run, waitFor } from '../../e2e/support/util.js';
 import { call } from './client.js';
 
@@ -14,27 +15,25 @@ import { call } from './client.js';
 const CLIENT_ADDRESSES = Array.from({ length: 7 }, (_, i) => `127.0.0.${i + 2}`);
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
 
-/** Only addresses, paths, the user and logging differ from the sample. @param {object} node */
-function configOf({ cluster, id, port }) {
-  return readFileSync(join(ROOT, 'cluster-config/deploy/haproxy.cfg'), 'utf8')
+export const SAMPLE = 'cluster-config/deploy/haproxy.cfg';
+
+/**
+ * Only addresses, paths, the user and logging differ from the sample.
+ * @param {object} node @param {string} sample @param {number} basePort
+ */
+function configOf({ cluster, id, port }, sample, basePort) {
+  return sample
     .replace(/^ *(user|group|log) .*\n/gm, '')
     .replaceAll('/etc/haproxy/florin', cluster.path('pki'))
     .replaceAll('/node-1.pem', `/node-${id}.pem`)
     .replaceAll('bind 10.0.0.1:', `bind 10.0.0.${id}:`)
-    .replace(/10\.0\.0\.(\d):8443/g, (_, n) => `127.0.0.1:${cluster.basePort + 20 + Number(n)}`)
-    .replace(/10\.0\.0\.(\d):8444/g, (_, n) => `127.0.0.1:${cluster.basePort + 23 + Number(n)}`)
+    .replace(/10\.0\.0\.(\d):8443/g, (_, n) => `127.0.0.1:${basePort + Number(n)}`)
+    .replace(/10\.0\.0\.(\d):8444/g, (_, n) => `127.0.0.1:${basePort + 3 + Number(n)}`)
     .replaceAll('127.0.0.1:8081', `127.0.0.1:${port}`);
 }
 
-/**
- * Starts the home shard and its proxies. The targets of `newClient` reach the first proxy's port for clients.
- * @param {import('./trial.js').Trial} trial
- */
-export async function startBehindProxies(trial) {
-  assert.equal((await run('haproxy', ['-v'], { env })).code, 0, 'haproxy is not installed: run `make haproxy-test` as root');
-  const cluster = await trial.start({
-    prepare: ({ nodes }) => nodes.forEach((node) => (node.config.http_trusted_proxies = '127.0.0.1')),
-  });
+/** @param {object} cluster */
+async function issueCertificates(cluster) {
   const read = (name) => readFileSync(cluster.path(`pki/${name}`));
   await cluster.ctlOk('pki', 'init', 'pki', 'stress');
   for (const name of ['api', 1, 2, 3]) {
@@ -42,7 +41,29 @@ export async function startBehindProxies(trial) {
     const file = name === 'api' ? name : `node-${name}`;
     cluster.write(`pki/${file}.pem`, Buffer.concat([read(`${file}.key`), read(`${file}.crt`)]));
   }
-  const ca = read('ca.crt').toString();
+}
+
+/** Before the nodes start. @param {{ nodes: object[] }} cluster */
+export function trustProxies({ nodes }) {
+  for (const node of nodes) node.config.http_trusted_proxies = '127.0.0.1';
+}
+
+/** Starts the home shard and its proxies. @param {import('./trial.js').Trial} trial */
+export async function startBehindProxies(trial) {
+  return startProxies(await trial.start({ prepare: trustProxies }), trial);
+}
+
+/**
+ * The targets of `newClient` reach the first proxy's port for clients.
+ * @param {object} cluster
+ * @param {{ defer: (cleanup: () => unknown) => void }} trial
+ * @param {string} [sample] The text of the configuration.
+ */
+export async function startProxies(cluster, trial, sample = readFileSync(join(ROOT, SAMPLE), 'utf8')) {
+  assert.equal((await run('haproxy', ['-v'], { env })).code, 0, 'haproxy is not installed: run `make haproxy-test` as root');
+  const basePort = await reservePorts();
+  if (!existsSync(cluster.path('pki'))) await issueCertificates(cluster);
+  const ca = readFileSync(cluster.path('pki/ca.crt'), 'utf8');
   const newAgent = (maxSockets) => {
     const agent = new Agent({ keepAlive: true, maxSockets, secureContext: createSecureContext({ ca }) });
     trial.defer(() => agent.destroy());
@@ -50,16 +71,16 @@ export async function startBehindProxies(trial) {
   };
   // The first proxy starts last, so that its first checks find the others up.
   for (const node of cluster.nodes.toReversed()) {
-    const config = cluster.write(`haproxy${node.id}.cfg`, configOf(node));
+    const config = cluster.write(`haproxy${node.id}.cfg`, configOf(node, sample, basePort));
     const proxy = spawn('setpriv', ['--pdeathsig', 'KILL', 'haproxy', '-db', '-f', config], { env, stdio: ['ignore', 'ignore', 'pipe'] });
     trial.defer(() => proxy.kill('SIGKILL'));
     let output = '';
     proxy.stderr.on('data', (text) => (output = (output + text).slice(-2000)));
-    const own = { url: `https://127.0.0.1:${cluster.basePort + 23 + node.id}`, agent: newAgent(1) };
+    const own = { url: `https://127.0.0.1:${basePort + 3 + node.id}`, agent: newAgent(1) };
     await waitFor(`proxy ${node.id}`, async () => proxy.exitCode !== null || (await call(own, '/readyz')) === 200, 20_000);
     assert.equal(proxy.exitCode, null, output);
   }
-  const port = cluster.basePort + 21;
+  const port = basePort + 1;
   /** @param {number} perAddress A small pool keeps one pause from causing a storm of handshakes. */
   const newClient = (perAddress) => {
     const agent = newAgent(perAddress);

@@ -36,13 +36,14 @@ export async function slowLink({ roundTripUs }, target, spare) {
 }
 
 /** A seeded cluster, as from startCluster. Only the links between its nodes are slow. @param {Delays} delays */
-export async function startDistant(delays, options = {}) {
+export async function startDistant(delays, { prepare, ...options } = {}) {
   const cluster = await createCluster(options);
   try {
     for (const node of cluster.nodes) {
       runUnder(node, slowSyncs(delays));
       node.memberAddress = `127.0.0.1:${await slowLink(delays, node.port + 10, node.port + 20)}`;
     }
+    prepare?.(cluster);
     await cluster.start();
     await cluster.seed();
   } catch (error) {
