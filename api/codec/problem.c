@@ -101,7 +101,7 @@ static const struct kind kinds[] = {
          "The report database is behind the ledger. Retry later or on another node."},
     [PROBLEM_REPORTS_DISABLED] =
         {503, 1, "reports_disabled", "Reports are turned off on this node.",
-         "The node has `reports = no`, and reaches no member that serves reports."},
+         "The node has `reports = no`, and no member that it can use serves reports."},
     [PROBLEM_MISSING_RATE] = {422, 0, "missing_rate", "The report cannot convert an amount.",
                               "Add the rate that `detail` names, with POST /v1/rates."},
     [PROBLEM_SHARD_REQUIRED] = {400, 0, "shard_required", "This request must name a shard.",

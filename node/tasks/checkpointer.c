@@ -14,7 +14,7 @@
 
 enum {
     NICE = 5,
-    HEAP_BYTES = 24 << 20, /* the pages of most checkpoints; below what malloc maps by itself */
+    HEAP_BYTES = 24 << 20, /* the pages of most commits; below what malloc maps by itself */
     FOLD_PAGES = 512,      /* what the disk writes in some milliseconds */
     FOLD_CYCLE_MS = 32,    /* each node of a cluster folds a part once in this time */
 };

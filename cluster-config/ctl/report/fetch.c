@@ -51,7 +51,7 @@ int ctl_report_fetch(struct ctl *ctl, const char *path, int fd)
     if (f.n_disabled == ctl->n_endpoints) {
         rc = ctl_fail(
             CTL_UNAVAILABLE,
-            "every endpoint has `reports = no`, and reaches no member that serves reports");
+            "every endpoint has `reports = no`, and no member that it can use serves reports");
     } else if (!final || reply.status != 200) {
         rc = ctl_fail(final ? ctl_exit_of_status(EXITS_FILE, reply.status) : CTL_UNAVAILABLE, "%s",
                       r.fault.text);
