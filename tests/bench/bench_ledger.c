@@ -209,6 +209,7 @@ int main(int argc, char **argv)
     snprintf(florinctl, sizeof florinctl, "%s/florinctl", argv[1]);
     b.cluster.florinctl = florinctl;
     b.cluster.config = apart ? "reports = no\n" : "";
+    b.cluster.secret_box = apart;
     setlinebuf(stdout);
     curl_global_init(CURL_GLOBAL_DEFAULT);
     cluster_make(&b.cluster, florind, NODES);
