@@ -19,7 +19,11 @@ static enum verdict check_reserved(const struct money *m)
     if (m->record.requested_minor + reserved_minor > purse_available(&m->purse)) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }
-    return m->record.bonus.amount_minor > 0 ? VERDICT_BONUS_RESTRICTED : VERDICT_APPLIED;
+    /* Until the rollback, the bonus funds may be too high or, by rounding, too low. */
+    const bool wants_funds =
+        m->bonus.is_begun && m->bonus.weight > 0 && m->bonus.bonus.terms.bonus_first;
+
+    return wants_funds ? VERDICT_BONUS_RESTRICTED : VERDICT_APPLIED;
 }
 
 enum verdict rules_bet(struct money *m)

@@ -311,8 +311,8 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
         model_reserved(m) > 0) {
         verdict = model_available(m, c->player, c->currency) - model_reserved(m) < d->asked
                       ? VERDICT_INSUFFICIENT_FUNDS
-                  : d->bonus.staked > 0 ? VERDICT_BONUS_RESTRICTED
-                                        : VERDICT_APPLIED;
+                  : model_wants_funds(m, d) ? VERDICT_BONUS_RESTRICTED
+                                            : VERDICT_APPLIED;
     }
     bool pays = c->type == COMMAND_WIN || (c->type == COMMAND_ADJUST && !c->negative);
 

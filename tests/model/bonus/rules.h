@@ -28,6 +28,7 @@ void model_forfeit_all(struct model *m, const struct command *c);
 
 /* split.c: each sets d->bonus, before the deed's money is planned. */
 void model_split_bet(struct model *m, struct deed *d);
+bool model_wants_funds(struct model *m, const struct deed *d); /* of a bet that has been split */
 void model_split_withdrawal(struct model *m, struct deed *d);
 /* These two change nothing. The first gives the bonus whose free spin the deed pays, or 0. */
 uint64_t model_spins_taking(struct model *m, const struct deed *d);

@@ -116,6 +116,14 @@ void model_split_bet(struct model *m, struct deed *d)
     try_to_convert(m, &d->bonus);
 }
 
+bool model_wants_funds(struct model *m, const struct deed *d)
+{
+    const struct bonus_terms *terms =
+        d->bonus.seq != 0 ? &model_bonus(m, d->bonus.seq)->terms : NULL;
+
+    return terms != NULL && terms->bonus_first && model_weight(m, terms, d->c) > 0;
+}
+
 void model_split_withdrawal(struct model *m, struct deed *d)
 {
     uint64_t seq = model_live_bonus(m, d->c->player, d->currency);
