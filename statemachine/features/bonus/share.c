@@ -232,8 +232,9 @@ static uint64_t bonus_of_win(const struct money *m, const struct record *win)
     return seq;
 }
 
-/* The split of a correction is certain only if it is the one new win of one old win, whose split
- * was certain. Otherwise this returns any bonus that is involved. `own` is that of a late win. */
+/* The split of a correction is certain only if it names its bet, and is the one new win of one old
+ * win, whose split was certain. Otherwise this returns any bonus that is involved. `own` is that of
+ * a late win. */
 static uint64_t guessed_bonus(struct money *m, const struct basis *own)
 {
     const struct netting *n = m->options.netting;
@@ -252,7 +253,7 @@ static uint64_t guessed_bonus(struct money *m, const struct basis *own)
                      win.bonus.exception != BONUS_UNMATCHED_WIN &&
                      (m->record.amount_minor == 0 || netting_has_split(m->state, old->seq));
     }
-    if (is_certain) {
+    if (is_certain && m->record.bet.len > 0) {
         return 0;
     }
     return seq != 0 ? seq : own->share.bonus_seq != 0 ? own->share.bonus_seq : missed_spins(m);

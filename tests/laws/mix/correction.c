@@ -6,6 +6,8 @@
  * win and the rollback. If the first run accepts that bet, the other must accept it alone. Both
  * runs then bet in the round again, or roll back a stake.
  */
+#include <string.h>
+
 #include "tests/laws/mix/mix.h"
 
 enum { EARLIER_MAX = 4, STEPS_MAX = 6 };
@@ -262,9 +264,40 @@ static void uncertain_split_is_listed(struct trial *t)
            "a win whose split depends on that order is listed");
 }
 
+/* A win that names no bet may be the result of another bet of its round, and only share a request
+ * with the rollback. So either that makes no difference, or staff are told. */
+static void unnamed_correction_is_listed(struct trial *t)
+{
+    struct mix x;
+
+    mix_begin(&x, t);
+    if (!send_earlier(&x) || strstr(x.first_names.chars, "bet") != NULL) {
+        return;
+    }
+    const unsigned start = t->n_lines;
+    const struct text pay = expand(t, "win t0 $ %s", x.first_names.chars);
+
+    if (!submit(t, "play game ann @ round r : %s", pay.chars)) {
+        return;
+    }
+    const struct bonus_entry alone = mix_find(t, 0).record.bonus;
+
+    rewind_to(t, start);
+    if (!submit(t, "{play|together} game ann @ round r : rollback v1 of t2 ; %s", pay.chars)) {
+        return;
+    }
+    const struct bonus_entry beside = mix_find(t, 0).record.bonus;
+    const bool differ = sometimes(t, alone.amount_minor != beside.amount_minor,
+                                  "a rollback in its request changes a win's split");
+
+    expect(t, !differ || beside.exception == BONUS_UNMATCHED_WIN,
+           "a win that is taken for a correction by its round alone is listed");
+}
+
 const struct law law_correction = {
     "an equal correction changes nothing",
     {MUTANT_PAST_WIN, MUTANT_ROOM_AT_RELEASE, MUTANT_LONE_WIN},
     {PROPERTY_AT(FEATURE_LEVEL_7, correction_changes_nothing),
-     PROPERTY_AT(FEATURE_LEVEL_7, uncertain_split_is_listed)},
+     PROPERTY_AT(FEATURE_LEVEL_7, uncertain_split_is_listed),
+     PROPERTY_AT(FEATURE_LEVEL_7, unnamed_correction_is_listed)},
 };

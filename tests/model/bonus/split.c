@@ -322,7 +322,7 @@ static uint64_t bonus_of_basis(const struct m_basis *basis)
 static uint64_t guessed_bonus(struct model *m, const struct deed *d)
 {
     struct deed late = *d;
-    unsigned doubts = 0, n = 0;
+    unsigned doubts = d->c->bet.len == 0, n = 0;
     uint64_t seq = 0;
 
     if (model_corrected(m, d->c) == NULL) {
