@@ -1,7 +1,7 @@
 // Compares every report of every node with the naive one, for a ledger of March and April 2024.
 import assert from 'node:assert/strict';
 
-import { minor } from '../support/util.js';
+import { minor, waitFor } from '../support/util.js';
 import { BONUS_MOVEMENTS, MOVEMENTS, NaiveReports } from './naive.js';
 import { assertLinesAddUp } from './statement-lines.js';
 import { allRows, getReport } from './support.js';
@@ -97,7 +97,10 @@ async function compareQueues(node) {
   const read = async (path, member, status) => {
     const items = [];
     for (let after = ''; after !== null;) {
-      const page = await node.request('auditor', 'GET', `/v1/${path}?${new URLSearchParams({ status, after, limit: 7 })}`);
+      const page = await waitFor(path, async () => {
+        const response = await node.request('auditor', 'GET', `/v1/${path}?${new URLSearchParams({ status, after, limit: 7 })}`);
+        return response.status !== 503 && response;
+      });
       if (page.body.code === 'upgrade_required') break;
       assert.equal(page.status, 200, page.text);
       items.push(...page.body[member].map(({ seq, state }) => ({ seq, state })));

@@ -22,15 +22,22 @@ const post = (who, path, body) => home.ok(who, 'POST', `/v1/${path}`, body);
 const importPlayers = (names) =>
   post('platform', 'imports/players', { players: names.map((id) => ({ id, currency: 'EUR', balance: '1000' })) });
 
+/** The items of a slow shard get 503 or 504 inside a response of 200. */
 async function inBatches(transactions) {
   for (let i = 0; i < transactions.length; i += 500) {
-    await post('provider', 'batches', { transactions: transactions.slice(i, i + 500) });
+    await waitFor('every item of a batch', async () => {
+      const { results } = await post('provider', 'batches', { transactions: transactions.slice(i, i + 500) });
+      return results.every(({ status }) => status < 500);
+    });
   }
 }
 
+/** A node leaves this metric out while its main loop is slow to answer. */
+const reads = async () => Number(await waitFor('the count of reads', async () =>
+  /^florin_reads_total (.*)$/m.exec((await node.request(null, 'GET', '/metrics')).text)?.[1]));
+
 /** The ids of a list, and the steps that the main loop took for it. */
 async function list(path, member) {
-  const reads = async () => Number(/^florin_reads_total (.*)$/m.exec((await node.request(null, 'GET', '/metrics')).text)[1]);
   const [before, ids] = [await reads(), []];
   for (let after = ''; after !== null;) {
     const page = await home.ok('auditor', 'GET', `/v1/${path}&after=${after}`);
