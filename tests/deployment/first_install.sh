@@ -20,6 +20,15 @@ install_although_killed() {
     play install
 }
 
+# A restore decrypts the archive on each node's host, a node calls providers over HTTPS, and the runbooks use curl.
+check_tools() { # HOST, which has no archiver
+    cp -r "$(root_of 10.2.0.3)/var/lib/florin-archive" "$home/trial/secrets/archive-identity.txt" "$(root_of "$1")/root/" ||
+        true # the archiver may rename a file meanwhile
+    on "$1" 'florinctl verify /root/florin-archive --identity /root/archive-identity.txt
+        ls /etc/ssl/certs/ca-certificates.crt
+        curl -fsS 127.0.0.1:8081/healthz' >/dev/null || fail "$1 lacks a package"
+}
+
 check_refusals() {
     on 10.2.0.2 'systemctl stop florind; mv /var/lib/florin /var/lib/unmounted; mkdir /var/lib/florin'
     install_refuses 'Node 2 at 10.2.0.2:7001 has an empty disk' "${trial_hosts[@]}"
@@ -65,11 +74,13 @@ first_install() {
     local site=trial
     say "install on three bare hosts"
     bare_hosts "${trial_hosts[@]}"
+    on 10.2.0.2 'dpkg --purge ca-certificates curl' >>"$work/apt.log" 2>&1 # the image has them only to save time
     write_trial_inventory
     install_although_killed
     install_changes_nothing "${trial_hosts[@]}"
     doctor_is_content
     prometheus_sees 3
+    check_tools 10.2.0.2
     on 10.2.0.1 'test ! -e /etc/florin/operator.key' || fail "the first key is still on a host"
     say "refusals"
     check_refusals

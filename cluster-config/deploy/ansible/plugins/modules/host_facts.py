@@ -21,7 +21,7 @@ author: The Florin maintainers
 
 ETC = Path("/etc/florin")
 PROXY = Path("/etc/haproxy")
-PACKAGES = "age|ca-certificates|florin|haproxy|openssl|rclone"
+PACKAGES = "age|ca-certificates|curl|florin|haproxy|openssl|rclone"
 
 
 def output(*command: str) -> str:

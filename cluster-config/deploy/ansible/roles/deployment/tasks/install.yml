@@ -4,7 +4,7 @@
   ansible.builtin.include_tasks: packages.yml
   when: packages | length > 0
   vars:
-    wanted: "{{ ['florin'] + (['haproxy', 'openssl'] if has_node else []) + (['age', 'ca-certificates', 'rclone'] if is_archiver else []) }}"
+    wanted: "{{ ['florin', 'age', 'ca-certificates'] + (['curl', 'haproxy', 'openssl'] if has_node else []) + (['rclone'] if is_archiver else []) }}"
     packages: "{{ wanted | reject('in', found.facts.packages) | list }}"
 
 - name: Prepare the workstation
