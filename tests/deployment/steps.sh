@@ -33,6 +33,10 @@ write_inventory() {
             florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package"
         [ -z "$remote" ] || echo "florin_archive_remote=$remote"
     } >"$home/production/inventory"
+}
+
+# A new shard knows no provider's key until it has joined, so this follows the playbook.
+publish_hosts() {
     node_hosts >"$bets/hosts.new"
     mv "$bets/hosts.new" "$bets/hosts"
 }
@@ -66,6 +70,7 @@ add_player() { # NAME SHARD
 }
 
 start_bets() {
+    publish_hosts
     node tests/deployment/bets.js "$bets" &
     bettor=$!
 }
@@ -343,6 +348,7 @@ run_step() { # NAME
     bets_flow
     first=$(wc -l <"$bets/acknowledged")
     "step_$1"
+    publish_hosts
     bets_flow
     say "  $(longest_pause "$first")"
     # shellcheck disable=SC2046 # words
