@@ -115,7 +115,7 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
     }
     /* A heartbeat at the commit index tells the follower that nothing more is committed. */
     if (m.prev_log_index == m.leader_commit && m.leader_commit + 1 < d->led_from &&
-        m.leader_commit > 0) {
+        m.leader_commit > 0 && !MUTANT(&d->options, MUTANT_CLAIM_COMMIT)) {
         m.leader_commit--;
     }
     bytes_init(&frame);

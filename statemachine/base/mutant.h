@@ -47,6 +47,7 @@ enum mutant {
     MUTANT_NEWS_BY_ARRIVAL,  /* date the leader's commit index by its arrival */
     MUTANT_WAIT_FOR_AHEAD,   /* lead on with a hung disk until a majority has stored more */
     MUTANT_FIRST_MESSAGE,    /* take a new leader's first message for the end of its log */
+    MUTANT_CLAIM_COMMIT,     /* let a new leader say that nothing more is committed */
     MUTANT_ONE_SUCCESSOR,    /* give up a transfer to anybody when its first target fails */
     MUTANT_DROP_VOTES,       /* return to the pre-vote while the election's timeout still runs */
     MUTANT_RESEND_ALL,       /* send a follower that stores nothing the whole window again */

@@ -81,6 +81,7 @@ static const struct {
     {"news-by-arrival", MUTANT_NEWS_BY_ARRIVAL},
     {"wait-for-ahead", MUTANT_WAIT_FOR_AHEAD},
     {"first-message", MUTANT_FIRST_MESSAGE},
+    {"claim-commit", MUTANT_CLAIM_COMMIT},
     {"one-successor", MUTANT_ONE_SUCCESSOR},
     {"drop-votes", MUTANT_DROP_VOTES},
     {"resend-all", MUTANT_RESEND_ALL},
