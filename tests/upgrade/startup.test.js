@@ -41,6 +41,7 @@ test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', asy
     const { code, stderr } = await upgrade(node);
     assert.equal(code, 0, stderr);
     assert.match(stderr, /feature level 7 is not active/);
+    assert.deepEqual(stderr.match(/node \d runs.* level \d/g), ['node 2 runs version 0.2.0, which stops at feature level 2']);
     await until(node, 'at level 2', (s) => s.feature_level === 2);
   }
   for (const leader of [current, old]) {

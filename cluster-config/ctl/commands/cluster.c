@@ -6,8 +6,31 @@
 #include "cluster-config/ctl/client/pager.h"
 #include "statemachine/base/feature_level.h"
 
-/* An older node answers an upgrade with success and its own highest level. */
-static void warn_of_lower_level(const json_t *body)
+static void name_older_members(struct ctl *ctl)
+{
+    struct ctl_reply reply = {0};
+    json_t *member;
+    size_t i;
+
+    if (ctl_look(ctl, "/v1/cluster", &reply) == CTL_OK) {
+        json_array_foreach(json_object_get(reply.body, "members"), i, member)
+        {
+            json_int_t id = json_integer_value(json_object_get(member, "id"));
+            json_int_t highest = json_integer_value(json_object_get(member, "max_feature_level"));
+
+            if (highest != 0 && highest < FEATURE_LEVEL_MAX) {
+                fprintf(stderr,
+                        "florinctl: node %lld runs version %s, which stops at feature level %lld. "
+                        "Upgrade that node, then repeat the command\n",
+                        id, ctl_text(member, "version"), highest);
+            }
+        }
+    }
+    ctl_reply_release(&reply);
+}
+
+/* An upgrade succeeds if it reaches the highest level of an older member. */
+static void warn_of_lower_level(struct ctl *ctl, const json_t *body)
 {
     json_int_t level = json_integer_value(json_object_get(body, "feature_level"));
 
@@ -16,6 +39,7 @@ static void warn_of_lower_level(const json_t *body)
                 "florinctl: feature level %d is not active: it needs version " FLORIN_RELEASE
                 " on every node\n",
                 FEATURE_LEVEL_MAX);
+        name_older_members(ctl);
     }
 }
 
@@ -35,7 +59,7 @@ static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
             pager.rc = ctl_fail(CTL_REFUSED, "feature level %d is not active. %s",
                                 FEATURE_LEVEL_MAX, ctl_text(reply, "blocked"));
         } else {
-            warn_of_lower_level(reply);
+            warn_of_lower_level(ctl, reply);
         }
     } else if (ctl_is_problem(&pager.reply, "not_found")) {
         ctl_fail(pager.rc, "the node that answered runs version 0.1.0: upgrade every node first");
