@@ -11,8 +11,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { newKey, verify } from '../e2e/archive/support.js';
 import { allRows, reportMetric, upgrade } from '../e2e/reports/support.js';
 import { BUILD, startCluster } from '../e2e/support/cluster.js';
+import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
-import { assertExtends, NEW, oldCtl, RELEASES, until } from './support.js';
+import { assertExtends, NEW, oldCtl, RELEASES, until, V6 } from './support.js';
 import { runPass } from './workload.js';
 
 // What each release's florinctl adds, by its level. It also runs the lines of earlier ones.
@@ -75,9 +76,9 @@ function holdReports(node) {
 }
 
 /** Starts `cluster rolling-restart`. Each `next` does one restart that the command asks for. */
-function rollingRestart(t, cluster) {
+function rollingRestart(t, cluster, ...flags) {
   const command = 'touch due{id}; while [ -e due{id} ] && kill -0 $PPID; do sleep 0.05; done';
-  const child = spawn(join(BUILD, 'florinctl'), ['cluster', 'rolling-restart', '--restart-command', command, '--timeout', '60s'], { env: cluster.env, cwd: cluster.dir });
+  const child = spawn(join(BUILD, 'florinctl'), ['cluster', 'rolling-restart', '--restart-command', command, '--timeout', '60s', ...flags], { env: cluster.env, cwd: cluster.dir });
   t.after(() => child.kill());
   const rolling = {
     said: '',
@@ -194,3 +195,53 @@ for (const { version, binary, level } of RELEASES) {
     if (client) await exerciseClient(cluster, client);
   });
 }
+
+test('a rolling upgrade of two shards from 0.6.0', async (t) => {
+  const site = await startShards(2, { binary: V6, config: { request_timeout: '30s' } });
+  const { home, s2 } = site.shards;
+  const loops = [];
+  t.after(() => Promise.all(loops.map((stop) => stop())).then(() => site.stop()));
+  const bets = { home: [], s2: [] };
+  for (const shard in bets) await site.addPlayer(`of-${shard}`, shard, '1000000');
+  const { identity, recipient } = await newKey(home);
+  const archive = ['archive', home.path('archive'), '--recipient', recipient];
+  await oldCtl(home, ...archive);
+
+  // Each bet arrives at the other shard, so it passes between the versions.
+  const clients = { home: await clientsOf(s2, '0.6.0'), s2: await clientsOf(home, '0.6.0') };
+  const bet = async () => {
+    for (const [shard, booked] of Object.entries(bets)) {
+      const body = { id: `${shard}-${booked.length}`, player: `of-${shard}`, currency: 'EUR', amount: '1' };
+      booked.push(await clients[shard]('provider').post('/v1/bets', { body }));
+    }
+  };
+  await bet();
+  const stopBets = repeat(loops, bet);
+  const restart = async (shard) => {
+    const rolling = rollingRestart(t, site.shards[shard], '--shard', shard);
+    for (let i = 0; i < 3; i++) await rolling.next();
+    assert.deepEqual(await rolling.exit, [0, null], rolling.said);
+    await oldCtl(home, ...archive);
+  };
+  const activate = (via) => via.ctl('cluster', 'upgrade', '--yes', '--shard', 'home');
+
+  await restart('home');
+  await waitFor('the refusal', async () => /Node \d of shard s2 runs version 0\.6\.0/.test((await activate(home)).stderr));
+  for (const node of site.nodes) await until(node, 'at level 6', (s) => s.feature_level === 6);
+  await restart('s2');
+  await waitFor('the upgrade', async () => (await activate(s2)).code === 0);
+  for (const node of site.nodes) await until(node, 'at level 7', (s) => s.feature_level === 7);
+  await stopBets();
+  await bet();
+
+  await home.ctlOk(...archive);
+  for (const [shard, booked] of Object.entries(bets)) {
+    const entries = (await site.ledger(shard)).filter(({ type }) => type === 'bet');
+    assert.deepEqual(entries.map(({ hash }) => hash), booked.map(({ hash }) => hash));
+    const point = await verify(home, archive[1], '--identity', identity, '--shard', shard);
+    assert.deepEqual([point.code, point.hash], [0, booked.at(-1).hash], point.stderr);
+    assert.match(await oldCtl(home, 'balance', `of-${shard}`), new RegExp(`${1000000 - booked.length}\\.00000`));
+  }
+  assert.equal(Number((await allRows(s2.nodes[0], 'ggr'))[0].bets), bets.home.length + bets.s2.length);
+  await oldCtl(home, 'verify');
+});
