@@ -24,7 +24,7 @@ ifneq ($(findstring clang,$(CC)),)
 WARNINGS += -Wno-sign-conversion -Wno-implicit-int-conversion -Wno-missing-field-initializers
 endif
 HARDEN   := -fstack-protector-strong -fPIE
-ifneq ($(filter x86_64 i686,$(shell uname -m)),)
+ifneq ($(filter x86_64-% i686-%,$(shell $(CC) -dumpmachine 2>/dev/null)),)
 HARDEN += -fcf-protection
 endif
 # DEV=1 compiles several times faster, for the edit and test loop.
@@ -428,7 +428,7 @@ SLOW_TESTS   := %/test_store_scrub %/test_store_damage %/test_log_crash # starte
 # Four at once: most of their time they wait.
 unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of DIR=
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
-	@TEST_LIMIT=420 TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
+	@TEST_LIMIT=$(if $(EMULATOR),1800,420) TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
 	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
 
 CHOSEN_SCENARIOS = $(sort $(wildcard tests/scenarios/*$(basename $(notdir $(ONLY)))*.txt))

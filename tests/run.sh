@@ -5,7 +5,7 @@
 #
 # What a program prints is shown when it fails (always, as it comes, with TEST_SHOW=1). TEST_LIMIT is
 # the number of seconds that each may take (default 300), TEST_JOBS how many run at once (default 1).
-# TEST_TIMES=1 prints how long each took.
+# TEST_TIMES=1 prints how long each took. EMULATOR is a command that runs programs of another processor.
 set -u
 suite=$1
 shift
@@ -17,6 +17,7 @@ begin=$SECONDS
 run() { # NUMBER COMMAND LINE: leaves what it printed and its exit code
     local log="$folder/$1" started=$SECONDS
     [[ $2 != *.js ]] || set -- "$1" "node --test-reporter=spec $2"
+    [ -z "${EMULATOR:-}" ] || set -- "$1" "$EMULATOR $2"
     # shellcheck disable=SC2086 # the words of the command line
     if [ -n "${TEST_SHOW:-}" ]; then
         timeout -k 10 "${TEST_LIMIT:-300}" $2 2>&1 | tee "$log"

@@ -67,6 +67,7 @@ want_group() {
         wanted+=(iproute2 nftables libfaketime e2fsprogs mount util-linux)
         command -v node >/dev/null || wanted+=(nodejs)
         ;;
+    cross) wanted+=(gcc-aarch64-linux-gnu qemu-user openssl) ;;
     chroot) wanted+=(debootstrap) ;;
     deployment) wanted+=(debootstrap apt-utils systemd-container iproute2 openssh-client ansible-core) ;;
     container) wanted+=(buildah docker-compose iproute2 jq python3-yaml) ;;

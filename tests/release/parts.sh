@@ -39,6 +39,7 @@ piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=
 piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
 piece failover-test 60m '' "${parallel[@]}" failover-test
 piece publish-test 30m rabbitmq "${parallel[@]}" publish-test
+piece cross-test 90m root "${make[@]}" cross-test
 piece tsan 120m '' "${make[@]}" tsan
 
 while read -r targets; do

@@ -11,7 +11,7 @@ $(REPLAY): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/replay/*.c)) $(BUILD)/te
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 replay: $(REPLAY) ## check that saved command logs give the results of their release: REPLAY_LOGS= LOG=n
-	@$(REPLAY) $(LOG:%=-l %) $(REPLAY_LOGS)
+	@$(EMULATOR) $(REPLAY) $(LOG:%=-l %) $(REPLAY_LOGS)
 
 replay-faults: $(REPLAY) ## fail the store reads of those logs in turn: ONE_IN=n SEED=n ALL=1
 	@$(REPLAY) $(LOG:%=-l %) -f $(or $(ONE_IN),1) -s $(or $(SEED),1) $(if $(ALL),-a) $(REPLAY_LOGS)

@@ -39,6 +39,9 @@ static void room_for_the_stacks_but_not_the_heap_fails_the_start(void **state)
     struct fault fault;
 
     (void)state;
+    if (getenv("EMULATOR") != NULL) {
+        skip(); /* qemu-user ignores a program's RLIMIT_AS */
+    }
     assert_int_equal(fit_two_workers(320, &fault), -1);
     assert_non_null(strstr(fault.text, "too little address space"));
     assert_int_equal(fit_two_workers(16384, &fault), 0);
