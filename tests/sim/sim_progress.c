@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "consensus/raft/driver_private.h"
 #include "consensus/replica/replica_private.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_net.h"
@@ -65,11 +66,14 @@ static bool has(unsigned nodes, uint64_t id)
 
 /* ---- who is healthy ---- */
 
-/* A transfer of state fails by chance, so it has no bound. */
+/* A transfer of state fails by chance, so it has no bound. A copied state may be ahead of the
+ * node's log, and a leader that does not hold its log may have cut the entries in between. */
 static bool needs_snapshot(const struct world *w, const struct node *n)
 {
+    const uint64_t next = MIN(n->applied, driver_last_index(replica_driver(n->replica))) + 1;
+
     for (unsigned i = 0; i < w->n_nodes; i++) {
-        if (w->nodes[i].up && log_first_index(w->nodes[i].log) > n->applied + 1) {
+        if (w->nodes[i].up && replica_driver(w->nodes[i].replica)->first_index > next) {
             return true;
         }
     }
