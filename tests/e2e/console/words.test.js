@@ -25,6 +25,7 @@ test('an error keeps what was typed, and names the limit', () => {
   assert.match(problemText(422, { limit: { kind: 'net_deposit', period: 'day' } }, false),
     /^Daily net deposit limit reached/);
   assert.match(causeText('hold_closed'), /^The withdrawal has already been confirmed or cancelled/);
+  assert.match(causeText('no_settle'), /no missing win/);
 });
 
 test('an audit event is told in words, and its reason stays as typed', () => {
@@ -33,6 +34,8 @@ test('an audit event is told in words, and its reason stays as typed', () => {
     'Status: Self-excluded', 'Until: 2026-12-26 05:55:40', 'Cooling-off period: 1 day', 'Requests per second: 5',
     'Daily stake limit (casino’s): 1,000.00 EUR', 'Weekly loss limit: removed in A:B', 'Frozen: yes',
     'Reason: x frozen=false']);
+  assert.deepEqual(detailLines('status=self_excluded until_ms=1798264540411 lapses=true reason=asked'),
+    ['Status: On a break', 'Until: 2026-12-26 05:55:40', 'Reason: asked']);
   assert.deepEqual(detailLines('player=Ann Lee expires_at_ms=never'), ['Player: Ann Lee', 'Expires: never']);
   assert.deepEqual([detailLines('free text'), detailLines(undefined)], [['free text'], []]);
 });

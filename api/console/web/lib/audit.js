@@ -126,7 +126,8 @@ function lineOf(field, value) {
  */
 export function detailLines(detail = '') {
   const pairs = /(reason|note)=(.*)|([a-z][a-z\d_]*)=(.*?)(?: (?=[a-z][a-z\d_]*=)|$)/gy;
-  const lines = [...detail.matchAll(pairs)].map(([, free, text, field, value]) =>
+  const named = detail.replace(/^status=self_excluded( until_ms=\d+) lapses=true/, 'status=on_a_break$1');
+  const lines = [...named.matchAll(pairs)].map(([, free, text, field, value]) =>
     lineOf(free ?? field, text ?? value));
   return lines.length > 0 || !detail ? lines : [detail];
 }

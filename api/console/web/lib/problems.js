@@ -21,6 +21,8 @@ const TEXTS = new Map(Object.entries({
     'expired one was paid out, create a new withdrawal and confirm it.',
   id_used: 'A node’s ID can never be used again. Choose a higher one than any node has had.',
   invalid_bet: 'The bet was rejected or voided, or belongs to another player, currency or round.',
+  no_settle: 'This round has no missing win that staff paid, so nothing was released. If staff paid ' +
+    'the win in another round, void that payment. Then release this win.',
   payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
     'the player has it as a deposit: refund that deposit first.',
   player_in_debt: 'A player in debt gets no bonus.',
