@@ -41,7 +41,7 @@ async function betThrough(node) {
 async function joinBySnapshot(node) {
   for (const member of cluster.running) await until(member, 'compacted', (s) => s.first_index > BETS / 2);
   await addStandbys(cluster, [node]);
-  assert.match(node.log(), /install/);
+  assert.match(node.log(), /installed the fetched state/);
 }
 
 async function assertReplicasAgree() {
