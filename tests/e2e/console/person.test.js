@@ -64,3 +64,15 @@ test('support links two accounts and begins a break, and compliance unlinks them
   assert.equal((await read('nora')).status, 'self_excluded');
   cleo.assertNoErrors();
 });
+
+test('a break keeps its name on a closed account', async () => {
+  const until = new Date(Date.now() + 86_400_000).toISOString();
+  await home.ok('platform', 'POST', '/v1/players', { id: 'olga' });
+  await home.ok('platform', 'PATCH', '/v1/players/olga', { status: 'self_excluded', until, lapses: true });
+  await home.ok('platform', 'PATCH', '/v1/players/olga', { status: 'closed' });
+  const anna = await openTab(browser, home.nodes[0], 'anna');
+  await anna.open('player', { id: 'olga' });
+  await anna.see('If reopened');
+  assert.match(await anna.main.innerText(), /Closed\s*On a break[^]*If reopened\s*On a break until/);
+  anna.assertNoErrors();
+});

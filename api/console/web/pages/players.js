@@ -1,5 +1,5 @@
 // The list of players.
-/** @import {Params, Player, PlayerEvent, PlayerSummary} from '../lib/types.js' */
+/** @import {Params, PlayerEvent, PlayerSummary, Status} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
@@ -15,16 +15,18 @@ const BREAK_MAX_MS = 42 * 86_400_000;
 /**
  * Adds `lapses` if the player's self-exclusion is a break, which only the timeline says. If the
  * timeline cannot be read, the stricter name stays.
- * @template {PlayerSummary} T
+ * @template {PlayerSummary & {restriction?: Status}} T
  * @param {T} player
  * @returns {Promise<T & {lapses?: boolean}>}
  */
 export async function withBreak(player) {
-  const { id, status, until } = player;
+  const { id, restriction } = player;
+  const { status, until } = restriction ?? player;
   if (status !== 'self_excluded' || !until || Date.parse(until) > Date.now() + BREAK_MAX_MS) return player;
   /** @type {{events: PlayerEvent[]}} */
   const { events } = await get(path`/players/${id}/timeline`, { limit: 100 }).catch(() => ({ events: [] }));
-  return { ...player, lapses: events.find((event) => event.status === status && event.until === until)?.lapses };
+  const lapses = events.find((event) => event.status === status && event.until === until)?.lapses;
+  return restriction ? { ...player, restriction: { ...restriction, lapses } } : { ...player, lapses };
 }
 
 /**
@@ -33,10 +35,10 @@ export async function withBreak(player) {
  */
 export const withBreaks = async (page) => ({ ...page, players: await Promise.all(page.players.map(withBreak)) });
 
-/** @param {PlayerSummary & Pick<Player, 'restriction'> & {lapses?: boolean}} player */
+/** @param {PlayerSummary & {restriction?: Status, lapses?: boolean}} player */
 export const statusBadges = ({ status, lapses, frozen, restriction, withdrawals_locked: locked }) => [
   !(frozen && status === 'active') && badge(lapses ? 'on_a_break' : status), ' ',
-  restriction && badge(restriction.status), ' ',
+  restriction && badge(restriction.lapses ? 'on_a_break' : restriction.status), ' ',
   frozen && badge('frozen'), ' ',
   locked && badge('withdrawals_locked'),
 ];
