@@ -16,27 +16,38 @@ static uint64_t note_quiet_us(struct quiet_latency *q, uint64_t took_us, uint64_
     return MIN(q->current_us, q->previous_us);
 }
 
+static void extend(atomic_uint_fast64_t *until_us, uint64_t took_us, uint64_t limit_us,
+                   uint64_t now_us)
+{
+    if (took_us > limit_us) {
+        const uint64_t from_us = MAX(*until_us, now_us);
+
+        *until_us = MIN(from_us + PRESSURE_FACTOR * (took_us - limit_us),
+                        now_us + PRESSURE_MS * UINT64_C(1000));
+    }
+}
+
 /* If two threads note at once, one excess may be lost, which does no harm. */
 void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us, uint64_t now_us)
 {
     if (p == NULL) {
         return;
     }
-    const uint64_t limit_us =
-        2 * note_quiet_us(&p->quiet[kind], took_us, now_us) + PRESSURE_MARGIN_US;
+    const uint64_t quiet_us = note_quiet_us(&p->quiet[kind], took_us, now_us);
 
-    if (took_us > limit_us) {
-        const uint64_t from_us = MAX(p->slow_until_us, now_us);
-
-        p->slow_until_us = MIN(from_us + PRESSURE_FACTOR * (took_us - limit_us),
-                               now_us + PRESSURE_MS * UINT64_C(1000));
-    }
+    extend(&p->slow_until_us, took_us, 2 * quiet_us + PRESSURE_MARGIN_US, now_us);
+    extend(&p->high_until_us, took_us, 2 * quiet_us + PRESSURE_HIGH_MARGIN_US, now_us);
     p->until_us = MIN(p->slow_until_us, now_us + PRESSURE_IDLE_MS * UINT64_C(1000));
 }
 
 bool pressure_is_on(const struct pressure *p, uint64_t now_us)
 {
     return p != NULL && now_us < p->until_us;
+}
+
+bool pressure_is_high(const struct pressure *p, uint64_t now_us)
+{
+    return pressure_is_on(p, now_us) && now_us < p->high_until_us;
 }
 
 struct work_pace pace_begin(const struct pressure *pressure)

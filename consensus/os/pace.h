@@ -7,7 +7,10 @@
  * node has been idle for PRESSURE_IDLE_MS. Under pressure, each kind of background work gets a
  * quarter of the time: it rests after every millisecond or so. Otherwise it runs at full speed, so
  * that a large machine does not pay for a small one. Priorities alone are not enough: they do not
- * apply to the disk, and a worker that wakes up does not preempt a running thread. */
+ * apply to the disk, and a worker that wakes up does not preempt a running thread.
+ *
+ * High pressure follows the same rule with PRESSURE_HIGH_MARGIN_US. A snapshot transfer yields only
+ * to that, because the cluster has one copy fewer until the transfer ends. */
 #ifndef FLORIN_WORK_PACE_H
 #define FLORIN_WORK_PACE_H
 
@@ -17,6 +20,7 @@
 
 enum {
     PRESSURE_MARGIN_US = 3000,
+    PRESSURE_HIGH_MARGIN_US = 25000,
     PRESSURE_FACTOR = 20,
     PRESSURE_QUIET_MS = 60000,
     PRESSURE_MS = 5000,
@@ -38,12 +42,14 @@ struct quiet_latency {
 struct pressure {
     atomic_uint_fast64_t until_us;
     atomic_uint_fast64_t slow_until_us; /* the latest that quick writes can extend it to */
+    atomic_uint_fast64_t high_until_us;
     struct quiet_latency quiet[LATENCY_KINDS];
 };
 
-/* Both accept NULL, which is never under pressure. */
+/* These accept NULL, which is never under pressure. */
 void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us, uint64_t now_us);
 bool pressure_is_on(const struct pressure *p, uint64_t now_us);
+bool pressure_is_high(const struct pressure *p, uint64_t now_us);
 
 /* One job's, on one thread at a time. */
 struct work_pace {

@@ -45,7 +45,7 @@ struct copy_options {
     /* The fetch that copy_fetch began has ended; ok: folder/file is whole and synced. */
     void (*fetched)(void *context, bool ok);
     void *context;
-    /* Bytes a second that one copy is sent with, at most; a quarter of it under pressure.
+    /* Bytes a second that one copy is sent with, at most; a quarter of it under high pressure.
      * 0: no bound, and it yields to nobody. */
     uint64_t rate;
     const struct pressure *pressure; /* or NULL */

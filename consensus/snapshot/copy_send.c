@@ -161,7 +161,7 @@ static void count_rate(struct copy_sender *s, size_t bytes)
 {
     const struct copy_options *o = &s->copy->options;
     uint64_t now_us = uv_hrtime() / 1000, earliest_us = now_us - CATCH_UP_US;
-    uint64_t rate = pressure_is_on(o->pressure, now_us) ? o->rate / PACE_SLOWDOWN : o->rate;
+    uint64_t rate = pressure_is_high(o->pressure, now_us) ? o->rate / PACE_SLOWDOWN : o->rate;
 
     if (rate > 0) {
         s->next_us = (s->next_us > earliest_us ? s->next_us : earliest_us) + bytes * 1000000 / rate;

@@ -271,7 +271,7 @@ static void expect_rate(uint64_t rate, bool pressure, uint64_t kept)
     uint64_t began_us;
 
     open_pair(&p, BYTES);
-    p.pressure.until_us = pressure ? UINT64_MAX : 0;
+    p.pressure.until_us = p.pressure.high_until_us = pressure ? UINT64_MAX : 0;
     open_host(&p, RECEIVER, 0);
     open_host(&p, SENDER, rate);
     began_us = uv_hrtime() / 1000;

@@ -55,6 +55,25 @@ static void a_stall_leaves_a_quarter_for_five_seconds(void **state)
     assert_int_equal(duration_us(&p, true, 2 * SECOND_US, 10), 5750000);
 }
 
+static void only_long_delays_make_pressure_high(void **state)
+{
+    const uint64_t high_us = 2 * QUIET_US + PRESSURE_HIGH_MARGIN_US;
+    struct pressure p = {0};
+
+    (void)state;
+    for (int i = 0; i < 1000; i++) {
+        note_commits(&p, high_us);
+    }
+    assert_true(pressure_is_on(&p, SECOND_US));
+    assert_false(pressure_is_high(&p, SECOND_US));
+    note_commits(&p, high_us + 5000);
+    assert_true(pressure_is_high(&p, SECOND_US + 99999));
+    assert_false(pressure_is_high(&p, SECOND_US + 100000));
+    note_commits(&p, SECOND_US);
+    assert_false(pressure_is_high(&p, SECOND_US + PRESSURE_IDLE_MS * 1000));
+    assert_false(pressure_is_high(NULL, SECOND_US));
+}
+
 static void pressure_lasts_in_proportion_to_the_excess(void **state)
 {
     struct pressure p = {0};
@@ -120,6 +139,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(quick_commits_leave_full_speed),
         cmocka_unit_test(a_stall_leaves_a_quarter_for_five_seconds),
+        cmocka_unit_test(only_long_delays_make_pressure_high),
         cmocka_unit_test(pressure_lasts_in_proportion_to_the_excess),
         cmocka_unit_test(a_distant_cluster_is_judged_by_its_own_latency),
         cmocka_unit_test(a_lasting_change_becomes_the_quiet_latency),
