@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "consensus/snapshot/copy.h"
+#include "consensus/snapshot/copy_private.h"
 
 enum { STATE_MAX = 12 << 20, RECEIVER = 0, SENDER = 1 };
 enum { VERSION = 1, ASK = 1, BEGIN, PIECE, END, ACK, STOP };
@@ -295,6 +295,27 @@ static void those_who_play_go_first(void **state)
     expect_rate(64 << 20, true, 16 << 20);
 }
 
+/* At a few bytes a second, the pause after a piece tells the rate on a machine of any speed. */
+static void short_delays_leave_the_full_rate(void **state)
+{
+    enum { RATE = 4, SECONDS = 1000, BYTES = RATE * SECONDS };
+    struct pair p;
+
+    (void)state;
+    open_pair(&p, BYTES);
+    p.pressure.until_us = UINT64_MAX;
+    open_host(&p, RECEIVER, 0);
+    open_host(&p, SENDER, RATE);
+    copy_fetch(p.hosts[RECEIVER].copy, SENDER + 1);
+    while (p.pieces == 0) {
+        turn(&p);
+    }
+    const uint64_t pause_us = p.hosts[SENDER].copy->senders[0].next_us - uv_hrtime() / 1000;
+
+    close_pair(&p);
+    assert_in_range(pause_us / 1000000, SECONDS / 2, SECONDS);
+}
+
 /* The END that a receiver played by the test gets, which asked with these bytes. */
 static struct mail *play_receiver(struct pair *p, const struct bytes *asked)
 {
@@ -492,6 +513,7 @@ int main(void)
         cmocka_unit_test(what_arrives_is_what_was_sent),
         cmocka_unit_test(the_rate_is_kept),
         cmocka_unit_test(those_who_play_go_first),
+        cmocka_unit_test(short_delays_leave_the_full_rate),
         cmocka_unit_test(a_receiver_of_before_gets_its_sum),
         cmocka_unit_test(a_receiver_of_now_gets_a_crc),
         cmocka_unit_test(a_sender_of_before_is_understood),
