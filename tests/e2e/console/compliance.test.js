@@ -38,7 +38,7 @@ async function voidLateWin(player, shard, settled, won) {
   await anna.fill({ Reason }, anna.dialog);
 }
 
-test('the void of a win that replaced a settle says what it takes, and offers to void both', async () => {
+test('the void of a win that replaced a settle says what it takes, and leads to the settle', async () => {
   await voidLateWin('alone', 'home', '80', '100');
   await anna.button('Review').click();
   await anna.see(/Won in its round.*takes back only 20\.00 EUR/, anna.dialog);
@@ -48,11 +48,13 @@ test('the void of a win that replaced a settle says what it takes, and offers to
   for (const [player, shard, won] of [['equal', 's2', '80'], ['less', 'home', '50']]) {
     await voidLateWin(player, shard, '80', won);
     await anna.see('takes back nothing', anna.dialog);
-    await anna.dialog.getByLabel('Void both').check();
     await anna.audit('void-both', 'light');
-    await anna.button('Review').click();
-    await anna.see('Taken back80.00 EUR', anna.dialog);
+    await anna.follow(`s-${player}:settle`, anna.dialog);
+    await anna.prepare('Void win', { Reason });
+    await anna.see(`Taken back${80 - won}.00 EUR`, anna.dialog);
     await confirm(anna);
+    await anna.open('transaction', { id: `w-${player}`, provider: 'demo', player });
+    await anna.perform('Void win', { Reason });
     assert.equal(await balance(home, player), 0);
   }
 });

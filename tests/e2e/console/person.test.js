@@ -46,7 +46,9 @@ test('support links two accounts and begins a break, and compliance unlinks them
   assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 168);
   await (await anna.prepare('Take a break', { Length: '48 hours', Reason })).click();
   await anna.see('Choose a longer break', anna.dialog);
+  await assert.rejects(home.ok('gateway', 'POST', '/v1/deposits', { id: 'in', gateway: 'bank', player: 'nora', currency: 'EUR', amount: '5' }), /self_excluded/);
   await anna.open('player', { id: 'nora' });
+  await anna.see('Break or self-exclusion', anna.card('History'));
   await anna.see('On a break until', accounts);
   await anna.look('person');
   await anna.lookNarrow('person');

@@ -40,7 +40,7 @@ async function holdWin(player) {
 }
 
 /** Returns the lines of the approver's confirmation, which must include the requester's. */
-async function askAndCompare(action, values, { preview = /^$/, picture } = {}) {
+async function askAndCompare(action, values, { preview = /^$/, picture, decision = 'reject' } = {}) {
   const linesOf = async ({ dialog }) => [...await factsOf(dialog), ...await dialog.locator('.notice.warn').allInnerTexts()];
   const confirm = await anna.prepare(action, values);
   await confirm.waitFor();
@@ -56,7 +56,7 @@ async function askAndCompare(action, values, { preview = /^$/, picture } = {}) {
   const shown = await linesOf(boss);
   if (picture) await boss.look(`${picture}-approver`);
   await boss.page.keyboard.press('Escape');
-  await send('boss', `approvals/${approval}/reject`, { reason: 'Seen' });
+  await send('boss', `approvals/${approval}/${decision}`, { reason: 'Seen' });
   assert.ok(asked.length > 3);
   assert.deepEqual(asked.filter((line) => !shown.includes(line) && !preview.test(line)), []);
   return shown.join('\n');
@@ -83,6 +83,80 @@ test('the approver of a withdrawal is warned of the bonus that it forfeits', asy
   await anna.open('player', { id: 'bo' });
   assert.match(await askAndCompare('Create withdrawal', { Amount: '30.00', Gateway: 'bank' }, { preview: /^Available after|^Your confirmation/ }),
     /Amount: 30.00 EUR[^]*Value for the allowance: 50.00 EUR[^]*forfeits a bonus with 20.00 EUR/);
+});
+
+const availableOf = async (player) => +(await home.ok('auditor', 'GET', `/v1/players/${player}/balances`)).balances[0].available;
+const play = (type, id, player, amount, round = 'r') => send('provider', type, money(`${player}-${id}`, player, amount, { round }));
+const payMissing = (player, amount) => send('platform', 'rounds/r/settle', money(`${player}-paid`, player, amount, { provider: 'demo', reason: 'Lost' }));
+const grant = (player, amount, more) => send('platform', 'bonuses', money(`${player}-bonus`, player, amount, { wagering: 30, expires_s: 86400, ...more }));
+const openWin = (player) => anna.open('transaction', { id: `${player}-win`, provider: 'demo' });
+const APPROVE = { decision: 'approve' };
+
+test('a missing win and the win that replaced it are both taken back, each with its approval', async () => {
+  await site.addPlayer('eli', 's2', '100');
+  await play('bets', 'bet', 'eli', '10');
+  await payMissing('eli', '100');
+  await play('wins', 'win', 'eli', '60');
+  await openWin('eli');
+  await anna.button('Void win').click();
+  await anna.follow('eli-paid:settle', anna.dialog);
+  assert.match(await askAndCompare('Void win', { Reason }, APPROVE), /Taken back: 40.00 EUR[^]*becomes debt/);
+  assert.equal(await availableOf('eli'), 150);
+  await openWin('eli');
+  assert.doesNotMatch(await askAndCompare('Void win', { Reason }, APPROVE), /takes back nothing/);
+  assert.equal(await availableOf('eli'), 90);
+});
+
+test('what the allowance counts is not called the amount', async () => {
+  await site.addPlayer('fay', 's2', '100');
+  await send('gateway', 'deposits', money('fay-in', 'fay', '50', { gateway: 'bank' }));
+  await grant('fay', '200', { deposit: { gateway: 'bank', id: 'fay-in' } });
+  const id = await agent.ask('refunds', money('fay-back', 'fay', undefined, { gateway: 'bank', original: 'fay-in', reason: Reason }));
+  await boss.open('approval', { id });
+  const [heading, shown] = [await boss.main.locator('h1').innerText(), await factsOf(boss.card('Request'))];
+  await send('boss', `approvals/${id}/approve`, { reason: 'Seen' });
+  assert.equal(await availableOf('fay'), 100);
+  assert.match(shown.join('\n'), /Amount: All that is left of the deposit of 50.00 EUR[^]*Value for the allowance: 250.00 EUR/);
+  assert.equal(heading, 'Refund: counts as 250.00 EUR');
+});
+
+test('a release promises no bonus part that the player does not get', async () => {
+  await site.addPlayer('gus', 's2', '100');
+  await play('bets', 'bet', 'gus', '10');
+  await payMissing('gus', '200');
+  await grant('gus', '50', { spend: 'bonus_first' });
+  await play('bets', 'next', 'gus', '10');
+  await play('wins', 'win', 'gus', '200');
+  await send('platform', 'players/gus/bonuses/gus-bonus/forfeit', { reason: Reason });
+  await openWin('gus');
+  assert.doesNotMatch(await askAndCompare('Release win', { 'This is': 'missing', Reason }), /bonus part/i);
+  assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, APPROVE), /At most 200.00 EUR[^]*the part is lost/);
+  assert.equal(await availableOf('gus'), 290);
+});
+
+test('under review_settles, a release warns of a missing win in another round', async (t) => {
+  const review = (on) => home.ok('operator', 'PATCH', '/v1/providers/demo', { review_settles: on });
+  await site.addPlayer('hal', 's2', '100');
+  await review(true);
+  t.after(() => review(false));
+  await play('bets', 'bet', 'hal', '10');
+  await payMissing('hal', '200');
+  await play('wins', 'win', 'hal', '200', 'other');
+  await openWin('hal');
+  assert.match(await askAndCompare('Release win', { Reason }), /void the missing win first/);
+});
+
+test('both people learn that a void can write money off, and that a cancellation repays debt', async () => {
+  await site.addPlayer('ida', 's2', '100');
+  await play('bets', 'bet', 'ida', '100');
+  await play('wins', 'win', 'ida', '200');
+  await send('gateway', 'withdrawals', money('ida-out', 'ida', '150', { gateway: 'bank' }));
+  await openWin('ida');
+  assert.match(await askAndCompare('Void win', { Reason }), /may write off/);
+  await anna.open('round', { id: 'r', provider: 'demo', player: 'ida' });
+  assert.match(await askAndCompare('Void round', { Reason }), /may write off[^]*Value for the allowance: 300.00 EUR/);
+  await anna.open('transaction', { id: 'ida-out', gateway: 'bank' });
+  assert.match(await askAndCompare('Cancel withdrawal', { Reason }), /If there is debt: The amount repays it first/);
 });
 
 test('each held win says why it is held', async () => {

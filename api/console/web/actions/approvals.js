@@ -11,10 +11,28 @@ import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
 
 /** @param {Approval} approval */
-export function amountText({ amounts, unbounded }) {
+function valueText({ amounts, unbounded }) {
   const known = amounts.map(({ amount, currency }) => formatMoney(amount, currency));
   return [...known, ...(unbounded ? ['No upper bound'] : [])].join(', ');
 }
+
+/**
+ * @param {Approval} approval
+ * @param {string} [amount]
+ */
+const countsAs = ({ amounts, unbounded }, amount) =>
+  amount !== undefined && !unbounded && amounts.length === 1 && toUnits(amounts[0].amount) === toUnits(amount.replace('-', ''));
+
+/** @param {Approval} approval An unallocated payment or a kept event counts with its own amount. */
+const ownAmount = ({ operation, amounts }) =>
+  operation.amount ?? (/^(unallocated|kept_event)_/.test(operation.type) ? amounts[0]?.amount : undefined);
+
+/**
+ * What the allowance counts need not be what moves: a refund of 50 that forfeits a bonus of 200 counts 250.
+ * @param {Approval} approval
+ */
+export const amountText = (approval) =>
+  (approval.amounts.length === 0 || countsAs(approval, ownAmount(approval)) ? '' : 'counts as ') + valueText(approval);
 
 /** @param {Approval['operation']} operation */
 function direction({ type, debit, credit }) {
@@ -35,15 +53,13 @@ export async function describeApproval(approval) {
   const [{ currency, amount: counted = '0' } = {}] = approval.amounts;
   /** @param {string | undefined} asked It has no trailing zeros. */
   const atScale = (asked) => asked && sum([asked, counted, negate(counted)]);
-  const { amount: asked, paid, bonus_amount: funds } = approval.operation;
-  const operation = { currency, ...approval.operation, amount: atScale(asked), paid: atScale(paid), bonus_amount: atScale(funds) };
+  const { paid, bonus_amount: funds } = approval.operation;
+  const operation = { currency, ...approval.operation, amount: atScale(ownAmount(approval)), paid: atScale(paid), bonus_amount: atScale(funds) };
   const { facts, warnings, amount } = approval.status !== 'pending' ? await describe(operation)
     : await readSubject(operation).then((subject) => describe(operation, subject))
       .catch(async () => ({ ...await describe(operation), warnings: [UNREAD] }));
-  const { amounts, unbounded } = approval;
-  const isShown = amount && !unbounded && amounts.length === 1 && toUnits(counted) === toUnits(amount.replace('-', ''));
   return {
-    facts: [...facts, [amount ? 'Value for the allowance' : 'Amount', !isShown && amountText(approval)],
+    facts: [...facts, ['Value for the allowance', !countsAs(approval, amount) && valueText(approval)],
       ['Money moves', direction(operation)]],
     warnings,
   };

@@ -5,7 +5,7 @@
 import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
 import { path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
-import { div } from '../lib/dom.js';
+import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
@@ -13,8 +13,9 @@ import { owner, replacedBy, roundOf, settledRound } from '../lib/round.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import {
-  NAME_PATTERN, amountField, checkbox, currencyField, field, input, reasonField, select,
+  NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
+import { transactionLink } from '../ui/links.js';
 import { notice } from '../ui/widgets.js';
 import { unlessChanged } from './round.js';
 
@@ -74,11 +75,6 @@ export const withReason = (texts, target, body, operation, subject) => perform({
 /** @param {Entry} entry */
 export const nounOf = ({ type }) => (type === 'adjust' ? 'adjustment' : type === 'settle' ? 'win' : type);
 
-/** @param {Entry} win */
-const releaseEffect = (win) => (isZero(win.bonus_amount) ? 'The player can then stake or withdraw this amount.'
-  : 'The bonus part then falls under the terms of its bonus. The rest is cash.' +
-    (win.bonus_state === 'converted' ? ' That bonus has converted, so it pays cash without more wagering.' : ''));
-
 /**
  * @param {Entry} win
  * @param {Round} round It has a settle.
@@ -114,27 +110,24 @@ export async function releaseWin(win) {
   const round = (await readCluster()).feature_level >= 6 ? await settledRound(win) : undefined;
   return round ? resolveWin(win, round) : withReason({
     title: `Release ${nounOf(win)}`,
-    effect: releaseEffect(win),
+    effect: 'Its cash part repays any debt. The player can stake or withdraw the rest of that part.',
     success: `${label(nounOf(win))} released.`,
   }, path`/wins/${win.id}/release`, owner(win), { type: 'win_release', original: win.id, ...owner(win) }, { entry: win });
 }
 
 /**
- * In a round, it applies only while the round is as the confirmation shows it. A settle is voided
- * before its win, so that the step which takes the money, and may need approval, is the last.
+ * In a round, it applies only while the round is as the confirmation shows it.
  * @param {Entry} entry
  * @param {Params} values
  * @returns {Promise<Change>}
  */
-async function voiding(entry, { reason, both }) {
+async function voiding(entry, { reason }) {
   const round = await roundOf(entry);
-  const settle = both ? replacedBy(entry, round)?.settle : undefined;
-  const guard = round && await unlessChanged(round);
-  const [call, ...further] = [...(settle ? [settle] : []), entry].map(({ id }, i) => ({
-    method: 'POST', path: path`/transactions/${id}/void`, body: { ...owner(entry), reason, ...(i === 0 && guard) },
-  }));
-  const operation = { type: 'void', original: entry.id, ...owner(entry), reason, ...guard };
-  return { call, further, ...await describe(operation, { entry, round, alsoVoided: settle }) };
+  const body = { ...owner(entry), reason, ...(round && await unlessChanged(round)) };
+  return {
+    call: { method: 'POST', path: path`/transactions/${entry.id}/void`, body },
+    ...await describe({ type: 'void', original: entry.id, ...body }, { entry, round }),
+  };
 }
 
 /** @param {Entry} entry A bet, a win or a held adjustment. */
@@ -149,7 +142,8 @@ export async function voidTransaction(entry) {
     movesMoney: true,
     fields: [
       replaced && notice('warn', replaced.warning),
-      replaced?.settle && checkbox('Void both: this win, and the missing win that staff paid', 'both'),
+      replaced?.settle && h('p', {}, 'To take back both, first void the missing win ', transactionLink(replaced.settle.id, entry),
+        '. Void this win once that void is booked.'),
       reasonField(),
     ],
     prepare: (values) => voiding(entry, values),

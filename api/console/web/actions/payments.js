@@ -123,7 +123,7 @@ export const confirmWithdrawal = (hold) => perform({
 /** @param {Entry} hold */
 export const cancelWithdrawal = (hold) => perform({
   title: 'Cancel withdrawal',
-  effect: 'The player can use the amount again. Make sure that the gateway has not paid it.',
+  effect: 'Gives the amount back to the player. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
   errors: {
     ...NOT_SHARED,

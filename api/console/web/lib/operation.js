@@ -1,7 +1,7 @@
 // Describes a request that can need approval. The requester's confirmation and the approver's are
 // both built from this description, so that the two people decide on the same facts.
 /** @import {Change} from './outbox.js' */
-/** @import {Entry, KeptEvent, Operation, Params, Round} from './types.js' */
+/** @import {Entry, KeptEvent, Operation, Params, Principal, Round} from './types.js' */
 import { formatMoney, isZero, negate, sum, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { forfeitWarnings, grantFacts } from './bonus.js';
@@ -14,7 +14,6 @@ import { formatDuration, label } from './text.js';
  * @property {Entry} [entry] The transaction that `original` names.
  * @property {Round} [round] For a release, only a round whose settle the win may repeat.
  * @property {KeptEvent} [event]
- * @property {Entry} [alsoVoided] The settle that a request of its own voids first.
  */
 
 /** @typedef {Required<Pick<Change, 'facts' | 'warnings'>> & {amount?: string}} Description */
@@ -65,6 +64,14 @@ function amountOf({ type, amount, paid }, { entry }) {
 }
 
 /**
+ * Released as the missing win, a win takes the split of the settle instead of its own.
+ * @param {Operation} operation
+ * @param {Entry} [entry]
+ */
+const bonusPart = ({ type, missing_win: isMissing }, entry) =>
+  (['win_release', 'void'].includes(type) && !isMissing && entry?.bonus_amount) || '0';
+
+/**
  * @param {Operation} operation
  * @param {Subject} subject
  * @returns {Change['facts']}
@@ -72,10 +79,13 @@ function amountOf({ type, amount, paid }, { entry }) {
 function amountFacts(operation, subject) {
   const [{ type, paid }, { entry }, amount] = [operation, subject, amountOf(operation, subject)];
   const money = (/** @type {string} */ value) => formatMoney(value, entry?.currency ?? operation.currency ?? '');
+  if (!amount && ['chargeback', 'refund'].includes(type)) {
+    return [['Amount', `All that is left of the deposit${entry ? ` of ${money(entry.amount)}` : ''}`]];
+  }
   if (!amount) return [];
   if (type === 'correction') return [amount.startsWith('-') ? ['Debit', money(negate(amount))] : ['Credit', money(amount)]];
   const rest = paid && entry ? sum([entry.requested ?? entry.amount, negate(paid)]) : '0';
-  const part = (['win_release', 'void'].includes(type) && entry?.bonus_amount) || '0';
+  const part = bonusPart(operation, entry);
   return [
     [type === 'settle' ? 'To pay' : 'Amount', money(amount)],
     ['Bonus part', !isZero(part) && money(part)],
@@ -100,7 +110,8 @@ function describeRelease({ missing_win: isMissing }, { entry, round }) {
       ['Paid by staff', `${formatMoney(round.settle_amount ?? left, currency)} as the missing win of round ${round.round}`],
       ['This is', which],
       ['Taken back', isMissing && formatMoney(left, currency)],
-      ['Change for the player', formatMoney(isMissing ? sum([held, negate(left)]) : held, currency)],
+      ['Change for the player', isMissing ? formatMoney(sum([held, negate(left)]), currency)
+        : `${isZero(entry.bonus_amount) ? '' : 'At most '}${formatMoney(held, currency)}`],
     ],
     warnings: isMissing && warning ? [warning] : [],
   };
@@ -110,17 +121,15 @@ function describeRelease({ missing_win: isMissing }, { entry, round }) {
  * @param {Subject} subject
  * @returns {Pick<Change, 'facts' | 'warnings'>}
  */
-function describeVoid({ entry, round, alsoVoided: settle }) {
+function describeVoid({ entry, round }) {
   if (!entry) return { facts: [] };
   const replaced = replacedBy(entry, round);
   return {
     facts: [
-      ['Also voided', settle && `The missing win of ${formatMoney(round?.settle_amount ?? '0', entry.currency)} that staff paid`],
-      ['Taken back', round?.provisional && (settle || entry.type === 'settle') && // with what no win has replaced
-        formatMoney(sum([round.provisional, settle ? entry.amount : '0']), round.currency)],
+      ['Taken back', entry.type === 'settle' && round?.provisional && formatMoney(round.provisional, round.currency)],
       ['Won in its round', round && formatMoney(round.won, round.currency)],
     ],
-    warnings: replaced && !settle ? [replaced.warning] : [],
+    warnings: replaced ? [replaced.warning] : [],
   };
 }
 
@@ -149,6 +158,44 @@ async function describeEffect(operation, subject) {
     ({ deposit }) => deposit !== undefined && deposit.id === original && deposit.gateway === entry.gateway) };
 }
 
+/** @type {Params} By the provider's `shortfall`. */
+const IF_SPENT = {
+  clamp: 'The casino may write off what the player lacks',
+  debt: 'What the player lacks becomes debt',
+  reject: 'The void is refused',
+};
+
+const BONUS_TERMS = 'The bonus part falls under the terms of its bonus. If that bonus has expired or been forfeited, ' +
+  'the part is lost. If it has converted, the part is cash, up to its maximum payout.';
+
+const OTHER_ROUND = 'This provider may send a missing win under another round. Look for a missing win in the player’s history. ' +
+  'If this is the same money, void the missing win first, or the player has it twice.';
+
+/**
+ * The rules that can make the effect differ from the amount. Only the ledger applies them.
+ * @param {Operation} operation
+ * @param {Subject} subject
+ * @returns {Promise<Description>}
+ */
+async function describeRules(operation, { entry, round }) {
+  const { type, provider = entry?.provider ?? '' } = operation;
+  const isRelease = type === 'win_release' && !operation.missing_win;
+  const takesWin = type === 'round_void' ? !isZero(round?.won) : type === 'void' && entry?.type !== 'bet' && entry?.state !== 'held';
+  /** @type {Principal | undefined} The home shard may be down. */
+  const policy = isRelease || takesWin ? await get(path`/providers/${provider}`).catch(() => undefined) : undefined;
+  const shortfall = entry?.type === 'settle' && policy?.shortfall === 'clamp' ? 'debt' : policy?.shortfall;
+  return {
+    facts: [
+      ['If it is spent', takesWin && (IF_SPENT[shortfall ?? ''] ?? 'The provider’s shortfall policy decides')],
+      ['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first'],
+    ],
+    warnings: [
+      ...(isRelease && !isZero(entry?.bonus_amount) ? [BONUS_TERMS] : []),
+      ...(isRelease && entry?.type !== 'settle' && (!policy || policy.review_settles) ? [OTHER_ROUND] : []),
+    ],
+  };
+}
+
 /**
  * Every field of the operation and, given its subject, what it will do.
  * @param {Operation} operation In the form that a waiting request has in the API.
@@ -158,6 +205,7 @@ async function describeEffect(operation, subject) {
 export async function describe(operation, subject) {
   const { type, expires_s: seconds } = operation;
   const effect = subject ? await describeEffect(operation, subject) : describeRelease(operation, {});
+  const rules = subject ? await describeRules(operation, subject) : { facts: [], warnings: [] };
   return {
     amount: operation.bonus_amount ?? amountOf(operation, subject ?? {}),
     facts: [
@@ -172,6 +220,7 @@ export async function describe(operation, subject) {
       ['Currency', type === 'grant' && operation.currency],
       ...amountFacts(operation, subject ?? {}),
       ...effect.facts,
+      ...rules.facts,
       ...grantFacts(operation),
       ['Held', operation.no_expiry ? 'Until it is confirmed or cancelled' : seconds !== undefined && `For ${formatDuration(seconds)}`],
       ['Stated', operation.not_paid && 'It was reported as paid, but was not'],
@@ -183,6 +232,6 @@ export async function describe(operation, subject) {
       ...Object.entries(operation.metadata ?? {}).map(([name, value]) =>
         /** @type {[string, string]} */ ([`Metadata “${name}”`, value])),
     ],
-    warnings: effect.warnings ?? [],
+    warnings: [...effect.warnings ?? [], ...rules.warnings],
   };
 }

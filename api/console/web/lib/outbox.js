@@ -15,7 +15,8 @@ const FINAL = [400, 404, 409, 422];
 /**
  * @typedef {object} Change A request, with the text of its confirmation.
  * @property {Call} call
- * @property {Call[]} [further] Sent after it, in order. A retry repeats them all.
+ * @property {Call[]} [further] Sent after it, in order. Not for money: one of two requests can fail
+ *   or wait for approval.
  * @property {[string, string | false | undefined][]} facts
  * @property {string[]} [warnings]
  */
@@ -38,12 +39,12 @@ export function newId(prefix) {
 /**
  * @param {Change} change
  * @param {AbortSignal} [signal]
- * @returns {Promise<any>} The first response that awaits approval, or else the last one.
+ * @returns {Promise<any>} The last response.
  */
 export async function sendAll({ call, further = [] }, signal) {
   const results = [];
   for (const each of [call, ...further]) results.push(await request({ ...each, signal }));
-  return results.find((result) => result?.approval && result.status === 'pending') ?? results.at(-1);
+  return results.at(-1);
 }
 
 /**

@@ -17,6 +17,7 @@ const readLimit = async (entry) =>
  */
 export function entryBadge(state, entry) {
   const element = badge(state);
+  if (state === 'self_excluded') element.textContent = 'Break or self-exclusion'; // one code rejects for both
   if (state === 'limit_reached') {
     readLimit(entry).then((limit) => {
       if (limit) element.textContent = `${limitText(limit)} reached`;
