@@ -316,7 +316,12 @@ static void a_login_is_throttled_by_the_client(void **state)
     int i;
 
     r->key = NULL;
-    for (i = 0; i < 60; i++) { /* 20 at once, and then one every 3 s: 180 s if none is refused */
+    for (i = 0; i < 5; i++) { /* 20 at once, and then one every 3 s */
+        /* A throttled player's guesses use the address up without a hash, which can take 3 s. */
+        for (int k = 0; k < 40; k++) {
+            r->headers = "X-Forwarded-For: 192.0.2.7";
+            rig_post(r, "/v1/login", "{\"player\":\"p\",\"password\":\"wrong-one\"}");
+        }
         r->headers = "X-Forwarded-For: 192.0.2.7";
         rig_send_text(r, "POST", "/v1/login", "{\"player\":\"p%d\",\"password\":\"wrong-one\"}", i);
         if (r->status == 429) {

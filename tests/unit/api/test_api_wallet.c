@@ -484,7 +484,11 @@ static void guesses_from_one_address_are_rated(void **state)
     int i;
 
     r->status = 401;
-    for (i = 0; i < 60 && r->status == 401; i++) {
+    for (i = 0; i < 5 && r->status == 401; i++) {
+        /* A throttled player's guesses use the address up without a hash, which can take 3 s. */
+        for (int k = 0; k < 40; k++) {
+            login(r, NULL, "guessed", "wrong horse");
+        }
         snprintf(name, sizeof name, "anybody-%d", i);
         login(r, NULL, name, "wrong horse");
     }
