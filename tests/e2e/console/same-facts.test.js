@@ -100,7 +100,7 @@ test('a missing win and the win that replaced it are both taken back, each with 
   await openWin('eli');
   await anna.button('Void win').click();
   await anna.follow('eli-paid:settle', anna.dialog);
-  assert.match(await askAndCompare('Void win', { Reason }, APPROVE), /Taken back: 40.00 EUR[^]*becomes debt/);
+  assert.match(await askAndCompare('Void win', { Reason }, APPROVE), /Taken back: 40.00 EUR[^]*leave debt/);
   assert.equal(await availableOf('eli'), 150);
   await openWin('eli');
   assert.doesNotMatch(await askAndCompare('Void win', { Reason }, APPROVE), /takes back nothing/);
@@ -129,7 +129,9 @@ test('a release promises no bonus part that the player does not get', async () =
   await play('wins', 'win', 'gus', '200');
   await send('platform', 'players/gus/bonuses/gus-bonus/forfeit', { reason: Reason });
   await openWin('gus');
-  assert.doesNotMatch(await askAndCompare('Release win', { 'This is': 'missing', Reason }), /bonus part/i);
+  const asMissing = await askAndCompare('Release win', { 'This is': 'missing', Reason });
+  assert.doesNotMatch(asMissing, /bonus part/i);
+  assert.match(asMissing, /If staff paid bonus funds: .*pays nothing/);
   assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, APPROVE), /At most 200.00 EUR[^]*the part is lost/);
   assert.equal(await availableOf('gus'), 290);
 });
@@ -143,18 +145,18 @@ test('under review_settles, a release warns of a missing win in another round', 
   await payMissing('hal', '200');
   await play('wins', 'win', 'hal', '200', 'other');
   await openWin('hal');
-  assert.match(await askAndCompare('Release win', { Reason }), /void the missing win first/);
+  assert.match(await askAndCompare('Release win', { Reason }), /void the missing win first.*bonus funds, ask a supervisor/);
 });
 
-test('both people learn that a void can write money off, and that a cancellation repays debt', async () => {
+test('both people learn that a void can take back less, and that a cancellation repays debt', async () => {
   await site.addPlayer('ida', 's2', '100');
   await play('bets', 'bet', 'ida', '100');
   await play('wins', 'win', 'ida', '200');
   await send('gateway', 'withdrawals', money('ida-out', 'ida', '150', { gateway: 'bank' }));
   await openWin('ida');
-  assert.match(await askAndCompare('Void win', { Reason }), /may write off/);
+  assert.match(await askAndCompare('Void win', { Reason }), /may take back less, leave debt/);
   await anna.open('round', { id: 'r', provider: 'demo', player: 'ida' });
-  assert.match(await askAndCompare('Void round', { Reason }), /may write off[^]*Value for the allowance: 300.00 EUR/);
+  assert.match(await askAndCompare('Void round', { Reason }), /may take back less, leave debt[^]*Value for the allowance: 300.00 EUR/);
   await anna.open('transaction', { id: 'ida-out', gateway: 'bank' });
   assert.match(await askAndCompare('Cancel withdrawal', { Reason }), /If there is debt: The amount repays it first/);
 });

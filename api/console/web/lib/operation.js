@@ -158,21 +158,20 @@ async function describeEffect(operation, subject) {
     ({ deposit }) => deposit !== undefined && deposit.id === original && deposit.gateway === entry.gateway) };
 }
 
-/** @type {Params} By the provider's `shortfall`. */
-const IF_SPENT = {
-  clamp: 'The casino may write off what the player lacks',
-  debt: 'What the player lacks becomes debt',
-  reject: 'The void is refused',
-};
+const IF_SPENT = 'The void may take back less, leave debt or be refused. Check the balance afterwards';
+
+const IF_BONUS = 'This win is split like their payment. An expired or forfeited bonus pays nothing';
 
 const BONUS_TERMS = 'The bonus part falls under the terms of its bonus. If that bonus has expired or been forfeited, ' +
   'the part is lost. If it has converted, the part is cash, up to its maximum payout.';
 
 const OTHER_ROUND = 'This provider may send a missing win under another round. Look for a missing win in the player’s history. ' +
-  'If this is the same money, void the missing win first, or the player has it twice.';
+  'If this is the same money, void the missing win first, or the player has it twice. ' +
+  'If it was paid in bonus funds, ask a supervisor: a void does not recover those once they are spent.';
 
 /**
- * The rules that can make the effect differ from the amount. Only the ledger applies them.
+ * Names what can make the effect differ from the amount. It predicts no outcome, because that would
+ * repeat the ledger's rules for bonuses, debt and shortfalls.
  * @param {Operation} operation
  * @param {Subject} subject
  * @returns {Promise<Description>}
@@ -182,11 +181,11 @@ async function describeRules(operation, { entry, round }) {
   const isRelease = type === 'win_release' && !operation.missing_win;
   const takesWin = type === 'round_void' ? !isZero(round?.won) : type === 'void' && entry?.type !== 'bet' && entry?.state !== 'held';
   /** @type {Principal | undefined} The home shard may be down. */
-  const policy = isRelease || takesWin ? await get(path`/providers/${provider}`).catch(() => undefined) : undefined;
-  const shortfall = entry?.type === 'settle' && policy?.shortfall === 'clamp' ? 'debt' : policy?.shortfall;
+  const policy = isRelease ? await get(path`/providers/${provider}`).catch(() => undefined) : undefined;
   return {
     facts: [
-      ['If it is spent', takesWin && (IF_SPENT[shortfall ?? ''] ?? 'The provider’s shortfall policy decides')],
+      ['If it is spent', takesWin && IF_SPENT],
+      ['If staff paid bonus funds', operation.missing_win && IF_BONUS],
       ['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first'],
     ],
     warnings: [
