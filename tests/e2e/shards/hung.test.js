@@ -9,6 +9,7 @@ import { waitFor } from '../support/util.js';
 import { balance, bet, metric } from './support.js';
 
 const STUCK_CALLS_MAX = 48;
+const HUNG_MS = 3000;
 const PATIENT = { 'florin-timeout-ms': 30000, connection: 'close' };
 const send = (cluster, body) => cluster.nodes[0].request('provider', 'POST', '/v1/bets', body, PATIENT);
 const signal = (nodes, name) => nodes.forEach((node) => node.process.kill(name));
@@ -33,10 +34,12 @@ async function expectRefusals(entry, healthy, shard, { hang, recover }) {
     flood = bets.map(async (body, i) => (statuses[i] = (await send(entry, body)).status));
     const answered = () => statuses.filter(Boolean).length;
     await waitFor('the excess to end', () => answered() >= bets.length - STUCK_CALLS_MAX);
+    const hung = sleep(HUNG_MS); // a probe fails earlier, when a call may still take a free place
     const line = new RegExp(`shard unavailable: .* shard=${shard} cause=(unreachable|no_leader)`);
     await waitFor('the log', () => line.test(entry.nodes[0].log()));
     await waitFor('the metric', async () => (await metric(entry.nodes[0], `florin_shard_up{remote_shard="${shard}"}`)) === 0);
     assert.equal((await send(entry, bet(`of-${healthy}`))).status, 200);
+    await hung;
     const { status, text, headers } = await send(entry, refused);
     assert.equal(status, 503, text);
     assert.equal(headers['florin-shard-down'], 'true');

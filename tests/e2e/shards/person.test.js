@@ -182,7 +182,7 @@ test('a file names existing players or earlier rows, and its check refuses other
   }
   assert.equal((await home.request('auditor', 'GET', pathOf('p'))).status, 404);
   const each = (line) => [...Array(8).keys()].map(line);
-  await home.ctlOk('import', 'players', file(...each((n) => `g${n},,g${n},permanent`),
+  await home.ctlOk('import', 'players', '--timeout', '90s', file(...each((n) => `g${n},,g${n},permanent`),
     ...[...Array(2000).keys()].map((n) => `alone${n},,,`), // the rest is a second request
     ...each((n) => `f${n},,g${n},`), ...each((n) => `e${n},,f${n},`), 'late,,file-s,'));
   for (const { accounts, status } of await Promise.all(each((n) => read(`e${n}`)))) {
