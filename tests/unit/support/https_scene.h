@@ -188,7 +188,7 @@ static inline int set_up(void **state)
     struct scene *s = calloc(1, sizeof *s);
 
     assert_non_null(s);
-    open_scene_with(s, 60000, 60000);
+    open_scene_with(s, 60000, 3600000); /* an emulated client can compute for minutes */
     *state = s;
     return 0;
 }
