@@ -131,7 +131,7 @@ test('a release promises no bonus part that the player does not get', async () =
   await openWin('gus');
   const asMissing = await askAndCompare('Release win', { 'This is': 'missing', Reason });
   assert.doesNotMatch(asMissing, /bonus part/i);
-  assert.match(asMissing, /If staff paid bonus funds: .*pays nothing/);
+  assert.match(asMissing, /If staff paid bonus funds: .*may get less/);
   assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, APPROVE), /At most 200.00 EUR[^]*the part is lost/);
   assert.equal(await availableOf('gus'), 290);
 });

@@ -160,14 +160,14 @@ async function describeEffect(operation, subject) {
 
 const IF_SPENT = 'The void may take back less, leave debt or be refused. Check the balance afterwards';
 
-const IF_BONUS = 'This win is split like their payment. An expired or forfeited bonus pays nothing';
+const IF_BONUS = 'The player may get less, or get bonus funds instead of cash. Check the balance afterwards';
 
 const BONUS_TERMS = 'The bonus part falls under the terms of its bonus. If that bonus has expired or been forfeited, ' +
   'the part is lost. If it has converted, the part is cash, up to its maximum payout.';
 
 const OTHER_ROUND = 'This provider may send a missing win under another round. Look for a missing win in the player’s history. ' +
   'If this is the same money, void the missing win first, or the player has it twice. ' +
-  'If it was paid in bonus funds, ask a supervisor: a void does not recover those once they are spent.';
+  'If staff paid bonus funds, ask a supervisor before you void: the void may not recover them.';
 
 /**
  * Names what can make the effect differ from the amount. It predicts no outcome, because that would
