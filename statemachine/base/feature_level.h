@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 /* The Makefile takes VERSION from this line. */
-#define FLORIN_RELEASE "0.7.0"
+#define FLORIN_RELEASE "0.8.0"
 
 enum {
     FEATURE_LEVEL_1 = 1, /* release 0.1.0 */
@@ -16,7 +16,8 @@ enum {
     FEATURE_LEVEL_5 = 5, /* release 0.5.0 */
     FEATURE_LEVEL_6 = 6, /* release 0.6.0 */
     FEATURE_LEVEL_7 = 7, /* release 0.7.0 */
-    FEATURE_LEVEL_MAX = FEATURE_LEVEL_7,
+    FEATURE_LEVEL_8 = 8, /* release 0.8.0 */
+    FEATURE_LEVEL_MAX = FEATURE_LEVEL_8,
 };
 
 /* What the leader must know about an encoded request before accepting it. Zero: not applicable. */

@@ -91,7 +91,8 @@ enum {
     /* What is written; older ones are read, too. Format 3: a program that knows only older ones
      * would look for a player's ids where no player's are. Format 4: there are actions, and the
      * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
-    STATE_FORMAT = 11, /* at feature level 7 */
+    STATE_FORMAT = 12, /* at feature level 8 */
+    STATE_FORMAT_LEVEL_7 = 11,
     STATE_FORMAT_LEVEL_6 = 10,
     STATE_FORMAT_LEVEL_5 = 9,
     STATE_FORMAT_LEVEL_4 = 8, /* adds the meta entry "level4" */

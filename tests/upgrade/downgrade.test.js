@@ -1,4 +1,4 @@
-// Until level 7 is activated, release 0.6.0 can take back a store that this build has written.
+// Until level 8 is activated, release 0.7.0 can take back a store that this build has written.
 // The two builds pack a run's rows with different code.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
@@ -6,7 +6,7 @@ import { test } from 'node:test';
 
 import { allRows } from '../e2e/reports/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { NEW, oldCtl, restartAs, statusOf, until, V6 } from './support.js';
+import { NEW, oldCtl, restartAs, statusOf, until, V7 } from './support.js';
 
 const ROUNDS = 100; // of one batch
 const CHECKPOINTS = 6; // by each build: four runs are merged into one
@@ -21,16 +21,16 @@ function round(_, i) {
   ];
 }
 
-test("0.6.0 and this build read and merge each other's runs at level 6", async (t) => {
-  const cluster = await startCluster({ nodes: 1, binary: V6, config: { checkpoint_interval: '100ms', http_threads: 16 } });
+test("0.7.0 and this build read and merge each other's runs at level 7", async (t) => {
+  const cluster = await startCluster({ nodes: 1, binary: V7, config: { checkpoint_interval: '100ms', http_threads: 16 } });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
   const send = async (transactions) => (await cluster.ok('provider', 'POST', '/v1/batches', { transactions })).results;
   const batches = [];
-  await until(node, 'at level 6', (s) => s.feature_level === 6);
+  await until(node, 'at level 7', (s) => s.feature_level === 7);
   await cluster.addPlayer('ann', '100000');
 
-  for (const next of [NEW, V6, NEW]) {
+  for (const next of [NEW, V7, NEW]) {
     for (let i = 0; i < CHECKPOINTS; i++) {
       const transactions = Array.from({ length: ROUNDS }, round).flat();
       batches.push({ transactions, results: await send(transactions) });

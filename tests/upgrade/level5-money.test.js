@@ -1,4 +1,4 @@
-// Withdrawals, approvals and settles that release 0.4.0 has begun on two shards finish at level 7.
+// Withdrawals, approvals and settles that release 0.4.0 has begun on two shards finish at level 8.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -108,11 +108,11 @@ for (const shard of ['home', 's2']) {
   }
 }
 
-test('both shards reach level 7', async () => {
+test('both shards reach level 8', async () => {
   for (const node of site.nodes) await restartAs(node, NEW);
   for (const node of site.nodes) assert.equal((await statusOf(node)).feature_level, 4);
   await waitFor('the upgrade', async () => (await home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home')).code === 0);
-  for (const node of site.nodes) await until(node, 'at level 7', (status) => status.feature_level === 7);
+  for (const node of site.nodes) await until(node, 'at level 8', (status) => status.feature_level === 8);
 });
 
 for (const [name, player, finish, cash] of begun) {

@@ -1,4 +1,4 @@
-// Withdrawals, approvals and settles that release 0.5.0 has begun on two shards finish at level 7.
+// Withdrawals, approvals and settles that release 0.5.0 has begun on two shards finish at level 8.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -100,10 +100,10 @@ for (const shard of ['home', 's2']) {
   }
 }
 
-test('both shards reach level 7', async () => {
+test('both shards reach level 8', async () => {
   for (const node of site.nodes) await restartAs(node, NEW);
   await waitFor('the upgrade', async () => (await home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home')).code === 0);
-  for (const node of site.nodes) await until(node, 'at level 7', (status) => status.feature_level === 7);
+  for (const node of site.nodes) await until(node, 'at level 8', (status) => status.feature_level === 8);
 });
 
 for (const [name, player, finish, cash, kinds] of begun) {

@@ -14,6 +14,7 @@ export const V3 = join(treeOf('0.3.0'), 'build/florind');
 export const V4 = join(treeOf('0.4.0'), 'build/florind');
 export const V5 = join(treeOf('0.5.0'), 'build/florind');
 export const V6 = join(treeOf('0.6.0'), 'build/florind');
+export const V7 = join(treeOf('0.7.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
 // `everyKey` is the sample config that names every setting.
@@ -24,6 +25,7 @@ export const RELEASES = [
   { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
   { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
   { version: '0.6.0', binary: V6, level: 6, everyKey: 'florin.conf.example' },
+  { version: '0.7.0', binary: V7, level: 7, everyKey: 'florin.conf.example' },
 ];
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */
