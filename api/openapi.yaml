@@ -5,6 +5,9 @@
 # Quote descriptions inside {...}. State a body field's default in its description: client
 # generators treat a property with `default` as always present. Give each operation one tag, and each
 # integer a `format` or a `maximum`: without either, generators choose 32 bits.
+#
+# Make each optional list or map of a request `nullable`, or generators send it empty. In a response,
+# write `x-extensible-enum` for `enum`, and an open object with `x-florin-one-of` for `oneOf`.
 openapi: 3.0.3
 info:
   title: Florin, a replicated wallet ledger
@@ -28,8 +31,10 @@ info:
     ## Data formats
     Amounts are decimal strings. Requests may use any RFC 3339 time; responses use UTC with
     milliseconds. `null` in an optional field means absent, except in a self-exclusion's `until`
-    and where a field says what null clears. Null clears nothing in a request that sets a field other than
-    `reason` and also has null in a field that null cannot clear, as generated clients send it.
+    and in an update of a player or key that lacks the field `clear`. There, null can remove a limit, and
+    clear the fields that `clear` may name; see docs/integrating/retries-and-errors.md.
+    A flag in a query is `true`, `false`, `1` or `0`, in any letter case.
+    Later releases add fields to responses, and values to each `x-extensible-enum`.
     Unknown fields, unknown parameters and duplicate keys are rejected. `application/msgpack` works
     wherever JSON does, with the same field names.
 
@@ -1404,7 +1409,7 @@ paths:
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
         - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions: one kind, such as `stuck_round`, or several with commas."}
         - {name: stuck_after_s, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
-        - {name: order, in: query, schema: {type: string, enum: [oldest, newest]}, description: "For exceptions: which come first. Default: `oldest`."}
+        - {name: order, in: query, schema: {type: string, enum: [oldest, newest]}, description: "For exceptions: which come first. Default: the order of `after`, or else `oldest`."}
         - {name: measure, in: query, schema: {type: string, enum: [deposits, net_deposits, withdrawals, loss]}, description: "Required for thresholds: what is added up."}
         - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
         - {name: window_days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "For thresholds: the length of the rolling window. Default: the player's whole history."}
@@ -1854,7 +1859,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/RuleSet"}}
+          application/json: {schema: {$ref: "#/components/schemas/RuleSetCreate"}}
       responses:
         "201":
           description: The new rule set. It cannot be changed. Feature level 3.
@@ -2258,7 +2263,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/GameWeights"}}
+          application/json: {schema: {$ref: "#/components/schemas/GameWeightsCreate"}}
       responses:
         "201":
           description: The new set.
@@ -2539,8 +2544,8 @@ paths:
       tags: [Access]
       summary: Disable, enable or restrict an API key
       description: |
-        A field that is left out stays as it is, and null lifts a restriction. If the request sets a field, and
-        has `disabled: null` or names all four fields, null means absent. A change of `scopes`,
+        A field that is left out stays as it is, and `clear` lifts a restriction. In a request without `clear`, so does null,
+        unless the request sets a field, and has `disabled: null` or names the four other fields. A change of `scopes`,
         `allowance` or `expires_at` returns the whole key. One operator key must stay enabled and
         never expire (409 `last_operator`). A `service` key must keep scopes and cannot get an allowance (409 `invalid_state`).
       x-florin-roles: [operator]
@@ -3339,13 +3344,13 @@ components:
     EventPlayer: {name: player, in: query, description: "Only this player's events. It also selects the shard.", schema: {$ref: "#/components/schemas/LongId"}}
     EventAfter: {name: after, in: query, description: "A cursor of this shard: the `next` of a page, or an `id` of the stream. Overrides `since`.", schema: {type: string}}
     EventSince: {name: since, in: query, description: "Start at this RFC 3339 time, or `now`.", schema: {type: string}}
-    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer, format: int64}, {type: string}]}}
+    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {type: string, x-florin-one-of: [{type: integer, format: int64}, {type: string}]}}
     PrevHash: {name: prev_hash, in: query, description: "The `hash` of the record before `from`. If that record is missing or has another hash, as after a restore, the request fails with 409 `history_changed`.", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
     Pending:
       description: |
         The operation is above the key's allowance. Nothing has moved, and a colleague must approve it.
-        A retry returns the same approval, or the outcome once there is one.
+        The body is no transaction. A retry returns the same approval, or the outcome once there is one.
       content:
         application/json: {schema: {$ref: "#/components/schemas/PendingApproval"}}
     Problem:
@@ -3359,10 +3364,10 @@ components:
     LongId: {type: string, minLength: 1, maxLength: 128, description: "The id of a transaction, player, round or game: 1 to 128 bytes of UTF-8 without control characters or surrounding spaces, percent-encoded in URLs. At feature level 1 it must match `Id`."}
     Amount:
       type: string
-      pattern: "^(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?$"
-      description: Must be exact at the currency's scale. A request may use an exponent with its sign, as in `0E-8`. Responses have exactly `scale` decimal places, and no exponent.
+      pattern: "^((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$"
+      description: Must be exact at the currency's scale. A request may use an exponent with its sign, as in `0E-8`, or after `0.` without one, as in `0.125e2`. Responses have exactly `scale` decimal places, and no exponent.
       example: "12.50"
-    SignedAmount: {type: string, pattern: "^[-+]?(0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?$", example: "-0.75"}
+    SignedAmount: {type: string, pattern: "^[-+]?((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$", example: "-0.75"}
     Moved:
       allOf: [{$ref: "#/components/schemas/Amount"}]
       description: The amount moved, or zero. It is unsigned, also for adjustments.
@@ -3385,7 +3390,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Win:
       type: object
       additionalProperties: false
@@ -3402,7 +3407,7 @@ components:
         bet: {$ref: "#/components/schemas/LongId"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Rollback:
       type: object
       additionalProperties: false
@@ -3413,7 +3418,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         original: {$ref: "#/components/schemas/LongId"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     ForeignId: {type: string, minLength: 1, description: "A provider's id, of any length within the body's limit. One that is no `LongId` is stored as a prefix and a hash."}
     Play:
       type: object
@@ -3453,7 +3458,7 @@ components:
             required: [id, outcome, seq, replayed]
             properties:
               id: {$ref: "#/components/schemas/LongId"}
-              outcome: {type: string, enum: [applied, tombstone], description: "`tombstone`: a rollback whose original was never applied."}
+              outcome: {type: string, x-extensible-enum: [applied, tombstone], description: "`tombstone`: a rollback whose original was never applied."}
               seq: {type: integer, format: int64}
               replayed: {type: boolean, description: "An earlier request had this effect already."}
               bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus part of the step's amount."}
@@ -3483,7 +3488,7 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
         close_round: {type: boolean}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Batch:
       type: object
       additionalProperties: false
@@ -3526,7 +3531,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchWin:
       type: object
       additionalProperties: false
@@ -3544,7 +3549,7 @@ components:
         bet: {$ref: "#/components/schemas/LongId"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchRollback:
       type: object
       additionalProperties: false
@@ -3556,7 +3561,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         original: {$ref: "#/components/schemas/LongId"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchAtomic:
       type: object
       additionalProperties: false
@@ -3573,7 +3578,7 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
         close_round: {type: boolean}
         spins: {$ref: "#/components/schemas/Spins"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchRoundClose:
       type: object
       additionalProperties: false
@@ -3583,7 +3588,7 @@ components:
         id: {$ref: "#/components/schemas/LongId"}
         player: {$ref: "#/components/schemas/LongId"}
         round: {$ref: "#/components/schemas/LongId"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     RoundClose:
       type: object
       additionalProperties: false
@@ -3594,7 +3599,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Authenticate:
       type: object
       additionalProperties: false
@@ -3617,22 +3622,23 @@ components:
       required: [id]
       properties:
         id: {$ref: "#/components/schemas/LongId"}
-        currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
+        currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
         same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Another account of this person, whose shard the new one joins. 409 `person_restricted` while one of the person's accounts is self-excluded, blocked or frozen. Feature level 6."}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
         shard: {$ref: "#/components/schemas/ShardId"}
     LimitChange:
       type: object
       additionalProperties: false
-      required: [kind, period, currency, amount]
+      required: [kind, period, currency]
       properties:
         kind: {type: string, enum: [deposit, stake, loss, net_deposit]}
         period: {type: string, enum: [day, week, month]}
         currency: {$ref: "#/components/schemas/Id"}
-        amount: {type: string, nullable: true, description: "An amount, or null to remove the limit."}
+        amount: {type: string, nullable: true, description: "Required unless `remove` is true. In a request without `clear`, null removes the limit too."}
+        remove: {type: boolean, description: "Removes the limit. Excludes an amount."}
         set_by: {type: string, enum: [player, operator], description: "Each has its own limit, and the lower decides. Default: player. `operator` and the kind `net_deposit` need feature level 3."}
     PlayerUpdate:
       type: object
@@ -3641,16 +3647,17 @@ components:
         status: {type: string, enum: [active, blocked, self_excluded, closed]}
         until: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
         lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. Feature level 6. From level 7 it extends a self-exclusion from which the player could be back earlier. During any other it gets 409 `self_excluded`."}
-        same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Null unlinks this account, and needs the scope `compliance` and a `reason`. If the request sets another field and has a null that clears nothing, such as in `status`, null here means absent. Feature level 6."}
+        same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Clearing it unlinks this account, and needs the scope `compliance` and a `reason`. Feature level 6."}
         reminder_s: {type: integer, minimum: 0, maximum: 86400}
-        limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
-        rule_set: {type: string, nullable: true, description: "A rule set's id, or null for none. Null means absent where it does in `same_person_as`. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
+        limits: {type: array, nullable: true, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
+        rule_set: {type: string, nullable: true, description: "A rule set's id. Clear it for none. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
-        metadata: {$ref: "#/components/schemas/Metadata"}
-        currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
+        currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
         withdrawals_locked: {type: boolean, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4. A lock that is set with the scope `compliance` is lifted only with it, or by a key without scopes."}
         reason: {type: string, maxLength: 500, description: "Recorded in the audit log."}
+        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, enum: [rule_set, same_person_as, until]}, description: "The fields to clear. `until` makes this request's block or self-exclusion permanent. If `clear` is present, even as null, no null clears anything."}
     PasswordSet:
       type: object
       additionalProperties: false
@@ -3760,7 +3767,7 @@ components:
         gateway: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Withdrawal:
       type: object
       additionalProperties: false
@@ -3775,7 +3782,7 @@ components:
         no_expiry: {type: boolean, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
         resent: {type: boolean, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalConfirm:
       type: object
       additionalProperties: false
@@ -3786,7 +3793,7 @@ components:
         check_debt: {type: boolean, description: "Refuses the confirmation with 422 `player_in_debt` while the player has a debt in this currency. The refusal is not recorded, and the hold is kept. A replay, `paid` and resending after a restore skip the check. Feature level 7."}
         paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. With another amount than an earlier confirmation it gets 409 `idempotency_conflict`, and reconciliation shows the difference. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalReturn:
       type: object
       additionalProperties: false
@@ -3797,7 +3804,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways use the withdrawal's id."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalCancel:
       type: object
       additionalProperties: false
@@ -3806,9 +3813,15 @@ components:
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
         not_paid: {type: boolean, description: "States that the gateway has not paid, despite `confirmation_refused`. Needs a `reason`. Feature level 5."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Metadata:
       type: object
+      maxProperties: 16
+      additionalProperties: {type: string}
+      description: Up to 1024 bytes of keys and values. Returned on reads and not compared on a retry.
+    NewMetadata:
+      type: object
+      nullable: true
       maxProperties: 16
       additionalProperties: {type: string}
       description: Up to 1024 bytes of keys and values. Returned on reads and not compared on a retry.
@@ -3825,7 +3838,7 @@ components:
         original: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The deposit's id."}
         amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Default: all that is left of the deposit."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Reversal:
       type: object
       additionalProperties: false
@@ -3833,7 +3846,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Correction:
       type: object
       additionalProperties: false
@@ -3846,7 +3859,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
         category: {$ref: "#/components/schemas/Category"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     WinRelease:
       type: object
       additionalProperties: false
@@ -3857,7 +3870,7 @@ components:
         missing_win: {type: boolean, description: "It is the win that the settle of its round has paid in advance. That settle is voided in the same step. Feature level 6."}
         if_seq: {allOf: [{$ref: "#/components/schemas/IfSeq"}], description: "Only with `missing_win`."}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     TransactionVoid:
       type: object
       additionalProperties: false
@@ -3867,7 +3880,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     RoundVoid:
       type: object
       additionalProperties: false
@@ -3878,7 +3891,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     RoundSettle:
       type: object
       additionalProperties: false
@@ -3892,7 +3905,7 @@ components:
         bet: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The bet whose win is missing. It must be an unreversed bet of this round, or the response is 422 `invalid_bet`."}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     SettleFinal:
       type: object
       additionalProperties: false
@@ -3902,7 +3915,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     IfSeq:
       type: integer
       format: int64
@@ -3913,18 +3926,17 @@ components:
       allOf: [{$ref: "#/components/schemas/Amount"}]
     MaxWin:
       type: object
-      additionalProperties: false
       required: [currency, amount]
       properties:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Amount"}
     Shortfall:
       type: string
-      enum: [clamp, reject, debt]
+      x-extensible-enum: [clamp, reject, debt]
       description: What happens when a rollback takes more than is available. The default is `clamp`.
     Settlement:
       type: string
-      enum: [unchecked, checked, once]
+      x-extensible-enum: [unchecked, checked, once]
       description: |
         Providers only. With `checked`, a win's `bet` must be an applied, unreversed bet of the same
         player and currency (422 `invalid_bet`). With `once`, one win or rollback also ends the bet
@@ -3952,20 +3964,20 @@ components:
         disabled: {type: boolean}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
         rate_per_s: {type: integer, minimum: 0, maximum: 1000000}
-        ip_allow: {type: array, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
-        currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
+        ip_allow: {type: array, nullable: true, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
+        currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
-        max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
+        max_win: {type: array, nullable: true, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
         dialect: {$ref: "#/components/schemas/DialectChange"}
     IdsScope:
       type: string
-      enum: [provider, player]
+      x-extensible-enum: [provider, player]
       description: |
         Whether transaction ids are unique per provider or gateway (the default), or per player. It
         is fixed at creation (409 `ids_scope_fixed`). With `player`, requests with a transaction id
@@ -3979,14 +3991,14 @@ components:
         disabled: {type: boolean}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
         rate_per_s: {type: integer, minimum: 0, maximum: 1000000}
-        ip_allow: {type: array, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
-        currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
+        ip_allow: {type: array, nullable: true, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
+        currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
         review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
-        max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
+        max_win: {type: array, nullable: true, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
         dialect: {$ref: "#/components/schemas/DialectChange"}
@@ -3994,7 +4006,7 @@ components:
       type: array
       nullable: true
       description: "What a platform key may do; other calls get 403. Absent or null: everything. Feature level 3."
-      items: {type: string, enum: [read, players, sessions, payments, disputes, corrections, bonuses, imports, approve, compliance]}
+      items: {type: string, x-extensible-enum: [read, players, sessions, payments, disputes, corrections, bonuses, imports, approve, compliance]}
     Allowance:
       type: array
       nullable: true
@@ -4002,7 +4014,6 @@ components:
       description: "What a platform key's principal may move alone in a UTC day, on each shard. A currency that is not listed has zero. Absent or null: any amount. Feature level 3."
       items:
         type: object
-        additionalProperties: false
         required: [currency, amount]
         properties:
           currency: {$ref: "#/components/schemas/Id"}
@@ -4039,6 +4050,7 @@ components:
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, enum: [scopes, allowance, expires_at]}, description: "The restrictions to lift. If `clear` is present, even as null, no null lifts one."}
     SignOnStart:
       type: object
       additionalProperties: false
@@ -4102,7 +4114,7 @@ components:
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
         same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link gets `shard_conflict` or `too_many_accounts`. Feature level 6. From level 7, a running self-exclusion is copied despite `too_many_accounts`."}
-        limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
+        limits: {type: array, nullable: true, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
     ImportedUsage:
       type: object
       additionalProperties: false
@@ -4183,7 +4195,7 @@ components:
         id: {type: string, description: "A digest of the statement, the query and `as_of_seq`; or the value of `save`."}
         status:
           type: string
-          enum: [open, resolved, agrees, incomplete]
+          x-extensible-enum: [open, resolved, agrees, incomplete]
           description: Only if it is saved. `incomplete` has nothing open, but is truncated or covers another period.
         saved_by: {$ref: "#/components/schemas/Id"}
         saved_at: {$ref: "#/components/schemas/Time"}
@@ -4196,7 +4208,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         gateway: {$ref: "#/components/schemas/Id"}
         as_of_seq: {type: integer, format: int64}
-        by: {type: string, enum: [transaction, round]}
+        by: {type: string, x-extensible-enum: [transaction, round]}
         period_start: {$ref: "#/components/schemas/Time"}
         period_end: {$ref: "#/components/schemas/Time"}
         rows: {type: integer, format: int64}
@@ -4263,7 +4275,7 @@ components:
         resolved_by: {$ref: "#/components/schemas/Id"}
         resolved_at: {$ref: "#/components/schemas/Time"}
         note: {type: string}
-        kind: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}
+        kind: {type: string, x-extensible-enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}
         line: {type: integer, format: int64}
         seq: {type: integer, format: int64}
         id: {type: string}
@@ -4282,7 +4294,7 @@ components:
         effect: {$ref: "#/components/schemas/SignedAmount"}
         detail: {type: string}
         settle: {type: string, description: "The id of a settle that may have paid this win already. It is a hint: compare the rounds before you pay."}
-        fields: {type: array, items: {type: string, enum: [outcome, type, player, currency, amount, bet, win, settle]}}
+        fields: {type: array, items: {type: string, x-extensible-enum: [outcome, type, player, currency, amount, bet, win, settle]}}
         shard: {$ref: "#/components/schemas/ShardId"}
     StatementPreview:
       type: object
@@ -4300,7 +4312,7 @@ components:
               line: {type: integer, format: int64}
               cells: {type: array, items: {type: string}}
         encoding: {type: string}
-        by: {type: string, enum: [transaction, round]}
+        by: {type: string, x-extensible-enum: [transaction, round]}
         mapping: {type: object, additionalProperties: {type: string}, description: "The column of each field that was found."}
         error: {type: string, description: "What would stop a reconciliation within these rows."}
     Nothing:
@@ -4313,7 +4325,7 @@ components:
       required: [id, type, player, currency, amount, balance, seq, at, replayed]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
+        type: {type: string, x-extensible-enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -4329,7 +4341,7 @@ components:
         bet: {$ref: "#/components/schemas/LongId"}
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, x-extensible-enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         requested: {$ref: "#/components/schemas/Amount"}
@@ -4369,7 +4381,7 @@ components:
       required: [id, type, outcome]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, transaction]}
+        type: {type: string, x-extensible-enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final, transaction]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -4383,7 +4395,7 @@ components:
         bet: {$ref: "#/components/schemas/LongId"}
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, x-extensible-enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         outcome: {type: string}
@@ -4406,14 +4418,16 @@ components:
         bonus_value: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The value of the bonus right after it."}
         bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
         bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
-        bonus_exception: {type: string, enum: [unmatched_win, underwagered]}
+        bonus_exception: {type: string, x-extensible-enum: [unmatched_win, underwagered]}
+        campaign: {$ref: "#/components/schemas/Id"}
+        terms: {$ref: "#/components/schemas/BonusTerms"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction. A provider or gateway gets a neutral text for another's `actor`, `key`, `approver` and `reason`."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
         approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
-        state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
+        state: {type: string, x-extensible-enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         confirmation_refused: {$ref: "#/components/schemas/ConfirmationRefused"}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
@@ -4439,7 +4453,23 @@ components:
       properties:
         results: {type: array, items: {$ref: "#/components/schemas/BatchResult"}}
     BatchResult:
-      oneOf:
+      type: object
+      description: With the status 200, it has every field of the single operation's response. Otherwise it is a problem.
+      required: [status, code]
+      additionalProperties: true
+      properties:
+        status: {type: integer, format: int32}
+        code: {type: string, description: "`applied`, `tombstone` or an error code."}
+        id: {type: string}
+        amount: {$ref: "#/components/schemas/Moved"}
+        balance: {$ref: "#/components/schemas/Amount"}
+        available: {$ref: "#/components/schemas/Amount"}
+        playable: {$ref: "#/components/schemas/Amount"}
+        seq: {type: integer, format: int64}
+        replayed: {type: boolean}
+        transactions: {type: array, items: {$ref: "#/components/schemas/Transaction"}}
+        detail: {type: string}
+      x-florin-one-of:
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transaction"}]
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transactions"}]
         - $ref: "#/components/schemas/Problem"
@@ -4447,9 +4477,9 @@ components:
       type: object
       required: [status, code]
       properties:
-        status: {type: integer, format: int32, enum: [200]}
+        status: {type: integer, format: int32, x-extensible-enum: [200]}
         code: {type: string, description: "`applied` or `tombstone`."}
-    BonusState: {type: string, enum: [active, converted, forfeited, expired]}
+    BonusState: {type: string, x-extensible-enum: [active, converted, forfeited, expired]}
     BonusTerms:
       type: object
       required: [wagering, expires_s]
@@ -4457,9 +4487,9 @@ components:
         amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Only in free rounds: the funds that their bonus begins with."}
         wagering: {type: integer, minimum: 0, maximum: 200, description: "A multiple of the amount. 0 converts at once."}
         expires_s: {type: integer, minimum: 1, maximum: 31622400}
-        spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
-        counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
-        on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        spend: {type: string, x-extensible-enum: [cash_first, bonus_first], description: "Default: cash_first."}
+        counts: {type: string, x-extensible-enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
+        on_withdrawal: {type: string, x-extensible-enum: [forfeit, keep], description: "Default: forfeit."}
         late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
@@ -4491,14 +4521,14 @@ components:
         wagering_left: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What is still to be wagered of a bonus that began in another wallet. Needs the scope `imports`. Feature level 6."}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     BonusForfeit:
       type: object
       additionalProperties: false
       required: [reason]
       properties:
         reason: {$ref: "#/components/schemas/Reason"}
-        metadata: {$ref: "#/components/schemas/Metadata"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
     Bonus:
       type: object
       required: [id, player, currency, amount, state, funds, required, wagered, converted, wagering, expires_s, seq, granted_at, expires_at]
@@ -4514,9 +4544,9 @@ components:
         converted: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The cash that it has paid."}
         wagering: {type: integer, minimum: 0, maximum: 200, description: "A multiple of the amount. 0 converts at once."}
         expires_s: {type: integer, minimum: 1, maximum: 31622400}
-        spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
-        counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
-        on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        spend: {type: string, x-extensible-enum: [cash_first, bonus_first], description: "Default: cash_first."}
+        counts: {type: string, x-extensible-enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
+        on_withdrawal: {type: string, x-extensible-enum: [forfeit, keep], description: "Default: forfeit."}
         late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
@@ -4586,7 +4616,7 @@ components:
       required: [id, status, provider, game, player, currency, rounds, bet, expires_s, reference, granted_by, granted_at, expires_at]
       properties:
         id: {$ref: "#/components/schemas/LongId"}
-        status: {type: string, enum: [pending, unconfirmed, issued, cancelled], description: "`pending`: no request has left, or the provider refused it. `unconfirmed`: one may have reached the provider. Rounds that were played or have expired stay `issued`."}
+        status: {type: string, x-extensible-enum: [pending, unconfirmed, issued, cancelled], description: "`pending`: no request has left, or the provider refused it. `unconfirmed`: one may have reached the provider. Rounds that were played or have expired stay `issued`."}
         provider: {$ref: "#/components/schemas/Id"}
         game: {$ref: "#/components/schemas/LongId"}
         player: {$ref: "#/components/schemas/LongId"}
@@ -4623,6 +4653,24 @@ components:
               rounds: {type: integer, minimum: 1, maximum: 10000, description: "The only number of rounds with this stake. Absent: any."}
     GameWeights:
       type: object
+      required: [id, default]
+      description: The percentage of a stake that counts towards wagering. The game's rule wins, then the provider's, then `default`. At 0 a bet needs cash.
+      properties:
+        id: {$ref: "#/components/schemas/Id"}
+        default: {type: integer, minimum: 0, maximum: 100}
+        rules:
+          type: array
+          maxItems: 1000
+          description: Their names may take 60 KiB.
+          items:
+            type: object
+            required: [provider, percent]
+            properties:
+              provider: {$ref: "#/components/schemas/Id"}
+              game: {$ref: "#/components/schemas/LongId"}
+              percent: {type: integer, minimum: 0, maximum: 100}
+    GameWeightsCreate:
+      type: object
       additionalProperties: false
       required: [id, default]
       description: The percentage of a stake that counts towards wagering. The game's rule wins, then the provider's, then `default`. At 0 a bet needs cash.
@@ -4631,6 +4679,7 @@ components:
         default: {type: integer, minimum: 0, maximum: 100}
         rules:
           type: array
+          nullable: true
           maxItems: 1000
           description: Their names may take 60 KiB.
           items:
@@ -4643,7 +4692,6 @@ components:
               percent: {type: integer, minimum: 0, maximum: 100}
     FreeSpins:
       type: object
-      additionalProperties: false
       required: [provider]
       description: The wins of these spins go to the bonus; without a `reference`, wins of kind `freespin` that have no stake. Allows the amount 0, and needs `max_conversion` and `wagering` above 0.
       properties:
@@ -4672,14 +4720,13 @@ components:
           reason: {type: string}
     LateSpins:
       type: string
-      enum: [pay, review]
+      x-extensible-enum: [pay, review]
       description: "`review` holds a free-spin win that arrives after the bonus has converted (feature level 5). The default, `pay`, is not shown."
     Spins:
       allOf: [{$ref: "#/components/schemas/LongId"}]
       description: "The `free_spins.reference` of a bonus. A win belongs to that bonus, whatever its state (feature level 4), and so does the settle of a bet (feature level 5). A retry does not compare it."
     BonusDeposit:
       type: object
-      additionalProperties: false
       required: [gateway, id]
       description: The deposit that earned the bonus. A refund or chargeback of any part of it forfeits the bonus. Feature level 4.
       properties:
@@ -4699,7 +4746,7 @@ components:
       required: [id, type, currency, amount, balance, seq, at, replayed, outcome, hash, prev_hash, previous, debit, credit, provider, postings]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
+        type: {type: string, x-extensible-enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -4713,7 +4760,7 @@ components:
         bet: {$ref: "#/components/schemas/LongId"}
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, x-extensible-enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         outcome: {type: string}
@@ -4743,7 +4790,7 @@ components:
         bonus_value: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The value of the bonus right after it."}
         bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
         bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
-        bonus_exception: {type: string, enum: [unmatched_win, underwagered]}
+        bonus_exception: {type: string, x-extensible-enum: [unmatched_win, underwagered]}
         campaign: {$ref: "#/components/schemas/Id"}
         terms: {$ref: "#/components/schemas/BonusTerms"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction. A provider or gateway gets a neutral text for another's `actor`, `key`, `approver` and `reason`."}
@@ -4752,7 +4799,7 @@ components:
         approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
-        state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
+        state: {type: string, x-extensible-enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         confirmation_refused: {$ref: "#/components/schemas/ConfirmationRefused"}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
@@ -4773,7 +4820,7 @@ components:
         outcome: {type: string, description: "`applied`, a rejection code, or `asked` for an operation recorded before it started."}
         outcome_number: {type: integer, format: int64, description: "The outcome as the hash covers it; 0 for `applied` and `asked`. Several numbers can share one code. Absent from nodes before 0.4.0."}
         principal: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
         from: {type: string, description: "The client's address."}
         node: {type: integer, format: int64, description: "The node that received the request."}
@@ -4876,7 +4923,7 @@ components:
         next: {type: string, nullable: true}
     Lifecycle:
       type: string
-      enum: [open, settled, reversed, credited, partly_returned, returned, debited, partly_reversed, assigned, refunded]
+      x-extensible-enum: [open, settled, reversed, credited, partly_returned, returned, debited, partly_reversed, assigned, refunded]
       description: >-
         The current state of an applied transaction in lookups, search and rounds, from feature level 3.
         A bet is `open`, `settled` or `reversed`. A deposit is `credited`, `partly_returned` or `returned`.
@@ -4886,7 +4933,7 @@ components:
         `open`, `assigned` or `refunded`. Other transactions have it only once they are `reversed`.
     RoundLifecycle:
       type: string
-      enum: [waiting, settled, closed, voided]
+      x-extensible-enum: [waiting, settled, closed, voided]
       description: >-
         From feature level 3. An open round is `waiting` while it has bets without a result, and
         `settled` otherwise. Absent while a round from an earlier level is open.
@@ -4898,7 +4945,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
-        state: {type: string, enum: [open, closed, voided, rejected]}
+        state: {type: string, x-extensible-enum: [open, closed, voided, rejected]}
         lifecycle: {$ref: "#/components/schemas/RoundLifecycle"}
         opened_at: {$ref: "#/components/schemas/Time"}
         closed_at: {$ref: "#/components/schemas/Time"}
@@ -4919,7 +4966,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
-        state: {type: string, enum: [open, closed, voided, rejected]}
+        state: {type: string, x-extensible-enum: [open, closed, voided, rejected]}
         lifecycle: {$ref: "#/components/schemas/RoundLifecycle"}
         opened_at: {$ref: "#/components/schemas/Time"}
         game: {$ref: "#/components/schemas/LongId"}
@@ -5008,7 +5055,7 @@ components:
       required: [principal, role, key]
       properties:
         principal: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
@@ -5019,7 +5066,7 @@ components:
       required: [id, status]
       properties:
         id: {$ref: "#/components/schemas/LongId"}
-        status: {type: string, enum: [active, blocked, self_excluded, closed]}
+        status: {type: string, x-extensible-enum: [active, blocked, self_excluded, closed]}
         until: {$ref: "#/components/schemas/Time"}
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
@@ -5050,7 +5097,7 @@ components:
         closed_at: {$ref: "#/components/schemas/Time"}
         reminder_s: {type: integer, format: int64}
         currency: {$ref: "#/components/schemas/Id"}
-        state: {type: string, enum: [active, closed, expired], description: "Only in lists."}
+        state: {type: string, x-extensible-enum: [active, closed, expired], description: "Only in lists."}
     SessionToken:
       type: object
       required: [id, token]
@@ -5116,8 +5163,8 @@ components:
       type: object
       required: [kind, period]
       properties:
-        kind: {type: string, enum: [deposit, stake, loss, net_deposit]}
-        period: {type: string, enum: [day, week, month]}
+        kind: {type: string, x-extensible-enum: [deposit, stake, loss, net_deposit]}
+        period: {type: string, x-extensible-enum: [day, week, month]}
     PendingLimit:
       type: object
       required: [amount, effective_at]
@@ -5129,19 +5176,19 @@ components:
       type: object
       required: [kind, period, currency, amount, used]
       properties:
-        kind: {type: string, enum: [deposit, stake, loss, net_deposit]}
-        period: {type: string, enum: [day, week, month]}
+        kind: {type: string, x-extensible-enum: [deposit, stake, loss, net_deposit]}
+        period: {type: string, x-extensible-enum: [day, week, month]}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Amount"}
         used: {$ref: "#/components/schemas/Amount"}
-        set_by: {type: string, enum: [operator, rule_set], description: "Absent for the player's own limit."}
+        set_by: {type: string, x-extensible-enum: [operator, rule_set], description: "Absent for the player's own limit."}
         pending: {$ref: "#/components/schemas/PendingLimit"}
     Player:
       type: object
       required: [id, status, limits]
       properties:
         id: {$ref: "#/components/schemas/LongId"}
-        status: {type: string, enum: [active, blocked, self_excluded, closed]}
+        status: {type: string, x-extensible-enum: [active, blocked, self_excluded, closed]}
         until: {$ref: "#/components/schemas/Time"}
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
@@ -5164,7 +5211,7 @@ components:
           description: "On a closed account: the self-exclusion or block that is still running."
           required: [status]
           properties:
-            status: {type: string, enum: [blocked, self_excluded]}
+            status: {type: string, x-extensible-enum: [blocked, self_excluded]}
             until: {$ref: "#/components/schemas/Time"}
             return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
             returns_at: {$ref: "#/components/schemas/ReturnsAt"}
@@ -5186,6 +5233,28 @@ components:
       description: When the self-exclusion ends, now that the player has asked to return.
     RuleSet:
       type: object
+      required: [id]
+      properties:
+        id: {$ref: "#/components/schemas/RuleSetId"}
+        cooling_off_s: {type: integer, minimum: 0, maximum: 31622400, description: "The wait before a limit rises or goes. Default: 86400."}
+        confirm_increase: {type: boolean, description: "After the wait, a rise applies only when it is requested again."}
+        return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
+        withdrawals_no_expiry: {type: boolean, description: "A withdrawal without `expires_s` is held until it is confirmed or cancelled."}
+        max_wagering: {type: integer, minimum: 0, maximum: 200, description: "A bonus with a higher `wagering` gets 422 `wagering_too_high`."}
+        default_limits:
+          type: array
+          maxItems: 16
+          description: Each applies while the player has no limit of their own with that kind, period and currency.
+          items:
+            type: object
+            required: [kind, period, currency, amount]
+            properties:
+              kind: {type: string, x-extensible-enum: [deposit, stake, loss, net_deposit]}
+              period: {type: string, x-extensible-enum: [day, week, month]}
+              currency: {$ref: "#/components/schemas/Id"}
+              amount: {$ref: "#/components/schemas/Amount"}
+    RuleSetCreate:
+      type: object
       additionalProperties: false
       required: [id]
       properties:
@@ -5197,6 +5266,7 @@ components:
         max_wagering: {type: integer, minimum: 0, maximum: 200, description: "A bonus with a higher `wagering` gets 422 `wagering_too_high`."}
         default_limits:
           type: array
+          nullable: true
           maxItems: 16
           description: Each applies while the player has no limit of their own with that kind, period and currency.
           items:
@@ -5238,7 +5308,7 @@ components:
       properties:
         warning: {type: string, description: "On creation: an existing name differs only in case."}
         id: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
         ids_scope: {$ref: "#/components/schemas/IdsScope"}
         disabled: {type: boolean}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
@@ -5258,7 +5328,7 @@ components:
       required: [id, role, disabled]
       properties:
         id: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
         disabled: {type: boolean}
         ids_scope: {$ref: "#/components/schemas/IdsScope"}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
@@ -5284,9 +5354,9 @@ components:
             required: [name, role, credential, settings]
             properties:
               name: {type: string}
-              role: {type: string, enum: [provider, gateway]}
+              role: {type: string, x-extensible-enum: [provider, gateway]}
               wins_name_no_bet: {type: boolean, description: "Its wins name only their round, so a settle needs no `bet`. Shown only if true."}
-              credential: {type: string, enum: [secret, public_key], description: "The setting with which requests are checked."}
+              credential: {type: string, x-extensible-enum: [secret, public_key], description: "The setting with which requests are checked."}
               free_rounds: {type: boolean, description: "Whether Florin can issue free rounds in it. The provider also needs a `launch_url`."}
               settings: {type: array, items: {type: string}, description: "The members of `dialect` that only some dialects take."}
     DialectChange:
@@ -5370,7 +5440,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         game: {$ref: "#/components/schemas/LongId"}
-        status: {type: string, enum: [open, paid, cancelled]}
+        status: {type: string, x-extensible-enum: [open, paid, cancelled]}
         transaction: {type: string, description: "The id of the win that paid it."}
     UnallocatedAssign:
       type: object
@@ -5393,7 +5463,7 @@ components:
       properties:
         id: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
-        status: {type: string, enum: [open, assigned, refunded]}
+        status: {type: string, x-extensible-enum: [open, assigned, refunded]}
         cause: {type: string, description: "The error code that the deposit got."}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {type: string}
@@ -5411,7 +5481,7 @@ components:
       required: [approval, status]
       properties:
         approval: {$ref: "#/components/schemas/Id"}
-        status: {type: string, enum: [pending]}
+        status: {type: string, x-extensible-enum: [pending]}
     ApprovalDecision:
       type: object
       required: [reason]
@@ -5423,7 +5493,7 @@ components:
       required: [approval, status, requested_by, requested_key, requested_at, expires_at, operation, amounts]
       properties:
         approval: {$ref: "#/components/schemas/Id"}
-        status: {type: string, enum: [pending, approved, rejected, expired, failed, superseded], description: "`failed`: it was approved, but the operation was rejected. `superseded`: another request used the operation's id first, or the bonus that it would forfeit has ended."}
+        status: {type: string, x-extensible-enum: [pending, approved, rejected, expired, failed, superseded], description: "`failed`: it was approved, but the operation was rejected. `superseded`: another request used the operation's id first, or the bonus that it would forfeit has ended."}
         requested_by: {$ref: "#/components/schemas/Id"}
         requested_key: {$ref: "#/components/schemas/Id"}
         requested_at: {type: string, format: date-time}
@@ -5482,7 +5552,7 @@ components:
             type: object
             required: [status, at, id]
             properties:
-              status: {type: string, enum: [pending, approved, booked]}
+              status: {type: string, x-extensible-enum: [pending, approved, booked]}
               at: {type: string, format: date-time}
               id: {type: string, description: The id of the operation or entry.}
               type: {type: string, description: The type of the operation or entry.}
@@ -5515,7 +5585,7 @@ components:
       properties:
         id: {type: string}
         gateway: {$ref: "#/components/schemas/Id"}
-        type: {type: string, enum: [payment, refund, refund_failure, chargeback, reversal, capture, notice]}
+        type: {type: string, x-extensible-enum: [payment, refund, refund_failure, chargeback, reversal, capture, notice]}
         event: {type: string, description: "The gateway's name for it."}
         transaction: {type: string, description: "The id of the payment, refund or chargeback that it reports or undoes."}
         payment: {type: string}
@@ -5543,7 +5613,7 @@ components:
       required: [id, status, replayed]
       properties:
         id: {type: string}
-        status: {type: string, enum: [dismissed]}
+        status: {type: string, x-extensible-enum: [dismissed]}
         replayed: {type: boolean}
     KeyCreated:
       type: object
@@ -5551,8 +5621,8 @@ components:
       properties:
         key: {$ref: "#/components/schemas/Id"}
         principal: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
-        kind: {type: string, enum: [bearer, hmac]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
+        kind: {type: string, x-extensible-enum: [bearer, hmac]}
         secret: {type: string}
         credential: {type: string, description: "KEYID.SECRET, for bearer keys."}
         scopes: {$ref: "#/components/schemas/Scopes"}
@@ -5565,8 +5635,8 @@ components:
       properties:
         key: {$ref: "#/components/schemas/Id"}
         principal: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
-        kind: {type: string, enum: [bearer, hmac, sso]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
+        kind: {type: string, x-extensible-enum: [bearer, hmac, sso]}
         disabled: {type: boolean}
         created_at: {type: string, format: date-time, description: "Absent for keys that predate the audit log."}
         scopes: {$ref: "#/components/schemas/Scopes"}
@@ -5588,10 +5658,10 @@ components:
             properties:
               number: {type: integer, format: int64, description: "In the audit log of the player's shard."}
               at: {$ref: "#/components/schemas/Time"}
-              type: {type: string, enum: [created, updated, password_set]}
+              type: {type: string, x-extensible-enum: [created, updated, password_set]}
               principal: {$ref: "#/components/schemas/Id"}
               key: {$ref: "#/components/schemas/Id"}
-              status: {type: string, enum: [active, blocked, self_excluded, closed]}
+              status: {type: string, x-extensible-enum: [active, blocked, self_excluded, closed]}
               returns_at: {$ref: "#/components/schemas/ReturnsAt"}
               rule_set: {type: string, nullable: true, description: "Null removes it."}
               until: {$ref: "#/components/schemas/Time"}
@@ -5603,7 +5673,7 @@ components:
               reminder_s: {type: integer, format: int64}
               currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
               time_zone: {type: string}
-              metadata: {type: string, enum: [set, erased]}
+              metadata: {type: string, x-extensible-enum: [set, erased]}
               reason: {type: string}
               limits: {$ref: "#/components/schemas/ChangedLimits"}
     NoteAdd:
@@ -5619,7 +5689,7 @@ components:
       required: [id, kind, author, at]
       properties:
         id: {$ref: "#/components/schemas/Id"}
-        kind: {type: string, enum: [note, check]}
+        kind: {type: string, x-extensible-enum: [note, check]}
         text: {type: string, description: "Absent once it is erased."}
         author: {$ref: "#/components/schemas/Id"}
         by_compliance: {type: boolean, description: "The author's key had the scope `compliance`. The text stays when staff without that scope close the account. Shown only if true. Feature level 6."}
@@ -5642,7 +5712,7 @@ components:
           period: {type: string}
           currency: {$ref: "#/components/schemas/Id"}
           amount: {type: string, nullable: true, description: "Null removes the limit."}
-          set_by: {type: string, enum: [operator, rule_set]}
+          set_by: {type: string, x-extensible-enum: [operator, rule_set]}
     EventPage:
       type: object
       required: [events, next, more]
@@ -5651,8 +5721,16 @@ components:
         next: {type: string, description: "The cursor to continue with, now or later. It is never null."}
         more: {type: boolean, description: "False once the page has reached the present."}
     Event:
-      description: Later releases add types.
-      oneOf:
+      type: object
+      description: Later releases add types. The type decides what `data` holds.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {$ref: "#/components/schemas/EventId"}
+        type: {type: string, example: transaction.bet}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        segment: {$ref: "#/components/schemas/EventSegment"}
+        data: {type: object, additionalProperties: true}
+      x-florin-one-of:
         - {$ref: "#/components/schemas/TransactionEvent"}
         - {$ref: "#/components/schemas/PlayerEvent"}
         - {$ref: "#/components/schemas/ApprovalEvent"}
@@ -5665,7 +5743,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.withdrawal_return, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
+        type: {type: string, x-extensible-enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.withdrawal_return, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Entry"}
@@ -5675,7 +5753,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked, player.linked, player.unlinked]}
+        type: {type: string, x-extensible-enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked, player.linked, player.unlinked]}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/PlayerChange"}
@@ -5685,7 +5763,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [approval.requested, approval.decided]}
+        type: {type: string, x-extensible-enum: [approval.requested, approval.decided]}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Approval"}
@@ -5695,7 +5773,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [withdrawal.expired]}
+        type: {type: string, x-extensible-enum: [withdrawal.expired]}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
         data: {$ref: "#/components/schemas/Entry"}
@@ -5706,7 +5784,7 @@ components:
       properties:
         player: {$ref: "#/components/schemas/LongId"}
         principal: {$ref: "#/components/schemas/Id"}
-        status: {type: string, enum: [active, blocked, self_excluded, closed]}
+        status: {type: string, x-extensible-enum: [active, blocked, self_excluded, closed]}
         until: {$ref: "#/components/schemas/Time"}
         lapses: {type: boolean, description: "The self-exclusion is a break. Shown only if true."}
         copied_from: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The linked account whose self-exclusion this is."}
@@ -5732,7 +5810,7 @@ components:
             required: [at, source, number, type, outcome]
             properties:
               at: {$ref: "#/components/schemas/Time"}
-              source: {type: string, enum: [ledger, audit]}
+              source: {type: string, x-extensible-enum: [ledger, audit]}
               number: {type: integer, format: int64, description: "The entry's `seq`, or the audit event's number."}
               type: {type: string, description: "The entry's type, or the audit event's call."}
               key: {$ref: "#/components/schemas/Id"}
@@ -5771,13 +5849,15 @@ components:
         disabled: {type: boolean}
         shards: {$ref: "#/components/schemas/ShardsApplied"}
         principal: {$ref: "#/components/schemas/Id"}
-        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
-        kind: {type: string, enum: [bearer, hmac, sso]}
+        role: {type: string, x-extensible-enum: [provider, gateway, platform, operator, auditor]}
+        kind: {type: string, x-extensible-enum: [bearer, hmac, sso]}
         created_at: {type: string, format: date-time}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+        subject: {type: string}
+        signed_on_at: {type: string, format: date-time}
     Sso:
       type: object
       required: [enabled]
@@ -5810,7 +5890,7 @@ components:
       properties:
         id: {type: integer, format: int64}
         address: {type: string}
-        role: {type: string, enum: [voter, standby, spare]}
+        role: {type: string, x-extensible-enum: [voter, standby, spare]}
         connected: {type: boolean, description: "Whether the responding node is connected to it."}
         url: {type: string, description: "Its `advertise_url`, or else the URL of its HTTPS or HTTP listener. Absent until it has reported one."}
         lag: {type: integer, format: int64, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
@@ -5828,7 +5908,7 @@ components:
       type: object
       properties:
         id: {type: integer, format: int64}
-        role: {type: string, enum: [voter, standby]}
+        role: {type: string, x-extensible-enum: [voter, standby]}
     MemberRemoved:
       type: object
       properties:
@@ -5839,7 +5919,7 @@ components:
       required: [direction, peer, percent]
       description: A snapshot transfer in progress.
       properties:
-        direction: {type: string, enum: [fetching, sending]}
+        direction: {type: string, x-extensible-enum: [fetching, sending]}
         peer: {type: integer, format: int64, description: "The other node's id."}
         bytes: {type: integer, format: int64}
         total: {type: integer, format: int64, description: "The estimated size in bytes."}
@@ -5926,7 +6006,7 @@ components:
           properties:
             complete_until: {$ref: "#/components/schemas/Time"}
             lag_s: {type: integer, format: int64, description: "The age of `complete_until` by this node's clock."}
-        reports: {type: string, enum: [current, behind, "off"], description: "This node's report database. While it is `behind`, a member whose own is `current` answers for it."}
+        reports: {type: string, x-extensible-enum: [current, behind, "off"], description: "This node's report database. While it is `behind`, a member whose own is `current` answers for it."}
         members_index: {type: integer, format: int64, description: "The log index of the current membership."}
         highest_member_id: {type: integer, format: int64, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}
@@ -5945,13 +6025,13 @@ components:
       properties:
         id: {$ref: "#/components/schemas/Id"}
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
-        home_endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
+        home_endpoints: {type: array, nullable: true, maxItems: 9, items: {type: string, maxLength: 128}}
         weight: {$ref: "#/components/schemas/ShardWeight"}
     ShardUpdate:
       type: object
       additionalProperties: false
       properties:
-        endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
+        endpoints: {type: array, nullable: true, maxItems: 9, items: {type: string, maxLength: 128}}
         weight: {$ref: "#/components/schemas/ShardWeight"}
     SecretBox:
       type: object
@@ -5995,11 +6075,11 @@ components:
         home: {type: boolean}
         weight: {$ref: "#/components/schemas/ShardWeight"}
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
-        status: {type: string, enum: [up, down, restored, diverged, replaced, drill]}
+        status: {type: string, x-extensible-enum: [up, down, restored, diverged, replaced, drill]}
         detail: {type: string, description: Why the shard is not up.}
         cause:
           type: string
-          enum: [unreachable, no_leader, wrong_cluster, restored, clock_skew, secret_box]
+          x-extensible-enum: [unreachable, no_leader, wrong_cluster, restored, clock_skew, secret_box]
           description: Why the responding node finds the shard down.
         follows_members:
           type: boolean
@@ -6122,7 +6202,7 @@ components:
               choices:
                 type: array
                 description: The decisions that the owner accepts. Any other leaves the entry listed.
-                items: {type: string, enum: [amount, same, "same:amount", other]}
+                items: {type: string, x-extensible-enum: [amount, same, "same:amount", other]}
               report:
                 type: object
                 description: The owner's other report under this id, which may be the same payment. For an earlier merge's `ID:merged`, the deposit that it takes back.
@@ -6130,7 +6210,7 @@ components:
                 properties:
                   seq: {type: integer, format: int64, description: In the owner's ledger.}
                   principal: {type: string}
-                  status: {type: string, enum: [standing, reversed, paid, cancelled]}
+                  status: {type: string, x-extensible-enum: [standing, reversed, paid, cancelled]}
                   currency: {type: string}
                   amount: {type: string, description: "Of an assignment: the gateway's whole payment."}
                   taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks, less their reversals. Of one of those: its partial reversals."}
@@ -6154,6 +6234,7 @@ components:
         reason: {type: string, description: Recorded with the decisions and with the entries that empty the strays.}
         decisions:
           type: array
+          nullable: true
           maxItems: 100
           description: Send them with every page. Only an entry's first decision counts.
           items:
@@ -6180,7 +6261,7 @@ components:
         next: {type: string, description: Present until the shards have been checked for level 4.}
     Phase:
       type: string
-      enum: [open, closed, resend]
+      x-extensible-enum: [open, closed, resend]
       description: |
         A restored cluster can start `closed`: providers, gateways and players get 503 `cluster_closed`. In
         `resend` it takes lost transactions, and answers 503 `deferred` instead of recording a rejection.
@@ -6228,7 +6309,7 @@ components:
       required: [phase, scope]
       properties:
         phase: {$ref: "#/components/schemas/Phase"}
-        scope: {type: string, enum: [cluster, node]}
+        scope: {type: string, x-extensible-enum: [cluster, node]}
         locked_players: {type: integer, format: int64, description: "How many players in the list of waived transactions have had a bonus and have their withdrawals locked for that reason. Present with the phase `open`, from feature level 4 on."}
     StatedTime:
       type: object
@@ -6357,7 +6438,7 @@ components:
             required: [name, type]
             properties:
               name: {type: string}
-              type: {type: string, enum: [text, seq, amount, count, percent]}
+              type: {type: string, x-extensible-enum: [text, seq, amount, count, percent]}
         rows:
           type: array
           description: One member per column. Amounts and percentages are signed decimal strings.

@@ -10,7 +10,7 @@ $(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json
 	@cd $(CLIENT_DIR) && npm ci --silent --ignore-scripts --no-audit --no-fund
 
 $(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.json api/openapi.yaml \
-           $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts))
+           $(CLIENT_DIR)/generate.js $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts))
 	$(call say,TSC)cd $(CLIENT_DIR) && npm run --silent build
 
 # `make check` builds this first, so its two halves do not both try.

@@ -67,6 +67,20 @@ static int read_ip_allow(const struct field *f, const struct value *value, struc
     return 0;
 }
 
+static int read_removal(const struct value *item, bool null_removes, struct limit_change *change,
+                        struct problem *problem)
+{
+    if (null_removes && value_member(item, "remove") == NULL) {
+        change->none = value_is(value_member(item, "amount"), VALUE_NULL);
+    }
+    if (change->none == (value_get(item, "amount") == NULL)) {
+        return 0;
+    }
+    return problem_set(problem, PROBLEM_MALFORMED,
+                       change->none ? "remove: a limit that is removed takes no amount"
+                                    : "missing field: amount");
+}
+
 static int read_limits(const struct field *f, const struct value *value, struct command *c,
                        struct problem *problem)
 {
@@ -74,7 +88,8 @@ static int read_limits(const struct field *f, const struct value *value, struct 
         {"kind", FIELD_LIMIT_KIND, offsetof(struct limit_change, kind), true},
         {"period", FIELD_LIMIT_PERIOD, offsetof(struct limit_change, period), true},
         {"currency", FIELD_ID, offsetof(struct limit_change, currency), true},
-        {"amount", FIELD_LIMIT_AMOUNT, 0, true},
+        {"amount", FIELD_LIMIT_AMOUNT, offsetof(struct limit_change, amount), false},
+        {"remove", FIELD_BOOL, offsetof(struct limit_change, none), false},
         {"set_by", FIELD_SET_BY, offsetof(struct limit_change, set_by), false},
     };
     const struct value *item;
@@ -88,19 +103,12 @@ static int read_limits(const struct field *f, const struct value *value, struct 
         if (!value_is(item, VALUE_MAP)) {
             return field_wrong(f, "objects of kind, period, currency and amount", problem);
         }
-        if (fields_read(item, fields, COUNT(fields), &c->limits[i], problem) != 0) {
+        if (fields_read(item, fields, COUNT(fields), &c->limits[i], problem) != 0 ||
+            read_removal(item, f->kind == FIELD_LIMITS, &c->limits[i], problem) != 0) {
             return -1;
         }
     }
     return 0;
-}
-
-/* null: the limit goes. */
-static int read_limit_amount(const struct field *f, const struct value *value,
-                             struct limit_change *change, struct problem *problem)
-{
-    change->none = value_is(value, VALUE_NULL);
-    return change->none ? 0 : field_read_amount(f, value, &change->amount, problem);
 }
 
 static int read_signed_amount(const struct field *f, const struct value *value,
@@ -286,6 +294,7 @@ int field_read_many(const struct field *f, const struct value *value, void *targ
     case FIELD_IP_ALLOW:
         return read_ip_allow(f, value, target, problem);
     case FIELD_LIMITS:
+    case FIELD_STATED_LIMITS:
         return read_limits(f, value, target, problem);
     case FIELD_ITEMS:
         return read_items(f, value, target, problem);
@@ -297,8 +306,6 @@ int field_read_many(const struct field *f, const struct value *value, void *targ
         return read_metadata(f, value, c, problem);
     case FIELD_MAX_WINS:
         return read_max_wins(f, value, c, problem);
-    case FIELD_LIMIT_AMOUNT:
-        return read_limit_amount(f, value, target, problem);
     default:
         return -1;
     }

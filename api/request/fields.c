@@ -142,11 +142,13 @@ static int quoted_length(struct slice text)
     return text.len < QUOTE_MAX ? (int)text.len : QUOTE_MAX;
 }
 
-/* Decimal types write the sign of an exponent, as in 0E-8 and 1E+2. 1e5 may be a slip. */
+/* Decimal types write the sign of an exponent, as in 0E-8 and 1E+2, or begin with "0.", as in
+ * Ruby's 0.125e2. 1e5 may be a slip. */
 static struct slice without_exponent(struct slice text, char out[static PLAY_AMOUNT_TEXT_MAX])
 {
-    if (text.len == 0 ||
-        (memchr(text.base, '-', text.len) == NULL && memchr(text.base, '+', text.len) == NULL)) {
+    if (text.len < 2 ||
+        (memcmp(text.base, "0.", 2) != 0 && memchr(text.base, '-', text.len) == NULL &&
+         memchr(text.base, '+', text.len) == NULL)) {
         return text;
     }
     text = exponent_expand(text, out);
@@ -366,6 +368,7 @@ static int read_field(const struct field *f, const struct value *value, void *ta
         return read_password(f, value, out, problem);
     case FIELD_AMOUNT:
     case FIELD_AMOUNT_OR_ZERO:
+    case FIELD_LIMIT_AMOUNT:
         return field_read_amount(f, value, out, problem);
     case FIELD_WIN_KIND:
     case FIELD_ROLE:
@@ -400,12 +403,12 @@ static int read_field(const struct field *f, const struct value *value, void *ta
     case FIELD_CURRENCIES:
     case FIELD_IP_ALLOW:
     case FIELD_LIMITS:
+    case FIELD_STATED_LIMITS:
     case FIELD_ITEMS:
     case FIELD_METADATA:
     case FIELD_MAX_WINS:
     case FIELD_CORRECTION:
     case FIELD_SIGNED_AMOUNT:
-    case FIELD_LIMIT_AMOUNT:
         return field_read_many(f, value, target, problem);
     }
     return -1;

@@ -19,6 +19,7 @@ enum field_kind {
     FIELD_REASON,         /* struct slice: see reason_valid */
     FIELD_AMOUNT,         /* struct decimal above zero */
     FIELD_AMOUNT_OR_ZERO, /* struct decimal */
+    FIELD_LIMIT_AMOUNT,   /* struct decimal, with its trailing zeros */
     FIELD_WIN_KIND,       /* enum win_kind */
     FIELD_ROLE,           /* enum role */
     FIELD_KEY_KIND,       /* enum key_kind */
@@ -49,6 +50,7 @@ enum field_kind {
     FIELD_CURRENCIES,
     FIELD_IP_ALLOW,
     FIELD_LIMITS,
+    FIELD_STATED_LIMITS, /* the same, but a null amount removes no limit */
     FIELD_ITEMS,
     FIELD_METADATA,
     FIELD_MAX_WINS,
@@ -56,8 +58,6 @@ enum field_kind {
 
     /* The amount and the sign of a struct command_item, which the target must begin with. */
     FIELD_SIGNED_AMOUNT,
-    /* The amount, or null for none, of a struct limit_change, likewise. */
-    FIELD_LIMIT_AMOUNT,
 };
 
 struct field {

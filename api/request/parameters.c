@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "api/codec/flag.h"
 #include "api/codec/time.h"
 #include "statemachine/base/utf8.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -252,11 +253,9 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                          "%s: expected a date or an RFC 3339 time such as 2026-12-31T23:59:59Z",
                          p->name);
     case PARAMETER_FLAG:
-        *(bool *)p->out = slice_is(value, "true");
-        return slice_is(value, "true") || slice_is(value, "false")
-                   ? 0
-                   : problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected true or false",
-                                 p->name);
+        return flag_parse(value, p->out) == 0 ? 0
+                                              : problem_set(&x->problem, PROBLEM_MALFORMED,
+                                                            "%s: expected true or false", p->name);
     case PARAMETER_HASH:
         return parameters_decode_hash(value, p->out) == 0
                    ? 0

@@ -1,4 +1,5 @@
 /* What operators see and change of what exists: currencies, keys. */
+#include "api/request/clear.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
@@ -123,14 +124,19 @@ int handle_key(struct exchange *x)
 }
 
 /* A generated client sends null for every field that its caller has not set, and such a null must
- * lift no restriction. It is known by `disabled: null`, or by naming every field. If its request
- * sets nothing, the nulls must be the change. Returns the bits of `sets` that are meant. */
+ * lift no restriction. Without `clear`, it is known by `disabled: null`, or by naming every field.
+ * If its request sets nothing, the nulls must be the change. Returns the parts that change. */
 static uint32_t without_unset(const struct value *body, uint32_t sets)
 {
     const uint32_t given = (value_get(body, "scopes") != NULL ? SET_SCOPES : 0U) |
                            (value_get(body, "allowance") != NULL ? SET_ALLOWANCE : 0U) |
                            (value_get(body, "expires_at") != NULL ? SET_EXPIRY : 0U);
 
+    if (clear_present(body)) {
+        return given | (clear_names(body, "scopes") ? SET_SCOPES : 0U) |
+               (clear_names(body, "allowance") ? SET_ALLOWANCE : 0U) |
+               (clear_names(body, "expires_at") ? SET_EXPIRY : 0U);
+    }
     if (value_get(body, "disabled") != NULL) {
         return sets == (SET_SCOPES | SET_ALLOWANCE | SET_EXPIRY) ? given : sets;
     }
@@ -141,12 +147,14 @@ static int read_update(struct exchange *x, struct command *c, struct bytes *enco
 {
     static const struct field fields[] = {
         {"disabled", FIELD_BOOL, offsetof(struct command, disabled), false},
+        {"clear", FIELD_SKIP, 0, false},
         KEY_RIGHTS_FIELDS,
     };
     bool sets_disabled = value_get(x->tree.root, "disabled") != NULL;
     struct rights rights;
 
     if (fields_read(x->tree.root, fields, COUNT(fields), c, &x->problem) != 0 ||
+        clear_check(x->tree.root, "scopes, allowance, expires_at", &x->problem) != 0 ||
         key_rights_read(x->tree.root, &rights, &c->sets, &x->problem) != 0) {
         return -1;
     }

@@ -4,6 +4,7 @@
 #include "api/v1/render.h"
 #include "api/codec/time.h"
 #include "api/auth/tokens.h"
+#include "api/request/clear.h"
 #include "api/request/person.h"
 #include "api/v1/player_view.h"
 #include "statemachine/types/zone_rules.h"
@@ -147,8 +148,8 @@ int handle_player_create(struct exchange *x)
     return 0;
 }
 
-/* A generated client sends null for every field that its caller has not set. It is known by a null
- * in a field that null cannot clear. If its request sets nothing, the nulls must be the change. */
+/* A client that was generated before `clear` existed is known by a null in a field that null cannot
+ * clear. If its request sets nothing, the nulls must be the change. */
 static bool nulls_are_absent(const struct exchange *x)
 {
     bool has_idle_null = false, sets_field = false;
@@ -163,9 +164,12 @@ static bool nulls_are_absent(const struct exchange *x)
     return has_idle_null && sets_field;
 }
 
-/* Whether the request sets the field, or clears it with null. */
+/* Whether the request sets the field, or clears it. */
 static bool changes(const struct exchange *x, const char *field)
 {
+    if (clear_present(x->tree.root)) {
+        return given(x, field) || clear_names(x->tree.root, field);
+    }
     return (nulls_are_absent(x) ? value_get : value_member)(x->tree.root, field) != NULL;
 }
 
@@ -201,14 +205,17 @@ static int read_sets(struct exchange *x, struct command *c)
     bool status = value_get(x->tree.root, "status") != NULL;
     bool until = value_get(x->tree.root, "until") != NULL;
     bool reminder = value_get(x->tree.root, "reminder_s") != NULL;
+    bool permanent = clear_names(x->tree.root, "until");
 
-    if (status && c->status == PLAYER_SELF_EXCLUDED &&
+    if (status && c->status == PLAYER_SELF_EXCLUDED && !permanent &&
         value_is(value_member(x->tree.root, "until"), VALUE_NULL)) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "until is null: send a time, or omit the field for a permanent "
-                           "self-exclusion, which cannot be undone");
+                           "self-exclusion, which cannot be undone. If your client cannot omit it, "
+                           "name until in clear");
     }
-    if (until && (!status || c->status == PLAYER_ACTIVE || c->status == PLAYER_CLOSED)) {
+    if ((until || permanent) &&
+        (!status || c->status == PLAYER_ACTIVE || c->status == PLAYER_CLOSED)) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "until: requires the status blocked or self_excluded");
     }
@@ -248,11 +255,11 @@ static int read_sets(struct exchange *x, struct command *c)
 
 int handle_player_update(struct exchange *x)
 {
-    static const struct field fields[] = {
+    const struct field fields[] = {
         {"status", FIELD_STATUS, offsetof(struct command, status), false},
         {"until", FIELD_TIME, offsetof(struct command, until_ms), false},
         {"reminder_s", FIELD_REMINDER, offsetof(struct command, reminder_s), false},
-        {"limits", FIELD_LIMITS, 0, false},
+        {"limits", clear_present(x->tree.root) ? FIELD_STATED_LIMITS : FIELD_LIMITS, 0, false},
         {"frozen", FIELD_BOOL, offsetof(struct command, frozen), false},
         {"withdrawals_locked", FIELD_BOOL, offsetof(struct command, withdrawals_locked), false},
         {"currencies", FIELD_CURRENCIES, 0, false},
@@ -261,6 +268,7 @@ int handle_player_update(struct exchange *x)
         {"rule_set", FIELD_ID, offsetof(struct command, rule_set), false},
         {"same_person_as", FIELD_LONG_ID, offsetof(struct command, same_person_as), false},
         {"lapses", FIELD_SKIP, 0, false},
+        {"clear", FIELD_SKIP, 0, false},
         {"reason", FIELD_REASON, offsetof(struct command, reason), false},
     };
     struct compiled_zone zone;
@@ -272,6 +280,7 @@ int handle_player_update(struct exchange *x)
     c.type = COMMAND_PLAYER_UPDATE;
     c.player = slice_of(x->ids[0]);
     if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0 ||
+        clear_check(x->tree.root, "rule_set, same_person_as, until", &x->problem) != 0 ||
         read_sets(x, &c) != 0 || read_time_zone(x, &c, &zone) != 0) {
         return -1;
     }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "api/codec/flag.h"
 #include "api/codec/time.h"
 #include "api/files/period.h"
 
@@ -117,6 +118,13 @@ static int read_choice(const char *name, const char *text, const char *no, const
         return fault_set(fault, "%s is '%s'; expected %s or %s", name, text, no, yes);
     }
     return 0;
+}
+
+static int read_flag(const char *name, const char *text, bool *out, struct fault *fault)
+{
+    return flag_parse(slice_of(either(text, "false")), out) == 0
+               ? 0
+               : fault_set(fault, "%s is '%s'; expected false or true", name, text);
 }
 
 static int read_number(const char *name, const char *text, uint64_t max, uint64_t *out,
@@ -271,13 +279,10 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
     if (read_choice("by", o.by, "transaction", "round", &s->by_round, fault) != 0 ||
         read_choice("reversal_ids", o.reversal_ids, "own", "original", &s->original_ids, fault) !=
             0 ||
-        read_choice("signed_amounts", o.signed_amounts, "false", "true", &s->signed_amounts,
-                    fault) != 0 ||
-        read_choice("literal_ids", o.literal_ids, "false", "true", &s->csv.literal_ids, fault) !=
-            0 ||
-        read_choice("spreadsheet", o.spreadsheet, "false", "true", &s->csv.spreadsheet, fault) !=
-            0 ||
-        read_choice("strict", o.strict, "false", "true", &s->csv.strict, fault) != 0 ||
+        read_flag("signed_amounts", o.signed_amounts, &s->signed_amounts, fault) != 0 ||
+        read_flag("literal_ids", o.literal_ids, &s->csv.literal_ids, fault) != 0 ||
+        read_flag("spreadsheet", o.spreadsheet, &s->csv.spreadsheet, fault) != 0 ||
+        read_flag("strict", o.strict, &s->csv.strict, fault) != 0 ||
         read_number("amount_scale", o.amount_scale, NANOS_SCALE, &s->amount_scale, fault) != 0 ||
         read_number("cutoff_s", o.cutoff_s, CUTOFF_S_MAX, &s->cutoff_s, fault) != 0 ||
         read_number("margin_h", o.margin_h, MARGIN_H_MAX, &s->margin_h, fault) != 0 ||

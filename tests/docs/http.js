@@ -31,7 +31,8 @@ function typeOf(schema, linked) {
   let text = schema.format ?? schema.type ?? 'any';
   if (schema.allOf) text = schema.allOf.map(of).join(' and ');
   if (schema.oneOf ?? schema.anyOf) text = (schema.oneOf ?? schema.anyOf).map(of).join(', or ');
-  if (schema.enum) text = list(schema.enum.filter((value) => value !== null));
+  const values = schema.enum ?? schema['x-extensible-enum'];
+  if (values) text = list(values);
   if (schema.items) text = `list of ${of(schema.items)}`;
   if (schema.additionalProperties instanceof Object) text = `map of ${of(schema.additionalProperties)}`;
   const pattern = schema.pattern && `matching ${code(schema.pattern)}`;
@@ -102,7 +103,9 @@ function typeSections(linked) {
   for (const name of linked) {
     const schema = spec.components.schemas[name];
     const shape = fields('Field', schema, linked) || `Type: ${typeOf(schema, linked)}.`;
-    sections.push(present([`## ${name}`, schema.description?.trim(), shape]).join('\n\n'));
+    const oneOf = schema['x-florin-one-of'];
+    const forms = oneOf && `In this release: ${typeOf({ oneOf }, linked)}.`;
+    sections.push(present([`## ${name}`, schema.description?.trim(), shape, forms]).join('\n\n'));
   }
   return sections.sort();
 }

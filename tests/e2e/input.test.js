@@ -64,11 +64,12 @@ test('an exact amount may have any number of trailing zeros', async () => {
 });
 
 test('amounts, empty objects and unset fields as Java, PHP and generated clients write them', async () => {
-  for (const [amount, expected] of [['0E-8', 0], ['0E+2', 0], ['1E+2', 100], ['1.2E+3', 1200], ['2.50e-1', 0.25], ['1.000E-5', 0.00001]]) {
+  for (const [amount, expected] of [['0E-8', 0], ['0E+2', 0], ['1E+2', 100], ['1.2E+3', 1200], ['2.50e-1', 0.25], ['1.000E-5', 0.00001],
+    ['0.125e2', 12.5], ['0.1e1', 1], ['0.5e0', 0.5], ['0.12345678901e6', 123456.78901]]) {
     const won = await post('/v1/wins', { ...account, id: amount.replace('+', ''), amount, metadata: [] });
     assert.equal(Number(won.amount), expected, won.detail);
   }
-  for (const amount of ['1E-6', '1E+19', '1E+99', '-1E+2', 'E+2', '1E+', '1-2']) {
+  for (const amount of ['1E-6', '1E+19', '1E+99', '-1E+2', 'E+2', '1E+', '1-2', '1e5', '0.e2', '0.1e', '0.', '0.1234567e1']) {
     assert.equal((await post('/v1/wins', { ...account, id: 'inexact', amount })).code, 'bad_amount', amount);
   }
   assert.equal((await post('/v1/wins', { ...account, id: 'listed', amount: '1', metadata: ['a'] })).code, 'malformed');

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import { Validator } from '@seriousme/openapi-schema-validator';
-import Ajv from 'ajv';
 
 import { errors } from '../docs/reference.js';
 import { ROOT, startCluster } from './support/cluster.js';
+import { Conformance } from './support/conformance.js';
 import { run, waitFor } from './support/util.js';
 
 const MODULES = join(ROOT, 'tests/node_modules');
@@ -80,18 +80,66 @@ test('entries of every kind have the required fields', async () => {
   await post('platform', '/v1/withdrawals', { id: 'e5', ...account, amount: '1', gateway: 'bank' });
   assert.equal((await cluster.ledger()).length, 6);
 
-  const ajv = new Ajv({ strict: false, validateFormats: false }).addSchema(spec, 'api');
-  for (const [who, path, schema] of [
-    ['operator', '/v1/ledger', 'Ledger'],
-    ['platform', '/v1/withdrawals', 'WithdrawalList'],
-    ['platform', '/v1/search?q=e2', 'SearchResults'],
-    ['platform', '/v1/rounds/r', 'RoundDetail'],
-    ['provider', '/v1/rounds/r', 'RoundDetail'],
-  ]) {
-    const valid = ajv.validate(`api#/components/schemas/${schema}`, await cluster.ok(who, 'GET', path));
-    assert.ok(valid, `${path}: ${ajv.errorsText()}`);
-  }
+  for (const path of ['withdrawals', 'search?q=e2', 'rounds/r']) await cluster.ok('platform', 'GET', `/v1/${path}`);
+  await cluster.ok('provider', 'GET', '/v1/rounds/r');
   assert.ok(['seq', 'amount', 'hash', 'postings'].every((name) => spec.components.schemas.Entry.required.includes(name)));
+});
+
+test('the harness notices a response that differs from the description', async () => {
+  const conformance = new Conformance();
+  const response = await cluster.request('auditor', 'GET', '/v1/whoami');
+  const check = (fields, status = 200) =>
+    conformance.mismatches('GET', '/v1/whoami', { ...response, status, body: { ...response.body, ...fields } }).join();
+  assert.equal(check({}), '');
+  assert.match(check({ role: 'croupier' }), /allowed values/);
+  assert.match(check({ key: undefined }), /required property 'key'/);
+  assert.match(check({ colour: 'red' }), /colour is not described/);
+  assert.match(check({}, 202), /status/);
+});
+
+/** The objects at and behind `value`, through references. Generators ignore extensions. */
+function* reachable(value, path, seen = new Set()) {
+  for (const [at, object] of objects(value, path)) {
+    if (at.includes('/x-') || seen.has(object)) continue;
+    seen.add(object);
+    yield [at, object];
+    const [, , kind, name] = object.$ref?.split('/') ?? [];
+    if (kind) yield* reachable(spec.components[kind][name], name, seen);
+  }
+}
+const everything = (member) => [...objects(spec.paths)].map(([, object]) => object[member]);
+
+test('a later release can extend any response, and only a batch has a union', () => {
+  const paths = (member, isWrong) => [...reachable(everything(member))].filter(([, each]) => isWrong(each)).map(([path]) => path);
+  assert.deepEqual(paths('responses', (each) => each.enum || each.additionalProperties === false), [], 'use x-extensible-enum');
+  assert.deepEqual(paths('responses', ({ type, nullable }) => nullable && /array|object/.test(type)), ['Scopes', 'Allowance']);
+  assert.deepEqual([...objects(spec)].filter(([, each]) => (each.oneOf || each.anyOf) && !each.discriminator), []);
+});
+
+test('every optional list or map of a request is nullable', () => {
+  for (const [path, { properties = {}, required = [] }] of reachable(everything('requestBody'))) {
+    for (const [name, field] of Object.entries(properties)) {
+      const schema = spec.components.schemas[(field.allOf?.[0] ?? field).$ref?.split('/').pop()] ?? field;
+      const isContainer = schema.items || schema.additionalProperties;
+      assert.ok(!isContainer || schema.nullable || required.includes(name), `${path}.${name}`);
+    }
+  }
+});
+
+test('every flag in a query may be written as PHP and Python write it', async () => {
+  for (const [route, item] of Object.entries(spec.paths)) {
+    for (const [method, { parameters, requestBody, 'x-florin-roles': roles }] of Object.entries(item)) {
+      for (const [, { name }] of [...reachable(parameters)].filter(([, { schema }]) => schema?.type === 'boolean')) {
+        const ask = async (value) => {
+          const path = `${route.replace(/{\w+}/, 'ggr')}?${requestBody ? 'provider=demo&from=2024-01-01&to=2024-01-01&' : ''}${name}=${value}`;
+          const { status, body } = await cluster.request(roles[0], method.toUpperCase(), path, requestBody && 'id,type,currency,amount,x\n');
+          return `${status} ${body.detail}`;
+        };
+        for (const [value, plain] of [[1, true], ['True', true], [0, false], ['False', false]]) assert.equal(await ask(value), await ask(plain));
+        assert.match(await ask('2'), new RegExp(`^400 .*${name}`));
+      }
+    }
+  }
 });
 
 test('batch items have the fields of the single operations', () => {

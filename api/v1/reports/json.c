@@ -91,7 +91,7 @@ static void write_table(struct writer *w, const struct report_run *run,
     if (table->more) {
         char next[PARAMETER_TEXT_MAX + 1];
 
-        report_cursor_encode(table->rows[table->n_rows - 1], next);
+        report_cursor_encode(&request->query, table->rows[table->n_rows - 1], next);
         writer_text(w, slice_of(next));
     } else {
         writer_null(w);

@@ -18,6 +18,7 @@ enum {
     STUCK_AFTER_S_MAX = 366 * 86400,
     DAYS_MAX = 36500,
     DATE_LENGTH = 10,
+    NEWEST_MARK = 1, /* ends a cursor of order=newest; 0.7.0 finds the same place with it */
     BASE64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING,
 };
 
@@ -355,23 +356,35 @@ static int read_criteria(struct exchange *x, struct report_request *request)
 }
 
 /* A cursor leaves out the keys that 0.2.0 lacks if they are empty, so that its shards accept it. */
-void report_cursor_encode(const struct report_row *row, char text[static PARAMETER_TEXT_MAX + 1])
+void report_cursor_encode(const struct report_query *query, const struct report_row *row,
+                          char text[static PARAMETER_TEXT_MAX + 1])
 {
     size_t len = row->cursor_len;
+    struct bytes cursor = {0};
 
     for (int k = DETAIL_ID - 1; k >= BY_SEGMENT && report_row_key(row, k).len == 0; k--) {
         len--;
     }
-    sodium_bin2base64(text, PARAMETER_TEXT_MAX + 1, (const unsigned char *)row->keys, len, BASE64);
+    bytes_append(&cursor, row->keys, len);
+    if (query->newest_first) {
+        bytes_append(&cursor, &(char){NEWEST_MARK}, 1);
+    }
+    sodium_bin2base64(text, PARAMETER_TEXT_MAX + 1, cursor.base, cursor.len, BASE64);
+    bytes_release(&cursor);
 }
 
-static bool decode_cursor(struct report_request *request, const char *text)
+static bool decode_cursor(struct report_request *request, const char *text, bool has_order)
 {
     size_t len, keys = 0;
 
     if (sodium_base642bin((unsigned char *)request->cursor, sizeof request->cursor, text,
                           strlen(text), NULL, &len, NULL, BASE64) != 0) {
         return false;
+    }
+    if (request->query.type == REPORT_EXCEPTIONS && len > 0 &&
+        request->cursor[len - 1] == NEWEST_MARK) {
+        request->query.newest_first |= !has_order;
+        len--;
     }
     for (size_t i = 0; i < len; i++) {
         keys += request->cursor[i] == '\0';
@@ -416,7 +429,7 @@ static int read_output(struct exchange *x, struct report_request *request,
     if (request->bom && request->format != REPORT_CSV) {
         report_warn(request, "bom", "It is ignored: only CSV has a byte order mark.");
     }
-    if (texts->after[0] != '\0' && !decode_cursor(request, texts->after)) {
+    if (texts->after[0] != '\0' && !decode_cursor(request, texts->after, texts->order[0] != '\0')) {
         return reject(x, "after", texts->after, "the `next` of the previous page");
     }
     request->limit = request->definition->default_limit;

@@ -60,6 +60,7 @@ void report_request_release(struct report_request *request);
 void report_warn(struct report_request *request, const char *parameter, const char *detail);
 
 /* The value of `after` that continues behind `row`. */
-void report_cursor_encode(const struct report_row *row, char text[static PARAMETER_TEXT_MAX + 1]);
+void report_cursor_encode(const struct report_query *query, const struct report_row *row,
+                          char text[static PARAMETER_TEXT_MAX + 1]);
 
 #endif

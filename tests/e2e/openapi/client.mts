@@ -24,8 +24,5 @@ export async function placeBatch(baseUrl: string, key: string): Promise<string[]
   ];
   const { data, error } = await client.POST('/v1/batches', { body: { transactions } });
   if (error) throw new Error(error.title);
-  return data.results.map((result) => {
-    if ('title' in result) return result.code;
-    return 'transactions' in result ? result.transactions[0].balance : result.balance;
-  });
+  return data.results.map((result) => (result.status === 200 && (result.transactions?.[0] ?? result).balance) || result.code);
 }

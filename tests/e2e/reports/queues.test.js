@@ -169,6 +169,8 @@ test('exceptions come newest first, in pages and downloads, from every shard', a
     assert.deepEqual(rounds.map(({ amount }) => Number(amount)), range(filter.player ? 2 : 24).map(() => 3));
     assert.deepEqual(await allRows(node, 'exceptions', { ...query, order: 'oldest', limit: 5 }), oldest);
     assert.deepEqual(await allRows(node, 'exceptions', { ...query, order: 'newest', limit: 3 }), oldest.reverse());
+    const { body: { next } } = await getReport(node, 'exceptions', { ...query, order: 'newest', limit: 1 });
+    assert.deepEqual(await allRows(node, 'exceptions', { ...query, after: next, limit: 2 }), oldest.slice(1), 'a cursor keeps its order');
   }
   const lines = async (order) =>
     (await home.ctlOk('report', 'exceptions', '--stuck-after', 0, '--format', 'csv', '--order', order)).trim().split('\r\n').slice(1);

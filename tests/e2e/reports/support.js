@@ -18,7 +18,7 @@ export async function getReport(node, name, parameters = {}) {
 /** The rows of all pages. */
 export async function allRows(node, name, parameters = {}) {
   const rows = [];
-  for (let after = ''; after !== null; ) {
+  for (let after = parameters.after ?? ''; after !== null; ) {
     const { body } = await getReport(node, name, { ...parameters, after });
     rows.push(...body.rows);
     after = body.next;

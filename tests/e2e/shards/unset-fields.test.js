@@ -1,40 +1,21 @@
-// A generated client sends null for every field that its caller has not set. That must change nothing.
+// What null clears in an update, with and without `clear`.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { euros, unique } from '../staff/desk.js';
+import { euros, hire, unique } from '../staff/desk.js';
 import { startShards } from '../support/shards.js';
 import { readSpecification } from '../support/specification.js';
 
 const site = await startShards(2, { nodes: 1 });
 after(() => site.stop());
 const { home } = site;
-const { paths, components: { schemas } } = await readSpecification(home);
+const { components: { schemas } } = await readSpecification(home);
 await home.ok('operator', 'POST', '/v1/rule-sets', { id: 'strict', cooling_off_s: 0 });
 await home.ok('operator', 'POST', '/v1/rule-sets', { id: 'other', cooling_off_s: 0 });
 
+/** As a client that was generated before `clear` existed sends it. */
 const generated = (schema, fields) =>
-  ({ ...Object.fromEntries(Object.keys(schemas[schema].properties).map((name) => [name, null])), ...fields });
-
-test('these are all the fields of a request in which null has a meaning', () => {
-  const found = new Set();
-  function walk(schema, name) {
-    const named = schema.$ref?.split('/').pop();
-    const { nullable, properties = {}, items, allOf = [], oneOf = [] } = schemas[named] ?? schema;
-    if (nullable) found.add(name);
-    for (const [field, each] of Object.entries(properties)) walk(each, `${named ?? name}.${field}`);
-    for (const each of [items ?? [], allOf, oneOf].flat()) walk(each, name);
-  }
-  for (const { operationId, requestBody } of Object.values(paths).flatMap(Object.values)) {
-    walk(requestBody?.content?.['application/json']?.schema ?? {}, operationId);
-  }
-  assert.deepEqual([...found].sort(), [
-    'KeyCreate.allowance', 'KeyCreate.expires_at', 'KeyCreate.scopes', // the same as absent
-    'KeyUpdate.allowance', 'KeyUpdate.expires_at', 'KeyUpdate.scopes',
-    'LimitChange.amount', // required, so never unset
-    'PlayerUpdate.rule_set', 'PlayerUpdate.same_person_as',
-  ]);
-});
+  ({ ...Object.fromEntries(Object.keys(schemas[schema].properties).map((name) => [name, null])), clear: undefined, ...fields });
 
 for (const shard of ['home', 's2']) {
   test(`an account keeps its link and its rule set (${shard})`, async () => {
@@ -59,6 +40,10 @@ for (const shard of ['home', 's2']) {
     assert.deepEqual(await after({ rule_set: 'strict', same_person_as: null, reason: 'Twins' }), [false, 'strict']);
     await patch(second, { same_person_as: first });
     assert.deepEqual(await after(generated('PlayerUpdate', { reason: 'Twins' })), [false, undefined]);
+
+    await patch(second, { same_person_as: first, rule_set: 'strict' });
+    assert.deepEqual(await after(generated('PlayerUpdate', { clear: ['rule_set'] })), [true, undefined]);
+    assert.deepEqual(await after({ rule_set: 'other', clear: ['same_person_as'], reason: 'Twins' }), [false, 'other']);
   });
 }
 
@@ -77,4 +62,36 @@ test('a key keeps its restrictions', async () => {
   assert.deepEqual(await after({ scopes: ['read'], expires_at: null }), ['scopes', 'allowance']);
   assert.deepEqual(await after({ disabled: false, allowance: null }), ['scopes']);
   assert.deepEqual(await after(generated('KeyUpdate', {})), []);
+  for (const name of Object.keys(restricted)) {
+    await after(restricted);
+    assert.deepEqual(await after(generated('KeyUpdate', { clear: [name] })), Object.keys(restricted).filter((each) => each !== name));
+  }
+  for (const body of [{ clear: ['disabled'] }, { clear: ['scopes'], scopes: [] }, { clear: [], scopes: null }]) {
+    assert.equal((await home.request('operator', 'PATCH', `/v1/keys/${key}`, body)).status, 400);
+  }
+});
+
+test('with clear, removing a limit and excluding for good must be stated', async () => {
+  await site.addPlayer('eve', 's2');
+  const patch = async (body, who = 'platform') => (await home.request(who, 'PATCH', '/v1/players/eve', body)).body;
+  const limits = (more) => ({ limits: [{ kind: 'deposit', period: 'day', currency: 'EUR', ...more }] });
+  const before = await patch(limits({ amount: '100', remove: false }));
+  for (const [body, detail] of [
+    [{ ...limits({ amount: null }), clear: null }, /missing field: amount/],
+    [limits({ amount: null, remove: false }), /missing field: amount/],
+    [limits({}), /missing field: amount/],
+    [limits({ amount: '5', remove: true }), /takes no amount/],
+    [{ status: 'self_excluded', until: null, clear: null }, /name until in clear/],
+    [{ frozen: true, clear: ['until'] }, /requires the status/],
+    [{ rule_set: 'strict', clear: ['rule_set'] }, /either set this field or/],
+    [{ clear: ['same_person_as'] }, /requires the field reason/],
+    ...['rule_set', {}, [null], [''], ['limits'], ['rule_set', 'rule_set']].map((clear) => [{ frozen: true, clear }, /clear: expected a list/]),
+  ]) assert.match((await patch(body)).detail, detail);
+  const { credential } = await hire(home, '0', { scopes: ['players'] });
+  assert.equal((await patch({ clear: ['same_person_as'], reason: 'Twins' }, credential)).status, 403);
+  assert.deepEqual(await home.ok('platform', 'GET', '/v1/players/eve'), before);
+
+  assert.equal((await patch({ ...limits({ remove: true }), clear: null })).limits[0].pending.amount, null);
+  const { status, until } = await patch({ status: 'self_excluded', until: null, clear: ['until'] });
+  assert.deepEqual([status, until], ['self_excluded', undefined]);
 });

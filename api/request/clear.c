@@ -1,0 +1,46 @@
+#include "api/request/clear.h"
+
+#include "statemachine/base/split.h"
+
+bool clear_present(const struct value *body)
+{
+    return value_member(body, "clear") != NULL;
+}
+
+static bool lists(const struct value *list, struct slice field)
+{
+    const struct value *v = value_first(list);
+
+    while (v != NULL && !slice_equal(value_text(v), field)) {
+        v = v->next;
+    }
+    return v != NULL;
+}
+
+bool clear_names(const struct value *body, const char *field)
+{
+    return lists(value_get(body, "clear"), slice_of(field));
+}
+
+int clear_check(const struct value *body, const char *clearable, struct problem *problem)
+{
+    const struct value *list = value_get(body, "clear");
+    uint32_t known = 0;
+
+    for (struct slice rest = slice_of(clearable); rest.len > 0; slice_cut(&rest, ' ')) {
+        known += lists(list, slice_cut(&rest, ','));
+    }
+    if (list != NULL && (list->kind != VALUE_LIST || list->n != known)) {
+        return problem_set(problem, PROBLEM_MALFORMED,
+                           "clear: expected a list of these fields, each at most once: %s",
+                           clearable);
+    }
+    for (const struct value *v = value_first(body); v != NULL; v = v->next) {
+        if (v->kind != VALUE_NULL && lists(list, v->key)) {
+            return problem_set(problem, PROBLEM_MALFORMED,
+                               "%.*s: either set this field or name it in clear", (int)v->key.len,
+                               v->key.base);
+        }
+    }
+    return 0;
+}
