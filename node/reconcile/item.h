@@ -16,7 +16,8 @@ struct amounts {
 struct item {
     struct amounts amounts;
     int64_t time_ms;
-    struct slice shard; /* of a record; borrowed from the ledger source */
+    uint64_t reversed_seq; /* of a booked reversal that is listed under its payment, or 0 */
+    struct slice shard;    /* of a record; borrowed from the ledger source */
     enum verdict verdict;
     enum item_type type;
     bool no_amount;    /* a rollback row that leaves the amount to the ledger */

@@ -163,6 +163,7 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
             return -1;
         }
         *id = found == 1 ? reversed.original : *id;
+        item->reversed_seq = found == 1 ? reversed.seq : 0;
     }
     /* The deposit that assigns an unallocated payment brings no new money. */
     bool assigned = run->request->form != NULL && strip_staff_suffix(id, "assign");

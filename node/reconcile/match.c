@@ -287,6 +287,24 @@ static void cancel_release(struct group *g, nanos uncaptured)
     }
 }
 
+/* A gateway that refuses a refund lists neither the refund nor its reversal. As with a payout, both
+ * must be of this period. The row of a second, equal refund may have been paired with the first. */
+static void cancel_refused(struct group *g, struct side *reversal)
+{
+    const nanos net = -reversal->inside.net;
+    struct side *unlisted = find_unpaired(g->ledger, g->n_ledger, ITEM_REFUND, &net);
+
+    for (const struct side *s = g->ledger; unlisted != NULL && s < reversal; s++) {
+        bool is_undone = !g->run->statement.settings.original_ids ||
+                         s->item.position == reversal->item.reversed_seq;
+
+        if (is_undone && s->item.type == ITEM_REFUND && s->inside.net == net &&
+            strcmp(unlisted->item.player, reversal->item.player) == 0) {
+            unlisted->paired = reversal->paired = true;
+        }
+    }
+}
+
 /* The ledger has the whole authorization, and refunds what was not captured. Unless the statement
  * lists that refund, it has only the captured part, or nothing. */
 static void deduct_unlisted(struct group *g)
@@ -372,6 +390,11 @@ static int finish_group(struct group *g)
 
     if (uncaptured != 0) {
         cancel_release(g, uncaptured);
+    }
+    for (struct side *s = g->ledger; s < g->ledger + g->n_ledger; s++) {
+        if (!s->paired && s->item.type == ITEM_REVERSAL && s->inside.net != 0) {
+            cancel_refused(g, s);
+        }
     }
     for (size_t i = 0; rc == 0 && i < g->n_ledger; i++) {
         const struct side *ledger = &g->ledger[i];

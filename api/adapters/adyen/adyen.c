@@ -45,7 +45,7 @@ static const struct translation {
     {"REFUND_WITH_DATA", .event = PAYMENT_NOTICE},
     {"VOID_PENDING_REFUND", .event = PAYMENT_NOTICE},
     {"SETTLED_REVERSED", .event = PAYMENT_NOTICE},
-    {"PAIDOUT_REVERSED", .event = PAYMENT_NOTICE},
+    {"PAIDOUT_REVERSED", PAYMENT_NOTICE, .is_of_payout = true},
     {"PAYOUT_DECLINE", PAYMENT_NOTICE, .is_of_payout = true},
     {"PAYOUT_EXPIRE", PAYMENT_NOTICE, .is_of_payout = true},
     {"AUTHORISATION_ADJUSTMENT", .event = PAYMENT_NOTICE},

@@ -168,3 +168,26 @@ test("Adyen's PaidOutReversed matches the return of its withdrawal", async () =>
     assert.deepEqual([result.differences, result.summary.matched], [[], 3]);
   }
 });
+
+test('a statement may omit a refund together with its reversal', async () => {
+  await cluster.ctlOk('gateway', 'add', 'cards');
+  const gateway = 'cards';
+  const book = (path, id, amount, original) => cluster.ok('platform', 'POST', `/v1/${path}`, { id, player: 'al', currency: 'EUR', amount, gateway, original });
+  const reverse = (path) => cluster.ok('platform', 'POST', `/v1/${path}/reverse`, {});
+  const unlisted = async (...rows) => (await compare([ADYEN, 'P,al:1,Settled,EUR,,60.00', ...rows], { gateway })).differences.map(({ type }) => type);
+  const refunded = 'P,al:1,Refunded,EUR,10.00,';
+  await book('deposits', 'P', '60');
+  await book('refunds', 'refused', '10', 'P');
+  await reverse('refunds/refused');
+  assert.deepEqual(await unlisted(), []);
+  assert.deepEqual(await unlisted(refunded), ['reversal']);
+  assert.deepEqual(await unlisted('P,al:1,RefundedReversed,EUR,,10.00'), ['refund']);
+  await agrees(['id,type,currency,amount', 'P,deposit,EUR,60.00'], { gateway });
+
+  await book('refunds', 'again', '10', 'P');
+  assert.deepEqual(await unlisted(refunded), []);
+  assert.deepEqual(await unlisted(), ['refund']);
+  await book('chargebacks', 'dispute', '10', 'P');
+  await reverse('chargebacks/dispute');
+  assert.deepEqual(await unlisted('P,al:1,Chargeback,EUR,10.00,'), ['refund', 'reversal']);
+});

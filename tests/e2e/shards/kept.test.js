@@ -86,12 +86,15 @@ test('a payout or refund that Adyen has not made is kept for staff, once', async
     payout('PAYOUT_THIRDPARTY', 'A', { success: 'false' }), payout('PAYOUT_DECLINE', 'B', { originalReference: 'A' }),
     payout('PAYOUT_EXPIRE', 'C', { originalReference: 'A', merchantReference: '' }),
     refused('REFUND', 'D'), refused('CANCEL_OR_REFUND', 'E'),
+    payout('PAIDOUT_REVERSED', 'G', { originalReference: 'A' }), payout('PAIDOUT_REVERSED', 'H'),
+    payout('PAIDOUT_REVERSED', 'I', { originalReference: 'A', merchantReference: '' }),
   ];
   await c.deliver(...events, ...events, payout('PAYOUT_THIRDPARTY', 'paid'), refused('CHARGEBACK', 'F'));
   const kept = (await c.kept()).sort((a, b) => a.transaction.localeCompare(b.transaction));
   assert.deepEqual(kept.map((each) => `${each.event} ${each.payment} ${Number(each.amount)} ${each.cause}`), [
     'PAYOUT_THIRDPARTY out:1 60 needs_review', 'PAYOUT_DECLINE out:1 60 needs_review', 'PAYOUT_EXPIRE A 60 needs_review',
-    'REFUND_REFUSED P 10 needs_review', 'REFUND_REFUSED P 10 needs_review']);
+    'REFUND_REFUSED P 10 needs_review', 'REFUND_REFUSED P 10 needs_review',
+    'PAIDOUT_REVERSED out:1 60 needs_review', 'PAIDOUT_REVERSED out:1 60 needs_review', 'PAIDOUT_REVERSED A 60 needs_review']);
   assert.equal(await c.net(c.player), 40);
 
   await c.post(`withdrawals/${kept[0].payment}/return`, { id: kept[0].transaction, amount: kept[0].amount });
