@@ -237,6 +237,11 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                    ? 0
                    : problem_set(&x->problem, PROBLEM_BAD_ID,
                                  "%s is not a list of ids: expected printable text", p->name);
+    case PARAMETER_LONG_TEXT:
+        return read_list(value, p->out) == 0 || value.len == 0
+                   ? 0
+                   : problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected printable UTF-8",
+                                 p->name);
     case PARAMETER_TEXT:
     case PARAMETER_PERIOD:
         return read_text(value, p->kind == PARAMETER_TEXT ? ' ' : '+', p->out) == 0

@@ -9,18 +9,19 @@ enum { PARAMETER_TEXT_MAX = 600, PARAMETER_LIST_MAX = 16384 };
 enum parameter_kind {
     PARAMETER_CONSISTENCY, /* enum ticket_kind; `consistency`: linearizable or stale */
     PARAMETER_NUMBER,      /* uint64_t: a sequence number */
-    PARAMETER_BEFORE,   /* uint64_t: the same; never 0, which in a question is "from the newest" */
-    PARAMETER_LIMIT,    /* uint32_t: 1 to QUERY_RECORDS_MAX */
-    PARAMETER_ID,       /* char[ID_MAX + 1]: an id */
-    PARAMETER_LONG_ID,  /* char[ID_MAX + 1]: the id of a transaction, player, round or game */
-    PARAMETER_LIST,     /* char[PARAMETER_LIST_MAX + 1]: printable UTF-8, not empty */
-    PARAMETER_TEXT,     /* char[PARAMETER_TEXT_MAX + 1]: printable UTF-8, possibly empty */
-    PARAMETER_PERIOD,   /* the same, for files/period.h: an unencoded `+` is not a space */
-    PARAMETER_TIME,     /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */
-    PARAMETER_END_TIME, /* the same, but a date means its last millisecond */
-    PARAMETER_PAIR,     /* struct parameter_pair: two ids with a slash between them */
-    PARAMETER_FLAG,     /* bool: true or false */
-    PARAMETER_HASH,     /* struct parameter_hash: a record's hash in hex */
+    PARAMETER_BEFORE,    /* uint64_t: the same; never 0, which in a question is "from the newest" */
+    PARAMETER_LIMIT,     /* uint32_t: 1 to QUERY_RECORDS_MAX */
+    PARAMETER_ID,        /* char[ID_MAX + 1]: an id */
+    PARAMETER_LONG_ID,   /* char[ID_MAX + 1]: the id of a transaction, player, round or game */
+    PARAMETER_LONG_TEXT, /* char[PARAMETER_LIST_MAX + 1] */
+    PARAMETER_LIST,      /* char[PARAMETER_LIST_MAX + 1]: printable UTF-8, not empty */
+    PARAMETER_TEXT,      /* char[PARAMETER_TEXT_MAX + 1]: printable UTF-8, possibly empty */
+    PARAMETER_PERIOD,    /* the same, for files/period.h: an unencoded `+` is not a space */
+    PARAMETER_TIME,      /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */
+    PARAMETER_END_TIME,  /* the same, but a date means its last millisecond */
+    PARAMETER_PAIR,      /* struct parameter_pair: two ids with a slash between them */
+    PARAMETER_FLAG,      /* bool: true or false */
+    PARAMETER_HASH,      /* struct parameter_hash: a record's hash in hex */
 };
 
 struct parameter_hash {

@@ -61,7 +61,9 @@ static int missing_column(const struct statement *s, enum column c, struct fault
     if (csv_table_check_header(&s->table, fault) != 0) {
         return -1;
     }
-    if (s->settings.columns[c].requested) {
+    if (csv_table_find_dropped(&s->table, names) != CSV_NO_COLUMN) {
+        remedy = ", or do not ignore that column";
+    } else if (s->settings.columns[c].requested) {
         remedy = " to a column that it has";
     } else if (s->settings.profile != NULL && c != COLUMN_CURRENCY) {
         remedy = ", or export the report again with that column selected";
@@ -164,6 +166,8 @@ int statement_map(struct statement *s, struct fault *fault)
     for (enum column c = 0; c < COLUMNS; c++) {
         rc |= csv_table_find_first(&s->table, s->settings.columns[c].names, &s->columns[c], fault);
     }
+    s->dropped_currency =
+        csv_table_find_dropped(&s->table, s->settings.columns[COLUMN_CURRENCY].names);
     bool utc = has(s, COLUMN_TIME) &&
                csv_name_in(s->table.header.cells[s->columns[COLUMN_TIME]], "time utc");
 
@@ -216,7 +220,9 @@ static bool is_total_row(const struct statement *s)
         filled += own && column != label;
         shared += !own && text(s, details[i]).len > 0;
     }
-    if (label == CSV_NO_COLUMN) {
+    bool has_id = csv_has_own_value(&s->table, s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID]);
+
+    if (label == CSV_NO_COLUMN || (has_id && csv_is_dropped(&s->table, label))) {
         return filled + shared == 0 && mapped > 1;
     }
     bool lacks_currency = has(s, COLUMN_CURRENCY) && text(s, COLUMN_CURRENCY).len == 0;
@@ -291,7 +297,7 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
                               "is not a currency code such as EUR");
     }
     item_set_names(item, foreign_id(id, folded), player, currency);
-    return 0;
+    return csv_check_dropped(t, s->dropped_currency, currency, fault);
 }
 
 /* Asks the ledger once. A failure is left to the comparison, which asks again. */
@@ -447,7 +453,10 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault)
     *item = blank;
     if (!counts && !totals && !continues_row(s)) {
         if (read_item(s, item, fault) == 0) {
-            return 1;
+            return (item->type == ITEM_SKIP && is_count_row(s)) ||
+                           csv_check_complete(&s->table, fault) == 0
+                       ? 1
+                       : -1;
         }
         if (!is_count_row(s)) {
             return -1;

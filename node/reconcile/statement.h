@@ -9,6 +9,7 @@ enum { STATEMENT_ZONES_MAX = 32, STATEMENT_SCALES_MAX = 64 };
 struct statement {
     struct settings settings;
     struct csv_table table;
+    int dropped_currency; /* by csv_table_find_dropped */
     int columns[COLUMNS]; /* positions in the file, or CSV_NO_COLUMN */
     int date_column;      /* holds the date if the time column has only a time of day */
     int status_column;    /* of a round */

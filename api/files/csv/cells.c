@@ -168,7 +168,7 @@ int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fau
     return 0;
 }
 
-int csv_total_label(const struct csv_table *t)
+static int first_label(const struct csv_table *t, bool with_dropped)
 {
     static const char *const labels[] = {
         "total",  "totals", "subtotal", "sub-total", "gesamtergebnis", "grand total", "sum",
@@ -177,7 +177,8 @@ int csv_total_label(const struct csv_table *t)
         "総合計", "総計",   "小計",     "合计",      "总计",           "小计",        "總計"};
     int column = 0;
 
-    while (column < t->row.n_cells - 1 && (t->row.cells[column].len == 0 || t->merged[column])) {
+    while (column < t->row.n_cells - 1 && (t->row.cells[column].len == 0 || t->merged[column] ||
+                                           (!with_dropped && csv_is_dropped(t, column)))) {
         column++;
     }
     const char *text = t->row.cells[column].base;
@@ -195,4 +196,11 @@ int csv_total_label(const struct csv_table *t)
         last_word != NULL && csv_name_in(slice_of(last_word), "total|요약|합계|集計|汇总|合計");
 
     return subtotal && !t->options.literal_ids ? column : CSV_NO_COLUMN;
+}
+
+int csv_total_label(const struct csv_table *t)
+{
+    const int column = first_label(t, false);
+
+    return column == CSV_NO_COLUMN && t->options.strict ? first_label(t, true) : column;
 }

@@ -47,22 +47,22 @@ static void append(struct bytes *message, const char *text)
     bytes_append(message, text, strlen(text));
 }
 
-bool csv_describe_unread(const struct csv_table *t, struct bytes *message)
+/* Appends the unread columns, or else those that are read although they are ignored. */
+static void list_columns(const struct csv_table *t, bool unread, const char *before,
+                         const char *after, struct bytes *message)
 {
     const bool strict = t->options.strict;
     int n = 0;
 
-    bytes_clear(message);
     for (int i = 0; i < t->header.n_cells; i++) {
         const struct slice name = t->header.cells[i];
+        const bool listed = unread ? !t->ignored[i] : t->used[i] && t->unwanted[i];
 
-        if (t->ignored[i] || (++n > NOTED_COLUMNS_MAX && !strict)) {
+        if (!listed || (++n > NOTED_COLUMNS_MAX && !strict)) {
             continue;
         }
-        append(message, n > 1 ? ", "
-                        : strict
-                            ? "strict (--strict) needs --map FIELD=COLUMN or --ignore COLUMN for: "
-                            : "These columns are not read: ");
+        append(message, n == 1 && message->len > 0 ? " " : "");
+        append(message, n > 1 ? ", " : before);
         /* `ignore` takes a header such as # or a|b only by its position. */
         if (name.len <= NAME_BYTES_MAX && utf8_printable(name) && csv_name_in(name, name.base)) {
             append(message, name.base);
@@ -73,10 +73,28 @@ bool csv_describe_unread(const struct csv_table *t, struct bytes *message)
     }
     if (n > 0) {
         append(message, n > NOTED_COLUMNS_MAX && !strict ? " and more" : "");
-        append(message, strict ? ""
-                               : ". --strict refuses a file until each column is read, mapped "
-                                 "(--map FIELD=COLUMN) or ignored (--ignore COLUMN).");
+        append(message, after);
+    }
+}
+
+bool csv_describe_unread(const struct csv_table *t, struct bytes *message)
+{
+    bytes_clear(message);
+    if (t->options.strict) {
+        list_columns(t, true,
+                     "strict (--strict) needs --map FIELD=COLUMN or --ignore COLUMN for: ", "",
+                     message);
+    } else {
+        list_columns(t, false,
+                     "These columns are read despite --ignore: ", ". --strict leaves them out.",
+                     message);
+        list_columns(t, true, "These columns are not read: ",
+                     ". --strict refuses a file until each column is read, mapped (--map "
+                     "FIELD=COLUMN) or ignored (--ignore COLUMN).",
+                     message);
+    }
+    if (message->len > 0) {
         bytes_append_u8(message, '\0');
     }
-    return n > 0;
+    return message->len > 0;
 }

@@ -19,7 +19,8 @@ bool csv_header_matches(struct slice header, const char *pattern);
 
 /* If neither the option `ignore` nor csv_table_use has marked some column, replaces *message with a
  * NUL-terminated text and returns true. Under the option `strict`, the text is a refusal that lists
- * all such columns. Otherwise it is a note of under 1 KiB. */
+ * all such columns. Otherwise it is a note of under 2 KiB, which is also given for a column that
+ * both have marked. */
 bool csv_describe_unread(const struct csv_table *t, struct bytes *message);
 
 #endif

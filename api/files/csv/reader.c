@@ -322,5 +322,7 @@ int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fau
                              row->line, CSV_COLUMNS_MAX);
         }
     } while (more == 1 && row->n_cells == 0);
+    row->n_fields = r->n_fields;
+    row->lacks_line_end = more == 0;
     return more < 0 ? -1 : row->n_cells > 0;
 }

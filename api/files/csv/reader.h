@@ -16,6 +16,8 @@ enum { CSV_COLUMNS_MAX = 256, CSV_ROW_BYTES_MAX = 64 << 10 };
 struct csv_row {
     uint64_t line; /* where the row starts, from 1 */
     int n_cells;   /* without trailing empty cells; at least 1 */
+    int n_fields;  /* with them */
+    bool lacks_line_end;
     /* Trimmed, valid UTF-8, each followed by a NUL. Valid until the next row is read. */
     struct slice cells[CSV_COLUMNS_MAX];
     /* Of enum csv_look; ASCII if the encoding is known. A foreign cell has '?' for other bytes. */

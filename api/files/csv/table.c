@@ -51,15 +51,15 @@ bool csv_name_in(struct slice name, const char *names)
     return false;
 }
 
-int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
-                         struct fault *fault)
+static int find_named(const struct csv_table *t, const char *names, bool with_dropped, int *column,
+                      struct fault *fault)
 {
     *column = CSV_NO_COLUMN;
     while (*names != '\0' && *column == CSV_NO_COLUMN) {
         struct slice name = next_name(&names);
 
         for (int i = 0; i < t->header.n_cells; i++) {
-            if (!same_name(t->header.cells[i], name)) {
+            if (!same_name(t->header.cells[i], name) || (!with_dropped && csv_is_dropped(t, i))) {
                 continue;
             }
             if (*column != CSV_NO_COLUMN) {
@@ -71,6 +71,44 @@ int csv_table_find_first(const struct csv_table *t, const char *names, int *colu
         }
     }
     return 0;
+}
+
+int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
+                         struct fault *fault)
+{
+    return find_named(t, names, false, column, fault);
+}
+
+int csv_table_find_dropped(const struct csv_table *t, const char *names)
+{
+    struct fault twice;
+    int column;
+
+    find_named(t, names, true, &column, &twice);
+    return csv_is_dropped(t, column) ? column : CSV_NO_COLUMN;
+}
+
+int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
+                      struct fault *fault)
+{
+    const struct slice value = csv_text(t, dropped);
+
+    return value.len == 0 || same_name(value, taken)
+               ? 0
+               : csv_cell_error(t, dropped, fault,
+                                "would be lost, because the column is ignored; leave out its "
+                                "--ignore, or remove the column from the file");
+}
+
+int csv_check_complete(const struct csv_table *t, struct fault *fault)
+{
+    if (!t->options.strict || t->has_short_line || t->row.n_fields >= t->header.n_cells) {
+        return 0;
+    }
+    return fault_set(fault,
+                     "line %" PRIu64 " has %d of %d cells and no line end, so the file may be cut "
+                     "off; copy or export it again, or end the line if it is whole",
+                     t->row.line, t->row.n_fields, t->header.n_cells);
 }
 
 /* Compares the current row. A rival's empty cell, or its label of a total, contradicts nothing. */
@@ -229,7 +267,7 @@ static bool is_ignored(const struct csv_table *t, int column)
     int named;
 
     snprintf(position, sizeof position, "column %d", column + 1);
-    csv_table_find_first(t, position, &named, &twice);
+    find_named(t, position, true, &named, &twice);
     return csv_name_in(t->header.cells[column], t->options.ignore) ||
            (named == CSV_NO_COLUMN && csv_name_in(slice_of(position), t->options.ignore));
 }
@@ -267,7 +305,7 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
         return -1;
     }
     for (int i = 0; options->ignore != NULL && i < t->header.n_cells; i++) {
-        t->ignored[i] = is_ignored(t, i);
+        t->ignored[i] = t->unwanted[i] = is_ignored(t, i);
     }
     return csv_table_rewind(t, fault);
 }
@@ -325,6 +363,7 @@ int csv_table_next(struct csv_table *t, struct fault *fault)
         rc = csv_reader_next(t->reader, &t->row, fault);
     } while (rc == 1 &&
              (repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```"))));
+    t->has_short_line |= rc == 1 && !t->row.lacks_line_end && t->row.n_fields < t->header.n_cells;
     if (rc == 1 && t->options.spreadsheet) {
         take_marks(t);
     }

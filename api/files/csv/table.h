@@ -41,7 +41,7 @@ struct csv_options {
     const struct zone *period_zone;
 
     const char *ignore; /* columns to leave unjudged, as in "note|column 3"; or NULL */
-    bool strict;        /* see csv_describe_unread */
+    bool strict;        /* see csv_is_dropped, csv_describe_unread and csv_check_complete */
     bool fine;          /* amounts are read as csv_number_style.fine describes */
 };
 
@@ -62,6 +62,9 @@ struct csv_table {
     bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
     bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
     bool ignored[CSV_COLUMNS_MAX]; /* by the option or the caller: the columns that are no rivals */
+    bool unwanted[CSV_COLUMNS_MAX]; /* by the option `ignore` */
+    bool used[CSV_COLUMNS_MAX];     /* by csv_table_use */
+    bool has_short_line;            /* a row so far has ended its line before the last column */
     bool in_major_units[CSV_COLUMNS_MAX]; /* the header was found to name no minor unit */
     char separator;
     struct csv_convention amounts, dates;
@@ -83,6 +86,23 @@ int csv_table_rewind(struct csv_table *t, struct fault *fault);
 /* Reads a data row into t->row, skipping empty rows and repeated headers. Returns 1, 0 at the end,
  * or -1 if the rest of the file cannot be read. */
 int csv_table_next(struct csv_table *t, struct fault *fault);
+
+/* Under `strict`, fails if the file seems to end inside the current row. Call it only for a row of
+ * data, because a footer may be short. */
+int csv_check_complete(const struct csv_table *t, struct fault *fault);
+
+/* Under `strict`, no field is found in an ignored column. `column` may be CSV_NO_COLUMN. */
+static inline bool csv_is_dropped(const struct csv_table *t, int column)
+{
+    return t->options.strict && column != CSV_NO_COLUMN && t->unwanted[column];
+}
+
+/* The column that csv_table_find_first would find if it were not dropped, or CSV_NO_COLUMN. */
+int csv_table_find_dropped(const struct csv_table *t, const char *names);
+
+/* Fails if the current row has a value in `dropped`, and is read with the different `taken`. */
+int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
+                      struct fault *fault);
 
 /* True if `name` is one of `names`, which are separated by '|'. ASCII case, spaces and punctuation
  * are ignored. */
@@ -106,7 +126,7 @@ int csv_table_check_rivals(struct csv_table *t, int column, const char *names, c
 static inline void csv_table_use(struct csv_table *t, int column)
 {
     if (column != CSV_NO_COLUMN) {
-        t->ignored[column] = true;
+        t->ignored[column] = t->used[column] = true;
     }
 }
 
@@ -131,7 +151,7 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
 int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault);
 
 /* The column of the row's first own value if that is a label such as "Total", else CSV_NO_COLUMN.
- */
+ * A dropped column's value hides no label. Its own label must not decide about a valid row. */
 int csv_total_label(const struct csv_table *t);
 
 /* Fails if the cell is a spreadsheet's error, such as #REF!. */

@@ -35,6 +35,18 @@ int csv_implied_places(struct slice text)
     return n <= NANOS_SCALE || n == PLACES_MAX ? (int)n : CSV_NO_UNIT;
 }
 
+int csv_minor_places(struct slice currency, int scale)
+{
+    if (scale == 0 ||
+        csv_name_in(currency, "BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF")) {
+        return 0;
+    }
+    if (csv_name_in(currency, "BTC|BCH|ETH|LTC|XRP|TRX|BNB|DOGE")) {
+        return scale;
+    }
+    return csv_name_in(currency, "BHD|IQD|JOD|KWD|LYD|OMR|TND") ? 3 : 2;
+}
+
 bool csv_has_fraction(struct slice text, int places)
 {
     const char *mark = strpbrk(text.base, ".,");
@@ -61,9 +73,12 @@ int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, st
     }
     if (places == CSV_NO_UNIT && *out != 0 && scale > 0 && !t->in_major_units[column]) {
         if (csv_header_matches(t->header.cells[column], minor_units)) {
-            return csv_cell_error(t, column, fault,
-                                  "may be in minor units; set --amount-scale (amount_scale in a "
-                                  "statement's request) to 2 for cents, or to 0 for whole units");
+            return csv_cell_error(
+                t, column, fault,
+                "may be in minor units; set --amount-scale (amount_scale in a "
+                "statement's request) to 2 for cents, or to 0 for whole units. If the currencies "
+                "have different minor units, as EUR and JPY do, add a column of decimal places and "
+                "use --map unit=COLUMN instead");
         }
         t->in_major_units[column] = true;
     }

@@ -18,6 +18,10 @@ struct slice csv_without_point_zero(struct slice text);
 /* The decimal places that 2, 100, 0.01 or "cents" imply; or CSV_NO_UNIT. 1 is a factor. */
 int csv_implied_places(struct slice text);
 
+/* The decimal places of a currency's usual minor unit. `scale` is the ledger's, which may be finer.
+ */
+int csv_minor_places(struct slice currency, int scale);
+
 /* True for 35.50, but not for 3550.0. Three digits may be a group of thousands, unless the unit in
  * question has three `places`. */
 bool csv_has_fraction(struct slice text, int places);

@@ -38,6 +38,7 @@ struct suspect {
     bool numbers_rows; /* 1, 2, 3 below this header are row numbers */
     bool cleared;      /* it cannot have the role */
     bool has_digit;
+    uint32_t own_sign; /* hash of the last sign that was of its row's own currency, or 0 */
     unsigned n_values, n_fitting, n_keys;
     uint32_t keys[SAMPLE_MAX]; /* distinct hashes: of a player and currency, or of a currency */
     int8_t places[SAMPLE_MAX]; /* the unit of each currency in `keys` */
@@ -183,6 +184,19 @@ static bool could_have_role(const struct suspect *s)
     return !s->cleared && (s->stated || fits);
 }
 
+/* $ beside CAD could be the base of a rate, but not under `symbol`, nor above £ beside GBP. */
+static void note_own_sign(struct suspect *s, struct slice header, struct slice sign)
+{
+    const uint32_t hash = crc32c(0, sign.base, sign.len);
+
+    s->cleared |=
+        s->own_sign != 0
+            ? s->own_sign != hash
+            : csv_header_matches(header,
+                                 "^((currency|ccy) ?)?(sym(bol)?|sign)( ?(native|left|right))?$");
+    s->own_sign = hash;
+}
+
 static void examine(const struct csv_table *t, const struct csv_assumptions *a, struct suspect *s)
 {
     const struct slice value = csv_text(t, s->column), own = csv_text(t, a->currency_column);
@@ -193,6 +207,10 @@ static void examine(const struct csv_table *t, const struct csv_assumptions *a, 
                    : s->role == CSV_CURRENCY ? fit_currency(s, value, own, a)
                                              : fit_unit(value, places, a->places);
 
+    if (a->of_rates && s->role == CSV_CURRENCY && fit != NO_EVIDENCE && own.len > 0 &&
+        is_sign(value, own.base)) {
+        note_own_sign(s, t->header.cells[s->column], value);
+    }
     if (fit == DIFFERS && s->refusal.text[0] == '\0') {
         const char *field =
             a->of_rates && places > 0 && value.len == 1 ? "exponent" : a->fields[s->role];

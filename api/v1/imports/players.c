@@ -11,6 +11,7 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/request/person.h"
+#include "statemachine/base/zone.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/level.h"
 #include "statemachine/types/zone_rules.h"
@@ -96,6 +97,11 @@ static int read_row(const struct value *value, struct row *row, struct problem *
     if (c->status == PLAYER_ACTIVE && c->until_ms != 0) {
         return problem_set(problem, PROBLEM_MALFORMED,
                            "until: needs the status blocked or self_excluded");
+    }
+    if (c->until_ms != 0 && c->until_ms < ZONE_DAY_MS) {
+        return problem_set(problem, PROBLEM_MALFORMED,
+                           "until: 1970-01-01 would lift the restriction; send its real end, or "
+                           "omit the field for a permanent one");
     }
     bool excludes = c->status == PLAYER_SELF_EXCLUDED;
     if (excludes && c->until_ms == 0 && value_member(value, "until") != NULL) {

@@ -25,6 +25,7 @@ struct job {
     struct reconcile_request request;
     struct bytes unread;
     char provider[ID_MAX + 1], gateway[ID_MAX + 1], format[PARAMETER_TEXT_MAX + 1];
+    char long_ignore[PARAMETER_LIST_MAX + 1]; /* takes the place of `ignore` */
 #define X(name) char name[PARAMETER_TEXT_MAX + 1];
     RECONCILE_OPTIONS(X)
 #undef X
@@ -33,10 +34,13 @@ struct job {
 static int read_parameters(struct exchange *x, struct job *job)
 {
 #define X(name) {#name, PARAMETER_TEXT, job->name},
-    const struct parameter parameters[] = {
-        {"provider", PARAMETER_ID, job->provider}, {"gateway", PARAMETER_ID, job->gateway},
-        {"format", PARAMETER_TEXT, job->format},   {"save", PARAMETER_ID, job->save},
-        {"bom", PARAMETER_FLAG, &job->bom},        RECONCILE_OPTIONS(X)};
+    const struct parameter parameters[] = {{"provider", PARAMETER_ID, job->provider},
+                                           {"gateway", PARAMETER_ID, job->gateway},
+                                           {"format", PARAMETER_TEXT, job->format},
+                                           {"save", PARAMETER_ID, job->save},
+                                           {"bom", PARAMETER_FLAG, &job->bom},
+                                           {"ignore", PARAMETER_LONG_TEXT, job->long_ignore},
+                                           RECONCILE_OPTIONS(X)};
 #undef X
     const char *type = exchange_header(x, "Content-Type");
 
@@ -46,6 +50,7 @@ static int read_parameters(struct exchange *x, struct job *job)
 #define X(name) job->request.options.name = job->name[0] != '\0' ? job->name : NULL;
     RECONCILE_OPTIONS(X)
 #undef X
+    job->request.options.ignore = job->long_ignore[0] != '\0' ? job->long_ignore : NULL;
     if (differences_format(x, job->format, &job->form) != 0) {
         return -1;
     }
@@ -202,7 +207,7 @@ static void identify(struct job *job, struct saving *saving, char sha256[static 
     writer_put_string(w, "file_sha256", sha256);
     writer_key(w, "options");
     writer_open_map(w);
-#define X(name) writer_put_given(w, #name, slice_of(job->name));
+#define X(name) writer_put_given(w, #name, slice_of(job->request.options.name));
     RECONCILE_OPTIONS(X)
 #undef X
     writer_close_map(w);

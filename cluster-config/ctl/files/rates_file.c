@@ -172,8 +172,10 @@ static bool read_days(struct rates_file *f, const struct csv_row *header)
     bool any = false;
 
     for (int i = 0; i < CSV_COLUMNS_MAX; i++) {
-        f->days[i] = i < header->n_cells ? day_of(header->cells[i]) : 0;
+        f->days[i] =
+            i < header->n_cells && !csv_is_dropped(&f->table, i) ? day_of(header->cells[i]) : 0;
         f->table.amounts.columns[i] |= f->days[i] != 0;
+        csv_table_use(&f->table, f->days[i] != 0 ? i : CSV_NO_COLUMN);
         any |= f->days[i] != 0;
     }
     return any;
@@ -423,15 +425,23 @@ static int read_rate(struct rates_file *f, int column, struct fault *fault)
     return rate.day < f->options.from_day ? 0 : keep(f, column, &rate, text, fault);
 }
 
+static bool is_total_row(const struct rates_file *f)
+{
+    const int label = csv_total_label(&f->table), key = has(f, DATE) ? DATE : CURRENCY;
+
+    return csv_is_dropped(&f->table, label)
+               ? has(f, key) && csv_text(&f->table, f->columns[key]).len == 0
+               : label != CSV_NO_COLUMN;
+}
+
 static int read_row(struct rates_file *f, struct fault *fault)
 {
     const struct csv_table *t = &f->table;
     bool has_rate = false;
 
-    if (csv_total_label(t) != CSV_NO_COLUMN ||
-        (f->layout == BY_DAY &&
-         csv_name_in(csv_text(t, f->columns[CURRENCY]), names_of(f, CURRENCY)) &&
-         read_days(f, &t->row))) {
+    if (is_total_row(f) || (f->layout == BY_DAY &&
+                            csv_name_in(csv_text(t, f->columns[CURRENCY]), names_of(f, CURRENCY)) &&
+                            read_days(f, &t->row))) {
         return 0;
     }
     for (int i = 0; i < t->row.n_cells; i++) {
@@ -447,7 +457,7 @@ static int read_row(struct rates_file *f, struct fault *fault)
         }
     }
     f->out->n_blank_rows += !has_rate;
-    return 0;
+    return has_rate ? csv_check_complete(t, fault) : 0;
 }
 
 static int read_rows(struct rates_file *f, struct fault *fault)

@@ -170,7 +170,7 @@ static int read_rules(struct weights_file *f, json_t *rules, struct fault *fault
     int rc;
 
     while ((rc = csv_table_next(&f->table, fault)) == 1) {
-        if (read_rule(f, rules, fault) != 0) {
+        if (csv_check_complete(&f->table, fault) != 0 || read_rule(f, rules, fault) != 0) {
             return -1;
         }
     }

@@ -128,7 +128,7 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     [[`${HEADER},decimals`, ...Array(5).fill(`${good},2`)], /could be the unit/],
     ...[['status', 'Failed'], ['rolled_back', 't'], ['isVoided', 1], ['payout', '25.00'], ['WinAmount', '2.50'], ['error', 'NO_FUNDS'],
       ['cancelled_at', '2026-03-01']].map(([column, value]) =>
-      [[`${HEADER},${column}`, `${good},${value}`], RegExp(`'${column}' may say how.*Leave out the rejected rows.*row of its own`)]),
+      [[`${HEADER},${column}`, `${good},${value}`], RegExp(`'${column}' may say how.*Leave out the pending and rejected rows.*row of its own`)]),
     [[`${HEADER},parent`, `${good},`], /column 'parent' would not be imported/],
     [[HEADER, 'rollback,x,ann,EUR,1,demo,g1', good], /line 2: no earlier row of this player has 'g1'/],
     [[HEADER, 'rollback,x,ann,EUR,0,demo,g1', good], /line 3: 'g1' follows its rollback in line 2/],

@@ -41,6 +41,13 @@ test('a column that could be the base is read or refused', async () => {
   assert.deepEqual(await read(row('against,iso,source,name,country', 'EUR,SEK,ECB,Swedish krona,SWE')), ['02 EUR 10.5 SEK']);
 });
 
+test("the sign of a row's own currency is not the base", async () => {
+  const file = (column, ...rows) => [`date,rate,currency,${column}`, ...rows.map((cells) => `2026-03-02,1.5,${cells}`)];
+  for (const column of ['symbol', 'Zeichen']) assert.deepEqual(await read(file(column, 'USD,$', 'GBP,£')), ['02 EUR 1.5 GBP', '02 EUR 1.5 USD']);
+  assert.deepEqual(await read(file('currencySign', 'SEK,kr')), ['02 EUR 1.5 SEK']);
+  for (const lines of [file('against', 'CAD,$'), file('symbol', 'GBP,$'), file('symbol', 'GBP,USDGBP')]) await refused(lines, /could be the base/);
+});
+
 test('a column that could be the unit is read or refused', async () => {
   for (const [column, value] of [['UNIT_MULT', 2], ['UNIT_MULT', 1], ['per', 100], ['per', 10], ['power', 2], ['nominal', 100]]) {
     await refused(row(column, value), new RegExp(`line 2, column ${column}.*--map.*--ignore`));

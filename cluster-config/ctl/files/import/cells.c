@@ -1,6 +1,7 @@
 /* Reads the ids, currencies and amounts in a row of either import. */
 #include <ctype.h>
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "cluster-config/ctl/files/import/player_file.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -115,6 +116,7 @@ static struct import_currency *look_up(struct player_file *f, const char *code)
     f->n_currencies++;
     snprintf(c->code, sizeof c->code, "%s", code);
     c->scale = rc == CTL_OK ? (int)json_integer_value(json_object_get(reply.body, "scale")) : -1;
+    c->minor_places = MIN(csv_minor_places(slice_of(code), c->scale), NANOS_SCALE);
     ctl_reply_release(&reply);
     return c->scale >= 0 ? c : NULL;
 }
@@ -193,6 +195,19 @@ static int read_dash(const struct player_file *f, int column, const struct impor
     return 0;
 }
 
+static void note_scaled(struct player_file *f, int field, const struct import_currency *c,
+                        nanos amount)
+{
+    char *example = f->scaled[c->minor_places], text[NANOS_TEXT_MAX];
+    const struct slice cell = player_file_text(f, field);
+
+    if (f->unit.places > 0 && amount > 0 && example[0] == '\0') {
+        snprintf(example, sizeof *f->scaled, "line %" PRIu64 ": '%.*s' is read as %s %.12s",
+                 f->table.row.line, csv_excerpt(cell, 32), cell.base, nanos_format(amount, 0, text),
+                 c->code);
+    }
+}
+
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault)
 {
@@ -215,6 +230,7 @@ int player_file_amount(struct player_file *f, int field, const struct import_cur
     if (csv_amount_in_unit(t, column, f->unit, slice_of(c->code), c->scale, out, fault) != 0) {
         return -1;
     }
+    note_scaled(f, field, c, *out);
     if (field == IMPORT_BALANCE && c->scale > 0 && *out > 0) {
         f->has_amount = true;
         f->has_fraction |= csv_has_fraction(player_file_text(f, field), CSV_NO_UNIT);

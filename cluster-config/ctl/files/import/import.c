@@ -26,6 +26,27 @@ static bool unit_is_in_doubt(const struct player_file *f)
            f->unit.column == CSV_NO_COLUMN && (f->mapped[IMPORT_BALANCE] != NULL || f->has_unread);
 }
 
+/* Only a warning, because some wallets do keep every currency in hundredths. */
+static void warn_of_one_scale(const struct player_file *f)
+{
+    int n_units = 0;
+
+    for (int i = 0; i <= NANOS_SCALE; i++) {
+        n_units += f->scaled[i][0] != '\0';
+    }
+    if (n_units < 2) {
+        return;
+    }
+    ctl_fail(CTL_OK,
+             "warning: --amount-scale applies to currencies with different minor units. If one of "
+             "these amounts is wrong, add a column of decimal places and use --map unit=COLUMN");
+    for (int i = 0; i <= NANOS_SCALE; i++) {
+        if (f->scaled[i][0] != '\0') {
+            ctl_fail(CTL_OK, "%s", f->scaled[i]);
+        }
+    }
+}
+
 static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
@@ -43,6 +64,7 @@ static int validate(struct import *im, const struct input *input)
     }
     sorter_close(keys);
     ctl_progress_end(&im->progress);
+    warn_of_one_scale(&im->file);
     if (im->file.request_error != CTL_OK) {
         return im->file.request_error;
     }

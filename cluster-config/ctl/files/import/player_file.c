@@ -67,7 +67,8 @@ static int check_outcome(const struct player_file *f, struct slice name, struct 
     return f->form->is_outcome != NULL && f->form->is_outcome(name)
                ? fault_set(fault,
                            "line %" PRIu64 ": column '%.*s' may say how a transaction ended, and "
-                           "is not imported. Leave out the rejected rows, and give each win and "
+                           "is not imported. Leave out the pending and rejected rows, and give "
+                           "each win and "
                            "rollback a row of its own. Only then remove or ignore the column",
                            f->table.header.line, csv_excerpt(name, 64), name.base)
                : 0;
@@ -139,6 +140,9 @@ static int check_unused(struct player_file *f, struct fault *fault)
     for (int i = 0; i < t->header.n_cells; i++) {
         const struct slice name = t->header.cells[i];
 
+        if (!t->used[i] && f->form->pending_words != NULL) {
+            f->pending_words[i] = f->form->pending_words(name);
+        }
         if (!t->ignored[i] && name.len > 0) {
             note_unused(f, name);
             f->has_unread = true;
@@ -175,11 +179,12 @@ static int find_columns(struct player_file *f, struct fault *fault)
         const char *names = names_of(f, field);
 
         f->columns[field] = CSV_NO_COLUMN;
+        f->dropped[field] = names != NULL ? csv_table_find_dropped(t, names) : CSV_NO_COLUMN;
         if (names != NULL && csv_table_find(t, names, &f->columns[field], fault) != 0) {
             return -1;
         }
         int column = f->columns[field];
-        /* Older releases read the first fields of a player even under --ignore. */
+        /* Without --strict, the first fields of a player are read even under --ignore. */
         bool may_skip =
             f->mapped[field] == NULL && (field >= IMPORT_TIME_ZONE || f->form != &player_form);
         bool required = field == IMPORT_PLAYER || field == IMPORT_TYPE || field == IMPORT_ID;
@@ -197,8 +202,9 @@ static int find_columns(struct player_file *f, struct fault *fault)
             }
             return fault_set(fault,
                              "the header in line %" PRIu64
-                             " has no column '%.*s'; name it with --map FIELD=COLUMN",
-                             t->header.line, (int)strcspn(names, "|"), names);
+                             " has no column '%.*s'%s; name it with --map FIELD=COLUMN",
+                             t->header.line, (int)strcspn(names, "|"), names,
+                             f->dropped[field] != CSV_NO_COLUMN ? " that is not ignored" : "");
         }
     }
     for (int field = 0; field < IMPORT_FIELDS; field++) {

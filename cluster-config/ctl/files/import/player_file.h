@@ -52,7 +52,9 @@ struct import_form {
     const char
         *sensitive; /* for csv_header_matches: an unread column that it matches is an error */
     bool (*is_outcome)(struct slice header); /* the column may say how a row ended; or NULL */
-    enum player_field id;                    /* the field that a column named `id` is taken for */
+    /* Optional. The values by which a column says that a row is not booked yet, or NULL. */
+    const char *(*pending_words)(struct slice header);
+    enum player_field id; /* the field that a column named `id` is taken for */
 };
 
 extern const struct import_form player_form;
@@ -73,7 +75,8 @@ struct spooled_row {
 /* A currency and its control totals. */
 struct import_currency {
     char code[SHORT_ID_MAX + 1];
-    int scale; /* -1: the cluster has no such currency */
+    int scale;        /* -1: the cluster has no such currency */
+    int minor_places; /* by csv_minor_places */
     struct control_total balances, transactions[IMPORT_TYPES];
     nanos debt;
     uint64_t total_line; /* a total row without a known label, by --last-row total; or 0 */
@@ -97,12 +100,16 @@ struct player_file {
     struct zone *zone;
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
+    int dropped[IMPORT_FIELDS];                 /* by csv_table_find_dropped */
+    const char *pending_words[CSV_COLUMNS_MAX]; /* of each unread column, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
     json_t *known;           /* by path: what player_file_known returns, or null */
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     struct csv_unit unit;
+    char scaled[NANOS_SCALE + 1]
+               [160];         /* by csv_minor_places: an example of --amount-scale, or empty */
     struct fault capitals[2]; /* for each option that is missing: the first UUID in capitals */
     char lowered[IMPORT_FIELDS][IMPORT_CELL_BYTES_MAX + 1]; /* for player_file_id */
     struct slice

@@ -19,6 +19,10 @@ const struct import_form player_form = {
     .id = IMPORT_PLAYER,
 };
 
+/* Exporters write a missing date as the start of 1970, 1980, 2000 or 2001, in some time zone. */
+static const int64_t PLACEHOLDERS_END_MS = INT64_C(978393600000); /* 2 January 2001 */
+
+/* A row without a status gets its restriction from the date alone, so a placeholder lifts none. */
 static int read_until(struct player_file *f, int field, struct player_row *row, struct fault *fault)
 {
     const int64_t last_ms = INT64_C(253402300799000); /* the end of the year 9999 */
@@ -30,6 +34,11 @@ static int read_until(struct player_file *f, int field, struct player_row *row, 
     }
     if (csv_date(&f->table, f->columns[field], &date, fault) != 0) {
         return -1;
+    }
+    if (date.ms < PLACEHOLDERS_END_MS && row->status != PLAYER_ACTIVE) {
+        return csv_cell_error(&f->table, f->columns[field], fault,
+                              "may stand for a missing date, and would lift the restriction; write "
+                              "its real end or 'permanent'");
     }
     if (f->table.options.spreadsheet && !date.absolute && date.ms % ZONE_DAY_MS == 0) {
         date.has_time = false; /* a workbook stores a date as its midnight */
@@ -59,8 +68,10 @@ static int read_status(struct player_file *f, struct player_row *row, struct fau
             return csv_cell_error(t, f->columns[IMPORT_EXCLUDED_UNTIL], fault,
                                   "conflicts with the row's status or until; keep one of them");
         }
+        int rc = read_until(f, IMPORT_EXCLUDED_UNTIL, row, fault);
+
         row->status = PLAYER_SELF_EXCLUDED;
-        return read_until(f, IMPORT_EXCLUDED_UNTIL, row, fault);
+        return rc;
     }
     if (has_until && row->status == PLAYER_ACTIVE) {
         return csv_cell_error(t, f->columns[IMPORT_UNTIL], fault,
@@ -100,6 +111,57 @@ static int read_amounts(struct player_file *f, struct player_row *row, struct fa
     return 0;
 }
 
+/* Leaving out an ignored column must lose no restriction, and change no currency. */
+static int check_dropped(const struct player_file *f, const struct player_row *row,
+                         struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+    const int restricting[] = {IMPORT_STATUS, IMPORT_UNTIL, IMPORT_EXCLUDED_UNTIL, IMPORT_RULE_SET};
+
+    for (size_t i = 0; i < sizeof restricting / sizeof *restricting; i++) {
+        const int field = restricting[i];
+        const struct slice taken =
+            field == IMPORT_STATUS ? slice_of("active") : player_file_text(f, field);
+
+        if (csv_check_dropped(t, f->dropped[field], taken, fault) != 0) {
+            return -1;
+        }
+    }
+    return row->currency == NULL ? 0
+                                 : csv_check_dropped(t, f->dropped[IMPORT_CURRENCY],
+                                                     slice_of(row->currency->code), fault);
+}
+
+/* An ignored value before "Total Fan" suggests a player, but may not decide that. */
+static int check_label(const struct csv_table *t, int label, struct fault *fault)
+{
+    for (int i = 0; i < label; i++) {
+        if (csv_has_own_value(t, i)) {
+            return csv_cell_error(
+                t, label, fault,
+                "could be a total; remove the row, or use --literal-ids if it is a player");
+        }
+    }
+    return 0;
+}
+
+static int read_total(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
+                   !slice_is(player_file_text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
+
+    row->currency = has_sum ? row->currency : NULL;
+    /* Without its unit, a sum of minor units cannot be checked. */
+    if (f->mapped[IMPORT_UNIT] != NULL && player_file_text(f, IMPORT_UNIT).len == 0) {
+        row->currency = NULL;
+    }
+    return row->currency != NULL ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->unit,
+                                                      slice_of(row->currency->code),
+                                                      row->currency->scale, &row->balance, fault)
+                                 : 0;
+}
+
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
@@ -120,19 +182,11 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
     }
     row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
     if (row->is_total) {
-        bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
-                       !slice_is(player_file_text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
-
-        row->currency = has_sum ? row->currency : NULL;
-        /* Without its unit, a sum of minor units cannot be checked. */
-        if (f->mapped[IMPORT_UNIT] != NULL && player_file_text(f, IMPORT_UNIT).len == 0) {
-            row->currency = NULL;
-        }
-        return row->currency != NULL
-                   ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->unit,
-                                        slice_of(row->currency->code), row->currency->scale,
-                                        &row->balance, fault)
-                   : 0;
+        return label == column && check_label(t, label, fault) != 0 ? -1
+                                                                    : read_total(f, row, fault);
+    }
+    if (csv_check_complete(t, fault) != 0 || check_dropped(f, row, fault) != 0) {
+        return -1;
     }
     if (!long_id_valid(row->player)) {
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "api/files/csv/headers.h"
+#include "api/files/csv/unused.h"
 
 enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 
@@ -29,6 +30,24 @@ static bool is_outcome(struct slice header)
     return csv_header_matches(header, outcomes) && !csv_header_matches(header, harmless);
 }
 
+#define PENDING "pending|unconfirmed|not confirmed|processing|in progress|initiated|waiting"
+
+static const char *pending_words(struct slice header)
+{
+    if (csv_header_matches(header, "kyc|aml|verif|mail|phone|player|user|account|bonus|wager|round|"
+                                   "settle|dispute|refund|charge ?back|withdraw")) {
+        return NULL; /* it describes something else than the credit */
+    }
+    if (csv_header_matches(header, CSV_WORD(PENDING))) {
+        return PENDING "|1|t|true|y|yes";
+    }
+    return csv_header_matches(header, "^((is|was|payment|deposit|txn?) "
+                                      "?)?(confirmed|captured|cleared|credited|booked|posted|"
+                                      "completed?|paid|processed|approved)( ?flag)?$")
+               ? PENDING "|0|0.0|f|false|n|no"
+               : PENDING;
+}
+
 const struct import_form transaction_form = {
     .names = {"player|player_id|user_id", "currency|currency_code",
               "amount", [IMPORT_UNTIL] = "at|created_at|booked_at|timestamp",
@@ -38,6 +57,7 @@ const struct import_form transaction_form = {
     /* A bet that has lost its link to its win could be rolled back for money. */
     .sensitive = "ref|parent|related|original|round|bet|free",
     .is_outcome = is_outcome,
+    .pending_words = pending_words,
     .id = IMPORT_ID,
 };
 
@@ -156,6 +176,28 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
     return 0;
 }
 
+/* Judges the cells that are not imported, ignored ones too. A pending bet is only an open one, but
+ * the later report of a pending credit would be taken for a retry. */
+static int check_unread(const struct player_file *f, int type, const char *currency,
+                        struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+    const int dropped = f->dropped[IMPORT_CURRENCY];
+
+    for (int i = 0; (type == DEPOSIT || type == WIN) && i < t->row.n_cells; i++) {
+        if (f->pending_words[i] != NULL && csv_name_in(csv_text(t, i), f->pending_words[i])) {
+            return csv_cell_error(
+                t, i, fault,
+                "says that the %s is pending, and once imported it would never be credited. Leave "
+                "out the pending and rejected rows. If the balance does include it, empty the cell",
+                transaction_types[type]);
+        }
+    }
+    return csv_is_currency_code(csv_text(t, dropped))
+               ? csv_check_dropped(t, dropped, slice_of(currency), fault)
+               : 0;
+}
+
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
                          struct row_links *links, struct fault *fault)
 {
@@ -193,7 +235,7 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
                                   IMPORT_CELL_BYTES_MAX);
         }
     }
-    if (write_cells(f, type, cells, w, links, fault) != 0 ||
+    if (csv_check_complete(t, fault) != 0 || write_cells(f, type, cells, w, links, fault) != 0 ||
         player_file_currency(f, &currency, fault) != 0 ||
         player_file_amount(f, IMPORT_BALANCE, currency, &amount, fault) != 0) {
         return -1;
@@ -212,5 +254,5 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
         }
         row->at_ms = csv_date_start_ms(at, f->zone) / 1000 * 1000;
     }
-    return 0;
+    return check_unread(f, type, currency->code, fault);
 }

@@ -1,0 +1,160 @@
+// Exports that would lose an exclusion, a payment or a unit.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { seededRandom } from '../support/util.js';
+import { reconcile, upload } from './support.js';
+
+const cluster = await startCluster({ nodes: 1 });
+after(() => cluster.stop());
+for (const [code, scale] of [['USD', 2], ['JPY', 0], ['KRW', 5], ['KWD', 3]]) await cluster.ctlOk('currency', 'add', code, scale);
+await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'gb' });
+
+let sets = 0;
+const COMMANDS = {
+  players: () => ['import', 'players', '--dry-run'],
+  transactions: () => ['import', 'transactions', '--dry-run', '--map', 'id=id'],
+  rates: () => ['rates', 'import', '--dry-run'],
+  weights: () => ['game-weights', 'add', `set-${sets++}`, '--default', 100],
+  statement: () => ['reconcile', '--provider', 'demo', '--month', '2024-03'],
+};
+
+/** `result` is undefined if the file is refused. */
+async function read(reader, text, ...flags) {
+  const { code, stdout, stderr } = await cluster.ctl(...COMMANDS[reader](), cluster.write('f.csv', text), '--json', ...flags);
+  return { stderr, result: code === 2 ? undefined : { ...JSON.parse(stdout), id: undefined } };
+}
+
+async function accepted(...file) {
+  const { result, stderr } = await read(...file);
+  assert.ok(result, `${file}: ${stderr}`);
+  return { ...result, stderr };
+}
+
+async function refused(message, ...file) {
+  const { result, stderr } = await read(...file);
+  assert.equal(result, undefined, `${file}`);
+  assert.match(stderr, message);
+}
+
+const ignoring = (...names) => ['--strict', ...names.flatMap((name) => ['--ignore', name])];
+
+test('a placeholder for a missing date lifts no restriction', async () => {
+  const file = (cells, column = 'until') => ['players', `player,currency,balance,status,${column}\np,EUR,10.50,${cells}\n`];
+  for (const date of ['1970-01-01 00:00:00', '1970-01-01T00:00:00+09:00', '25569', '0000000000', '01.01.1980', '2000-01-01', '2001-01-01']) {
+    await refused(/line 2.*missing date.*'permanent'/, ...file(`self_excluded,${date}`));
+  }
+  for (const date of ['0', '0000-00-00', '0001-01-01', '1899-12-30', '1969-12-31 19:00']) await refused(/not a date/, ...file(`self_excluded,${date}`));
+  await refused(/missing date/, ...file('blocked,1970-01-01'));
+  await refused(/missing date/, ...file('self_excluded,1970-01-01', 'self_excluded_until'));
+  assert.equal((await accepted(...file('self_excluded,2020-01-01'))).ended_restrictions, 1);
+  assert.equal((await accepted(...file('active,1970-01-01', 'self_excluded_until'))).self_excluded, 0);
+  const players = [{ id: 'p', status: 'self_excluded', until: '1970-01-01T00:00:00-05:00' }];
+  assert.match((await cluster.request('platform', 'POST', '/v1/imports/players', { players })).body.detail, /would lift/);
+});
+
+test('--strict does not read an ignored column; otherwise a warning says that it is read', async () => {
+  const file = ['players', 'player,currency,amount\np,USD,500.50\n'];
+  assert.equal((await accepted(...file, ...ignoring('amount'))).currencies[0].total, '0.00');
+  const released = await accepted(...file, '--ignore', 'amount');
+  assert.equal(released.currencies[0].total, '500.50');
+  assert.match(released.stderr, /read despite --ignore: amount/);
+  assert.equal((await accepted('players', 'player,currency,balance,amount\np,USD,1.50,2.50\n', ...ignoring('balance'))).currencies[0].total, '2.50');
+  await refused(/no column 'player' that is not ignored/, ...file, ...ignoring('player'));
+  await refused(/do not ignore/, 'statement', 'id,currency,amount\nb,USD,1.50\n', ...ignoring('amount'));
+  assert.match((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n', '--ignore', 'amount')).columns_note, /despite --ignore: amount/);
+});
+
+test('--strict drops no restriction and changes no currency', async () => {
+  const lost = /line 2.*would be lost/;
+  for (const [column, value, harmless] of [['status', 'blocked', 'Active'], ['excluded_until', '2099-01-01', ''], ['rule_set', 'gb', ''], ['currency', 'USD', 'eur']]) {
+    const file = (cell) => ['players', `player,balance,${column}\np,1.50,${cell}\n`, '--currency', 'EUR', ...ignoring(column)];
+    await refused(lost, ...file(value));
+    await accepted(...file(harmless));
+  }
+  await refused(lost, 'players', 'player,status,until\np,blocked,2099-01-01\n', ...ignoring('until'));
+  for (const reader of ['transactions', 'statement']) {
+    await refused(lost, reader, 'type,id,player,currency,amount,provider\nbet,b,p,USD,1.50,demo\n', '--currency', 'EUR',
+      ...ignoring('currency', reader === 'statement' ? 'provider' : 'currency'));
+  }
+});
+
+test('a credit that a cell calls pending is refused, even if its column is ignored', async () => {
+  const file = (column, value, type = 'deposit') =>
+    ['transactions', `type,id,player,currency,amount,provider,${column}\n${type},t,p,EUR,50.00,${type === 'deposit' ? 'bank' : 'demo'},${value}\n`];
+  for (const [column, pending, booked] of [['confirmed', 0, 1], ['isPending', 'TRUE', 'FALSE'], ['stage', 'Pending', 'done']]) {
+    for (const flags of [[], ignoring(column)]) {
+      await refused(/line 2.*Leave out the pending and rejected rows/, ...file(column, pending), ...flags);
+      await accepted(...file(column, booked), ...flags);
+    }
+  }
+  await refused(/win is pending/, ...file('status', 'pending', 'win'), ...ignoring('status'));
+  await accepted(...file('status', 'pending', 'bet'), ...ignoring('status'));
+  await accepted(...file('email_confirmed', 0));
+  await accepted(...file('kyc', 'pending'));
+});
+
+test('one scale for different minor units gets a warning with an example of each', async () => {
+  const file = (code) => ['players', `player,currency,balance_cents\na,EUR,1050\nb,${code},5000\n`, '--map', 'balance=balance_cents'];
+  await refused(/different minor units.*--map unit=/, ...file('JPY'));
+  for (const code of ['JPY', 'KRW', 'KWD']) {
+    const { stderr } = await accepted(...file(code), '--amount-scale', 2, '--strict');
+    for (const text of ['--map unit=', "line 2: '1050' is read as 10.5 EUR", `line 3: '5000' is read as 50 ${code}`]) assert.ok(stderr.includes(text), stderr);
+  }
+  assert.equal((await accepted(...file('USD'), '--amount-scale', 2)).stderr, '');
+});
+
+/** A header and two rows for each reader, and the headers that it reads if they are there. */
+const TABLES = {
+  players: [['player,currency,balance', 'a1,USD,10.50', 'b2,USD,3100.75'], ['status', 'amount', 'rule_set', 'excluded_until', 'loss_limit_day']],
+  transactions: [['type,id,player,provider,currency,amount', 'bet,t1,a,demo,USD,10.50', 'win,t2,a,demo,USD,3100.75'], ['at', 'round', 'kind']],
+  rates: [['date,currency,rate', '2024-03-01,USD,1.08', '2024-03-01,KRW,3100.75'], ['base', 'units']],
+  weights: [['provider,game,percent', 'demo,g1,10', 'demo,g2,31.00'], ['weight', 'game_id']],
+  statement: [['id,currency,amount', 't1,USD,10.50', 't2,USD,3100.75'], ['type', 'player', 'time']],
+};
+
+for (const [reader, [[header, first, last], known]] of Object.entries(TABLES)) {
+  test(`--strict refuses a file that ends inside its last row (${reader})`, async () => {
+    const cut = last.replace(/31[\d.]+$/, '31');
+    await refused(/line 3 .*cut off/, reader, `${header},note\n${first},\n${cut}`, ...ignoring('note'));
+    await accepted(reader, `${header},note\n${first},\n${cut}`);
+    for (const rows of [`${first},x\n${cut}\n`, `${first}\n${cut}`, `${first},x\n${cut},`]) await accepted(reader, `${header},note\n${rows}`, ...ignoring('note'));
+  });
+
+  test(`under --strict, the cells of an ignored column never change an accepted file (${reader})`, async () => {
+    const { int, pick } = seededRandom(process.env.SEED ?? 1);
+    const cells = ['', 'Total', 'EUR Total', 'blocked', 'active', 'gb', 'JPY', 'bet', '100', '"1.234,50"', '2024-03-05', '2099-01-01', '- ', '#REF!', 'amount'];
+    const { result: expected } = await read(reader, [header, first, last].join('\n'), '--strict');
+    let compared = 0;
+    for (let n = 0; n < (process.env.N ?? 40); n++) {
+      const [name, place] = [pick(['note', ...known]), pick([0, int(4)])];
+      const lines = [header, first, last].map((line) => line.split(','));
+      lines.forEach((line, i) => line.splice(place, 0, i === 0 ? name : pick(cells)));
+      const { result } = await read(reader, lines.join('\n'), ...ignoring(name));
+      if (!result) continue;
+      assert.deepEqual(result, expected, lines.join('\n'));
+      compared++;
+    }
+    assert.ok(compared >= 10, `only ${compared} files were accepted`);
+  });
+}
+
+test('--strict still skips totals and footers', async () => {
+  const players = (end) => ['players', `no,player,currency,balance,note\n1,a,USD,1.50,x\n2,b,USD,2.25,x\n${end}`, ...ignoring('no', 'note')];
+  for (const total of ['Total,,USD,3.75', ',Total,USD,3.75']) assert.equal((await accepted(...players(total))).players, 2);
+  await refused(/could be a total/, ...players('3,Total Fan,USD,,x'));
+  assert.equal((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n(1 row)', '--strict')).skipped, 1);
+  assert.equal((await accepted('rates', 'currency,2024-03-01,2024-03-02\nUSD,1.08,1.09', ...ignoring('2024-03-02'))).rates.length, 1);
+});
+
+test('a statement may have many ignored columns', async () => {
+  for (const length of [41, 100, 250]) {
+    const names = Array.from({ length }, (_, i) => `Payment Method Detail ${i}`);
+    const text = `id,currency,amount,${names}\nb,USD,1.50\n`;
+    const saved = await accepted('statement', text, '--save', `wide-${length}`, ...ignoring(...length > 100 ? [names.join('|')] : names));
+    assert.deepEqual([saved.rows, saved.options.ignore], [1, names.join('|')]);
+  }
+  await reconcile(cluster, { provider: 'demo', ignore: '' }, 'id,currency,amount\nb,USD,1.50');
+  assert.equal((await upload(cluster, { provider: 'demo', ignore: '\n' }, 'id\n')).body.code, 'malformed');
+});
