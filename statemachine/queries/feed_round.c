@@ -94,7 +94,8 @@ int feed_describe_round(const struct feed_window *w, const struct record *subjec
     return rc < 0 ? -1 : 0;
 }
 
-/* Whether a win of the bet's round came between the bet and `later`: 1, 0 or -1. */
+/* Whether a win of the bet's round came between the bet and `later`, and still stood then: 1, 0 or
+ * -1. */
 static int was_settled(const struct feed_window *w, const struct record *bet,
                        const struct record *later, struct fault *fault)
 {
@@ -108,7 +109,14 @@ static int was_settled(const struct feed_window *w, const struct record *bet,
         if (r.verdict == VERDICT_APPLIED && r.type == COMMAND_WIN && win_settles(&r) &&
             slice_equal(r.principal, bet->principal) &&
             (slice_equal(r.round, bet->round) || slice_equal(r.bet, bet->id))) {
-            return 1;
+            struct transaction row = {0};
+
+            if (state_transaction_of(w->state, &r, &row, fault) < 0) {
+                return -1;
+            }
+            if (row.rolled_by == 0 || row.rolled_by > later->seq) {
+                return 1;
+            }
         }
     }
     return 0;

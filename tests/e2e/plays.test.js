@@ -232,3 +232,20 @@ test('a ticket whose result is rolled back is an open stake until its next resul
     assert.deepEqual([(await openStakes()) - before, await staff.openRounds(wallet)], [stake, stake ? ['t'] : []], steps[0].id);
   }
 });
+
+test('a ticket that won, was voided and is reinstated is an open stake', async () => {
+  const { play } = await setUp();
+  const openStakes = async () =>
+    Number((await cluster.ok('auditor', 'GET', '/v1/reports/liability?from=2020-01-01&to=2099-01-01&currency=EUR')).rows.at(-1).open_stakes);
+  const before = await openStakes();
+  for (const [steps, closes, stake] of [
+    [[bet('b', '10')], false, 10],
+    [[win('w', '25', { bet: 'b' })], true, 0],
+    [[rollback('unwin', 'w'), rollback('void', 'b')], true, 0],
+    [[rollback('again', 'void')], false, 10],
+    [[win('lost', '0', { bet: 'b' })], true, 0],
+  ]) {
+    assert.equal((await play(steps, { round: 'ticket', close_round: closes })).code, undefined);
+    assert.equal(await openStakes() - before, stake, steps[0].id);
+  }
+});

@@ -20,7 +20,7 @@ enum { BUCKET_MS = 15 * 60 * 1000 };
 
 /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of another
  * version is rebuilt. */
-enum { SCHEMA_VERSION = 14 };
+enum { SCHEMA_VERSION = 15 };
 
 struct database;
 
