@@ -1,5 +1,5 @@
 /* Selects a command's rule, and runs it behind the checks that all commands share: feature level,
- * allowances, approvals, reopening and shards. */
+ * previews, allowances, approvals, reopening and shards. */
 #include "statemachine/machine_private.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
@@ -14,6 +14,8 @@
 #include "statemachine/features/reconciliation/reconciliation.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
 #include "statemachine/features/settle/settle.h"
+#include "statemachine/preview.h"
+#include "statemachine/types/command_spec.h"
 #include "statemachine/types/level.h"
 
 static void execute(struct state *s, const struct command *c, struct decision *d);
@@ -45,7 +47,7 @@ static const struct {
     [COMMAND_PLAY] = {.rule = rules_play},
     [COMMAND_PAYMENT] = {.rule = rules_gateway_event},
     [COMMAND_GRANT] = {.rule = rules_grant},
-    [COMMAND_REVERSAL] = {rules_reversal, .adoptable = true},
+    [COMMAND_REVERSAL] = {rules_reopen_or_reverse, .adoptable = true},
     [COMMAND_WIN_RELEASE] = {rules_resolve_win, .adoptable = true},
     [COMMAND_VOID] = {rules_void, .adoptable = true},
     [COMMAND_SETTLE] = {rules_settle, .adoptable = true},
@@ -151,13 +153,28 @@ static void execute(struct state *s, const struct command *c, struct decision *d
     }
 }
 
+static void decide(struct state *s, const struct command *c, struct decision *d)
+{
+    if ((c->key.len > 0 || c->n_by > 0) && !is_legacy(s, LEGACY_NO_ALLOWANCES)) {
+        rules_within_allowance(execute, s, c, d);
+    } else {
+        execute(s, c, d);
+    }
+}
+
+static bool needs_preview(const struct state *s, const struct command *c)
+{
+    return (c->dry_run || decimal_is_given(c->max_write_off)) &&
+           command_spec(c->type)->has_preview && !is_legacy(s, LEGACY_NO_EFFECTS);
+}
+
 void machine_decide(struct state *s, const struct command *c, struct decision *d)
 {
     if (s->level < FEATURE_LEVEL_MAX && c->type != COMMAND_UPGRADE && command_level(c) > s->level) {
         d->verdict = VERDICT_UPGRADE_REQUIRED;
-    } else if ((c->key.len > 0 || c->n_by > 0) && !is_legacy(s, LEGACY_NO_ALLOWANCES)) {
-        rules_within_allowance(execute, s, c, d);
+    } else if (needs_preview(s, c)) {
+        preview_decide(decide, execute, s, c, d);
     } else {
-        execute(s, c, d);
+        decide(s, c, d);
     }
 }

@@ -91,6 +91,10 @@ enum mutant {
     MUTANT_PAST_WIN,         /* the reversal of a win counts only in the period of the win */
     MUTANT_ROOM_AT_RELEASE,  /* a held win that replaces another lowers the loss on its release */
     MUTANT_LONE_WIN,         /* a correction's new win does not take the old one's place */
+    MUTANT_PREVIEW_WAITS,    /* the preview of a request that would wait shows no effects */
+    MUTANT_PREVIEW_AUDITED,  /* the preview of an approval advances the audit log */
+    MUTANT_FORGET_VOID,      /* only the first correction of a voided win is held */
+    MUTANT_FREE_RETAKE,      /* a stake that is taken again counts only in the period of its bet */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -54,6 +54,7 @@ struct money {
     bool bet_in_other_round; /* ... whose round is not the one that the win names */
     bool is_free_spin;       /* by its kind or, in a settle, by that of its bet */
     uint64_t corrected_seq;  /* a win: the one whose place it takes (netting.h), or 0 */
+    uint64_t refund_seq;     /* with record.reinstates: the rollback that had returned the stake */
     bool has_round;
     struct round round;
     struct entry_ref original; /* the transaction that it answers, reverses or ends */

@@ -115,6 +115,41 @@ static unsigned periods_of_reversal(struct money *m)
     return is_loss ? periods_of_record(m, &m->transaction) : periods_of_original(m);
 }
 
+/* The periods that had begun when a reinstated stake was refunded. Below level 3 that is unknown.
+ */
+static unsigned periods_of_refund(const struct money *m)
+{
+    struct transaction row = {0};
+    struct record refund;
+    unsigned periods = 0;
+
+    TRY(state_record, m->state, m->refund_seq, &refund);
+    if (was_legacy(m->state, refund.seq, LEGACY_PERIODS_BY_DATE)) {
+        return 0;
+    }
+    TRY(state_transaction_of, m->state, &refund, &row);
+    for (enum limit_period period = 0; period < LIMIT_PERIODS; period++) {
+        periods |= (unsigned)(refund.seq >= m->purse.counted_from[period]) << period;
+    }
+    return periods & ~(unsigned)row.past_periods;
+}
+
+/* A stake that is taken again is also a loss in the periods that began after its refund. In a
+ * period that began between the bet and the refund, neither the refund nor this counts. */
+static void count_retaken(struct money *m, int64_t spent_minor)
+{
+    assert(m->original.record.type == COMMAND_BET && m->refund_seq != 0);
+    if (is_legacy(m->state, LEGACY_FREE_RETAKES) || MUTANT(m->state, MUTANT_FREE_RETAKE)) {
+        return;
+    }
+    const int64_t lost_minor = cash_lost(m, COMMAND_BET, spent_minor);
+
+    if (lost_minor > 0) {
+        lose(m, COMMAND_BET, ALL_PERIODS & ~periods_of_original(m) & ~periods_of_refund(m),
+             lost_minor);
+    }
+}
+
 /* The end of a hold takes back what its credit has offset. A release then counts the whole credit.
  */
 static void end_offset(struct money *m)
@@ -135,6 +170,9 @@ void money_count_use(struct money *m)
         use(m, COMMAND_WIN, periods_of_record(m, &m->transaction), m->lost_minor);
     } else if (m->reverses) {
         use(m, m->original.record.type, periods_of_reversal(m), spent_minor + m->borrowed_minor);
+        if (r->reinstates) {
+            count_retaken(m, spent_minor + m->borrowed_minor);
+        }
     } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {
         use(m, COMMAND_WIN, periods_of_record(m, &m->original.transaction), -r->requested_minor);
         money_put_original(m);

@@ -102,6 +102,35 @@ uint64_t netting_corrected_win(struct netting *n, const struct state *s, const s
     return taken->seq;
 }
 
+static bool is_refused_by_staff(const struct state *s, uint64_t seq)
+{
+    struct entry_ref old;
+    struct record undo;
+
+    TRY(state_record, s, seq, &old.record);
+    read_row(s, &old);
+    if (old.transaction.corrects_void && old.transaction.released_by == 0 &&
+        !MUTANT(s, MUTANT_FORGET_VOID)) {
+        return true;
+    }
+    if (old.transaction.rolled_by == 0) {
+        return false;
+    }
+    TRY(state_record, s, old.transaction.rolled_by, &undo);
+    return undo.actor.len > 0 && !undo.imported; /* an import names its importer */
+}
+
+bool netting_corrects_void(const struct netting *n, const struct state *s)
+{
+    assert(n != NULL && n->n_old_wins > 0);
+    for (unsigned i = 0; i < n->n_old_wins && !is_legacy(s, LEGACY_FORGETS_VOIDS); i++) {
+        if (n->old_wins[i].is_candidate && is_refused_by_staff(s, n->old_wins[i].seq)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool netting_has_split(const struct state *s, uint64_t seq)
 {
     struct entry_ref old;

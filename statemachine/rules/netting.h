@@ -60,6 +60,10 @@ void netting_expect_rollback(struct netting *n, const struct state *s, struct id
  * and any further new win shares the last one's place. Call it once for each win. */
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win);
 
+/* After netting_corrected_win has found one: whether any old win with those names was voided by
+ * staff, or corrects such a win and has not been released. */
+bool netting_corrects_void(const struct netting *n, const struct state *s);
+
 /* Whether the win `seq` has a split for its correction to take. A loss has none. */
 bool netting_has_split(const struct state *s, uint64_t seq);
 

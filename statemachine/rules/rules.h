@@ -120,6 +120,8 @@ void rules_write_action(struct state *s, const struct command *c, const struct d
 
 /* A money command of which nothing remains. */
 rule_fn rules_dry_run;
+/* Makes the decision that of a dry run, whose new record has no seq or hash. Uses s->spare. */
+void decision_make_dry(struct state *s, struct decision *d);
 /* Decides c as refused with the verdict of `r`, a record that was made of it in a dropped draft. */
 void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
                         struct decision *d);

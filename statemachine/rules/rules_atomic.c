@@ -10,7 +10,7 @@
 #include "statemachine/rules/rules_money.h"
 
 /* A new record will not be there: without place and hash, in memory that outlives the draft. */
-static void make_dry(struct state *s, struct decision *d)
+void decision_make_dry(struct state *s, struct decision *d)
 {
     struct record r;
 
@@ -37,7 +37,7 @@ void rules_dry_run(struct state *s, const struct command *c, struct decision *d)
     rules_money(s, c, d);
     d->dry_run = true;
     if (s->seq > draft.seq) {
-        make_dry(s, d);
+        decision_make_dry(s, d);
     }
     draft_drop(s, &draft);
 }
@@ -331,7 +331,7 @@ static bool decide_items(struct state *s, const struct command *c, struct nettin
             return false;
         }
         if (c->dry_run) {
-            make_dry(s, &of_item);
+            decision_make_dry(s, &of_item);
         }
         append_item(s, &of_item);
         withheld |= of_item.withheld;
@@ -361,7 +361,7 @@ static void show_refusal(struct state *s, const struct command *c, struct decisi
 
     draft_begin(s, &draft);
     record_refusal(s, c, d);
-    make_dry(s, d);
+    decision_make_dry(s, d);
     draft_drop(s, &draft);
 }
 

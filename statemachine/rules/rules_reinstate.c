@@ -46,6 +46,7 @@ static void take_stake(struct money *m, struct entry_ref *bet, enum verdict *ver
     money_undo(m, bet->transaction.rolled_by, verdict);
     bonus_collect(m, verdict);
     m->reverses = m->record.reinstates = *verdict == VERDICT_APPLIED;
+    m->refund_seq = bet->transaction.rolled_by;
     bet->transaction.rolled_by = 0;
     bet->transaction.reinstated_by =
         is_legacy(m->state, LEGACY_UNDOES_BY_AMOUNT) ? 0 : money_seq(m);

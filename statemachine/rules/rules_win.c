@@ -174,8 +174,11 @@ enum verdict rules_win(struct money *m)
     m->corrected_seq = netting_corrected_win(m->options.netting, m->state, &m->record);
     m->transaction.keeps_split = m->record.amount_minor == 0 && m->corrected_seq != 0 &&
                                  netting_has_split(m->state, m->corrected_seq);
+    m->transaction.corrects_void =
+        m->corrected_seq != 0 && netting_corrects_void(m->options.netting, m->state);
     bool in_doubt = hook_win_planned(m, &verdict); /* takes back what was paid in advance */
 
+    in_doubt |= m->transaction.corrects_void && m->record.amount_minor > 0;
     rules_place_credit(m, in_doubt || hook_doubts_win(m, round_of_win(m)), &verdict);
     if (verdict == VERDICT_APPLIED) {
         rules_link_win(m);

@@ -72,6 +72,8 @@
  * From level 7 on:
  *   player       the status has bit 128 for a break
  *   hold         that u8 has bit 4 for paid_reported, and bit 8 for paid_after_return
+ * From level 8 on:
+ *   transaction  the byte of a correction has bit 4 for corrects_void
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -354,6 +356,8 @@ struct transaction {
     bool of_earlier_leg;
     /* Level 7, of a win of zero: it corrects a win that paid, and keeps that win's split. */
     bool keeps_split;
+    /* Level 8, of a win: it corrects a win that staff have voided, perhaps by way of others. */
+    bool corrects_void;
 };
 
 #endif

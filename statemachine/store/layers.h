@@ -40,8 +40,9 @@ struct layers_memo {
     uint64_t added;     /* how many keys the table's active part had then */
 };
 
-/* A rule's own two, inside one of decided_run, two of a merge's decision and one of a rehearsal. */
-enum { DRAFTS_MAX = 6 };
+/* A rule's own two, inside one of decided_run, two of a merge's decision, one of a rehearsal
+ * and one of a preview. */
+enum { DRAFTS_MAX = 7 };
 
 struct layers {
     struct store store;

@@ -400,6 +400,10 @@ struct command {
     bool silent_losses; /* a policy */
     bool check_debt;    /* confirm: a debt in its currency stops it, as a lock does */
 
+    /* Level 8. Voids and approvals: the most that house:shortfall may pay in each currency. {0, 0}
+     * is no maximum, so zero is written with a decimal place. */
+    struct decimal max_write_off;
+
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 
     /* Lists at the end, so that what has none need not clear them: see command_init. */
@@ -426,7 +430,7 @@ static inline void command_init(struct command *c)
 /* For commands whose amount is optional. */
 static inline bool command_has_amount(const struct command *c)
 {
-    return c->amount.digits != 0 || c->amount.after_point != 0;
+    return decimal_is_given(c->amount);
 }
 
 /* Whether a step of an atomic command or of a play gets the `spins` of its command. */

@@ -117,6 +117,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_IF_SEQ] = NUMBER(command, if_seq, "if_seq", INT64_MAX),
     [KEY_REVIEW_SETTLES] = FLAG(command, review_settles),
     [KEY_SILENT_LOSSES] = FLAG(command, silent_losses),
+    [KEY_MAX_WRITE_OFF] = AMOUNT(command, max_write_off),
 };
 
 const struct field item_fields[KEY_COUNT] = {

@@ -95,6 +95,8 @@ enum field_key {
     /* Level 7. */
     KEY_SILENT_LOSSES = 108,
     KEY_CHECK_DEBT = 109,
+    /* Level 8. */
+    KEY_MAX_WRITE_OFF = 110,
     KEY_COUNT,
 };
 

@@ -49,6 +49,7 @@ struct command_spec {
     bool makes_grant;     /* its id names a grant, and is claimed across shards */
     bool leaves_no_trace; /* it records no sender, so the API audits a person's request first */
     bool never_deferred;  /* it is no transaction to list, so a rejected resend gets the cause */
+    bool has_preview;     /* from level 8, its dry run returns effects (staff/effects.h) */
 
     /* Money commands. */
     bool records_key;    /* the record names the API key even if no reason is given */

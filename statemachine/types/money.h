@@ -44,6 +44,12 @@ struct decimal {
     uint8_t after_point; /* ... and 2; at most SCALE_MAX */
 };
 
+/* An optional amount is absent as {0, 0}. */
+static inline bool decimal_is_given(struct decimal amount)
+{
+    return amount.digits != 0 || amount.after_point != 0;
+}
+
 /* For comparing and adding amounts whose currency's scale is not known. */
 static inline wide_sum decimal_at_largest_scale(struct decimal amount)
 {

@@ -305,6 +305,9 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_STALE, 409, "stale", "The round has changed.",
      "Read the round again. If the request is still right, send its last_seq as if_seq. A settle "
      "needs if_seq if the round already has a win."},
+    {VERDICT_WRITES_OFF_MORE, 409, "stale", "More than max_write_off would be written off.",
+     "Nothing has changed, and an approval is still pending. Send the request with dry_run to see "
+     "its effects, and decide again."},
     {VERDICT_SETTLE_STANDS, 409, "settle_stands", "Staff have already settled this round.",
      "A round has one provisional win at a time. To pay another amount, void the first one."},
     {VERDICT_ALREADY_OPEN, 409, "already_open", "The cluster is open.",

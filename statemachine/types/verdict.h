@@ -162,6 +162,7 @@ enum verdict {
     VERDICT_NOT_PAID_OUT = 250,
     VERDICT_EXCEEDS_PAYOUT = 251,
     VERDICT_NO_SETTLE = 252,
+    VERDICT_WRITES_OFF_MORE = 253, /* level 8 */
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -14,6 +14,7 @@
 #include "statemachine/types/shard/holding.h"
 #include "statemachine/types/shard/roster.h"
 #include "statemachine/types/staff/approval.h"
+#include "statemachine/types/staff/effects.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -156,6 +157,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     in = cursor_of(data, size);
     assert(holding_take(&in).player.len <= ID_MAX);
     check_approval(input);
+    in = cursor_of(data, size);
+    for (struct effect_on_funds effect; effect_next(&in, &effect);) {
+        assert(id_valid(slice_of(effect.currency)) && effect.scale <= SCALE_MAX);
+    }
     check_cursors(input);
     check_envelope(input);
     check_roster_and_secrets(input);

@@ -8,9 +8,10 @@
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
 
 static const struct law *const laws[] = {
-    &law_undo,      &law_netting,    &law_delivery, &law_owed,        &law_protection,
-    &law_allowance, &law_wagering,   &law_win_once, &law_payout_once, &law_moving_in,
-    &law_hold,      &law_correction, NULL};
+    &law_undo,        &law_netting,   &law_delivery, &law_owed,
+    &law_protection,  &law_allowance, &law_wagering, &law_win_once,
+    &law_payout_once, &law_moving_in, &law_hold,     &law_correction,
+    &law_preview,     &law_void,      &law_retake,   NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)

@@ -217,6 +217,24 @@ static void undo_chargeback(struct trial *t)
     expect_undo(t, reversal, &before, waiting ? ONLY(GATEWAY) : EVERYTHING);
 }
 
+static void reverse_staff_refund(struct trial *t)
+{
+    upgrade(t);
+    submit(t, "payment psp received p @ 200");
+    optional(t, "{payment psp {refunded|disputed} x of p @ $|}");
+    const struct books before = books_now(t);
+
+    submit(t, "payment psp staff_refund p key k");
+    const struct text undo =
+        expand(t, "do office reversal gateway=psp key=k original=p:refund:%llu",
+               (unsigned long long)machine_sequence(t->run.memory.machine));
+
+    for (unsigned i = 0; i < 2; i++) {
+        expect(t, deliver(t, undo), "staff can reverse their own refund");
+        expect_books(t, &before, EVERYTHING);
+    }
+}
+
 static void undo_staff_refund(struct trial *t)
 {
     submit(t, "payment psp received p @ 100");
@@ -232,6 +250,7 @@ const struct law law_undo = {
     {MUTANT_FORGIVE_DEBT},
     {PROPERTY(undo_bet), PROPERTY(undo_win), PROPERTY(undo_round), PROPERTY(undo_refund_of_bet),
      PROPERTY(undo_withdrawal), PROPERTY(undo_by_opposite), PROPERTY(undo_deposit),
-     PROPERTY(undo_chargeback), PROPERTY(undo_staff_refund), PROPERTY(undo_settle),
+     PROPERTY(undo_chargeback), PROPERTY(undo_staff_refund),
+     PROPERTY_AT(FEATURE_LEVEL_8, reverse_staff_refund), PROPERTY(undo_settle),
      PROPERTY(undo_replaced_settle)},
 };

@@ -309,9 +309,12 @@ static const struct command *next_command(struct generator *g)
     if (g->n_made > 0 && generator_percent(g, g->repeat_percent)) {
         return repeat(g);
     }
-    generator_command(g, &c);
+    if (!generator_reopen(g, &c)) {
+        generator_command(g, &c);
+    }
     generator_shard(g, &c);
     generator_allowance(g, &c);
+    generator_preview(g, &c);
     c.resent = c.type == COMMAND_WITHDRAW && g->phase != CLUSTER_OPEN && generator_percent(g, 80);
     made = generator_remember(g, &c);
     if (g->n_late < LATE_MAX &&
@@ -436,6 +439,9 @@ static void character(struct generator *g, size_t n)
     g->level_7_step =
         g->level_6_step +
         (generator_percent(g, 50) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
+    g->level_8_step =
+        g->level_7_step +
+        (generator_percent(g, 60) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

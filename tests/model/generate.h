@@ -29,8 +29,8 @@ struct generator {
 
     size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step; /* likewise; if equal, level 2 is skipped */
-    size_t level_4_step, level_5_step, level_6_step, level_7_step; /* likewise */
-    unsigned long_percent;                                         /* ids that need level 2 */
+    size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step; /* likewise */
+    unsigned long_percent;                     /* ids that need level 2 */
     unsigned reference_percent;                /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
     unsigned bonuses;                          /* a weight from level_3 on */
@@ -126,6 +126,10 @@ void generator_action(struct generator *g, struct command *c);
 bool generator_upgrade(struct generator *g, size_t step, struct command *c);
 void generator_chargeback(struct generator *g, struct command *c); /* or refund */
 void generator_reversal(struct generator *g, struct command *c);
+/* May turn a command that has a preview into one, or give it a max_write_off. */
+void generator_preview(struct generator *g, struct command *c);
+/* May make a reversal name a refund by staff. Returns whether it has. */
+bool generator_reopen(struct generator *g, struct command *c);
 void generator_by_staff(struct generator *g, struct command *c);   /* principal, key and reason */
 void generator_correction(struct generator *g, struct command *c); /* or opening balance */
 void generator_review(struct generator *g, struct command *c);     /* void or release */

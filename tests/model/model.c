@@ -8,6 +8,8 @@
 #include "tests/model/level6/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
+#include "statemachine/types/command_spec.h"
+#include "tests/model/level8/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -342,7 +344,9 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         model_free_rounds(m, c, o);
         break;
     case COMMAND_REVERSAL:
-        model_reversal(m, c, false, o);
+        if (!model_reopen(m, c, o)) {
+            model_reversal(m, c, false, o);
+        }
         break;
     case COMMAND_VOID:
     case COMMAND_WIN_RELEASE:
@@ -361,6 +365,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_5 = m->level >= FEATURE_LEVEL_5;
         m->level_6 = m->level >= FEATURE_LEVEL_6;
         m->level_7 = m->level >= FEATURE_LEVEL_7;
+        m->level_8 = m->level >= FEATURE_LEVEL_8;
         if (rises) {
             model_keep_waiting_holds(m);
         }
@@ -465,7 +470,21 @@ static void execute(struct model *m, const struct command *c, struct m_outcome *
     }
     model_before_rule(m, c);
     model_on_shard(decide, m, c, out);
-    model_after_rule(m, c, &out->outcome);
+    if (!m->call.previews) {
+        model_after_rule(m, c, &out->outcome);
+    }
+}
+
+static void decide_for_sender(struct model *m, const struct command *c, struct m_outcome *out)
+{
+    if (c->n_by > 0 && !model_may_act(m, c, &out->outcome)) {
+        return;
+    }
+    if (c->type == COMMAND_APPROVE || c->type == COMMAND_REJECT) {
+        model_decide_approval(execute, m, c, &out->outcome);
+    } else {
+        model_within_allowance(execute, m, c, out);
+    }
 }
 
 void model_apply(struct model *m, uint64_t time_ms, const struct command *c, struct m_outcome *out)
@@ -489,6 +508,10 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
 
     if (model_must_wait(m, named) && !(named == &as_gateway && takes_derived_id(named))) {
         o->verdict = VERDICT_CLUSTER_CLOSED;
+        o->dry_run = c->dry_run && m->level_8 && command_spec(c->type)->has_preview;
+        return;
+    }
+    if (model_preview(decide_for_sender, execute, m, c, out)) {
         return;
     }
     if (c->dry_run) {
@@ -499,13 +522,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         return;
     }
     bytes_clear(&m->detail);
-    if (c->n_by == 0 || model_may_act(m, c, o)) {
-        if (c->type == COMMAND_APPROVE || c->type == COMMAND_REJECT) {
-            model_decide_approval(execute, m, c, o);
-        } else {
-            model_within_allowance(execute, m, c, out);
-        }
-    }
+    decide_for_sender(m, c, out);
     if (c->n_by > 0 && o->verdict != VERDICT_UNCLAIMED) {
         model_write_action(m, c, o);
     }

@@ -182,11 +182,13 @@ struct m_note {
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
-    bool keeps_split;      /* of a win of zero: it corrects one that was split, or all cash */
-    bool of_earlier_leg;   /* of a win: it corrects one from before its round's leg */
-    int64_t offset_minor;  /* of a held credit: what it has taken off the loss already */
-    int64_t offsets_minor; /* of an operation's last record: that of all its credits */
-    bool withheld;         /* a credit that met a settle */
+    bool keeps_split;       /* of a win of zero: it corrects one that was split, or all cash */
+    bool corrects_void;     /* of a win: staff had voided the result that it corrects */
+    unsigned lost_again_in; /* of a reinstatement: the periods that began after the refund */
+    bool of_earlier_leg;    /* of a win: it corrects one from before its round's leg */
+    int64_t offset_minor;   /* of a held credit: what it has taken off the loss already */
+    int64_t offsets_minor;  /* of an operation's last record: that of all its credits */
+    bool withheld;          /* a credit that met a settle */
     struct m_unmatched unmatched;
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
@@ -288,7 +290,7 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4, level_5, level_6, level_7; /* or higher */
+    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8; /* or higher */
     uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
@@ -335,6 +337,7 @@ struct model {
 
     /* The command that is being decided, for its steps to see. */
     struct m_context {
+        bool previews; /* it will be undone, so it adds no approval and lists no rejection */
         enum command_type type;
         unsigned flags;         /* of a play */
         wide_sum stakes_minor;  /* of all bets of an atomic command or play */

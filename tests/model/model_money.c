@@ -3,6 +3,7 @@
 #include "tests/model/bonus/rules.h"
 #include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
+#include "tests/model/level8/rules.h"
 
 /* --- the same id again --- */
 
@@ -393,10 +394,12 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     const bool of_earlier_leg =
         verdict == VERDICT_APPLIED && model_corrects_earlier_leg(m, c, r.round);
     const bool keeps_split = model_has_split(m, model_corrected(m, c));
+    const bool corrects_void = verdict == VERDICT_APPLIED && model_corrects_void(m, c);
 
     model_append(m, &r);
     m->notes[r.seq - 1].of_earlier_leg = of_earlier_leg;
     m->notes[r.seq - 1].keeps_split = keeps_split;
+    m->notes[r.seq - 1].corrects_void = corrects_void;
     m->notes[r.seq - 1].limit = d->limit;
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
     m->notes[r.seq - 1].subject_seq = d->subject_seq;

@@ -129,6 +129,20 @@ static bool shares_period(struct model *m, const struct record *original, enum l
     return seq != 0 && m->notes[seq - 1].periods[period] == now && was_counted(m, original, period);
 }
 
+/* Whether the newest record, which takes a stake again, falls into the period of the refund. */
+static bool shares_refunds_period(struct model *m, enum limit_period period)
+{
+    const struct m_note *note = &m->notes[m->seq - 1];
+    uint64_t seq = m->seq - 1;
+
+    while (m->notes[seq - 1].subject_seq != note->subject_seq ||
+           m->records[seq - 1].verdict != VERDICT_APPLIED) {
+        seq--;
+    }
+    return !is_old(m, seq) && m->notes[seq - 1].periods[period] == note->periods[period] &&
+           was_counted(m, &m->records[seq - 1], period);
+}
+
 void model_note_usage(struct model *m)
 {
     const struct record *r = &m->records[m->seq - 1];
@@ -144,6 +158,8 @@ void model_note_usage(struct model *m)
         if (r->type == COMMAND_ROLLBACK && note->subject_seq != 0 &&
             shares_period(m, &m->records[note->subject_seq - 1], period)) {
             note->undoes_in |= 1U << period;
+        } else if (m->level_8 && r->reinstates && !shares_refunds_period(m, period)) {
+            note->lost_again_in |= 1U << period;
         }
         if (!m->level_3 && changes_funds) {
             model_account(m, player_account(r->player), r->currency)->old_periods[period] =
@@ -216,14 +232,16 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     if (counted_with(m, subject) == r->seq) {
         return of_bonus + (is_stake ? subject->amount_minor : -r->requested_minor);
     }
-    if ((note->undoes_in & 1U << period) == 0) {
+    const bool is_lost_again = kind == LIMIT_LOSS && (note->lost_again_in & 1U << period) != 0;
+
+    if ((note->undoes_in & 1U << period) == 0 && !is_lost_again) {
         return 0;
     }
     int64_t minor = of_bonus + (r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + model_owed(r)
                                                                 : -r->amount_minor);
 
     /* The house may have covered converted cash, but taking back a win is never a gain. */
-    return is_stake || minor > 0 ? minor : 0;
+    return (is_stake && !is_lost_again) || minor > 0 ? minor : 0;
 }
 
 /* What the end of a hold adds to the loss again. */

@@ -40,12 +40,12 @@ bool run_find_approval(struct fixture *f, const char *number, struct approval *a
     return wanted > 0 && wanted <= queue.last && state_approval(s, wanted, a, &f->fault) == 0;
 }
 
-/* as KEY approve|reject NUMBER */
+/* as KEY approve|reject NUMBER [FIELD=VALUE ...] */
 bool run_decide_approval(struct run *r, struct words *w, struct command *c)
 {
     struct approval a;
 
-    if (w->n_command != 2) {
+    if (w->n_command < 2) {
         return run_fail(r, "expected: as KEY approve|reject NUMBER");
     }
     struct slice id = run_find_approval(&r->memory, w->word[1], &a) ? a.id : slice_of("none");
@@ -55,6 +55,11 @@ bool run_decide_approval(struct run *r, struct words *w, struct command *c)
     c->type = strcmp(w->word[0], "approve") == 0 ? COMMAND_APPROVE : COMMAND_REJECT;
     c->name = slice_of_bytes(&r->payload);
     c->reason = slice_of("checked");
+    for (int i = 2; i < (int)w->n_command; i++) {
+        if (!run_pair(r, w->word[i], c)) {
+            return false;
+        }
+    }
     return true;
 }
 

@@ -13,7 +13,7 @@ static bool set_field(struct run *r, const struct field *f, const char *value, s
     }
     if (f->form == FORM_AMOUNT) {
         c->negative = value[0] == '-';
-        return run_amount(r, value + c->negative, &c->amount);
+        return run_amount(r, value + c->negative, (struct decimal *)(void *)at);
     }
     if (f->form == FORM_NUMBER && f->size == sizeof(bool) && slice_is(text, "yes")) {
         *at = 1;
@@ -26,7 +26,7 @@ static bool set_field(struct run *r, const struct field *f, const char *value, s
     return run_fail(r, "cannot set %s to '%s'", f->name, value);
 }
 
-static bool read_pair(struct run *r, const char *pair, struct command *c)
+bool run_pair(struct run *r, const char *pair, struct command *c)
 {
     struct slice name = {pair, strcspn(pair, "=")};
 
@@ -45,7 +45,7 @@ bool run_do(struct run *r, struct words *w, struct command *c)
     }
     c->principal = slice_of(w->word[1]);
     for (int at = 3; at < w->n_command; at++) {
-        if (!read_pair(r, w->word[at], c)) {
+        if (!run_pair(r, w->word[at], c)) {
             return false;
         }
     }

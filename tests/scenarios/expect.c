@@ -198,7 +198,7 @@ static bool check_one(struct run *r, const struct outcome *o, const char *what,
         strcmp(what, "amounts") == 0) {
         return check_items(r, *o, what, expected);
     }
-    if (o->payload.len > 0) {
+    if (o->payload.len > 0 && !o->dry_run) {
         return run_check_play(r, o, what, expected);
     }
     return o->has_session ? check_session(r, o, what, expected)

@@ -129,4 +129,7 @@ bool run_ask_actions(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_action(struct run *r, struct fixture *f, struct words *w);
 bool run_question(struct run *r, struct fixture *f, struct words *w);
 
+/* Sets the field that FIELD=VALUE names. */
+bool run_pair(struct run *r, const char *pair, struct command *c);
+
 #endif

@@ -10,6 +10,9 @@ rule_fn rules_play;
 rule_fn rules_gateway_event;
 rule_fn rules_handover;
 rule_fn rules_grant;
+/* COMMAND_REVERSAL: reopens an unallocated payment that staff have refunded, or else is
+ * rules_reversal. */
+rule_fn rules_reopen_or_reverse;
 
 /* Applies the payload, if any, of a principal's creation or update. Call it after every other
  * check: it either rejects the command or writes the settings. */

@@ -1,12 +1,16 @@
 /* Payments that could not be credited, and their resolution by staff.
  *
  * Every record of type `unallocated` names the payment as its original. */
+#include <sys/param.h>
+
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/rules_shard.h"
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/shard/merge.h"
 
 void unallocated_book(struct event *e, struct slice id, enum direction direction,
@@ -207,4 +211,76 @@ void unallocated_refund(struct event *e)
     }
     unallocated_book(e, id_for_next_record(e->state, payment->id, "refund", id), TO_GATEWAY,
                      payment->remaining_minor, slice_of(""));
+}
+
+/* Whether a platform's reversal names a record of unallocated_refund. */
+static bool find_staff_refund(struct state *s, const struct command *c, struct entry_ref *refund)
+{
+    const struct payment_name name = {c->principal, c->original, c->gateway, .any_reporter = true};
+    const struct record *r = &refund->record;
+    struct principal caller;
+
+    if (c->player.len > 0 || !TRY(state_principal, s, c->principal, &caller) ||
+        caller.role != ROLE_PLATFORM) {
+        return false;
+    }
+    if (!TRY(state_payment, s, &name, refund) || r->type != COMMAND_UNALLOCATED) {
+        return false;
+    }
+    const struct unallocated_entry entry = unallocated_entry_of(r);
+
+    return entry.internal && entry.acts_as == COMMAND_REFUND && r->debit.kind == ACCOUNT_HOUSE;
+}
+
+/* Returns to the house as much of the refund as the gateway has not confirmed. */
+static void reopen(struct event *e, const struct record *refund, struct slice id)
+{
+    struct state *s = e->state;
+    struct metadata_builder metadata = {0};
+
+    NEED(state_unallocated, s, refund->gateway, refund->original, &e->payment);
+    const int handover =
+        TRY(state_handover, s, refund->gateway, refund->original, &(struct handover){0});
+    const int64_t minor = MIN(refund->amount_minor, e->payment.unconfirmed_minor);
+
+    if (minor == 0 || (handover != HANDOVER_NONE && handover != HANDOVER_RECEIVED)) {
+        event_conclude(e, VERDICT_INVALID_STATE);
+    } else if (e->payment.player.len > 0) {
+        rules_check_suspension(s, e->payment.player, &e->decision->verdict);
+    }
+    if (event_rejected(e)) {
+        return;
+    }
+    e->payment.unconfirmed_minor -= minor;
+    metadata_add(&metadata, slice_of(UNALLOCATED_REOPENS), refund->id);
+    s->actor = e->command->principal;
+    unallocated_book(e, id, TO_HOUSE, minor, metadata_packed(&metadata));
+    s->actor = slice_of(NULL);
+}
+
+void rules_reopen_or_reverse(struct state *s, const struct command *c, struct decision *d)
+{
+    struct entry_ref refund, first;
+    char storage[ID_MAX + 1];
+
+    if (is_legacy(s, LEGACY_FINAL_STAFF_REFUNDS) || !find_staff_refund(s, c, &refund)) {
+        rules_reversal(s, c, d);
+        return;
+    }
+    /* An entry ID:reverse would pass for an event of the gateway. */
+    const struct slice id = foreign_id_derive(c->original, slice_of("reopen"), storage);
+    const bool repeats = TRY(state_entry, s, refund.ids, id, &first) &&
+                         first.record.type == COMMAND_UNALLOCATED &&
+                         slice_equal(first.record.original, refund.record.original);
+
+    if (!repeats) {
+        reopen(&(struct event){s, c, d, .is_unallocated = true}, &refund.record, id);
+    }
+    if (d->verdict == VERDICT_APPLIED) {
+        d->has_record = true;
+        d->repeats = repeats;
+        d->replayed = repeats && first.transaction.origin != c->origin;
+        TRY(state_sealed, s, repeats ? first.record.seq : s->seq, &d->sealed);
+        d->sealed = exit_copy(s, d->sealed);
+    }
 }

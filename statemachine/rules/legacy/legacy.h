@@ -71,6 +71,11 @@ enum legacy {
     LEGACY_FREE_SURPLUS_ACCOUNT = FEATURE_LEVEL_7, /* an import excludes only what it can link */
     LEGACY_UNLISTED_SURPLUS_WIN = FEATURE_LEVEL_7, /* a "missing win" for a replaced settle */
     LEGACY_STAYS_SETTLED = FEATURE_LEVEL_7,        /* a round whose only result a play rolls back */
+
+    LEGACY_NO_EFFECTS = FEATURE_LEVEL_8,    /* a dry run knows nothing of allowances */
+    LEGACY_FORGETS_VOIDS = FEATURE_LEVEL_8, /* the correction of a voided win is not held */
+    LEGACY_FREE_RETAKES = FEATURE_LEVEL_8,  /* a reinstated stake is no loss in a later period */
+    LEGACY_FINAL_STAFF_REFUNDS = FEATURE_LEVEL_8, /* of an unallocated payment */
 };
 
 /* Whether the command that is being decided has the difference. */

@@ -115,6 +115,11 @@ bool mix_send(struct mix *x, const struct message *message)
 
 /* ---- Messages ---- */
 
+unsigned mix_any_credit(struct mix *x)
+{
+    return any_id(x->trial, &x->credits);
+}
+
 unsigned mix_any_bet(struct mix *x)
 {
     return any_id(x->trial, &x->bets);

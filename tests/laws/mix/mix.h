@@ -40,7 +40,8 @@ struct message {
  * plan's. Ends at the plan's level. */
 void mix_begin(struct mix *x, struct trial *t);
 
-/* The number in the id of an accepted bet, or 0. */
+/* The number in the id of an accepted bet or credit, or 0. */
+unsigned mix_any_credit(struct mix *x);
 unsigned mix_any_bet(struct mix *x);
 struct message mix_any_message(struct mix *x);
 struct message mix_wait(struct mix *x);

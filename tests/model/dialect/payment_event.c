@@ -1,6 +1,10 @@
 /* A gateway's payment events, and what staff do with unallocated payments. */
 #include "tests/model/dialect/payment_event.h"
 
+#include <stdio.h>
+
+#include "tests/model/level8/rules.h"
+
 int64_t model_remaining(const struct model *m, const struct unallocated *payment)
 {
     int64_t minor = 0;
@@ -396,6 +400,46 @@ static enum verdict staff_refund(struct m_event *e)
     next.unconfirmed_minor += minor;
     return book_house(e, next, model_numbered_id(e->m, next.id, "refund"), ACCOUNT_GATEWAY, minor,
                       slice_of(""));
+}
+
+bool model_reopen(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct m_transaction *t = model_payment(m, c, c->original, true);
+    char suffix[SHORT_ID_MAX];
+
+    if (!m->level_8 || t == NULL || c->player.len > 0 ||
+        model_principal(m, c->principal)->role != ROLE_PLATFORM) {
+        return false;
+    }
+    const struct record refund = *model_evidence(m, t);
+
+    snprintf(suffix, sizeof suffix, "refund:%llu", (unsigned long long)refund.seq);
+    if (refund.type != COMMAND_UNALLOCATED ||
+        !slice_equal(refund.id, model_derived_id(m, refund.original, suffix))) {
+        return false;
+    }
+    const struct command as_gateway = {
+        .origin = c->origin, .principal = refund.gateway, .key = c->key, .reason = c->reason};
+    const struct table_key key = table_key2(refund.gateway, refund.original);
+    const struct slice id = model_derived_id(m, refund.id, "reopen");
+    struct m_event e = {m, &as_gateway, o, table_at(&m->unallocated, &key)};
+    struct unallocated next = *e.payment;
+    const int64_t minor = smaller(refund.amount_minor, next.unconfirmed_minor);
+    const int place = model_handover(m, &next)->state;
+
+    if (!is_taken(&e, id)) {
+        model_touch(m, e.payment, sizeof next);
+        next.unconfirmed_minor -= minor;
+        m->call.actor = c->principal;
+        o->verdict = minor == 0 || place == HANDOVER_RESERVED || place == HANDOVER_SENT
+                         ? VERDICT_INVALID_STATE
+                         : book_house(&e, next, id, ACCOUNT_HOUSE, minor,
+                                      model_with_pair(m, slice_of(""), "reopens", refund.id));
+    }
+    if (o->verdict == VERDICT_APPLIED) {
+        model_first_answer(m, model_transaction(m, refund.gateway, slice_of(""), id), c->origin, o);
+    }
+    return true;
 }
 
 static enum verdict decide(struct m_event *e)

@@ -1,5 +1,6 @@
 /* A missing win that staff pay, the wins that replace it, and if_seq. */
 #include "tests/model/level6/rules.h"
+#include "tests/model/level8/rules.h"
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
@@ -471,10 +472,10 @@ enum verdict model_replace(struct model *m, struct deed *d)
     d->reason = settle != NULL ? model_after_final(m, d, settle) : d->reason;
     d->settle_seq = follows ? settle->seq : 0;
     d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
-    bool in_doubt =
-        d->asked > d->prepaid_minor &&
-        (m->level_4 ? model_awaits_review(m, c) || model_is_beside_settle(m, c, d->settle_seq)
-                    : note_doubts(m, d));
+    bool in_doubt = d->asked > d->prepaid_minor &&
+                    (m->level_4 ? model_awaits_review(m, c) || model_corrects_void(m, c) ||
+                                      model_is_beside_settle(m, c, d->settle_seq)
+                                : note_doubts(m, d));
 
     d->withheld = in_doubt || replaced > 0;
     d->review_minor = in_doubt ? d->asked : d->review_minor;

@@ -64,6 +64,9 @@ bool generator_approval(struct generator *g, struct command *c)
     c->reason = slice_of("checked");
     c->claim_epoch = c->type == COMMAND_APPROVE && generator_percent(g, 70) ? g->model.epoch : 0;
     c->by[c->n_by++] = (struct actor){who, who, who, who, .role = ROLE_PLATFORM};
+    if (command_spec(model_approval(&g->model, n - back)->command->type)->has_preview) {
+        generator_preview(g, c);
+    }
     return true;
 }
 

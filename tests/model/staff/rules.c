@@ -350,6 +350,10 @@ static void wait_for_approval(m_rule *rule, struct model *m, const struct comman
                                                         : VERDICT_TOO_MANY_APPROVALS;
         return;
     }
+    if (m->call.previews) {
+        o->verdict = VERDICT_PENDING;
+        return;
+    }
     uint64_t number = m->approvals.n + 1;
     struct m_approval *a = model_approval(m, number);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "statemachine/machine_private.h"
+#include "statemachine/types/command_spec.h"
 #include "statemachine/types/level.h"
 #include "tests/model/shard/commands.h"
 #include "tests/sim/reopening/episode.h"
@@ -219,6 +220,11 @@ uint64_t stories_ask(struct world *w, struct bytes *frames)
     if (w->stories->map_origin != 0 && claim_of_command(&c, &(struct claimed_id){0}) &&
         random_chance(&w->random, 800)) {
         c.claim_epoch = FIRST_EPOCH;
+    }
+    if (upgrade_level(w) >= FEATURE_LEVEL_8 && command_spec(c.type)->has_preview) {
+        c.dry_run = random_chance(&w->random, 200);
+        c.max_write_off.digits =
+            c.type == COMMAND_VOID || c.type == COMMAND_APPROVE ? INT64_MAX : 0;
     }
     c.origin = FIRST_ORIGIN + request_count(w);
     command_encode(&c, &encoded);
@@ -500,8 +506,12 @@ bool stories_applied(struct world *w, struct node *n, struct slice command, stru
     }
     r->applied = true;
     check_denial(w, r);
+    /* A preview is no turn of its story, so later checks find whatever else it has changed. */
+    if (c.dry_run && a.head_seq != w->check->n_ledger) {
+        fail(w, r, "its preview has booked a record");
+    }
     /* A play does not show whether its rejection was recorded. */
-    if (!episode_postpones(&o) &&
+    if (!c.dry_run && !episode_postpones(&o) &&
         (o.verdict != VERDICT_ROLLED_BACK || w->check->phase == CLUSTER_OPEN)) {
         check_command(w, n, r, &c, &o);
     }

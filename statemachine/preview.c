@@ -1,0 +1,140 @@
+#include "statemachine/preview.h"
+
+#include "statemachine/features/settle/settle.h"
+#include "statemachine/rules/book.h"
+#include "statemachine/types/staff/effects.h"
+
+struct preview {
+    struct effect_on_funds effects[BALANCES_MAX];
+    unsigned n_effects;
+    bool needs_approval;
+    struct slice player; /* lasts until the command ends */
+};
+
+/* Begins an effect for each currency in which the player has a record after `seq`. */
+static void list_currencies(const struct state *s, uint64_t seq, struct preview *p)
+{
+    struct record r;
+
+    while (seq < s->seq) {
+        unsigned i = 0;
+
+        TRY(state_record, s, ++seq, &r);
+        while (i < p->n_effects && !slice_is(r.currency, p->effects[i].currency)) {
+            i++;
+        }
+        if (i == p->n_effects && i < BALANCES_MAX && r.player.len > 0) {
+            assert(r.currency.len <= CURRENCY_CODE_MAX);
+            p->player = exit_copy(s, r.player);
+            p->effects[p->n_effects++].scale = r.scale;
+            memcpy(p->effects[i].currency, r.currency.base, r.currency.len);
+        }
+    }
+}
+
+/* Returns the balance of house:shortfall. */
+static wide_sum read_funds(const struct state *s, struct slice player, const char *currency,
+                           int64_t minor[static FUND_KINDS])
+{
+    const struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
+    wide_sum house_minor;
+    struct purse purse;
+
+    TRY(state_purse, s, player, slice_of(currency), &purse);
+    minor[FUND_AVAILABLE] = purse_available(&purse);
+    minor[FUND_HELD] = purse_held(&purse);
+    minor[FUND_BONUS] = purse_bonus_balance(s, &purse).funds_minor;
+    minor[FUND_DEBT] = purse.debt_minor;
+    TRY(state_balance, s, house, slice_of(currency), &house_minor);
+    return house_minor;
+}
+
+/* Drops the draft, and notes what that changes. */
+static void measure_and_drop(struct state *s, const struct draft *draft, struct preview *p)
+{
+    list_currencies(s, draft->seq, p);
+    for (struct effect_on_funds *e = p->effects; e < p->effects + p->n_effects; e++) {
+        e->written_off_minor = -read_funds(s, p->player, e->currency, e->after_minor);
+    }
+    draft_drop(s, draft);
+    for (struct effect_on_funds *e = p->effects; e < p->effects + p->n_effects; e++) {
+        e->written_off_minor += read_funds(s, p->player, e->currency, e->before_minor);
+    }
+}
+
+/* Leaves in *d what a dry run answers, without its effects. */
+static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const struct command *c,
+                    struct preview *p, struct decision *d)
+{
+    const struct reopening reopening = s->reopening;
+    const struct action_head actions = s->actions;
+    struct command real = *c;
+    struct draft draft;
+
+    real.dry_run = false;
+    s->expected = NULL; /* a rule uses up the keys that were made ahead */
+    draft_begin(s, &draft);
+    decide(s, &real, d);
+    p->needs_approval = d->verdict == VERDICT_PENDING;
+    if (p->needs_approval && c->dry_run && !MUTANT(s, MUTANT_PREVIEW_WAITS)) {
+        *d = (struct decision){.verdict = VERDICT_APPLIED};
+        execute(s, &real, d);
+    }
+    if (d->verdict == VERDICT_DEFERRED && c->dry_run) { /* a dry run gets the cause instead */
+        *d = (struct decision){.verdict = VERDICT_APPLIED};
+        execute(s, c, d);
+    }
+    if (s->seq > draft.seq) {
+        decision_make_dry(s, d);
+    }
+    d->sealed = exit_copy(s, d->has_record ? d->sealed : slice_of(""));
+    settle_hold_deferred(s);
+    measure_and_drop(s, &draft, p);
+    s->reopening = reopening;
+    s->actions = MUTANT(s, MUTANT_PREVIEW_AUDITED) ? s->actions : actions;
+}
+
+/* A request that waits writes nothing off yet. Its approver gives a maximum of their own. */
+static bool writes_off_more(const struct preview *p, struct decimal most)
+{
+    bool exceeds = false;
+
+    for (const struct effect_on_funds *e = p->effects; e < p->effects + p->n_effects; e++) {
+        const wide_sum unit = decimal_at_largest_scale((struct decimal){1, e->scale});
+
+        exceeds |= e->written_off_minor > decimal_at_largest_scale(most) / unit;
+    }
+    return exceeds && decimal_is_given(most) && !p->needs_approval;
+}
+
+static struct slice encode_effects(const struct state *s, const struct preview *p)
+{
+    struct bytes *out = exit_buffer(s);
+
+    bytes_append_u8(out, p->needs_approval);
+    for (unsigned i = 0; i < p->n_effects; i++) {
+        effect_append(out, &p->effects[i]);
+    }
+    return slice_of_bytes(out);
+}
+
+void preview_decide(rule_fn *decide, rule_fn *execute, struct state *s, const struct command *c,
+                    struct decision *d)
+{
+    struct decision tried = {.verdict = VERDICT_APPLIED};
+    struct command unbounded = *c;
+    struct preview p = {.n_effects = 0};
+
+    assert(command_spec(c->type)->has_preview && s->layers.drafting == 0);
+    unbounded.max_write_off = (struct decimal){0}; /* an approval must not store it */
+    try_out(decide, execute, s, &unbounded, &p, &tried);
+    if (writes_off_more(&p, c->max_write_off)) {
+        d->verdict = VERDICT_WRITES_OFF_MORE;
+    } else if (c->dry_run) {
+        *d = tried;
+        d->payload = verdict_is_success(d->verdict) ? encode_effects(s, &p) : d->payload;
+    } else {
+        decide(s, &unbounded, d);
+    }
+    d->dry_run = c->dry_run;
+}

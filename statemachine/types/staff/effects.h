@@ -1,0 +1,27 @@
+/* What a command would do to its player's money: the payload of a preview's outcome.
+ *
+ * It is a u8 needs_approval, followed by one effect for each currency in which the command would
+ * book a record. Pure; any thread. */
+#ifndef FLORIN_EFFECTS_H
+#define FLORIN_EFFECTS_H
+
+#include "statemachine/types/record.h"
+
+/* FUND_HELD is held for withdrawals and for review. */
+enum fund { FUND_AVAILABLE, FUND_HELD, FUND_BONUS, FUND_DEBT, FUND_KINDS };
+
+struct effect_on_funds {
+    wide_sum written_off_minor; /* by house:shortfall; negative if that account gets money back */
+    int64_t before_minor[FUND_KINDS], after_minor[FUND_KINDS];
+    char currency[CURRENCY_CODE_MAX + 1];
+    uint8_t scale;
+};
+
+void effect_append(struct bytes *out, const struct effect_on_funds *effect);
+/* Returns false at the end of the input, and with in->failed set if it is malformed. */
+bool effect_next(struct cursor *in, struct effect_on_funds *effect);
+
+/* The net of the record's postings to the accounts of one kind. `name` is NULL, or selects one. */
+wide_sum record_credit_to(const struct record *r, enum account_kind kind, const char *name);
+
+#endif
