@@ -67,6 +67,7 @@ const char *exception_kind_name(enum exception_kind kind)
         [EXCEPTION_DEBT] = "debt",
         [EXCEPTION_EXPIRED_HOLD] = "expired_hold",
         [EXCEPTION_HELD_WIN] = "held_win",
+        [EXCEPTION_REJECTED_CHARGEBACK] = "rejected_chargeback",
         [EXCEPTION_SHORTFALL] = "shortfall",
         [EXCEPTION_STUCK_ROUND] = "stuck_round",
         [EXCEPTION_TOMBSTONE] = "tombstone",

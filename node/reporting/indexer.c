@@ -397,6 +397,9 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
         add_applied(&effect);
     } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted && !r->imported) {
         flag(&effect, EXCEPTION_TOMBSTONE, 0);
+    } else if (r->type == COMMAND_CHARGEBACK && r->verdict != VERDICT_ROLLED_BACK && !r->adopted &&
+               !r->imported) {
+        flag(&effect, EXCEPTION_REJECTED_CHARGEBACK, r->requested_minor);
     }
     effect.player_hash = hash_after(hash_after(0, record_provider(r)), r->player);
     if (entry->context.early_win) {

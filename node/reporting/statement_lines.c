@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "statemachine/types/staff/effects.h"
+
 /* Expands to a pointer to a struct sums with the given members. */
 #define CHANGE(...) (&(const struct sums){{__VA_ARGS__}})
 
@@ -49,7 +51,7 @@ static struct words words_of_rollback(const struct feed_entry *entry)
         return (struct words){"stake_return", by_staff ? "Bet cancelled by the operator"
                                                        : "Bet cancelled by the game provider"};
     case COMMAND_SETTLE:
-        return (struct words){"win_cancellation", "Win paid in advance, now cancelled"};
+        return (struct words){"win_cancellation", "Payment of a missing win cancelled"};
     case COMMAND_ADJUST:
         return (struct words){"adjustment", "Adjustment cancelled"};
     default:
@@ -62,7 +64,7 @@ static struct words words_of(const struct feed_entry *entry)
 {
     static const struct words plain[] = {
         [COMMAND_BET] = {"stake", "Bet"},
-        [COMMAND_SETTLE] = {"win", "Missing win, paid in advance by the operator"},
+        [COMMAND_SETTLE] = {"win", "Missing win, paid by the operator"},
         [COMMAND_ADJUST] = {"adjustment", "Adjustment by the game provider"},
         [COMMAND_WIN_RELEASE] = {"release", "Review finished: held amount released"},
         [COMMAND_DEPOSIT] = {"deposit", "Deposit"},
@@ -97,19 +99,6 @@ static struct words words_of(const struct feed_entry *entry)
 }
 
 /* ---- Its effects ---- */
-
-static wide_sum credit_to(const struct record *r, enum account_kind kind, const char *name)
-{
-    wide_sum minor = 0;
-
-    for (const struct posting *p = r->postings; p < r->postings + r->n_postings; p++) {
-        bool credits = p->credit.kind == kind && (name == NULL || slice_is(p->credit.name, name));
-        bool debits = p->debit.kind == kind && (name == NULL || slice_is(p->debit.name, name));
-
-        minor += (wide_sum)p->amount_minor * (credits - debits);
-    }
-    return minor;
-}
 
 /* The change of what is held for the withdrawal, or of the held win that the entry ends. */
 static wide_sum own_held_change(const struct feed_entry *entry)
@@ -214,8 +203,8 @@ void statement_lines_of(const struct feed_entry *entry, struct statement_lines *
     const struct record *r = &entry->record;
     const struct bonus_flows bonus = bonus_flows_of(r);
     const struct sums advance = advance_of(entry, &bonus);
-    const wide_sum owed = -credit_to(r, ACCOUNT_DEBT, NULL);
-    const wide_sum written_off = -credit_to(r, ACCOUNT_HOUSE, "shortfall");
+    const wide_sum owed = -record_credit_to(r, ACCOUNT_DEBT, NULL);
+    const wide_sum written_off = -record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
     const wide_sum resplit = entry->context.subject_type == COMMAND_BET ? bonus.wins : 0;
     const wide_sum held = own_held_change(entry);
     const wide_sum unpaid =
@@ -223,7 +212,7 @@ void statement_lines_of(const struct feed_entry *entry, struct statement_lines *
     const wide_sum prepaid = entry->context.settle_held ? 0 : record_provisional_minor(r);
     /* The transaction's own line is what its effects leave of the entry. */
     struct sums own =
-        *CHANGE([SUM_AMOUNT] = credit_to(r, ACCOUNT_PLAYER, NULL) - owed - written_off -
+        *CHANGE([SUM_AMOUNT] = record_credit_to(r, ACCOUNT_PLAYER, NULL) - owed - written_off -
                                bonus.converted - advance.of[SUM_AMOUNT] + resplit,
                 [SUM_BONUS_CHANGE] = bonus.granted - bonus.bets + bonus.wins -
                                      advance.of[SUM_BONUS_CHANGE] - resplit,
@@ -237,10 +226,9 @@ void statement_lines_of(const struct feed_entry *entry, struct statement_lines *
         (struct words){"withdrawal_return", "Unpaid part of the withdrawal: back in your cash"},
         CHANGE([SUM_HELD_CHANGE] = -unpaid));
     add(lines,
-        (struct words){"advance",
-                       r->type == COMMAND_WIN
-                           ? "Taken off: what you were already paid in advance for this win"
-                           : "You keep the part that was paid in advance"},
+        (struct words){"advance", r->type == COMMAND_WIN
+                                      ? "Taken off: the part already paid to you as a missing win"
+                                      : "You keep the part that was paid as a missing win"},
         &advance);
     add(lines, (struct words){"hold", "Held until the operator has reviewed it"},
         CHANGE([SUM_HELD_CHANGE] = r->held ? r->requested_minor - prepaid : 0));

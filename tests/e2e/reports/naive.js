@@ -456,6 +456,9 @@ export class NaiveReports {
     const found = this.#stuckRounds(3_600_000);
     for (const e of this.entries) {
       if (e.outcome === 'tombstone') found.push([e, 'tombstone', 0n]);
+      if (e.type === 'chargeback' && !['applied', 'rolled_back'].includes(e.outcome) && !e.adopted) {
+        found.push([e, 'rejected_chargeback', minor(e.requested ?? '0')]);
+      }
       if (e.moved?.shortfalls > 0n) found.push([e, 'shortfall', e.moved.shortfalls]);
       if (e.moved?.debt_change > 0n) found.push([e, 'debt', e.moved.debt_change]);
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);
