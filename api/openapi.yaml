@@ -969,7 +969,9 @@ paths:
       summary: Reverse a refund
       description: |
         Returns the full amount to the player, once. It repays debt first. The response's `id` ends
-        in `:reverse`.
+        in `:reverse`. A platform can also name the entry `PAYMENT:refund:SEQ` with which staff have
+        refunded an unallocated payment. What the gateway has not confirmed of that refund is then
+        unallocated again, and the response's `id` ends in `:reopen` (feature level 8).
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
       requestBody:
@@ -1315,7 +1317,8 @@ paths:
       description: |
         Checks and applies the operation once. If it would now move another amount, or its round has
         changed, the response is 409 `stale`. That or any other rejection of the operation makes the
-        approval `failed`. After a 503 it is still pending.
+        approval `failed`. After a 503, or a refusal for `max_write_off`, it is still pending.
+        `dry_run` previews a void, release, settle, correction or bonus, and is 400 for any other.
       x-florin-roles: [platform]
       x-florin-scopes: [approve]
       requestBody:
@@ -3374,6 +3377,32 @@ components:
     DryRun:
       type: boolean
       description: Return the result without applying it. The response has `seq` 0 and no `hash`.
+    Preview:
+      type: boolean
+      description: Change nothing, and return the call's refusal or its `effects`. Feature level 8.
+    MaxWriteOff:
+      allOf: [{$ref: "#/components/schemas/Amount"}]
+      description: "If more would be written off in any currency, nothing happens, the response is 409 `stale`, and an approval stays pending. A retry does not compare it, and a request that waits for approval ignores it. Feature level 8."
+    Effect:
+      type: object
+      description: The signed changes of a player's funds in one currency, and what the casino would write off. `held` is for withdrawals and for review.
+      required: [currency, available, held, bonus, debt, written_off, before]
+      properties:
+        currency: {$ref: "#/components/schemas/Id"}
+        available: {$ref: "#/components/schemas/SignedAmount"}
+        held: {$ref: "#/components/schemas/SignedAmount"}
+        bonus: {$ref: "#/components/schemas/SignedAmount"}
+        debt: {$ref: "#/components/schemas/SignedAmount"}
+        written_off: {$ref: "#/components/schemas/SignedAmount"}
+        before: {$ref: "#/components/schemas/Funds"}
+    Funds:
+      type: object
+      required: [available, held, bonus, debt]
+      properties:
+        available: {$ref: "#/components/schemas/Amount"}
+        held: {$ref: "#/components/schemas/Amount"}
+        bonus: {$ref: "#/components/schemas/Amount"}
+        debt: {$ref: "#/components/schemas/Amount"}
     Time: {type: string, format: date-time, example: "2026-12-31T23:59:59.000Z"}
     Bet:
       type: object
@@ -3871,6 +3900,7 @@ components:
         if_seq: {allOf: [{$ref: "#/components/schemas/IfSeq"}], description: "Only with `missing_win`."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
+        dry_run: {$ref: "#/components/schemas/Preview"}
     TransactionVoid:
       type: object
       additionalProperties: false
@@ -3881,6 +3911,8 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
+        dry_run: {$ref: "#/components/schemas/Preview"}
+        max_write_off: {$ref: "#/components/schemas/MaxWriteOff"}
     RoundVoid:
       type: object
       additionalProperties: false
@@ -3892,6 +3924,8 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
+        dry_run: {$ref: "#/components/schemas/Preview"}
+        max_write_off: {$ref: "#/components/schemas/MaxWriteOff"}
     RoundSettle:
       type: object
       additionalProperties: false
@@ -3906,6 +3940,7 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
+        dry_run: {$ref: "#/components/schemas/Preview"}
     SettleFinal:
       type: object
       additionalProperties: false
@@ -4326,7 +4361,7 @@ components:
       properties:
         id: {type: string}
         type: {type: string, x-extensible-enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
-        player: {$ref: "#/components/schemas/LongId"}
+        player: {type: string, description: "Empty only when a reversal reopens an unallocated payment."}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
         balance: {$ref: "#/components/schemas/Amount"}
@@ -4370,6 +4405,8 @@ components:
         approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
+        effects: {type: array, items: {$ref: "#/components/schemas/Effect"}, description: "Only in a preview: one for each currency in which the call would book something."}
+        needs_approval: {type: boolean, description: "Only in a preview: the real call would wait for a second person."}
     Transactions:
       type: object
       required: [transactions]
@@ -4447,6 +4484,8 @@ components:
         action: {type: integer, format: int64}
         action_hash: {type: string}
         shard: {$ref: "#/components/schemas/ShardId"}
+        net_change: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "Only in a history: the change of the balance less the debt, if that is not `amount` from `debit` to `credit`."}
+        written_off: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "Only in a history: what the house paid in the player's place, if anything. Negative if the house got that back."}
     BatchResults:
       type: object
       required: [results]
@@ -5483,11 +5522,14 @@ components:
         approval: {$ref: "#/components/schemas/Id"}
         status: {type: string, x-extensible-enum: [pending]}
     ApprovalDecision:
+      description: A rejection takes only `reason`.
       type: object
       required: [reason]
       additionalProperties: false
       properties:
         reason: {$ref: "#/components/schemas/Reason"}
+        dry_run: {$ref: "#/components/schemas/Preview"}
+        max_write_off: {$ref: "#/components/schemas/MaxWriteOff"}
     Approval:
       type: object
       required: [approval, status, requested_by, requested_key, requested_at, expires_at, operation, amounts]
@@ -5567,6 +5609,9 @@ components:
         seq: {type: integer, format: int64, description: The last ledger entry that it booked.}
         code: {type: string, description: Why it failed.}
         shard: {$ref: "#/components/schemas/Id"}
+        dry_run: {type: boolean}
+        effects: {type: array, items: {$ref: "#/components/schemas/Effect"}, description: "Only in a preview: one for each currency in which the call would book something."}
+        needs_approval: {type: boolean, description: "Only in a preview: the real call would wait for a second person."}
     ApprovalPage:
       type: object
       required: [approvals, next]

@@ -273,9 +273,12 @@ static void select_policies(const struct setup *s, struct command *c)
     if (c->role == ROLE_GATEWAY) {
         c->shared_ids |= !given(s->x, "shared_ids");
     } else {
-        sets = SET_SETTLEMENT | SET_SHORTFALL | SET_DENY_ADJUST;
+        sets = SET_SETTLEMENT | SET_DENY_ADJUST;
         c->deny_adjust |= !given(s->x, "allow_adjust");
-        if (!given(s->x, "shortfall") && !given(s->x, "profile")) {
+        /* `clamp` is a new provider's default, and must not replace a stricter choice. */
+        if (!given(s->x, "shortfall") && !given(s->x, "profile") &&
+            s->dialect->shortfall != SHORTFALL_CLAMP) {
+            sets |= SET_SHORTFALL;
             c->shortfall = s->dialect->shortfall;
         }
     }

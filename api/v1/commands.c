@@ -5,6 +5,7 @@
 #include "api/v1/counterpart.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/staff/effects.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
@@ -19,6 +20,7 @@
 #define MONEY        WHO, NEEDS(currency, ID)
 #define PLAY         MAY(round, LONG_ID), MAY(game, LONG_ID), MAY(session, ID), MAY(dry_run, BOOL)
 #define IF_SEQ       MAY(if_seq, SEQ)
+#define VOIDS        NEEDS(reason, REASON), IF_SEQ, MAY(dry_run, BOOL), MAY(max_write_off, AMOUNT_OR_ZERO)
 #define KIND         FIELD("kind", FIELD_WIN_KIND, win_kind, false)
 #define PAYMENT      MONEY, NEEDS(gateway, ID)
 #define ENDS_PAYMENT MAY(player, LONG_ID), MAY(gateway, ID), MAY(reason, REASON)
@@ -59,22 +61,24 @@ static const struct body bodies[] = {
     [COMMAND_CORRECTION] = BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON),
                                 MAY(category, ID), MAY(dry_run, BOOL)),
     [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON),
-                                 MAY(missing_win, BOOL), IF_SEQ),
-    [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
-    [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ),
+                                 MAY(missing_win, BOOL), IF_SEQ, MAY(dry_run, BOOL)),
+    [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), VOIDS),
+    [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), VOIDS),
     [COMMAND_SETTLE] = BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT),
-                            NEEDS(reason, REASON), MAY(bet, LONG_ID), IF_SEQ),
+                            NEEDS(reason, REASON), MAY(bet, LONG_ID), IF_SEQ, MAY(dry_run, BOOL)),
     [COMMAND_SETTLE_FINAL] =
         BODY(NEEDS(provider, ID), NEEDS(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
 };
 
+static const struct body staff_round_close =
+    BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ);
 static const struct body batched_round_close = BODY(WHO, NEEDS(round, LONG_ID));
 
 static const struct body *body_of(enum command_type type, bool in_batch, enum role role)
 {
     assert(type < COUNT(bodies) && bodies[type].n > 0);
     if (type == COMMAND_ROUND_CLOSE && role == ROLE_PLATFORM) {
-        return &bodies[COMMAND_ROUND_VOID];
+        return &staff_round_close;
     }
     return type == COMMAND_ROUND_CLOSE && in_batch ? &batched_round_close : &bodies[type];
 }
@@ -114,6 +118,13 @@ static int check_money(const struct command *c, const struct caller *who, struct
     return c->type == COMMAND_BET ? field_check_stake(c->amount, c->win_kind, problem) : 0;
 }
 
+void commands_note_max_write_off(const struct value *object, struct command *c)
+{
+    if (c->max_write_off.digits == 0 && value_is(value_get(object, "max_write_off"), VALUE_TEXT)) {
+        c->max_write_off.after_point = 1;
+    }
+}
+
 int commands_read_money(const struct value *object, enum command_type type, bool in_batch,
                         const struct caller *who, struct command *c, struct problem *problem)
 {
@@ -124,6 +135,9 @@ int commands_read_money(const struct value *object, enum command_type type, bool
     c->principal = slice_of(who->name);
     if (fields_read(object, body->fields, body->n - !in_batch, c, problem) != 0) {
         return -1;
+    }
+    if (command_spec(type)->has_preview) {
+        commands_note_max_write_off(object, c);
     }
     c->enters_id = type == COMMAND_ATOMIC && c->id.len > 0;
     /* Routine traffic omits the key, so that its records keep their version 1 encoding. */
@@ -144,6 +158,44 @@ static void render_for(struct writer *w, const struct caller *reader, struct out
     render_transaction(w, o);
 }
 
+static void render_effect(struct writer *w, const struct effect_on_funds *e)
+{
+    static const char *const names[FUND_KINDS] = {"available", "held", "bonus", "debt"};
+
+    writer_open_map(w);
+    writer_put_string(w, "currency", e->currency);
+    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
+        render_put_money(w, names[fund], (wide_sum)e->after_minor[fund] - e->before_minor[fund],
+                         e->scale);
+    }
+    render_put_money(w, "written_off", e->written_off_minor, e->scale);
+    writer_key(w, "before");
+    writer_open_map(w);
+    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
+        render_put_money(w, names[fund], e->before_minor[fund], e->scale);
+    }
+    writer_close_map(w);
+    writer_close_map(w);
+}
+
+int commands_render_effects(struct writer *w, const struct outcome *o, struct problem *problem)
+{
+    struct cursor in = cursor_of(o->payload.base, o->payload.len);
+    struct effect_on_funds effect;
+
+    if (!o->dry_run || in.left == 0) {
+        return 0;
+    }
+    writer_put_bool(w, "needs_approval", cursor_u8(&in) != 0);
+    writer_key(w, "effects");
+    writer_open_list(w);
+    while (effect_next(&in, &effect)) {
+        render_effect(w, &effect);
+    }
+    writer_close_list(w);
+    return in.failed ? problem_set(problem, PROBLEM_INTERNAL, "A preview is malformed.") : 0;
+}
+
 int commands_render(struct writer *w, const struct caller *reader, struct outcome *o,
                     struct problem *problem)
 {
@@ -153,7 +205,7 @@ int commands_render(struct writer *w, const struct caller *reader, struct outcom
 
     if (o->n_items == 0) {
         render_for(w, reader, o);
-        return 0;
+        return commands_render_effects(w, o, problem);
     }
     if (o->dry_run) {
         writer_put_bool(w, "dry_run", true);

@@ -138,7 +138,9 @@ void render_transaction(struct writer *w, const struct outcome *o)
     const struct record *r = &o->record;
 
     put_common(w, r);
-    if (o->has_funds) {
+    if (r->player.len == 0) { /* generated clients require the field */
+        writer_put_string(w, "player", "");
+    } else if (o->has_funds) {
         render_put_money(w, "available", o->funds.first_available_minor, r->scale);
         render_put_money(w, "debt", r->debt_minor, r->scale);
         render_bonus_balance(w, o->funds.first_bonus, o->funds.first_available_minor, r->debt_minor,

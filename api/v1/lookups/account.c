@@ -5,6 +5,7 @@
 #include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/render.h"
+#include "statemachine/types/staff/effects.h"
 #include "statemachine/types/command_spec.h"
 
 enum { SIFTED_RUNS_MAX = 10 }; /* each reads up to QUERY_RECORDS_MAX entries for a sieve */
@@ -90,11 +91,27 @@ int handle_balances(struct exchange *x)
     return rc;
 }
 
+/* A history has no postings, so it says where their result differs from the amount. */
+static void put_movements(struct writer *w, const struct record *r)
+{
+    const wide_sum net =
+        record_credit_to(r, ACCOUNT_PLAYER, NULL) + record_credit_to(r, ACCOUNT_DEBT, NULL);
+    const wide_sum written_off = -record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
+
+    if (net != (r->debit.kind == ACCOUNT_PLAYER ? -r->amount_minor : r->amount_minor)) {
+        render_put_money(w, "net_change", net, r->scale);
+    }
+    if (written_off != 0) {
+        render_put_money(w, "written_off", written_off, r->scale);
+    }
+}
+
 static void write_transaction(struct listing *l, const struct listed *listed)
 {
     writer_open_map(&l->x->w);
     render_decided(&l->x->w, listed->record);
     render_parties(&l->x->w, listed->record);
+    put_movements(&l->x->w, listed->record);
     writer_close_map(&l->x->w);
 }
 

@@ -7,10 +7,12 @@
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/bonus/render_bonus.h"
+#include "api/v1/commands.h"
 #include "api/v1/launch/handlers.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/repeats.h"
 #include "statemachine/base/split.h"
+#include "statemachine/types/command_spec.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/staff/approval.h"
 
@@ -298,19 +300,56 @@ static int prepare_operation(struct exchange *x, struct decoded_approval *d,
     return 0;
 }
 
+/* The operation is not routed, because that can claim an id or move a payment. Those that have a
+ * preview need neither. */
+static int preview(struct exchange *x, const struct decoded_approval *d, struct command *approve)
+{
+    struct outcome outcome;
+    struct ticket *held;
+
+    if (!command_spec(d->operation.type)->has_preview) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "dry_run: a request of type %s has no preview",
+                           operation_name(&d->operation));
+    }
+    if (commands_run(x, approve, &held, &outcome) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    approval_put_members(x, d);
+    routing_put_shard(x);
+    writer_put_bool(&x->w, "dry_run", true);
+    int rc = commands_render_effects(&x->w, &outcome, &x->problem);
+
+    writer_close_map(&x->w);
+    ticket_release(held);
+    return rc;
+}
+
 static int decide(struct exchange *x, enum command_type type)
 {
     static const struct field fields[] = {
-        {"reason", FIELD_REASON, offsetof(struct command, reason), true}};
+        {"reason", FIELD_REASON, offsetof(struct command, reason), true},
+        /* Only to approve. */
+        {"dry_run", FIELD_BOOL, offsetof(struct command, dry_run), false},
+        {"max_write_off", FIELD_AMOUNT_OR_ZERO, offsetof(struct command, max_write_off), false},
+    };
     struct command c = {.type = type, .name = slice_of(x->ids[0])};
     struct ticket *read, *held;
     struct outcome outcome;
     struct decoded_approval d;
     struct cursor in;
 
-    if (fields_read(x->tree.root, fields, 1, &c, &x->problem) != 0 ||
+    if (fields_read(x->tree.root, fields, type == COMMAND_APPROVE ? 3 : 1, &c, &x->problem) != 0 ||
         read_approval(x, &read, &in) != 0) {
         return -1;
+    }
+    commands_note_max_write_off(x->tree.root, &c);
+    if (c.dry_run) {
+        int rc = approval_decode(x, &in, &d) == 0 ? preview(x, &d, &c) : -1;
+
+        ticket_release(read);
+        return rc;
     }
     bool done = approval_decode(x, &in, &d) == 0 &&
                 (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&

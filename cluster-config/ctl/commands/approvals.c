@@ -1,6 +1,7 @@
 /* Operations above an allowance, and the second person's decision. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/money.h"
 
 /* "500.00 EUR", or a list of such. */
 static json_t *describe_amounts(const json_t *approval)
@@ -109,13 +110,14 @@ static int call(struct ctl *ctl, const char *id, const char *action, const char 
         return CTL_USAGE;
     }
     snprintf(path, sizeof path, "/v1/approvals/%s%s", id, action);
+    ctl_put_preview(ctl, body);
     int rc = ctl_call(ctl, path, body, &reply);
 
     if (rc == CTL_OK && !ctl->options.json) {
         warn_of_duplicates(reply.body);
         flatten(reply.body);
     }
-    return ctl_finish(ctl, rc, &reply);
+    return ctl_finish_preview(ctl, rc, &reply);
 }
 
 static int decide(struct ctl *ctl, const char *id, const char *action)
@@ -143,7 +145,7 @@ static int refuse_duplicate(struct ctl *ctl, const char *id)
     snprintf(path, sizeof path, "/v1/approvals/%s", id);
     int rc = ctl_call(ctl, path, NULL, &reply);
 
-    if (rc == CTL_OK && warn_of_duplicates(reply.body)) {
+    if (rc == CTL_OK && warn_of_duplicates(reply.body) && !ctl_flag(ctl, "dry-run")) {
         rc = ctl_fail(CTL_REFUSED, "not approved, because it may pay twice; if it is a separate "
                                    "payment, add --not-duplicate");
     }
@@ -173,7 +175,8 @@ const struct ctl_command ctl_approval_commands[] = {
      "default), approved, rejected, expired, failed, superseded or all."},
     {"approval show", "APPROVAL", 1, 1, CTL_PLATFORM, show,
      "Show an approval: its operation, amount, people and possible duplicates."},
-    {"approval approve", "APPROVAL --reason TEXT [--not-duplicate]", 1, 1, CTL_PLATFORM, approve,
+    {"approval approve", "APPROVAL --reason TEXT [--not-duplicate] " PREVIEW_USAGE, 1, 1,
+     CTL_PLATFORM, approve,
      "Apply a colleague's pending operation. The key needs the scope approve. A possible "
      "duplicate needs --not-duplicate."},
     {"approval reject", "APPROVAL --reason TEXT", 1, 1, CTL_PLATFORM, reject,

@@ -111,22 +111,24 @@ const struct ctl_command ctl_back_office_commands[] = {
     {"refund add", TAKE_BACK, 5, 6, CTL_PLATFORM, refund_add,
      "Record the refund of a deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
     {"refund reverse", REVERSE, 1, 1, CTL_PLATFORM, refund_reverse,
-     "Return a failed refund to the player."},
+     "Return a failed refund to the player, or reopen an unallocated payment that staff have "
+     "refunded."},
     {"held-win release",
-     "ID --provider ID [--player PLAYER] [--missing-win] [--if-seq N] [--reason TEXT]", 1, 1,
-     CTL_PLATFORM, win_release,
+     "ID --provider ID [--player PLAYER] [--missing-win] [--if-seq N] [--reason TEXT] [--dry-run]",
+     1, 1, CTL_PLATFORM, win_release,
      "Make a win that is held for review available. With --missing-win it is the win that its "
      "round's settle has paid, so that settle is voided in the same step."},
-    {"transaction void", VOID, 1, 1, CTL_PLATFORM, transaction_void,
-     "Reverse a provider's bet or win, held or not."},
+    {"transaction void", VOID " " PREVIEW_USAGE, 1, 1, CTL_PLATFORM, transaction_void,
+     "Reverse a provider's bet or win, held or not. --dry-run shows the player's funds before and "
+     "after. With --max-write-off, nothing happens if the casino would lose more."},
     {"round close", END_ROUND, 2, 2, CTL_PLATFORM, round_close,
      "Close a stuck round without moving money. ID is a new transaction id, such as a ticket "
      "number."},
-    {"round void", END_ROUND, 2, 2, CTL_PLATFORM, round_void,
+    {"round void", END_ROUND " " PREVIEW_USAGE, 2, 2, CTL_PLATFORM, round_void,
      "Reverse all bets and wins of a round and close it. ID is a new transaction id, such as a "
      "ticket number."},
-    {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID]", 4, 4, CTL_PLATFORM,
-     round_settle,
+    {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID] [--dry-run]", 4, 4,
+     CTL_PLATFORM, round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
      "show`. Give --bet if the provider's wins name their bet. A free spin is paid in cash, even "
      "if it has a bonus."},

@@ -41,6 +41,19 @@ static int ctl_currency_add(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
+/* The response to a creation lacks the defaults, so this reads the principal. */
+static void warn_of_risks(struct ctl *ctl, const char *path, const char *id, const char *role)
+{
+    struct ctl_reply reply = {0};
+    struct ctl_risks risks;
+
+    if (ctl_look_at(ctl, path, id, role, &reply) == CTL_OK && ctl_find_risks(reply.body, &risks)) {
+        ctl_fail(CTL_OK, "warning: %s.", risks.text);
+        ctl_fail(CTL_OK, "%s", risks.remedy);
+    }
+    ctl_reply_release(&reply);
+}
+
 /* A set-up that runs again may find what it asks for; something else under the same name must not
  * look like success. */
 static int principal_add(struct ctl *ctl, const char *path, const char *id, const char *role)
@@ -60,6 +73,9 @@ static int principal_add(struct ctl *ctl, const char *path, const char *id, cons
         json_object_set_new(body, "ids_scope", json_string(scope));
     }
     rc = ctl_create(ctl, path, body, &there);
+    if (rc == CTL_OK && !there) {
+        warn_of_risks(ctl, path, id, role);
+    }
     if (rc != CTL_OK || !there) {
         return rc;
     }

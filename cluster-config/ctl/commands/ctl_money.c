@@ -58,12 +58,10 @@ int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
     if (ctl_flag(ctl, "no-expiry")) {
         json_object_set_new(body, "no_expiry", json_true());
     }
-    if (ctl_flag(ctl, "dry-run")) {
-        json_object_set_new(body, "dry_run", json_true());
-    }
+    ctl_put_preview(ctl, body);
     int rc = ctl_call(ctl, path, body, &reply);
 
-    return reply.body == NULL ? rc : ctl_finish(ctl, rc, &reply);
+    return reply.body == NULL ? rc : ctl_finish_preview(ctl, rc, &reply);
 }
 
 /* {id, player, currency} from the first three words. */

@@ -4,6 +4,7 @@
 
 #include "cluster-config/ctl/cli/command.h"
 
+#define PREVIEW_USAGE  "[--dry-run] [--max-write-off AMOUNT]"
 #define METADATA_USAGE "[--metadata KEY=VALUE]..."
 
 #define PROVIDER_POLICY_USAGE                                                                      \
@@ -16,6 +17,19 @@
 /* Adds the transaction options that were given to `body`, posts it and prints the response. Takes
  * ownership of `body`. Returns the exit code. */
 int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body);
+
+/* Adds --dry-run and --max-write-off, if they were given. */
+void ctl_put_preview(const struct ctl *ctl, json_t *body);
+/* ctl_finish, which prints a preview's effects as a table of the funds before and after. */
+int ctl_finish_preview(const struct ctl *ctl, int rc, struct ctl_reply *reply);
+
+/* What a provider's or gateway's policies permit that safer ones would not. */
+struct ctl_risks {
+    char text[768], remedy[384];
+};
+
+/* `principal` is as the API shows it. Returns false if there is nothing to warn of. Pure. */
+bool ctl_find_risks(const json_t *principal, struct ctl_risks *risks);
 
 /* Adds the policy options that were given. CTL_OK, or CTL_USAGE after printing the error. */
 int ctl_put_policy(const struct ctl *ctl, json_t *body);

@@ -93,6 +93,56 @@ int ctl_put_policy(const struct ctl *ctl, json_t *body)
     return CTL_OK;
 }
 
+bool ctl_find_risks(const json_t *principal, struct ctl_risks *risks)
+{
+    const bool is_provider = ctl_text_is(principal, "role", "provider");
+    const json_t *max_win = json_object_get(principal, "max_win");
+    const struct {
+        bool applies;
+        const char *text, *option;
+    } all[] = {
+        {is_provider && ctl_text_is(principal, "shortfall", "clamp"),
+         "`shortfall: clamp`, so the house pays when a spent win is rolled back",
+         "--shortfall debt"},
+        /* A dialect fixes the settlement. */
+        {ctl_text_is(principal, "settlement", "unchecked") &&
+             json_object_get(principal, "dialect") == NULL,
+         "`settlement: unchecked`, so a win is paid even for a rejected bet",
+         "--settlement checked"},
+        {json_is_false(json_object_get(principal, "require_session")),
+         "`require_session: false`, so it can debit players who never opened its games",
+         "--require-session yes"},
+        {json_is_true(json_object_get(principal, "allow_adjust")),
+         "`allow_adjust: true`, so it can move money without a bet or win", "--allow-adjust no"},
+        {max_win != NULL && json_array_size(max_win) == 0,
+         "no `max_win`, so a win of any size is available at once", "--max-win CURRENCY:AMOUNT"},
+        {json_is_false(json_object_get(principal, "shared_ids")),
+         "`shared_ids: false`, so a payment that the platform also reports is booked twice",
+         "--shared-ids yes"},
+    };
+    const char *id = ctl_text(principal, "id");
+    char texts[512], options[160]; /* each has room for the whole table */
+    size_t n_texts = 0, n_options = 0;
+
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
+        if (all[i].applies) {
+            n_texts += (size_t)snprintf(texts + n_texts, sizeof texts - n_texts, "%s%s",
+                                        n_texts > 0 ? "; " : "", all[i].text);
+            n_options += (size_t)snprintf(options + n_options, sizeof options - n_options, " %s",
+                                          all[i].option);
+        }
+    }
+    if (n_texts == 0 || json_is_true(json_object_get(principal, "disabled"))) {
+        return false;
+    }
+    snprintf(risks->text, sizeof risks->text, "%s has %s", id, texts);
+    snprintf(
+        risks->remedy, sizeof risks->remedy,
+        "Unless that is intended, run `florinctl %s set %s%s`. See docs/integrating/policies.md.",
+        ctl_text(principal, "role"), id, options);
+    return true;
+}
+
 static int set_policy(struct ctl *ctl, const char *collection, const char *id)
 {
     char path[CTL_PATH_MAX];

@@ -186,7 +186,7 @@ const WORDS = {
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
 /** A dry run never waits, and a key that has an allowance may not send `paid`. */
-const NEVER_WAITS = ['dry_run', 'paid'];
+const NEVER_WAITS = ['dry_run', 'max_write_off', 'paid'];
 
 /** For each operation of the API, requests that together use all of its fields. */
 async function waitingRequests(player) {
