@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { doctor } from './doctor/support.js';
 import { startCluster } from './support/cluster.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -20,6 +21,8 @@ for (const [[role, id, ...options], expected] of [
   test(`the warnings about the ${role} ${id}`, async () => {
     const { code, stdout, stderr } = await cluster.ctl('--json', role, 'add', id, ...options);
     assert.deepEqual([code, JSON.parse(stdout).id, policiesIn(stderr)], [0, id, expected], stderr);
+    const finding = (await doctor(cluster)).findings.find(({ text }) => text.startsWith(`${id} has`));
+    assert.deepEqual(policiesIn(finding?.text ?? ''), expected);
   });
 }
 

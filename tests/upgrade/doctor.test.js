@@ -9,7 +9,7 @@ test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t
   const cluster = await startCluster({ binary: V6 });
   t.after(() => cluster.stop());
   const usual = /^warning (archive|provider)/;
-  await finds(cluster, [/^warning archive/, /^warning provider/]);
+  await finds(cluster, [/^warning archive/, /^warning provider -: demo/, /^warning provider -: bank/]);
   const leader = await cluster.leader();
   const [first, second] = cluster.nodes.filter((node) => node !== leader);
   await restartAs(first, NEW);

@@ -26,7 +26,8 @@ before(async () => {
   clock = fakeClock(cluster);
   await cluster.start();
   await cluster.seed();
-  await cluster.ctlOk('provider', 'set', 'demo', '--shortfall', 'debt');
+  await cluster.ctlOk('provider', 'set', 'demo', '--profile', 'strict', '--max-win', 'EUR:1000');
+  await cluster.ctlOk('gateway', 'set', 'bank', '--profile', 'strict');
   await cluster.addPlayer('alice', '10');
   standby = cluster.newNode();
   standby.env = { ...cluster.nodes[0].env, FAKETIME_TIMESTAMP_FILE: cluster.path('clock4') };

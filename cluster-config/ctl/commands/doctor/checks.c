@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "cluster-config/ctl/base/prom.h"
+#include "cluster-config/ctl/commands/money.h"
 #include "statemachine/base/ledger_time.h"
 
 enum {
@@ -445,11 +446,23 @@ static void check_shard(struct exam *e, const json_t *first)
 
 /* --- the deployment --- */
 
+static void check_policies(struct exam *e, const char *list)
+{
+    struct ctl_risks risks;
+    json_t *principal;
+    size_t i;
+
+    json_array_foreach(json_object_get(e->facts, list), i, principal)
+    {
+        if (ctl_find_risks(principal, &risks)) {
+            find(e, WARNING, "provider", risks.remedy, "%s", risks.text);
+        }
+    }
+}
+
 static void check_catalogue(struct exam *e)
 {
     const json_t *errors = json_object_get(e->facts, "errors");
-    json_t *provider;
-    size_t i;
 
     if (json_object_get(errors, "shards") != NULL) {
         find(e, UNCHECKED, "shard", "Repeat when a node is ready.", "the shard map: %s",
@@ -459,15 +472,8 @@ static void check_catalogue(struct exam *e)
         find(e, UNCHECKED, "provider", "Repeat when the home shard has a leader.",
              "the providers: %s", ctl_text(errors, "providers"));
     }
-    json_array_foreach(json_object_get(e->facts, "providers"), i, provider)
-    {
-        if (ctl_text_is(provider, "shortfall", "clamp") && !doctor_flag(provider, "disabled")) {
-            find(e, WARNING, "provider",
-                 "Run `florinctl provider set ID --shortfall debt`, unless that is intended.",
-                 "%s has `shortfall: clamp`, so the house pays when a spent win is rolled back",
-                 ctl_text(provider, "id"));
-        }
-    }
+    check_policies(e, "providers");
+    check_policies(e, "gateways");
     if (json_object_get(errors, "reports") != NULL) {
         bool unsure = e->member_unread || json_object_get(errors, "providers") != NULL;
 

@@ -193,6 +193,30 @@ static const char *read_list(struct survey *s, const char *name)
     return NULL;
 }
 
+/* A dialect may require `unchecked`, and the list names no dialect. */
+static void read_providers(struct survey *s)
+{
+    const char *url = read_list(s, "providers");
+    json_t *provider;
+    size_t i;
+
+    json_array_foreach(json_object_get(s->facts, "providers"), i, provider)
+    {
+        char path[CTL_PATH_MAX] = "/v1/providers/";
+
+        if (!ctl_text_is(provider, "settlement", "unchecked")) {
+            continue;
+        }
+        ctl_path_escape(path, sizeof path, ctl_text(provider, "id"));
+        if (!get(s, url, path)) {
+            put_fault(s, s->errors, "providers");
+            return;
+        }
+        json_object_set(provider, "dialect",
+                        json_object_get(json_object_get(s->reply.body, "dialect"), "name"));
+    }
+}
+
 /* Without the shard map, the shards are those that the nodes name. */
 static void infer_shards(struct survey *s)
 {
@@ -298,7 +322,7 @@ json_t *doctor_gather(const struct ctl *ctl)
         }
         read_growth(&s, shard, doctor_witness(s.facts, shard));
     }
-    read_list(&s, "providers");
+    read_providers(&s);
     read_list(&s, "gateways");
     read_list(&s, "currencies");
     try_report(&s);
