@@ -3326,7 +3326,7 @@ components:
     StatementZoneColumn: {name: zone_column, in: query, description: "The header of the zone column, or `-` for none.", schema: {type: string}}
     StatementUnitColumn: {name: unit_column, in: query, description: "The header of a column that gives each row's implied decimal places, such as 2, or its divisor, such as 100.", schema: {type: string}}
     StatementIgnore: {name: ignore, in: query, description: "Headers of columns to leave out, or positions such as `column 3`, separated by a vertical bar.", schema: {type: string}}
-    StatementStrict: {name: strict, in: query, description: "Refuse the statement if a column is neither read nor named in `ignore`.", schema: {type: boolean}}
+    StatementStrict: {name: strict, in: query, description: "Refuse the statement if a column is neither read nor named in `ignore`, or if the last row is cut off. No ignored column is read.", schema: {type: boolean}}
     StatementTypes: {name: types, in: query, description: "Values of the type column, such as `B:bet,W:win,*:skip`.", schema: {type: string}}
     StatementCurrency: {name: currency, in: query, description: "The currency of rows that have none.", schema: {type: string}}
     StatementAmountScale: {name: amount_scale, in: query, description: "Implied decimal places: 2 for amounts in cents.", schema: {type: integer, minimum: 0, maximum: 9}}
@@ -4273,7 +4273,7 @@ components:
         agrees: {type: boolean}
         note: {type: string, description: "Present if `agrees` is false only because the statement covers another period."}
         warning: {type: string, description: "An assumption that was made about the file, and the parameter that replaces it."}
-        columns_note: {type: string, description: "Names up to ten columns that were not read. `strict` refuses such a file."}
+        columns_note: {type: string, description: "Names up to ten columns that were not read, which `strict` refuses, and those that were read despite `ignore`."}
         currencies:
           type: array
           description: Net movement to players. `net_effect` is `file` less `ledger`, and includes `cut_off`.
@@ -5690,6 +5690,7 @@ components:
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
         subject: {type: string, description: "Kind `sso`: the identity provider's id of the person."}
         signed_on_at: {type: string, format: date-time, description: "Kind `sso`: when the latest sign-on began."}
+        shards: {$ref: "#/components/schemas/ShardsApplied"}
     Timeline:
       type: object
       required: [events, next]
@@ -5922,7 +5923,6 @@ components:
           required: [credential]
           properties:
             credential: {type: string, description: "KEYID.SECRET, valid until `expires_at`."}
-            shards: {$ref: "#/components/schemas/ShardsApplied"}
     SignedOut:
       type: object
       required: [key]
