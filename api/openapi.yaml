@@ -1345,7 +1345,7 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/ApprovalDecision"}}
+          application/json: {schema: {$ref: "#/components/schemas/ApprovalRejection"}}
       responses:
         "200":
           description: The approval. A retry by the same person returns the same result.
@@ -5521,8 +5521,13 @@ components:
       properties:
         approval: {$ref: "#/components/schemas/Id"}
         status: {type: string, x-extensible-enum: [pending]}
+    ApprovalRejection:
+      type: object
+      required: [reason]
+      additionalProperties: false
+      properties:
+        reason: {$ref: "#/components/schemas/Reason"}
     ApprovalDecision:
-      description: A rejection takes only `reason`.
       type: object
       required: [reason]
       additionalProperties: false

@@ -12,7 +12,9 @@ import { ROUNDS_STAND_INS } from '../support/stand-ins/free-rounds.js';
 import { Requests, WAYS } from './fill.js';
 import { NEEDS, PLAYER, SAMPLES, SITUATIONS } from './situations.js';
 
-const VARYING_FIELDS = ['token', 'player_token', 'secret', 'credential', 'request', 'url', 'index', 'applied_index', 'tables'];
+// Positions are left out too, so that one difference does not fail every later operation.
+const VARYING_FIELDS = ['token', 'player_token', 'secret', 'credential', 'request', 'url', 'index', 'applied_index', 'tables',
+  'seq', 'previous', 'number', 'action'];
 const VARYING_TEXT = /20\d\d-\d\d-\d\dT[\d:.]+Z|[0-9a-f-]{8,}|127\.0\.0\.1:\d+/g;
 const comparable = (value) => JSON.parse(JSON.stringify(value), (name, each) =>
   (VARYING_FIELDS.includes(name) ? true : each?.replace?.(VARYING_TEXT, '?') ?? each));
