@@ -10,6 +10,8 @@ for_arm64 = $(patsubst $(BUILD)/%,$(CROSS)/%,$(1))
 
 cross-test: ## build for arm64, and run the unit tests, replay and a mixed cluster under qemu (as root)
 	@cluster-config/tools/deps.sh run node cross
+	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm
+	@$(MAKE) --no-print-directory -s $(NPM_TOOLS)
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(SYSROOT)/.unpacked $(BINARIES)
 	@$(CROSS_MAKE) -j$(JOBS) $(call for_arm64,$(BINARIES) $(SITE))
 	@# The native build checks the tests' own code for warnings.

@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { earlierNodes } from './conformance.js';
 import { send } from './http.js';
 import { reservePorts } from './ports.js';
 import { run, waitFor } from './util.js';
@@ -84,8 +85,10 @@ class Node {
     const args = ['--pdeathsig', 'KILL', ...preload, this.binary, '--config', this.writeConfig()];
     this.process = spawn('setpriv', args, { stdio: ['ignore', log, log], env });
     closeSync(log);
+    if (this.binary.startsWith(join(BUILD, 'release-'))) earlierNodes.add(this);
     this.exited = once(this.process, 'exit').then(([code, signal]) => {
       this.process = null;
+      earlierNodes.delete(this);
       return code ?? signal;
     });
     return this;

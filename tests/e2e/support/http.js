@@ -1,6 +1,8 @@
 // One HTTP request. Unlike fetch, it sends the path and headers exactly as given.
 import { request } from 'node:http';
 
+import { checkResponse } from './conformance.js';
+
 /**
  * Resolves to { status, headers, bytes, text, body }; `body` is the parsed JSON, if any.
  * A string or Buffer is sent as it is, and any other body as JSON.
@@ -23,6 +25,8 @@ export function send(origin, method, path, { key, body, headers } = {}) {
     const text = bytes.toString();
     const isJson = text !== '' && /[/+]json\b/.test(response.headers['content-type'] ?? '');
     const { statusCode: status, headers } = response;
-    return { status, headers, bytes, text, body: isJson ? JSON.parse(text) : undefined };
+    const result = { status, headers, bytes, text, body: isJson ? JSON.parse(text) : undefined };
+    checkResponse(method, path, result);
+    return result;
   });
 }
