@@ -3,6 +3,8 @@ CHECK_UNTIMED += replay replay-faults
 
 REPLAY      := $(BUILD)/tests/replay/replay
 REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))
+# Each release has added one feature level.
+REPLAY_COMPLETE := $(if $(filter file,$(origin REPLAY_LOGS)),-c $(words $(RELEASES)))
 
 tests: $(REPLAY)
 
@@ -11,7 +13,7 @@ $(REPLAY): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/replay/*.c)) $(BUILD)/te
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 replay: $(REPLAY) ## check that saved command logs give the results of their release: REPLAY_LOGS= LOG=n
-	@$(EMULATOR) $(REPLAY) $(LOG:%=-l %) $(REPLAY_LOGS)
+	@$(EMULATOR) $(REPLAY) $(or $(LOG:%=-l %),$(REPLAY_COMPLETE)) $(REPLAY_LOGS)
 
 replay-faults: $(REPLAY) ## fail the store reads of those logs in turn: ONE_IN=n SEED=n ALL=1
 	@$(REPLAY) $(LOG:%=-l %) -f $(or $(ONE_IN),1) -s $(or $(SEED),1) $(if $(ALL),-a) $(REPLAY_LOGS)

@@ -2,7 +2,8 @@
  *
  * The linker's --wrap sends the calls here. The state machine is compiled with
  * -fsanitize-coverage=trace-pc, and a log is kept only if it reaches a new edge between two basic
- * blocks. Neither hook takes a context, so the recorder is a global. One thread only. */
+ * blocks, or with $REPLAY_KEEP_ALL. Neither hook takes a context, so the recorder is a global. One
+ * thread only. */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -160,6 +161,7 @@ int __wrap_machine_open(struct machine **machine, struct store store,
         resume(r, machine_applied_index(*machine));
     }
     r->machine = *machine;
+    r->is_new |= getenv("REPLAY_KEEP_ALL") != NULL;
     return 0;
 }
 
