@@ -469,6 +469,12 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
     }
 }
 
+void metrics_write_log(uint64_t dropped_lines, struct bytes *out)
+{
+    metrics_one(out, "florin_log_lines_dropped_total", "counter",
+                "Log lines that were dropped because standard error was blocked.", dropped_lines);
+}
+
 void metrics_write_health(uint64_t sync_age_us, bool behind, struct bytes *out)
 {
     metrics_seconds(out, "florin_log_sync_age_seconds", "gauge",

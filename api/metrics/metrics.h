@@ -48,5 +48,6 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
 
 /* Appends the figures that are known also while the main loop hangs. */
 void metrics_write_health(uint64_t sync_age_us, bool behind, struct bytes *out);
+void metrics_write_log(uint64_t dropped_lines, struct bytes *out);
 
 #endif

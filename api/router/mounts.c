@@ -85,6 +85,7 @@ static int handle_metrics(struct exchange *x)
     metrics_write(x->api->metrics, labels, ask_status(x, &status) == 0 ? &status : NULL, x->out);
     metrics_write_health(sync->age_us != NULL ? sync->age_us(sync->impl) : status.sync_age_us,
                          gate_is_behind(x->api->gate, 0), x->out);
+    metrics_write_log(x->api->reporter != NULL ? x->api->reporter->dropped : 0, x->out);
     phase_view_write_metrics(x->api->phase, x->out);
     if (x->api->reports != NULL) {
         metrics_write_reports(x->api->reports->status(x->api->reports->impl), x->out);

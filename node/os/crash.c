@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "node/os/fatal.h"
+#include "statemachine/base/stderr.h"
 
 enum { LINE_BYTES = 1280, NUMBER_BASE = 16 };
 
@@ -91,7 +92,7 @@ static __attribute__((noreturn)) void blame(const char *path)
         {(void *)(uintptr_t)path, strlen(path)},
         {(void *)(uintptr_t)after, sizeof after - 1},
     };
-    ssize_t ignored = writev(STDERR_FILENO, parts, 3);
+    ssize_t ignored = stderr_await() ? writev(STDERR_FILENO, parts, 3) : 0;
 
     (void)ignored; /* there is nobody left to tell */
     _exit(EXIT_FATAL);
@@ -111,7 +112,7 @@ static void name_command(const stack_t *stack)
     end =
         stpcpy(end, ": it crashed or met the watchdog. If every node stops there, see " SKIP_RUNBOOK
                     "\"\n");
-    ssize_t ignored = write(STDERR_FILENO, line, (size_t)(end - line));
+    ssize_t ignored = stderr_await() ? write(STDERR_FILENO, line, (size_t)(end - line)) : 0;
 
     (void)ignored;
 }

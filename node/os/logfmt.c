@@ -2,7 +2,8 @@
 
 #include <stdio.h>
 #include <time.h>
-#include <unistd.h>
+
+#include "statemachine/base/stderr.h"
 
 enum { LINE_MAX_BYTES = 2048 };
 
@@ -13,7 +14,7 @@ static const char *level_name(enum level level)
     return names[level];
 }
 
-static void put(const char *level, const char *room, const char *message, const char *fields)
+static bool put(const char *level, const char *room, const char *message, const char *fields)
 {
     char line[LINE_MAX_BYTES];
     struct timespec now;
@@ -31,25 +32,24 @@ static void put(const char *level, const char *room, const char *message, const 
         len = sizeof line;
         line[len - 1] = '\n';
     }
-    if (write(STDERR_FILENO, line, len) < 0) {
-        return; /* a log that can't be written is nobody's to tell */
-    }
+    return stderr_try(line, len);
 }
 
 static void line(struct reporter *r, enum level level, const char *room, const char *message,
                  const char *fields)
 {
-    (void)r;
-    put(level_name(level), room, message, fields);
+    if (!put(level_name(level), room, message, fields)) {
+        r->dropped++;
+    }
 }
 
 void logfmt_init(struct reporter *r, enum level least)
 {
-    r->line = line;
-    r->least = least;
+    *r = (struct reporter){line, .least = least};
 }
 
 void logfmt_fatal(const char *room, const struct fault *fault)
 {
+    stderr_await();
     put("fatal", room, fault->text, "");
 }

@@ -1,6 +1,7 @@
 /* Log lines on standard error, one event a line, in logfmt:
  *   time=2026-01-31T12:00:00.123Z level=info room=consensus msg="the leader has changed" leader=2
- * A line is one write: lines of several threads don't mix. */
+ * A line is one write: lines of several threads don't mix. While nobody reads standard error,
+ * lines are dropped, and the reporter counts them. */
 #ifndef FLORIN_LOGFMT_H
 #define FLORIN_LOGFMT_H
 

@@ -2,9 +2,13 @@
 
 #include <stdio.h>
 
+#include "statemachine/base/stderr.h"
+
 void abort_with(const char *message)
 {
     /* Standard error is unbuffered, so the line is formatted on the stack and written at once. */
-    fprintf(stderr, "level=fatal msg=\"%s\"\n", message);
+    if (stderr_await()) {
+        fprintf(stderr, "level=fatal msg=\"%s\"\n", message);
+    }
     abort();
 }

@@ -22,7 +22,8 @@ struct reporter {
     /* `fields` is logfmt after the message: `peer=2 bytes=100`, or "". Any thread may call it. */
     void (*line)(struct reporter *r, enum level level, const char *room, const char *message,
                  const char *fields);
-    enum level least; /* lines below are not formatted at all */
+    enum level least;       /* lines below are not formatted at all */
+    _Atomic size_t dropped; /* lines that `line` could not write */
 };
 
 /* r may be NULL: nothing is said. */

@@ -56,7 +56,7 @@ int ctl_http_open(struct ctl *ctl)
         return ctl_fail(CTL_UNAVAILABLE, "libcurl could not be set up");
     }
     bytes_init(&h->answer);
-    h->reporter = (struct reporter){print_line, LEVEL_INFO};
+    h->reporter = (struct reporter){print_line, .least = LEVEL_INFO};
     h->resolver = resolver_new(RESOLVE_REFRESH_MS, &h->reporter);
     for (unsigned i = 0; i < ctl->n_endpoints; i++) { /* so that slow look-ups overlap */
         resolve_url(h->resolver, ctl->endpoints[i], 0, NULL, &(struct fault){""});

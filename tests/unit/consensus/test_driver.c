@@ -308,7 +308,7 @@ static void take_line(struct reporter *reporter, enum level level, const char *r
 /* Whoever sent it: this node's own data is fine, and the next offer may be, too. */
 static void test_a_manifest_that_is_not_understood_is_dropped(void **state)
 {
-    struct listener l = {{take_line, LEVEL_WARN}, ""};
+    struct listener l = {{take_line, .least = LEVEL_WARN}, ""};
     struct rig rig;
 
     (void)state;

@@ -209,7 +209,7 @@ static void look(struct host *h)
 
 static void test_whose_clocks_disagree_is_said(void **state)
 {
-    struct listener l = {{take_line, LEVEL_INFO}, LEVEL_DEBUG, ""};
+    struct listener l = {{take_line, .least = LEVEL_INFO}, LEVEL_DEBUG, ""};
     struct host *h = host_new(3);
     uint64_t right = h->wall_ms;
 

@@ -122,7 +122,7 @@ static void count(struct reporter *r, enum level level, const char *room, const 
 
 static void a_stopped_job_logs_no_success(void **state)
 {
-    struct counter log = {.reporter = {count, LEVEL_DEBUG}};
+    struct counter log = {.reporter = {count, .least = LEVEL_DEBUG}};
     struct node *n = open_node(*state);
 
     n->reporter = &log.reporter;

@@ -259,7 +259,7 @@ static inline struct rig *rig_new(unsigned n)
     assert_non_null(rig);
     signal(SIGPIPE, SIG_IGN);
     assert_int_equal(uv_loop_init(&rig->loop), 0);
-    rig->reporter = (struct reporter){rig_line, LEVEL_DEBUG};
+    rig->reporter = (struct reporter){rig_line, .least = LEVEL_DEBUG};
     uv_timer_init(&rig->loop, &rig->watchdog);
     uv_timer_init(&rig->loop, &rig->tick);
     rig->watchdog.data = rig;

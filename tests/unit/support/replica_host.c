@@ -275,7 +275,7 @@ void host_start(struct host *h, unsigned seed)
     };
     struct fault fault;
 
-    h->reporter = (struct reporter){take_line, LEVEL_INFO};
+    h->reporter = (struct reporter){take_line, .least = LEVEL_INFO};
     h->gate = gate_new(&gate_options);
     o.gate = h->gate;
     must(log_open(&h->log, &h->files, &identity, &host_log_options, NULL, &fault), &fault);
