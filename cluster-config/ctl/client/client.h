@@ -67,10 +67,6 @@ struct curl_slist;
 bool ctl_http_resolve(const struct ctl *ctl, const char *url, struct curl_slist **list,
                       struct fault *fault);
 
-/* The Unix time at which the certificate of an https URL expires. It is not verified, and no
- * request is sent. False if there was no handshake. */
-bool ctl_certificate_end(const struct ctl *ctl, const char *url, int64_t *end_s);
-
 /* Describes a response that is no success, with its endpoint. */
 void ctl_reply_fault(const struct ctl *ctl, unsigned endpoint, const struct ctl_reply *reply,
                      struct fault *fault);

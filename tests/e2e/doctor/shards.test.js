@@ -6,7 +6,6 @@ import { finds, startProxy } from './support.js';
 
 let site, home, s2;
 const usual = /^warning (quorum home|archive|provider)/;
-const setEndpoints = (...urls) => home.ctlOk('shard', 'endpoints', 's2', ...urls, '--timeout', '60s');
 
 before(async () => {
   site = await startShards(1, { nodes: 1 });
@@ -17,15 +16,12 @@ after(() => site.stop());
 
 test('healthy shards', () => finds(home, [], { usual }));
 
-test('endpoints that leave out voters', async () => {
-  await setEndpoints(...urlsOf(s2).slice(0, 2));
-  await finds(home, [/^warning shard s2: .* 2 of its 3 voters/], { usual });
-  await setEndpoints(urlsOf(s2)[0]);
-  await finds(home, [/^problem shard s2: .* 1 of its 3 voters/], { usual });
-  await setEndpoints(...urlsOf(s2));
+test('endpoints that leave out voters', async (t) => {
+  await finds(home, [/^warning shard s2: .* 2 of its 3 voters/], await withEndpoints(t, urlsOf(s2).slice(0, 2)));
+  await finds(home, [/^problem shard s2: .* 1 of its 3 voters/], await withEndpoints(t, urlsOf(s2).slice(0, 1)));
 });
 
-/** Options that show the doctor these endpoints of s2. The API refuses to store wrong ones. */
+/** Options that show the doctor these endpoints of s2. The API refuses to store wrong ones, and the map adds missing voters. */
 async function withEndpoints(t, urls, editStatus = () => {}) {
   const proxy = await startProxy(t, home.nodes[0], (path, body) => {
     if (path === '/v1/shards') body.shards[1].endpoints = urls;
@@ -45,6 +41,14 @@ test('a shard that only the other shards reach is read through them', async (t) 
   const options = await withEndpoints(t, [1, 2, 3].map(closed), ({ members }) => members.forEach((m) => (m.url = closed(m.id))));
   const unread = /^unchecked node s2: the certificates, disk and clock of node/;
   await finds(home, [unread, unread], { ...options, usual: RegExp(`${usual.source}|^unchecked (endpoint|certificate)`) });
+});
+
+test("another shard's voter is frozen", async (t) => {
+  const leader = await s2.leader();
+  const frozen = s2.nodes.find((node) => node !== leader);
+  frozen.process.kill('SIGSTOP');
+  t.after(() => frozen.process.kill('SIGCONT'));
+  await finds(home, [RegExp(`^problem endpoint -: ${frozen.url}`)], { args: ['--timeout', '3s'], usual: RegExp(`${usual.source}|^unchecked`) });
 });
 
 test('a shard that is down', async () => {

@@ -80,16 +80,19 @@ static void check_expiry(struct exam *e, const char *subject, json_int_t end_s, 
     }
 }
 
-static void check_endpoint(struct exam *e, const json_t *endpoint)
+static void check_endpoint(struct exam *e, const json_t *endpoint, bool is_public)
 {
     const char *error = ctl_text_or(endpoint, "error", NULL);
     json_int_t end_s = doctor_number(endpoint, "certificate_end_seconds");
     json_int_t status = doctor_number(endpoint, "http_status");
-    const char *severity = doctor_flag(endpoint, "given") ? PROBLEM : UNCHECKED;
+    bool must_answer = is_public || doctor_flag(endpoint, "given") || doctor_flag(endpoint, "hung");
+    const char *severity = must_answer ? PROBLEM : UNCHECKED;
 
     if (end_s != 0) {
-        check_expiry(e, ctl_text(endpoint, "url"), end_s,
-                     "Renew it, and reload the proxy if one serves this port." SEE("tls.md"));
+        check_expiry(
+            e, ctl_text(endpoint, "url"), end_s,
+            "Renew it or its intermediate, and reload the proxy if one serves this port." SEE(
+                "tls.md"));
     }
     if (error == NULL) {
         return;
@@ -100,12 +103,12 @@ static void check_endpoint(struct exam *e, const json_t *endpoint)
              error);
     } else if (doctor_flag(endpoint, "untrusted")) {
         find(e, severity, "certificate",
-             "Serve a valid certificate that names this host, and give its CA with --ca." SEE(
-                 "tls.md"),
+             "Serve a valid certificate that names this host or $FLORIN_PUBLIC_NAME, and give its "
+             "CA with --ca." SEE("tls.md"),
              "%s", error);
     } else {
         find(e, severity, "endpoint",
-             "Check that the node runs, and that this machine may reach it." SEE(
+             "Check that the node and its proxy run, and that this machine may reach them." SEE(
                  "troubleshooting.md"),
              "%s", error);
     }
@@ -492,7 +495,11 @@ json_t *doctor_check(const json_t *facts)
 
     json_array_foreach(json_object_get(facts, "endpoints"), i, item)
     {
-        check_endpoint(&e, item);
+        check_endpoint(&e, item, false);
+    }
+    json_array_foreach(json_object_get(facts, "public_endpoints"), i, item)
+    {
+        check_endpoint(&e, item, true);
     }
     if (json_array_size(json_object_get(facts, "nodes")) == 0) {
         find(&e, UNCHECKED, "node", "Give the endpoint of a running node.",

@@ -2,6 +2,7 @@
 #include "cluster-config/ctl/cli/command.h"
 
 #include <errno.h>
+#include <stdlib.h>
 
 #include "cluster-config/ctl/commands/doctor/doctor.h"
 #include "statemachine/base/feature_level.h"
@@ -62,22 +63,34 @@ static int save(const struct ctl *ctl, const char *file, const json_t *bundle)
     return CTL_OK;
 }
 
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value != NULL && value[0] != '\0' ? value : NULL;
+}
+
 static int doctor(struct ctl *ctl, char **args, int n_args)
 {
     const char *file = ctl_option(ctl, "bundle");
+    const struct doctor_front front = {variable("FLORIN_PUBLIC_ENDPOINTS"),
+                                       variable("FLORIN_PUBLIC_NAME")};
+    bool has_user = front.urls != NULL && strchr(front.urls, '@') != NULL;
     int rc = CTL_OK;
 
     (void)args;
     (void)n_args;
     for (unsigned i = 0; i < ctl->n_endpoints; i++) {
-        if (strchr(ctl->endpoints[i], '@') != NULL) { /* the findings would repeat it */
-            return ctl_fail(CTL_USAGE, "an endpoint must not contain a user or password");
-        }
+        has_user = has_user || strchr(ctl->endpoints[i], '@') != NULL;
     }
-    json_t *facts = doctor_gather(ctl), *findings = doctor_check(facts);
+    if (has_user) { /* the findings would repeat it */
+        return ctl_fail(CTL_USAGE, "an endpoint must not contain a user or password");
+    }
+    json_t *facts = doctor_gather(ctl, front), *findings = doctor_check(facts);
     bool ok = count(findings, "problem") == 0;
-    json_t *result = json_pack("{sb so sO}", "ok", ok, "findings", findings, "endpoints",
-                               json_object_get(facts, "endpoints"));
+    json_t *result = json_pack("{sb so sO sO}", "ok", ok, "findings", findings, "endpoints",
+                               json_object_get(facts, "endpoints"), "public_endpoints",
+                               json_object_get(facts, "public_endpoints"));
 
     if (ctl->options.json) {
         rc = ctl_show_json(result);
@@ -99,6 +112,8 @@ const struct ctl_command ctl_doctor_commands[] = {
      "Check every shard's quorum, versions, endpoints, certificates, disks, clocks, archive, "
      "standbys and reports, and print each problem with its remedy. Changes nothing. Exits with 1 "
      "if there is a problem; warnings alone give 0. --bundle also saves status, metrics and "
-     "settings for a bug report, without secrets or players' data. --force replaces FILE."},
+     "settings for a bug report, without secrets or players' data. --force replaces FILE. "
+     "Each URL in $FLORIN_PUBLIC_ENDPOINTS is asked as a provider would ask it, under the name "
+     "$FLORIN_PUBLIC_NAME."},
     {0},
 };

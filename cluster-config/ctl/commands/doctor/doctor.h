@@ -7,7 +7,10 @@
  *   time_seconds   this machine's clock
  *   endpoints      each URL that was tried: url, given, certificate_end_seconds, and either node
  *                  and shard, or error. With an error comes http_status if there was a response,
- *                  or untrusted if a handshake succeeded only without verification
+ *                  or untrusted if a handshake succeeded only without verification, or hung if the
+ *                  port is open and the node behind it does not answer
+ *   public_endpoints      each URL that was asked as a provider would: url,
+ *                  certificate_end_seconds, and perhaps error and untrusted
  *   nodes          each node's GET /v1/cluster, with endpoint, clock_offset_seconds and metrics
  *   shards         the rows of GET /v1/shards, with seq_a_day_ago
  *   providers, gateways, currencies      those lists
@@ -21,8 +24,14 @@
 
 enum { DOCTOR_DAY_S = 86400 };
 
+/* Where providers reach the deployment. Borrowed; NULL if unknown. */
+struct doctor_front {
+    const char *urls; /* separated by commas or spaces */
+    const char *name;
+};
+
 /* Sends only GET requests, each once, and prints nothing. The caller owns the result. */
-json_t *doctor_gather(const struct ctl *ctl);
+json_t *doctor_gather(const struct ctl *ctl, struct doctor_front front);
 
 /* A list of {severity, check, shard, text, remedy}, which the caller owns. Pure. */
 json_t *doctor_check(const json_t *facts);

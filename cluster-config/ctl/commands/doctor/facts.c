@@ -7,13 +7,15 @@
 #include <time.h>
 
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/client/probe.h"
 
 enum { ENDPOINTS_MAX = 1024, PAGES_MAX = 100 };
 
 struct survey {
     struct ctl ctl; /* a copy, whose first endpoint is the URL being asked */
-    json_t *facts, *endpoints, *nodes, *errors;
-    enum ctl_try outcome; /* of the last request */
+    json_t *facts, *endpoints, *public_endpoints, *nodes, *errors;
+    const char *public_name; /* or NULL */
+    enum ctl_try outcome;    /* of the last request */
     struct ctl_reply reply;
     struct fault fault; /* why that request failed */
 };
@@ -118,23 +120,58 @@ static void read_metrics(struct survey *s, const char *url, json_t *node)
     }
 }
 
-static void visit(struct survey *s, const char *url, bool given)
+/* Adds the URL to the list, with its certificate's end. NULL if it is listed already. */
+static json_t *add_endpoint(struct survey *s, json_t *list, const char *url, const char *name)
 {
     json_t *endpoint;
-    int64_t end_s = 0;
     size_t i;
 
-    json_array_foreach(s->endpoints, i, endpoint)
+    json_array_foreach(list, i, endpoint)
     {
         if (ctl_text_is(endpoint, "url", url)) {
-            return;
+            return NULL;
         }
     }
-    endpoint = json_pack("{ss sb}", "url", url, "given", given);
-    json_array_append_new(s->endpoints, endpoint);
-    if (is_https(url) && ctl_certificate_end(&s->ctl, url, &end_s)) {
-        json_object_set_new(endpoint, "certificate_end_seconds", json_integer(end_s));
+    int64_t end_s = is_https(url) ? ctl_probe_certificate(&s->ctl, url, name) : 0;
+
+    endpoint = json_pack("{ss so*}", "url", url, "certificate_end_seconds",
+                         end_s > 0 ? json_integer(end_s) : NULL);
+    json_array_append_new(list, endpoint);
+    return endpoint;
+}
+
+static void visit_public(struct survey *s, const char *url)
+{
+    json_t *endpoint = add_endpoint(s, s->public_endpoints, url, s->public_name);
+    enum ctl_probe result =
+        endpoint == NULL ? PROBE_READY : ctl_probe_public(&s->ctl, url, s->public_name, &s->fault);
+
+    if (result != PROBE_READY) {
+        put_fault(s, endpoint, "error");
+        json_object_set_new(endpoint, "untrusted", json_boolean(result == PROBE_UNTRUSTED));
     }
+}
+
+static void visit_public_list(struct survey *s, const char *urls)
+{
+    while (urls != NULL && *(urls += strspn(urls, ", \t\r\n")) != '\0') {
+        char url[CTL_ENDPOINT_LENGTH_MAX];
+        size_t len = strcspn(urls, ", \t\r\n");
+
+        snprintf(url, sizeof url, "%.*s", (int)len, urls);
+        visit_public(s, url);
+        urls += len;
+    }
+}
+
+static void visit(struct survey *s, const char *url, bool given)
+{
+    json_t *endpoint = add_endpoint(s, s->endpoints, url, NULL);
+
+    if (endpoint == NULL) {
+        return;
+    }
+    json_object_set_new(endpoint, "given", json_boolean(given));
     json_t *node = read_node(s, url, "/v1/cluster");
 
     if (node != NULL) {
@@ -146,8 +183,17 @@ static void visit(struct survey *s, const char *url, bool given)
     put_fault(s, endpoint, "error");
     if (s->reply.status != 0) {
         json_object_set_new(endpoint, "http_status", json_integer(s->reply.status));
-    } else if (end_s > 0 && s->outcome == TRY_UNREACHED) {
+    }
+    if (doctor_number(endpoint, "certificate_end_seconds") > 0 && s->outcome == TRY_UNREACHED) {
         json_object_set_new(endpoint, "untrusted", json_true());
+        /* The certificate may be sound for providers. The key is not sent to such a port. */
+        if (s->public_name != NULL &&
+            ctl_probe_public(&s->ctl, url, s->public_name, &s->fault) != PROBE_UNTRUSTED) {
+            visit_public(s, url);
+            json_array_remove(s->endpoints, json_array_size(s->endpoints) - 1);
+        }
+    } else if (s->reply.status >= 502 || (s->reply.status == 0 && ctl_probe_port(&s->ctl, url))) {
+        json_object_set_new(endpoint, "hung", json_true());
     }
 }
 
@@ -299,15 +345,21 @@ static void try_report(struct survey *s)
     }
 }
 
-json_t *doctor_gather(const struct ctl *ctl)
+json_t *doctor_gather(const struct ctl *ctl, struct doctor_front front)
 {
-    struct survey s = {*ctl, .endpoints = json_array(), .nodes = json_array(),
-                       .errors = json_object()};
+    struct survey s = {*ctl,
+                       .endpoints = json_array(),
+                       .nodes = json_array(),
+                       .errors = json_object(),
+                       .public_endpoints = json_array(),
+                       .public_name = front.name};
     json_t *shard, *member;
     size_t i, k;
 
-    s.facts = json_pack("{sI so so so}", "time_seconds", (json_int_t)time(NULL), "endpoints",
-                        s.endpoints, "nodes", s.nodes, "errors", s.errors);
+    s.facts = json_pack("{sI so so so so}", "time_seconds", (json_int_t)time(NULL), "endpoints",
+                        s.endpoints, "nodes", s.nodes, "errors", s.errors, "public_endpoints",
+                        s.public_endpoints);
+    visit_public_list(&s, front.urls);
     for (unsigned n = 0; n < ctl->n_endpoints; n++) {
         visit(&s, ctl->endpoints[n], true);
     }

@@ -1,0 +1,77 @@
+// The doctor asks the public ports as a provider would.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { BUILD, startCluster } from '../support/cluster.js';
+import { run } from '../support/util.js';
+import { finds } from './support.js';
+
+const cluster = await startCluster({ nodes: 1 });
+const requests = [];
+let status = 200;
+const proxy = createServer((request, response) => {
+  requests.push([request.url, request.socket.servername, request.headers.authorization].join());
+  response.writeHead(status).end();
+});
+await once(proxy.listen(0, '127.0.0.1'), 'listening');
+after(() => (proxy.close(), cluster.stop()));
+const url = `https://127.0.0.1:${proxy.address().port}`;
+const usual = /^warning (quorum|archive|provider|gateway) /;
+const canMount = (await run('unshare', ['--mount', 'true'])).code === 0;
+
+async function issue(name, days, issuer, host = name) {
+  const command = `req -x509 -nodes -newkey ed25519 -days ${days} -subj /CN=${name} -addext subjectAltName=DNS:${host} -keyout ${name}.key -out ${name}.crt`;
+  const signer = issuer ? ` -CA ${issuer}.crt -CAkey ${issuer}.key` : '';
+  const { code, stderr } = await run('openssl', (command + signer).split(' '), { cwd: cluster.dir });
+  assert.equal(code, 0, stderr);
+}
+
+async function serve({ days = 90, intermediateDays = 90, host = 'florin.example' } = {}) {
+  const read = (name) => readFileSync(cluster.path(name), 'utf8');
+  await issue('middle', intermediateDays, 'root');
+  await issue('api', days, 'middle', host);
+  proxy.setSecureContext({ key: read('api.key'), cert: read('api.crt') + read('middle.crt') });
+}
+
+await issue('root', 900);
+Object.assign(process.env, { FLORIN_PUBLIC_ENDPOINTS: ` ${url}, `, FLORIN_PUBLIC_NAME: 'florin.example', FLORIN_CA: 'root.crt' });
+
+test('a sound port gets the public name and no key, also if it is given as an endpoint', async () => {
+  await serve();
+  assert.deepEqual((await finds(cluster, [], { usual })).public_endpoints.map((each) => each.url), [url]);
+  await finds(cluster, [], { usual, args: ['--endpoints', `${url},${cluster.nodes[0].url}`] });
+  assert.deepEqual([...new Set(requests)], ['/readyz,florin.example,']);
+});
+
+test('a certificate or intermediate that ends tomorrow, and one for another name', async () => {
+  for (const certificate of [{ days: 1 }, { intermediateDays: 1 }]) {
+    await serve(certificate);
+    await finds(cluster, [/^problem certificate -: .* expires in [01] days/], { usual });
+  }
+  await serve({ host: 'other.example' });
+  await finds(cluster, [/^problem certificate -: .*florin.example/], { usual });
+});
+
+test("the system's authorities count beside --ca", { skip: !canMount && 'needs a mount namespace' }, async () => {
+  await serve();
+  await issue('own', 900);
+  const options = { usual, args: ['--ca', 'own.crt'] };
+  await finds(cluster, [/^problem certificate -: .*issuer/], options);
+  mkdirSync(cluster.path('system'));
+  copyFileSync(cluster.path('root.crt'), cluster.path('system/root.pem'));
+  const script = 'openssl rehash system && mount --bind system /etc/ssl/certs && exec "$0" "$@"';
+  const ctl = (...args) => run('unshare', ['--mount', 'sh', '-c', script, join(BUILD, 'florinctl'), ...args], { env: cluster.env, cwd: cluster.dir });
+  await finds({ ctl }, [], options);
+});
+
+test('a proxy that reaches no node, and a closed port', async () => {
+  await serve();
+  status = 503;
+  await finds(cluster, [/^problem endpoint -: .* returned 503/], { usual });
+  proxy.close();
+  await finds(cluster, [/^problem endpoint -: .*connect/], { usual });
+});
