@@ -24,7 +24,7 @@ static void headers_take(struct request_headers *h, const char *name, const char
         {"Florin-Timeout-Ms", AT(timeout)},         {"Florin-Key", AT(key)},
         {"Florin-Timestamp", AT(timestamp)},        {"Florin-Signature", AT(signature)},
         {"Last-Event-ID", AT(last_event_id)},       {"Florin-Request-Id", AT(request_id)},
-        {"X-Forwarded-For", AT(forwarded)},
+        {"X-Forwarded-For", AT(forwarded)},         {"Florin-Proxy", AT(proxy)},
     };
 #undef AT
     size_t i;

@@ -35,6 +35,7 @@ struct request_headers {
     const char *last_event_id; /* of a client that takes a stream up again */
     const char *request_id;    /* Florin-Request-Id */
     const char *forwarded;     /* X-Forwarded-For, the last one */
+    const char *proxy;         /* Florin-Proxy */
     const char *trace_id; /* the TRACE_ID_LEN hex digits in a valid traceparent; no NUL follows */
 };
 

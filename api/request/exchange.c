@@ -371,11 +371,15 @@ void exchange_add_header(struct exchange *x, const char *name, const char *value
     put(&x->added_headers, "\r\n");
 }
 
-static void render_first_line(struct bytes *wire, int status)
+/* HAProxy decides on a retry by the status alone. It gets 521 for a 503 that every node would give,
+ * and turns that back into 503. */
+static void render_first_line(struct bytes *wire, const struct exchange *x)
 {
+    bool is_final = x->status == 503 && x->problem.shard_down && x->headers.proxy != NULL;
+
     put(wire, EXCHANGE_RESPONSE_START);
-    bytes_append_decimal(wire, (uint64_t)status);
-    header(wire, " ", reason(status));
+    bytes_append_decimal(wire, is_final ? 521 : (uint64_t)x->status);
+    header(wire, " ", reason(x->status));
 }
 
 /* The shards that the request went to, or else this node's. */
@@ -424,7 +428,7 @@ void exchange_render(const struct exchange *x, bool keep_alive, struct bytes *wi
         type = x->form == FORM_JSON ? "application/json" : "application/msgpack";
     }
     bytes_reserve(wire, x->out->len + 512);
-    render_first_line(wire, x->status);
+    render_first_line(wire, x);
     time_render_http((uint64_t)time(NULL), date);
     header(wire, "Date: ", date);
     header(wire, "Content-Type: ", type);

@@ -18,7 +18,10 @@ plain_endpoints=$FLORIN_ENDPOINTS
 
 proxies=()
 proxies_end() {
-    [ ${#proxies[@]} = 0 ] || kill "${proxies[@]}" 2>/dev/null || true
+    local rc=$?
+    set +e
+    [ ${#proxies[@]} = 0 ] || kill "${proxies[@]}" 2>/dev/null
+    (exit "$rc") # what cluster_end goes by
     cluster_end
 }
 trap proxies_end EXIT
@@ -48,7 +51,8 @@ proxy_config() { # N: the sample as node N has it
     local n=$1 m script
     script="s|/etc/haproxy/florin|$dir/pki|g; /^ *\(user\|group\) /d; s|log /dev/log|log stderr|
         s|bind 10.0.0.1:8443|bind 127.0.0.1:$(api_port "$n")|; s|bind 10.0.0.1:8444|bind 127.0.0.1:$(node_port "$n")|
-        s|/node-1.pem|/node-$n.pem|; s|server florind 127.0.0.1:8081|server florind 127.0.0.1:$(florind_port "$n")|"
+        s|/node-1.pem|/node-$n.pem|; s|127.0.0.1:8081|127.0.0.1:$(florind_port "$n")|; /server node$n /d
+        s|acl trusted src|& 127.0.2.0/24|; /server own /s/maxconn 200/maxconn 40/" # the demo has few threads
     for m in 1 2 3; do
         script="$script; s|server node$m 10.0.0.$m:8444|server node$m 127.0.0.1:$(node_port "$m")|"
     done
@@ -132,7 +136,7 @@ done
 no_failures() {
     [ "$("$florinctl" --endpoints "$(tls_endpoints node_port)" --json top --once | grep -c '"5xx/s": 0')" = 3 ]
 }
-wait_for "top counts no check for the leader as a failure" no_failures
+wait_for "top counts no check as a failure" no_failures
 # Live: a terminal, two seconds of it, q; what was on the screen comes back.
 (sleep 3 && printf q) | timeout 30 script -qec "'$florinctl' --endpoints '$(tls_endpoints node_port)' top" \
     "$dir/top.screen" >/dev/null || fail "top does not end with q"
@@ -142,22 +146,20 @@ rc=0
 "$florinctl" top </dev/null >/dev/null 2>&1 || rc=$?
 expect "top without a terminal" 2 "$rc"
 
-# --- writes prefer the leader ------------------------------------------------------------------
+# --- the own node comes first ------------------------------------------------------------------
 
 header() { tr -d '\r' <"$head" | sed -n "s/^$1: //Ip"; }
-go_to_leader() { # NODE: it leads, and every proxy sends it six bets in a row
+stay_on_host() { # LEADER: every proxy sends six bets in a row to its own node
     local i
     for i in $(seq 18); do
         [ "$(https_bet 2 "$(api_port $((i % 3 + 1)))" "direct-$1-$i")" = 200 ] &&
-            [ "$(header florin-node) $(header florin-leader)" = "$1 $1" ] || return 1
+            [ "$(header florin-node) $(header florin-leader)" = "$((i % 3 + 1)) $1" ] || return 1
     done
 }
 for n in 3 2; do
     wait_for "node $n leads" "$florinctl" cluster transfer $n >/dev/null
-    wait_for "bets go to node $n" go_to_leader $n
+    wait_for "bets stay on their host" stay_on_host $n
 done
-reads_spread() { https 2 "$(api_port 1)" /readyz >/dev/null && [ "$(header florin-node)" != 2 ]; }
-wait_for "a read goes to a follower" reads_spread
 
 # Each upload stalls after the part that the proxy buffers, and so keeps a connection to its node.
 NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
@@ -168,16 +170,16 @@ NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
         for (let i = 0; i < 20; i++) {
             for (let k = 0; k < 8; k++) post(40000).on("error", () => {}).write(" ".repeat(20000));
             const [response] = await events.once(post(body.length).end(body), "response");
-            const { "florin-node": node, "florin-leader": leader } = response.resume().headers;
-            if (response.statusCode === 200 && node !== leader) process.exit(0);
+            if (response.resume().statusCode === 200 && response.headers["florin-node"] !== "1") process.exit(0);
         }
         process.exit(1);
-    })()' "$(api_port 1)" "$FLORIN_PROVIDER_KEY" "$(bet_body spilled)" || fail "bets do not spill over from a full leader"
+    })()' "$(api_port 1)" "$FLORIN_PROVIDER_KEY" "$(bet_body spilled)" || fail "bets do not spill over from a full node"
 
-# The proxies still prefer the dead leader when the bet arrives.
-wait_for "bets go to node 2 again" go_to_leader 2
+# The proxy may still prefer its dead node when the bet arrives.
+wait_for "node 2 leads" "$florinctl" cluster transfer 2 >/dev/null
+wait_for "bets stay on their host again" stay_on_host 2
 kill -9 "$(node_pid 2)"
-status=$(https_bet 2 "$(api_port 1)" after-leader -H 'Florin-Timeout-Ms: 30000')
+status=$(https_bet 2 "$(api_port 2)" after-leader -H 'Florin-Timeout-Ms: 30000')
 [[ $status == 200 || $status == 504 ]] || fail "a bet does not wait out the election: $status $(cat "$answer")"
 https 2 "$(node_port 2)" /healthz >/dev/null
 expect "the dead node's proxy" 200 "$(https 2 "$(node_port 2)" /haproxy-metrics)"
@@ -191,12 +193,16 @@ operator() { # PATH BODY
         fail "PATCH $1: $(cat "$answer")"
 }
 operator /v1/providers/demo '{"ip_allow":["127.0.0.5"]}'
-for n in 1 2 3 1 2 3; do # each proxy asks its own node and the others
+for n in 1 2 3; do
     wait_for "the client in the list is let in" eval "[ \"\$(https_bet 5 $(api_port $n) from-5-$n)\" = 200 ]"
     expect "another client" 403 "$(https_bet 6 "$(api_port $n)" from-6-$n)"
     expect "another client that lies" 403 "$(https_bet 6 "$(api_port $n)" from-6-$n -H 'X-Forwarded-For: 127.0.0.5')"
     expect "one that lies at a node's address" 403 "$(https_bet 6 "$(node_port $n)" from-6-$n -H 'X-Forwarded-For: 127.0.0.5')"
 done
+kill -STOP "$(node_pid 3)"
+wait_for "a proxy leaves its frozen node" eval "[ \"\$(https_bet 5 $(api_port 3) around-5 --max-time 2)\" = 200 ]"
+expect "a client that lies, through two proxies" 403 "$(https_bet 6 "$(api_port 3)" around-6 -H 'X-Forwarded-For: 127.0.0.5')"
+kill -CONT "$(node_pid 3)"
 operator /v1/providers/demo '{"ip_allow":[]}'
 wait_for "the list is gone" eval "[ \"\$(https_bet 6 $(api_port 2) from-6-again)\" = 200 ]"
 
@@ -241,20 +247,30 @@ done
 
 # --- many idle connections from one address ----------------------------------------------------
 
-idle=()
-for _ in $(seq 260); do # half a header each, in the clear and then silent
-    exec {fd}<>"/dev/tcp/127.0.0.1/$(api_port 1)" || break
-    idle+=("$fd")
-done 2>/dev/null
-expect "another address while one floods" 200 "$(https_bet 5 "$(api_port 1)" flood-1)"
-expect "the flooding address" 000 "$(https_bet 1 "$(api_port 1)" flood-2)"
-for fd in "${idle[@]}"; do
-    exec {fd}>&-
-done
+# A connection that has sent nothing holds its place for 35 s. HAProxy accepts connections in order.
+flood() { # ADDRESS: opens 1,050 connections, and waits until a client at another address is served
+    NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
+        const [port, localAddress] = process.argv.slice(1);
+        (async () => {
+            for (let i = 0; i < 1050; i++) {
+                await new Promise((done) => net.connect({ port, host: "127.0.0.1", localAddress }, done).on("error", done));
+            }
+            await events.once(https.get({ port, host: "127.0.0.1", path: "/healthz" }), "response");
+            process.exit(0);
+        })()' "$(api_port 1)" "$1" || fail "another address is not served while one floods"
+}
+denied() {
+    https 2 "$(node_port 1)" /haproxy-metrics >/dev/null
+    sed -n 's/^haproxy_frontend_denied_connections_total{proxy="cluster"} //p' "$answer"
+}
+flood 127.0.2.1
+expect "refused connections of a trusted address" 0 "$(denied)"
+flood 127.0.3.1
+excess=$(denied) # HAProxy's threads may each accept the last one
+((excess > 0 && excess <= 50)) || fail "$excess of 1,050 connections were refused"
 
 # --- many idle connections from many addresses -------------------------------------------------
 
-# A connection that has sent nothing holds its place for 35 s. HAProxy accepts connections in order.
 NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
     const port = process.argv[1];
     (async () => {
@@ -320,4 +336,7 @@ before=$(refusals)
 expect "a bet without a leader" 503 "$(https_bet 2 "$(node_port 1)" refused -H 'Florin-Timeout-Ms: 200')"
 wait_for "node 1 has counted it" eval "[ \$(refusals) -gt $before ]"
 expect "node 1 is asked once" $((before + 1)) "$(refusals)"
+none_passes() { answers "$(node_port 1)" /haproxy-metrics 200 && ! grep -qE '"nodes",server="(own|node.)",state="(UP|DRAIN)"} 1' "$answer"; }
+wait_for "no node passes its check" none_passes
+expect "a request while no node is ready" "200 1" "$(https 2 "$(api_port 1)" /healthz) $(header florin-node)"
 echo "haproxy: all as it should be; under load: $statuses"

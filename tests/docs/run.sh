@@ -55,6 +55,7 @@ for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26 34 35 36; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"
     localize $n <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
+    cp cluster-config/deploy/systemd/haproxy.conf "$work/host$n/etc/florin/haproxy.service.example"
 done
 ln -sfn "$new" "$work/host4/package"
 

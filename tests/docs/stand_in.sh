@@ -63,7 +63,7 @@ scp*)
     cp "${paths[@]}"
     ;;
 runuser*) exec "${@:4}" ;;
-chown*) ;;
+chown* | "systemctl daemon-reload") ;;
 *)
     echo "no stand-in for: ${0##*/} $*" >&2
     exit 1

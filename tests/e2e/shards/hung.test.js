@@ -44,6 +44,12 @@ async function expectRefusals(entry, healthy, shard, { hang, recover }) {
     assert.equal(status, 503, text);
     assert.equal(headers['florin-shard-down'], 'true');
     assert.match(text, new RegExp(`Shard ${shard} `));
+    const forProxy = await fetch(`${entry.nodes[0].url}/v1/bets`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${entry.keys.provider}`, 'content-type': 'application/json', 'florin-proxy': '521' },
+      body: JSON.stringify(refused),
+    });
+    assert.deepEqual([forProxy.status, (await forProxy.json()).status], [521, 503]);
   } finally {
     recover();
   }

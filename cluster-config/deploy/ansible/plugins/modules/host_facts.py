@@ -3,7 +3,9 @@ import hashlib
 import json
 import os
 import re
+import socket
 import subprocess
+from contextlib import suppress
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -16,7 +18,10 @@ short_description: Report a host's Florin files and units
 description:
   - The result `facts` is input for `florinctl deployment plan`. It holds no secret.
   - The fact `florin` has the latest result.
+  - The result `addresses` has the IPv4 address that this host finds for each of `names`.
 author: The Florin maintainers
+options:
+  names: {description: The other hosts., type: list, default: []}
 """
 
 ETC = Path("/etc/florin")
@@ -93,10 +98,21 @@ def gather() -> dict[str, Any]:
     return facts
 
 
+def look_up(names: list[str]) -> dict[str, str]:
+    """While DNS is down, a name keeps the address that HAProxy's file has for it."""
+    proxy_config = read(PROXY / "haproxy.cfg").decode(errors="replace")
+    addresses = dict(re.findall(r"(\S+):\d+ init-addr libc,([\d.]+)", proxy_config))
+    for name in names:
+        with suppress(OSError, UnicodeError):
+            addresses[name] = min(socket.gethostbyname_ex(name)[2])
+    return addresses
+
+
 def main() -> None:
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    facts = gather()
-    module.exit_json(changed=False, facts=facts, ansible_facts={"florin": facts})
+    names = {"type": "list", "elements": "str", "default": []}
+    module = AnsibleModule(argument_spec={"names": names}, supports_check_mode=True)
+    facts, addresses = gather(), look_up(module.params["names"])
+    module.exit_json(facts=facts, addresses=addresses, ansible_facts={"florin": facts})
 
 
 if __name__ == "__main__":

@@ -27,6 +27,9 @@
         owner: florin
         mode: "0644"
         validate: runuser -u florin -- florind --config %s --check
+      - path: /etc/systemd/system/haproxy.service.d/florin.conf
+        content: "{{ lookup('file', 'haproxy.conf') }}"
+        mode: "0644"
       - path: /etc/haproxy/haproxy.cfg
         content: "{{ lookup('template', 'haproxy.cfg.j2') }}"
         mode: "0644"
@@ -60,13 +63,14 @@
   ansible.builtin.systemd:
     name: haproxy
     state: reloaded
+    daemon_reload: true
   when: has_node and not ansible_facts.florin.stale and (ansible_facts.florin.proxy.stale or not ansible_facts.florin.proxy.active)
 
 - name: Restart the shards whose configuration has changed
   ansible.builtin.import_tasks: rolling.yml
   vars:
     reason: stale
-    restart: -m raw -a 'systemctl restart florind && systemctl reload-or-restart haproxy'
+    restart: -m raw -a 'systemctl daemon-reload && systemctl restart florind && systemctl reload-or-restart haproxy'
 
 - name: Change the cluster
   run_once: true

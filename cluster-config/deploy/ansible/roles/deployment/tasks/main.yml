@@ -1,6 +1,7 @@
 ---
 - name: Read each host's state
   florin.cluster.host_facts:
+    names: "{{ groups.florin | default([]) }}"
   register: found
   ignore_unreachable: true
   any_errors_fatal: false

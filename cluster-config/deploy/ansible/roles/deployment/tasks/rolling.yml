@@ -8,13 +8,15 @@
     {{ florinctl }} cluster rolling-restart --timeout 60s --wait {{ florin_wait }} \
       --endpoints {{ (plan.shards[id].urls + plan.shards[id].public_urls) | join(',') }} \
       {{ '--shard ' ~ id if planned.listed | length > 1 else '' }} \
-      --restart-command {{ ('a={address}; ansible "${a%:*}" --become ' ~ inventories ~ ' ' ~ restart) | quote }}
+      --restart-command {{ ['a={address};', on_host, restart, '&&', on_host, await_public_port] | join(' ') | quote }}
     {% endfor %}
   args:
     chdir: "{{ lookup('env', 'PWD') or base_dir }}"  # where the operator's ansible.cfg may be
   vars:
     ansible_become: false
-    inventories: -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
+    await_public_port: >-
+      -m raw -a "curl -fsSk --noproxy '*' -m 5 --retry 60 --retry-delay 1 --retry-all-errors https://${a%:*}:8443/healthz"
+    on_host: ansible "${a%:*}" --become -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
     due: >-
       {% for id, shard in plan.shards.items() if not shard.founding and
          (reason == 'reboot' or shard.hosts | map('extract', hostvars, ['ansible_facts', 'florin', reason]) is any) %}

@@ -10,6 +10,7 @@
       - {path: "{{ secrets_dir }}/ca.crt", mode: "0644", content: "{{ lookup('template', 'ca.crt.j2') }}"}
       - {path: "{{ secrets_dir }}/env", mode: "0644", content: "{{ lookup('template', 'env.j2') }}"}
       - {path: "{{ secrets_dir }}/prometheus.yml", mode: "0644", content: "{{ lookup('template', 'prometheus.yml.j2') }}"}
+      - {path: "{{ secrets_dir }}/blackbox.yml", mode: "0644", content: "{{ lookup('template', 'blackbox.yml.j2') if florin_blackbox is defined else '' }}"}
       - {path: "{{ secrets_dir }}/florin-alerts.yml", mode: "0644", content: "{{ lookup('file', 'florin-alerts.yml') }}"}
 
 - name: Write each site's failover command

@@ -15,3 +15,4 @@ own_api: "{{ secrets_dir }}/pki/api-{{ florin_shard }}-{{ node.id }}"
 api_files: >-
   {{ [[base_dir, florin_api_pem | expanduser] | path_join] if florin_api_pem is defined
      else [own_api ~ '.key', own_api ~ '.crt'] }}
+public_name: "{{ florin_public_name.split() | first | default('') | replace('*', 'florin') }}"

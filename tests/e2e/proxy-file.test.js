@@ -1,0 +1,39 @@
+// What the playbooks make of the sample HAProxy file. test_haproxy.sh runs the sample itself.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, test } from 'node:test';
+
+import { createCluster, ROOT } from './support/cluster.js';
+import { renderProxyFiles, SAMPLE } from './support/proxy-file.js';
+import { run } from './support/util.js';
+
+const cluster = await createCluster();
+after(() => cluster.stop());
+await cluster.ctlOk('pki', 'init', 'pki', 'test');
+await cluster.ctlOk('pki', 'issue', 'pki', 'api', '127.0.0.1');
+cluster.write('any.pem', ['key', 'crt'].map((kind) => readFileSync(cluster.path(`pki/api.${kind}`))).join(''));
+
+/** The servers of `backend nodes`, once HAProxy has accepted the file. */
+async function serversOf(text) {
+  const file = cluster.write('haproxy.cfg', text.replace(/\/etc\/haproxy\/florin\/\S+/g, 'any.pem'));
+  const { code, stderr } = await run('/usr/sbin/haproxy', ['-dW', '-c', '-f', file], { cwd: cluster.dir });
+  assert.equal(code, 0, stderr);
+  return /^backend nodes\n( .*\n)+/m.exec(text)[0].match(/(?<=^ +server )\S+/gm).join(' ');
+}
+
+test('a proxy reaches its own node only over loopback, and a node for reports not at all', async () => {
+  const balanced = ['127.0.0.2', 'localhost'];
+  const options = { addresses: { localhost: '127.0.0.1' }, florin_trusted_clients: '192.0.2.0/24, 2001:db8::/32' };
+  const [first, second, reports] = await renderProxyFiles({ hosts: [...balanced, '127.0.0.3'], balanced, ...options });
+  assert.equal(await serversOf(first), 'own own_alone node2');
+  assert.equal(await serversOf(second), 'own own_alone node1');
+  assert.equal(await serversOf(reports), 'node1 node2');
+  assert.match(first, /server node2 localhost:8444 init-addr libc,127.0.0.1 .*node-1.pem .* verifyhost node-2 /);
+  assert.match(first, /acl trusted src 192.0.2.0\/24 +2001:db8::\/32\n/);
+});
+
+test('a sample that was copied from 0.7.0 keeps its routing', { skip: process.env.GIT_HISTORY === 'no' && 'needs the git history' }, async () => {
+  const [, text] = await renderProxyFiles({ sample: (await run('git', ['show', `14531eab:${SAMPLE}`], { cwd: ROOT })).stdout });
+  assert.equal(await serversOf(text), 'node1 node2 node3');
+  assert.match(text, /use-server node2 if write/);
+});
