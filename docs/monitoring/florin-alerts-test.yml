@@ -25,6 +25,95 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'up{job="florin-haproxy",instance="p1"}', values: '1x5 0x20'}
+      - {series: 'probe_success{job="florin-public",instance="p2"}', values: '1x5 0x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinProxyDown
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinProxyDown
+        exp_alerts:
+          - exp_labels: {severity: "page", job: "florin-haproxy", instance: "p1"}
+            exp_annotations:
+              summary: "The proxy at p1 serves no bets."
+              runbook: "docs/monitoring/README.md#florinproxydown"
+          - exp_labels: {severity: "page", job: "florin-public", instance: "p2"}
+            exp_annotations:
+              summary: "The proxy at p2 serves no bets."
+              runbook: "docs/monitoring/README.md#florinproxydown"
+  - interval: 1m
+    input_series:
+      - {series: 'haproxy_server_status{job="florin-haproxy",instance="p1",proxy="nodes",server="node2",state="UP"}', values: '1x2 0x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinProxyLacksHost
+        exp_alerts: []
+      - eval_time: 9m
+        alertname: FlorinProxyLacksHost
+        exp_alerts:
+          - exp_labels: {severity: "warn", job: "florin-haproxy", instance: "p1", proxy: "nodes", server: "node2", state: "UP"}
+            exp_annotations:
+              summary: "The proxy at p1 cannot fall back to another host."
+              runbook: "docs/monitoring/README.md#florinproxylackshost"
+  - interval: 1m
+    input_series:
+      - {series: 'haproxy_frontend_denied_connections_total{instance="p1",proxy="cluster"}', values: '7x5 8+1x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinProxyRefusing
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinProxyRefusing
+        exp_alerts:
+          - exp_labels: {severity: "warn", instance: "p1", proxy: "cluster"}
+            exp_annotations:
+              summary: "The proxy at p1 refuses some connections of a client."
+              runbook: "docs/monitoring/README.md#florinproxyrefusing"
+  - interval: 1m
+    input_series:
+      - {series: 'probe_ssl_earliest_cert_expiry{job="florin-public",instance="p1"}', values: '1210000x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinPublicCertificateExpiring
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinPublicCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: "warn", job: "florin-public", instance: "p1"}
+            exp_annotations:
+              summary: "The public certificate at p1 expires within 14 days."
+              runbook: "docs/monitoring/README.md#florinpubliccertificateexpiring"
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="florin-public",instance="p1"}', values: '1x2 0x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinProbeDown
+        exp_alerts: []
+      - eval_time: 9m
+        alertname: FlorinProbeDown
+        exp_alerts:
+          - exp_labels: {severity: "warn", job: "florin-public", instance: "p1"}
+            exp_annotations:
+              summary: "Nothing probes the public port at p1."
+              runbook: "docs/monitoring/README.md#florinprobedown"
+  - interval: 1m
+    input_series:
+      - {series: 'florin_log_lines_dropped_total{instance="p1"}', values: '7x5 8+1x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinLogLinesDropped
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinLogLinesDropped
+        exp_alerts:
+          - exp_labels: {severity: "warn", instance: "p1"}
+            exp_annotations:
+              summary: "p1 drops log lines, because nothing reads them."
+              runbook: "docs/monitoring/README.md#florinloglinesdropped"
+  - interval: 1m
+    input_series:
       - {series: 'florin_https_handshakes_delayed_total{cluster="a",instance="n1"}', values: '0x5 1500x10'}
       - {series: 'florin_https_handshakes_delayed_total{cluster="a",instance="n2"}', values: '0+5x15'}
       - {series: 'haproxy_frontend_current_sessions{instance="p1",proxy="cluster"}', values: '3000x5 17000x10'}

@@ -2,6 +2,7 @@
 # (docs/monitoring/README.md shows the scrape config). Tested by florin-alerts-test.yml.
 groups:
   - name: florin
+    interval: 5s # with the default of a minute, a page would take 90 s
     rules:
       - alert: FlorinNoLeader
         # The second term covers the case that all nodes are down.
@@ -349,6 +350,51 @@ groups:
         annotations:
           summary: "HAProxy at {{ $labels.instance }} is near its limit of connections."
           runbook: "docs/monitoring/README.md#florinproxyfull"
+
+      - alert: FlorinProxyDown
+        expr: up{job="florin-haproxy"} == 0 or probe_success{job="florin-public"} == 0
+        for: 40s
+        labels: {severity: page}
+        annotations:
+          summary: "The proxy at {{ $labels.instance }} serves no bets."
+          runbook: "docs/monitoring/README.md#florinproxydown"
+
+      - alert: FlorinProxyLacksHost
+        expr: haproxy_server_status{job="florin-haproxy",proxy="nodes",server=~"node.*",state="UP"} == 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "The proxy at {{ $labels.instance }} cannot fall back to another host."
+          runbook: "docs/monitoring/README.md#florinproxylackshost"
+
+      - alert: FlorinProxyRefusing
+        expr: increase(haproxy_frontend_denied_connections_total{proxy="cluster"}[5m]) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: "The proxy at {{ $labels.instance }} refuses some connections of a client."
+          runbook: "docs/monitoring/README.md#florinproxyrefusing"
+
+      - alert: FlorinPublicCertificateExpiring
+        expr: probe_ssl_earliest_cert_expiry{job="florin-public"} - time() < 14 * 86400
+        labels: {severity: warn}
+        annotations:
+          summary: "The public certificate at {{ $labels.instance }} expires within 14 days."
+          runbook: "docs/monitoring/README.md#florinpubliccertificateexpiring"
+
+      - alert: FlorinProbeDown
+        expr: up{job="florin-public"} == 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "Nothing probes the public port at {{ $labels.instance }}."
+          runbook: "docs/monitoring/README.md#florinprobedown"
+
+      - alert: FlorinLogLinesDropped
+        expr: increase(florin_log_lines_dropped_total[10m]) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines, because nothing reads them."
+          runbook: "docs/monitoring/README.md#florinloglinesdropped"
 
       - alert: FlorinRestarting
         expr: changes(process_start_time_seconds{job="florin"}[15m]) > 2
