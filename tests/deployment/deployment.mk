@@ -4,7 +4,7 @@ DEPLOYMENT  := $(BUILD)/deployment
 PACKAGE     ?= $(DEPLOYMENT)/florin.deb
 OLD_PACKAGE ?= $(DEPLOYMENT)/florin-0.6.0.deb
 
-deployment-test: ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS=
+deployment-test: ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS= ONLY=door
 ifdef NO_HISTORY
 	@$(call say_skipped,building release 0.6.0)
 else

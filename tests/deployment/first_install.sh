@@ -4,9 +4,13 @@
 
 trial_hosts=(10.2.0.1 10.2.0.2 10.2.0.3)
 
-write_trial_inventory() { # the manual's own, with other addresses
+manual_inventory() {
     awk '/^```/ { on = $0 == "```ini"; next } on' docs/operating/install.md |
-        sed 's/10\.0\.0\./10.2.0./; s|^florin_package=.*|florin_package=../florin.deb|' >"$home/trial/inventory"
+        sed 's|^florin_package=.*|florin_package=../florin.deb|'
+}
+
+write_trial_inventory() {
+    manual_inventory | sed 's/10\.0\.0\./10.2.0./' >"$home/trial/inventory"
     (($(wc -l <"$home/trial/inventory") < 20)) || fail "the manual's inventory has 20 lines or more"
 }
 

@@ -14,7 +14,7 @@ mirror=$(apt-get indextargets --format '$(CODENAME) $(REPO_URI)' \
 
 # What the package, the playbooks and the workstation install. apt adds their dependencies.
 offered=(haproxy age rclone curl jq ca-certificates openssl python3-openpyxl tzdata
-    ansible-core prometheus)
+    ansible-core prometheus prometheus-blackbox-exporter dnsmasq-base)
 [ "$suite" = bookworm ] || offered+=(tzdata-legacy)
 for library in civetweb csv curl glib-2.0 isal jansson jose lmdb msgpack{c,-c} pq rabbitmq sodium sqlite3 uv xlsxwriter yajl; do
     for file in /usr/lib/*/"lib$library.so"; do

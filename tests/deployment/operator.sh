@@ -20,17 +20,18 @@ operator() { # COMMAND
 
 set_up_workstation() {
     bare_hosts "$WORKSTATION"
-    mkdir "$home"/{production,trial,offsite}
+    mkdir "$home"/{production,door,trial,offsite}
     # With their default threads, 16 nodes would take most of the kernel's 32,768 process ids.
-    mkdir "$home"/{production,trial}/group_vars
-    echo 'florin_settings: {http_threads: 400}' | tee "$home"/{production,trial}/group_vars/all.yml >/dev/null
+    mkdir "$home"/{production,door,trial}/group_vars
+    echo 'florin_settings: {http_threads: 400}' | tee "$home"/{production,door,trial}/group_vars/all.yml >/dev/null
     cp "$package" "$home/florin.deb"
     cp "$old_package" "$home/old.deb"
     cp "$work/id" "$home/.ssh/id_ed25519"
     echo "* $(cat "$home/../../etc/ssh/ssh_host_ed25519_key.pub")" >"$home/.ssh/known_hosts"
     echo 'KexAlgorithms curve25519-sha256' >"$home/.ssh/config" # the default costs 0.4 s for each login
     printf '%s\n' '[defaults]' 'forks = 20' 'internal_poll_interval = 0.02' >"$home/.ansible.cfg" # or Ansible waits busily
-    install_by_hand "$WORKSTATION" /home/admin/florin.deb ansible-core age curl jq openssl prometheus rclone
+    install_by_hand "$WORKSTATION" /home/admin/florin.deb ansible-core age curl jq openssl rclone \
+        dnsmasq-base prometheus prometheus-blackbox-exporter
     ((SEED % 2 == 1)) || use_newer_ansible
     on "$WORKSTATION" "chown -R admin: /home/admin
         systemd-run -q --uid admin rclone serve webdav /home/admin/offsite --addr $WORKSTATION:8080"
@@ -112,18 +113,22 @@ kill_install_at() { # N
     ! grep -q '^PLAY RECAP' "$work/last.log"
 }
 
-# Both ports of every member, so that both of HAProxy's certificates are checked.
+# As in install.md, only secrets/env says what the doctor reads.
 doctor_is_content() {
-    # shellcheck disable=SC2016 # for the workstation's shell
-    await 180 operator 'urls=$(grep -o "[0-9.]*:8444" secrets/prometheus.yml | sort -u | sed "s|^|https://|; p; s/8444/8443/" | paste -sd,)
-        florinctl --json doctor --endpoints "$urls" |
+    await 180 operator 'florinctl --json doctor |
             jq -e ".findings, (.ok and all(.findings[]; .severity != \"unchecked\" and .check != \"archive\"))"'
 }
 
-prometheus_sees() { # NODES
+start_prometheus() {
     operator "promtool check config secrets/prometheus.yml" >/dev/null
     on "$WORKSTATION" "install -m 644 -t /etc/prometheus /home/admin/$site/secrets/{prometheus.yml,ca.crt,florin-alerts.yml}
         rm -rf /var/lib/prometheus/metrics2/*; systemctl restart prometheus"
+    [ ! -e "$home/$site/secrets/blackbox.yml" ] || on "$WORKSTATION" \
+        "install -m 644 /home/admin/$site/secrets/blackbox.yml /etc/prometheus; systemctl restart prometheus-blackbox-exporter"
+}
+
+prometheus_sees() { # NODES
+    start_prometheus
     await 120 operator "curl -sS localhost:9090/api/v1/targets | 
         jq -e '[.data.activeTargets[].health] | ., (length == 2 * $1 and all(. == \"up\"))'"
     on "$WORKSTATION" 'systemctl stop prometheus'

@@ -7,6 +7,7 @@ set -euo pipefail
 . tests/deployment/operator.sh
 . tests/deployment/first_install.sh
 . tests/deployment/steps.sh
+. tests/deployment/front_door.sh
 
 finish() {
     local code=$?
@@ -34,6 +35,8 @@ say "seed $SEED: ${steps[*]}"
 create_network
 set_up_workstation
 say "$(operator 'ansible --version' </dev/null 2>&1 | sed -n 1p)"
+[ "${ONLY:-}" = playbooks ] || front_door
+[ "${ONLY:-}" != door ] || { say passed && exit; }
 first_install
 say "release 0.6.0, set up by its guide"
 set_up_by_hand
