@@ -12,68 +12,10 @@ import { connect } from 'node:net';
 import { startCluster } from '../../e2e/support/cluster.js';
 import { GAMES } from '../../e2e/support/providers/games.js';
 import { cpuSeconds, importPlayers, median, timed } from '../reports/support.js';
+import { dialectWorkload, drain, nativeWorkload, PLAYERS } from './wire.js';
 
 const [bets, runs, connections] = process.argv.slice(2).map(Number);
-const PLAYERS = 100;
 const cluster = await startCluster({ config: { http_threads: connections + 160 } });
-
-function onWire({ path, headers }, body) {
-  const length = Buffer.byteLength(body);
-  const all = { host: 'florin', 'content-type': 'application/json', 'content-length': length, ...headers };
-  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
-  return Buffer.from(`POST ${path} HTTP/1.1\r\n${lines.join('')}\r\n${body}`);
-}
-
-async function launchAll(provider) {
-  const wallets = [];
-  for (let i = 0; i < PLAYERS; i++) {
-    const body = { player: `p${i}`, currency: 'EUR', provider, game: 'slot' };
-    const { token, id } = await cluster.ok('platform', 'POST', '/v1/sessions', body);
-    wallets.push({ ...body, token, session: id });
-  }
-  return wallets;
-}
-
-async function nativeWorkload() {
-  const head = { path: '/v1/bets', headers: { authorization: `Bearer ${cluster.keys.provider}` } };
-  const request = ({ player, currency, game, session }, id) =>
-    onWire(head, JSON.stringify({ id, player, currency, amount: '0.01', round: id, game, session }));
-  const accepted = ({ replayed }) => replayed === false;
-  return { name: '/v1/bets', wallets: await launchAll('demo'), request, accepted, samples: [] };
-}
-
-async function dialectWorkload([name, { Client, bet, accepted }]) {
-  const client = await new Client(cluster).create({ deadline_ms: 5000 });
-  // The client signs its request, which is captured instead of sent.
-  const request = (wallet, id) =>
-    new Promise((resolve) => {
-      client.post = (route, fields) => {
-        const body = client.encode(fields);
-        resolve(onWire(client.sign(route, body), body));
-        return new Promise(() => {});
-      };
-      bet(client, wallet, id, 1);
-    });
-  return { name, wallets: await launchAll(client.id), request, accepted, samples: [] };
-}
-
-/** Sends requests from the shared list, one at a time, and collects the response bodies. */
-function drain(socket, requests, bodies) {
-  return new Promise((resolve, reject) => {
-    const next = () => (requests.length > 0 ? socket.write(requests.pop()) : resolve());
-    let received = '';
-    socket.on('error', reject).on('end', () => reject(new Error('a node closed the connection')));
-    socket.setEncoding('latin1').on('data', (chunk) => {
-      received += chunk;
-      const start = received.indexOf('\r\n\r\n') + 4;
-      if (start < 4 || received.length < start + Number(/content-length: (\d+)/i.exec(received)[1])) return;
-      bodies.push(received.slice(start));
-      received = '';
-      next();
-    });
-    next();
-  });
-}
 
 async function measure({ wallets, request, accepted }) {
   const [requests, bodies, sockets] = [[], [], []];
@@ -108,8 +50,8 @@ function summary({ name, samples }) {
 
 try {
   await importPlayers(cluster, PLAYERS);
-  const native = await nativeWorkload();
-  const dialects = await Promise.all(Object.entries(GAMES).map(dialectWorkload));
+  const native = await nativeWorkload(cluster);
+  const dialects = await Promise.all(Object.entries(GAMES).map((game) => dialectWorkload(cluster, game)));
   await measure(native); // warm-up
   native.samples.push(await measure(native));
   for (let run = 0; run < runs; run++) {

@@ -4,7 +4,7 @@ bench-latency: $(BINARIES) $(BUILD)/tests/bench/bench_delay ## a bet and a balan
 	@BUILD=$(BUILD) node tests/bench/latency/latency.js '$(or $(RUNS),3)' '$(or $(TIME),5)'
 
 bench-routing: $(BINARIES) $(BUILD)/tests/bench/bench_delay ## a bet through HAProxy and the TypeScript client, beside those of 0.6.0 (as root): RUNS=3 TIME=5
-	@cluster-config/tools/deps.sh run haproxy
+	@cluster-config/tools/deps.sh run test
 	@$(MAKE) --no-print-directory $(CLIENT) $(BUILD)/client-0.6.0/dist/index.js
 	@BUILD=$(BUILD) node tests/bench/latency/routing.js $(COMMIT_0.6.0) '$(or $(RUNS),3)' '$(or $(TIME),5)'
 

@@ -1,5 +1,5 @@
 // The way of a bet through the sample HAProxy and the TypeScript client, beside those of 0.6.0.
-// Syncs and round trips between the nodes take 2 ms. Each run has another leader.
+// Syncs and round trips between the hosts take 2 ms. Each run has another leader.
 //
 // usage: routing.js COMMIT_OF_0.6.0 RUNS SECONDS
 import assert from 'node:assert/strict';
@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { BUILD, ROOT } from '../../e2e/support/cluster.js';
+import { SAMPLE } from '../../e2e/support/proxy-file.js';
 import { run } from '../../e2e/support/util.js';
 import { importPlayers, median } from '../reports/support.js';
 import { call } from '../stress/client.js';
-import { SAMPLE, startProxies, trustProxies } from '../stress/haproxy.js';
+import { startProxies, trustProxies } from '../stress/haproxy.js';
 import { startDistant } from '../support/distant.js';
 import { printTable, range } from '../support/launch.js';
 
@@ -30,7 +31,7 @@ const key = cluster.keys.provider;
 
 /** @type {(sample?: string) => Promise<Send>} */
 async function throughProxy(sample) {
-  const [target] = (await startProxies(cluster, { defer }, sample)).newClient(16);
+  const [target] = (await startProxies(cluster, { defer }, { sample, roundTripUs: 2000 })).newClient(16);
   return async (body) => assert.equal(await call(target, '/v1/bets', { key, body: JSON.stringify(body) }), 200);
 }
 

@@ -46,12 +46,13 @@ function checkResumes(trial) {
 }
 
 /**
- * The proxy prefers the sick leader until its check fails.
+ * The proxy's own node follows the sick leader.
  * @param {Trial} trial
  * @param {(leader: object, load: import('./client.js').Load) => unknown} strike
  */
 async function sickLeaderBehindProxy(trial, strike) {
   const { newClient } = await startBehindProxies(trial);
+  await trial.site.home.ctlOk('cluster', 'transfer', 2);
   const leader = await trial.site.home.leader();
   const load = { ...trial.load([], 50), targets: newClient(Infinity) };
   await trial.runHealthy(load);

@@ -18,8 +18,7 @@ async function addShard({ site }) {
 async function hungShard(trial) {
   const { newClient } = await startBehindProxies(trial);
   const shard = await addShard(trial);
-  // Each waiting bet costs two TLS handshakes, and two cores manage about 100 of those bets a second.
-  const load = { ...trial.load([], 50), targets: newClient(4) };
+  const load = { ...trial.load([], 100), targets: newClient(4) };
   const doomed = { ...load, targets: newClient(Infinity), players: REMOTE_PLAYERS };
   await openLoop({ ...doomed, rate: 20 }, 2); // fills the placement caches
   await trial.runHealthy(load);

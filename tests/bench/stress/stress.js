@@ -8,13 +8,14 @@ import { inMs, percent } from './client.js';
 import { DISK_CASES } from './disks.js';
 import { HANDOVER_CASES } from './handovers.js';
 import { NEIGHBOUR_CASES } from './neighbours.js';
+import { OWN_NODE_CASES } from './own-node.js';
 import { SATURATION } from './saturation.js';
 import { SHARD_CASES } from './shards.js';
 import { Trial } from './trial.js';
 
 /** @typedef {import('./trial.js').Case} Case */
 
-const CASES = [...DISK_CASES, ...HANDOVER_CASES, ...SHARD_CASES, ...NEIGHBOUR_CASES, SATURATION];
+const CASES = [...DISK_CASES, ...OWN_NODE_CASES, ...HANDOVER_CASES, ...SHARD_CASES, ...NEIGHBOUR_CASES, SATURATION];
 const DEFAULT_S = 12;
 const [MIN_S, MAX_S] = [3, 3600];
 const SET_UP_LIMIT_S = 180;
@@ -49,7 +50,7 @@ async function runCase({ run }, seconds) {
 /** @param {string[]} cells */
 function printRow([name, ...cells]) {
   const verdict = cells.pop();
-  console.log(`${name.padEnd(16)}${cells.map((cell) => cell.padStart(10)).join('')}  ${verdict}`);
+  console.log(`${name.padEnd(21)}${cells.map((cell) => cell.padStart(10)).join('')}  ${verdict}`);
 }
 
 /** @type {(met: boolean | undefined) => string} */
@@ -72,7 +73,7 @@ for (const stressCase of choose(only)) {
   rows.push([stressCase.name, ...figures, `${verdictOf(!missed).padEnd(8)}${(missed ?? goals[0]).text.split('\n')[0]}`]);
   allMet &&= !missed;
 }
-console.log(`\n${'healthy'.padStart(36)}${'under stress'.padStart(20)}`);
+console.log(`\n${'healthy'.padStart(41)}${'under stress'.padStart(20)}`);
 for (const row of [['case', 'served', 'p99', 'served', 'p99', 'verdict'], ...rows]) printRow(row);
 // A case that failed may have left timers behind.
 process.exit(allMet ? 0 : 1);

@@ -43,7 +43,7 @@ export async function startDistant(delays, { prepare, ...options } = {}) {
       runUnder(node, slowSyncs(delays));
       node.memberAddress = `127.0.0.1:${await slowLink(delays, node.port + 10, node.port + 20)}`;
     }
-    prepare?.(cluster);
+    await prepare?.(cluster);
     await cluster.start();
     await cluster.seed();
   } catch (error) {
