@@ -315,6 +315,7 @@ install: $(BINARIES) $(SITE) $(MAN) ## install under DESTDIR= PREFIX= (/usr/loca
 	install -D -m 644 cluster-config/deploy/systemd/florin.sysusers $(DESTDIR)$(PREFIX)/lib/sysusers.d/florin.conf
 	install -D -m 644 cluster-config/florin.conf.example $(DESTDIR)$(SYSCONFDIR)/florin/florin.conf.example
 	install -D -m 644 cluster-config/deploy/haproxy.cfg $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.cfg.example
+	install -D -m 644 cluster-config/deploy/systemd/haproxy.conf $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.service.example
 	install -D -m 644 cluster-config/deploy/journal.rules $(DESTDIR)$(PREFIX)/share/florin/journal.rules
 	install -d $(DESTDIR)$(COLLECTION) $(DESTDIR)$(PREFIX)/lib/systemd/system
 	cp -RL cluster-config/deploy/ansible/. $(DESTDIR)$(COLLECTION)
@@ -368,11 +369,13 @@ say_skipped  = echo "$@: skipped: $(1) needs the git history (a full clone, or g
 # or a failure of either counts. What both use is built first.
 define both_halves
 	@$(MAKE) --no-print-directory test-deps
-	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests
+	@mkdir -p $(BUILD)
+	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests | tee $(BUILD)/$(1).log
 	@$(MAKE) --no-print-directory asan-programs
-	@exec 9>&1; nice -n 19 $(MAKE) --no-print-directory $(1)-untimed >&9 9>&- | \
-	    $(MAKE) --no-print-directory $(1)-timed 9>&-
-	@echo "$(1): all suites passed$(if $(NO_HISTORY), (some skipped without the git history))"
+	@{ exec 9>&1; nice -n 19 $(MAKE) --no-print-directory $(1)-untimed >&9 9>&- | \
+	    $(MAKE) --no-print-directory $(1)-timed 9>&-; } | tee -a $(BUILD)/$(1).log
+	@echo "$(1): all suites passed"
+	@tests/skips.sh $(BUILD)/$(1).log
 endef
 
 check: ## run the main test suites; see docs/internals/testing.md

@@ -47,6 +47,8 @@ for program in "$@"; do
     passed=$(sed -n 's/^\[  PASSED  \] \([0-9]*\) test.*/\1/p; s/^ℹ pass //p' "$log" | paste -sd+)
     tests=$((tests + ${passed:-1}))
     [ -n "${TEST_SHOW:-}" ] || sed -n "/^skipped: \|: skipped$/s/^/$suite: $name: /p" "$log" | sort -u
+    # A single test that cmocka or Node has skipped.
+    sed -nE "/ test\(s\)/d; s/^(\[  SKIPPED \]| *﹣) /$suite: $name: skipped test: /p" "$log" | sort -u
     if [ "$code" != 0 ]; then
         [ -n "${TEST_SHOW:-}" ] || tail -n 60 "$log"
         # Node's last failure is often only a consequence of its first.

@@ -46,8 +46,9 @@ want_group() {
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
             ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
-            pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps)
+            pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy)
         want_group site
+        want_group monitoring
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     site) wanted+=(mkdocs python3-pymdownx) ;;
@@ -106,6 +107,17 @@ install() { # stale lists are the usual reason for a failure: one more try with 
             die "apt-get install failed; its message is above"
     fi
 }
+
+# The tests need only the package's programs, so its service starts neither now nor at boot.
+install_without_service() ( # PACKAGE
+    if [ ! -e /usr/sbin/policy-rc.d ]; then
+        trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+        printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+        chmod +x /usr/sbin/policy-rc.d
+    fi
+    install "$1"
+    ! command -v systemctl >/dev/null || systemctl -q disable "$1"
+)
 
 offered() { # the lists offer the package
     apt-cache show --no-all-versions "$1" >/dev/null 2>&1
@@ -279,6 +291,9 @@ if [ ${#packages[@]} != 0 ]; then
     # A fresh machine has no lists at all.
     all_offered "${packages[@]}" || update
     mapfile -t packages < <(debian_names "${packages[@]}")
+    for package in "${packages[@]}"; do
+        case $package in haproxy | prometheus) install_without_service "$package" ;; esac
+    done
     install "${packages[@]}"
 fi
 raft_installed || install_raft

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Lints the files added since release 0.1.0: clang-tidy for C, shellcheck for scripts, ESLint for
-# JavaScript, tsc for JavaScript that has a jsconfig.json, flake8 and mypy for Python, and ansible-lint.
+# JavaScript and TypeScript, tsc for JavaScript that has a jsconfig.json, flake8 and mypy for
+# Python, and ansible-lint.
 #
 #   cluster-config/tools/lint.sh [FILE...]      only these files
 #   cluster-config/tools/lint.sh --list         print the files that would be checked
@@ -36,18 +37,22 @@ else
     files=$(printf '%s\n' "$@")
 fi
 matching() { grep -E "$1" <<<"$files" || true; }
-files=$(matching '\.([ch]|sh|bash|m?js|py)$|^cluster-config/deploy/ansible/.*\.yml$')
+files=$(matching '\.([ch]|sh|bash|m?[jt]s|py)$|^cluster-config/deploy/ansible/.*\.yml$')
 [ "${1:-}" != --list ] || exec echo "$files"
 
-# New headers are checked through the files that include them. max-nodes bounds the analyzer's
+lone_headers() { # those that no checked source includes, even through another header
+    matching '\.h$' | grep -vxFf <(matching '\.c$' | xargs -r gcc -MM -MG -I. | tr ' ' '\n') || true
+}
+
+# Other headers are checked through the files that include them. max-nodes bounds the analyzer's
 # search in each function, which keeps the whole run to a few minutes.
 lint_c() {
     local headers glib
     read -ra glib < <(pkg-config --cflags glib-2.0)
     headers=$(matching '\.h$' | paste -sd'|')
-    matching '\.c$' | xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy --quiet \
+    { matching '\.c$' && lone_headers; } | xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy --quiet \
         --config-file=cluster-config/tools/clang-tidy.yaml --header-filter="(${headers:-^})\$" {} \
-        -- -std=gnu11 -I. "${glib[@]/#-I/-isystem}" -DFLORIN_VERSION='"lint"' -fno-caret-diagnostics \
+        -- -xc -std=gnu11 -I. "${glib[@]/#-I/-isystem}" -DFLORIN_VERSION='"lint"' -fno-caret-diagnostics \
         -Xclang -analyzer-config -Xclang max-nodes=15000
 }
 
@@ -74,9 +79,12 @@ lint_c || failed+=(clang-tidy)
 matching '\.(ba)?sh$' | xargs -r shellcheck -x || failed+=(shellcheck)
 matching 'js$' | xargs -r "$npm_bin/eslint" -c tests/eslint.config.js --max-warnings 0 ||
     failed+=(eslint)
+# `make client-lint` has the client's own TypeScript.
+matching '^tests/.*ts$' | xargs -r "$npm_bin/eslint" -c tests/eslint-ts.config.js --max-warnings 0 ||
+    failed+=(typescript-eslint)
 check_types || failed+=(tsc)
 matching '\.py$' | xargs -r flake8 --max-line-length 100 || failed+=(flake8)
-matching '^(cluster-config|api|node)/.*\.py$' | xargs -r mypy --strict --ignore-missing-imports \
+matching '^(cluster-config|api|node|docs)/.*\.py$' | xargs -r mypy --strict --ignore-missing-imports \
     --no-error-summary --cache-dir /dev/null || failed+=(mypy)
 lint_ansible || failed+=(ansible-lint)
 

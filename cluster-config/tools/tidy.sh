@@ -118,7 +118,7 @@ if command -v pmccabe >/dev/null; then
         found "$line; at most 15 on the ordinary path"
     done < <(pmccabe "${ordinary[@]}" | awk '$2 > 15 { print $6, $7 ": a complexity of " $2 }')
 else
-    skipped+=("complexity (needs pmccabe)")
+    skipped+=("complexity (pmccabe is not installed)")
 fi
 
 # --- no unbounded string functions.

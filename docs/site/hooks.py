@@ -34,7 +34,7 @@ def navigation(docs: Path) -> list[Any]:
     rows = re.findall(r"^\|.*", (docs / "README.md").read_text(), re.MULTILINE)
     listed = {page for row in rows for _, page in LINK.findall(row)}
     readers: dict[str, list[Any]] = {}
-    seen = set()
+    seen: set[str] = set()
     reader = ""
     for row in rows:
         *labels, _ = [cell.strip() for cell in row.split("|")[1:-1]]

@@ -83,3 +83,25 @@ test('tidy with a stamp checks what has changed since its last clean run, and na
   tree('node/new.c', '#include <raft.h>\nstatic int counter;\n');
   for (let i = 0; i < 2; i++) assert.match(await tidy(), /belongs to: consensus\n.*mutable state.*\ntidy: 2 findings in 1 files/);
 });
+
+test('lint reads a header that no new source includes', async () => {
+  const { stdout } = await tool('lint.sh', plant('lone.h', 'static inline int f(void) { int *p = 0; return *p; }\n'));
+  assert.match(stdout, /NullDereference.*FAILED: clang-tidy/s);
+});
+
+test('the closing list has every skip, and CI fails for a missing package', async () => {
+  const programs = [
+    plant('shy.js', "require('node:test')('planted', (t) => t.skip('no reason'));\n"),
+    `cat ${plant('cmocka', '[  SKIPPED ] test_one\n[  SKIPPED ] 1 test(s), listed below:\n[  SKIPPED ] test_one\n')}`,
+  ];
+  const list = async (setting) => {
+    const env = { PATH: process.env.PATH, MISSING_PACKAGE: setting };
+    const { stdout } = await run(join(ROOT, 'tests/run.sh'), ['suite', ...programs], { env });
+    return run(join(ROOT, 'tests/skips.sh'), [plant('suite.log', stdout)], { env });
+  };
+  const { code, stdout } = await list('fail');
+  assert.equal(code, 0);
+  assert.match(stdout, /^Skipped:\n.*cat: skipped test: test_one\n.*shy.js: skipped test: planted .*no reason\n$/);
+  programs.push('echo skipped: haproxy is not installed');
+  assert.deepEqual([(await list('')).code, (await list('fail')).code], [0, 1]);
+});

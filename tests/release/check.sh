@@ -106,6 +106,7 @@ table() {
     [ ${#notes[@]} = 0 ] || printf '%s\n' '' "${notes[@]}"
     [ ${#older[@]} = 0 ] || say "passed on other or uncommitted code: ${older[*]}"
     say "$passed of ${#parts[@]} parts passed; the tree is at $tree; logs are in $results"
+    find "$results" -name '*.result' | sed 's/result$/log/' | xargs -d '\n' "$(dirname "$0")/../skips.sh"
     [ $passed = ${#parts[@]} ]
 }
 

@@ -81,6 +81,12 @@ test('a part that cannot run, skips itself or was not chosen has not passed', as
   assert.match(stdout, /needs loop devices\n.*no tool\n.*0 of 3 parts passed/);
 });
 
+test('a single skipped test is listed below the table', async (t) => {
+  const { code, stdout } = await repository(t, `piece one 5m '' echo 'e2e: a.js: skipped test: IPv6'`).check();
+  assert.equal(code, 0);
+  assert.match(stdout, /1 of 1 parts passed.*\nSkipped:\n.*IPv6\n$/);
+});
+
 test('a part ends at its limit, and leaves no process behind', async (t) => {
   const repo = repository(t, `piece slow 0.2 '' sleep 300
     piece untidy 5m '' bash -c 'set -m; sleep 300 & echo $! >pid'`);

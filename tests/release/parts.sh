@@ -33,6 +33,8 @@ for first in $(seq "$first_seed" 250 $((first_seed + 2999))); do
     piece "sim/$seeds" 20m '' "${parallel[@]}" sim "SEEDS=$seeds"
 done
 
+piece haproxy-test 30m '' "${parallel[@]}" haproxy-test
+piece alerts-test 30m '' "${parallel[@]}" alerts-test
 piece sim-mutants 60m '' "${make[@]}" sim-mutants
 piece laws-mutants 60m '' "${make[@]}" laws-mutants
 piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=$results/jepsen-nodes"
