@@ -92,7 +92,7 @@ static __attribute__((noreturn)) void blame(const char *path)
         {(void *)(uintptr_t)path, strlen(path)},
         {(void *)(uintptr_t)after, sizeof after - 1},
     };
-    ssize_t ignored = stderr_await() ? writev(STDERR_FILENO, parts, 3) : 0;
+    ssize_t ignored = stderr_has_room(STDERR_LAST_LINE_MS) ? writev(STDERR_FILENO, parts, 3) : 0;
 
     (void)ignored; /* there is nobody left to tell */
     _exit(EXIT_FATAL);
@@ -112,7 +112,8 @@ static void name_command(const stack_t *stack)
     end =
         stpcpy(end, ": it crashed or met the watchdog. If every node stops there, see " SKIP_RUNBOOK
                     "\"\n");
-    ssize_t ignored = stderr_await() ? write(STDERR_FILENO, line, (size_t)(end - line)) : 0;
+    ssize_t ignored =
+        stderr_has_room(STDERR_LAST_LINE_MS) ? write(STDERR_FILENO, line, (size_t)(end - line)) : 0;
 
     (void)ignored;
 }

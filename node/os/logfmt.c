@@ -1,6 +1,8 @@
 #include "node/os/logfmt.h"
 
+#include <errno.h>
 #include <stdio.h>
+#include <sys/socket.h>
 #include <time.h>
 
 #include "statemachine/base/stderr.h"
@@ -12,6 +14,19 @@ static const char *level_name(enum level level)
     static const char *const names[] = {"debug", "info", "warn", "error"};
 
     return names[level];
+}
+
+/* O_NONBLOCK would also affect the other processes that share the pipe or terminal. */
+static bool try_write(const char *line, size_t len)
+{
+    ssize_t written = send(STDERR_FILENO, line, len, MSG_DONTWAIT | MSG_NOSIGNAL);
+
+    if (written < 0 && errno == ENOTSOCK) {
+        flockfile(stderr); /* so that no other thread takes the room */
+        written = stderr_has_room(0) ? write(STDERR_FILENO, line, len) : -1;
+        funlockfile(stderr);
+    }
+    return written == (ssize_t)len;
 }
 
 static bool put(const char *level, const char *room, const char *message, const char *fields)
@@ -32,7 +47,7 @@ static bool put(const char *level, const char *room, const char *message, const 
         len = sizeof line;
         line[len - 1] = '\n';
     }
-    return stderr_try(line, len);
+    return try_write(line, len);
 }
 
 static void line(struct reporter *r, enum level level, const char *room, const char *message,
@@ -50,6 +65,6 @@ void logfmt_init(struct reporter *r, enum level least)
 
 void logfmt_fatal(const char *room, const struct fault *fault)
 {
-    stderr_await();
+    stderr_has_room(STDERR_LAST_LINE_MS);
     put("fatal", room, fault->text, "");
 }

@@ -7,7 +7,7 @@
 void abort_with(const char *message)
 {
     /* Standard error is unbuffered, so the line is formatted on the stack and written at once. */
-    if (stderr_await()) {
+    if (stderr_has_room(STDERR_LAST_LINE_MS)) {
         fprintf(stderr, "level=fatal msg=\"%s\"\n", message);
     }
     abort();

@@ -1,15 +1,17 @@
-/* Standard error, for a process that must go on although nobody reads its log. */
+/* Standard error, for a process that must not hang when nobody reads its log. */
 #ifndef FLORIN_STDERR_H
 #define FLORIN_STDERR_H
 
+#include <poll.h>
 #include <stdbool.h>
-#include <stddef.h>
+#include <unistd.h>
 
-/* Writes a line of at most PIPE_BUF bytes at once, or returns false. Any thread. */
-bool stderr_try(const char *line, size_t len);
+enum { STDERR_LAST_LINE_MS = 1000 };
 
-/* For the last line of a process: waits up to a second until standard error has room for it.
- * Safe in a signal handler. */
-bool stderr_await(void);
+/* Whether a line of up to PIPE_BUF bytes can be written. Any thread, and signal handlers. */
+static inline bool stderr_has_room(int wait_ms)
+{
+    return poll(&(struct pollfd){STDERR_FILENO, .events = POLLOUT}, 1, wait_ms) != 0;
+}
 
 #endif
