@@ -3,4 +3,7 @@ import { createRequire } from 'node:module';
 
 const requireOfClient = createRequire(new URL('../api/clients/typescript/package.json', import.meta.url));
 
-export default requireOfClient('typescript-eslint').configs.recommended;
+export default [
+  ...requireOfClient('typescript-eslint').configs.recommended,
+  { rules: { '@typescript-eslint/no-unused-vars': 'off' } }, // such a variable tests its type
+];
