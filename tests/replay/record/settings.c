@@ -1,6 +1,8 @@
 /* Sends the recorder random commands that the other recorded programs leave out, at every level:
- * rates, notes, a dialect's settings, re-encryptions and compliance's lock. Needs 0.6.0 or later.
+ * rates, notes, a dialect's settings, re-encryptions, compliance's lock and reindexing. Needs 0.6.0
+ * or later.
  */
+#include "statemachine/state/index.h"
 #include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/types/rate.h"
@@ -112,14 +114,34 @@ static bool send_one(struct chance *chance, struct fixture *f)
     return ok;
 }
 
+/* Level 1 leaves more records than the upgrade itself indexes. */
+static bool reindex(struct fixture *f)
+{
+    bool ok = fixture_world(f, (const char *[]){"ann"}, 1) == 0;
+    char id[16];
+
+    for (unsigned i = 0; ok && i < BACKFILL_PER_COMMAND * 3 / 2; i++) {
+        snprintf(id, sizeof id, "t%u", i);
+        struct command c =
+            money(i % 2 == 0 ? COMMAND_BET : COMMAND_WIN, "demo", id, "ann", "EUR", 1);
+
+        ok = fixture_apply(f, &c) == 0;
+    }
+    return ok && fixture_upgrade(f, FEATURE_LEVEL_2) == 0 &&
+           fixture_apply(f, &(struct command){.type = COMMAND_REINDEX}) == 0;
+}
+
 int main(void)
 {
     static const char *const players[] = {"ann", "ben"};
     struct command dollar = create(COMMAND_CURRENCY_CREATE, "USD");
     struct chance chance = {1};
     struct fixture f;
-    bool ok = true;
 
+    fixture_open(&f, 1);
+    bool ok = reindex(&f);
+
+    fixture_close(&f);
     for (unsigned i = 0; ok && i < HISTORIES * (FEATURE_LEVEL_MAX - 1); i++) {
         fixture_open(&f, 1);
         ok = fixture_world(&f, players, 2) == 0 && fixture_apply(&f, &dollar) == 0 &&
