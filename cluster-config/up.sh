@@ -163,7 +163,8 @@ wait_operator() {
 # --- demo data --------------------------------------------------------------------------------
 
 ctl() { # quiet unless it fails
-    "$build/florinctl" --timeout 30s "$@" >/dev/null || die "florinctl $1 $2 failed"
+    local said
+    said=$("$build/florinctl" --timeout 30s "$@" 2>&1 >/dev/null) || die "florinctl $1 $2 failed: $said"
 }
 
 endpoints_of() { # DIRECTORY
