@@ -47,7 +47,7 @@ test('a held win and a rollback do not call their bonus part cash', async () => 
   await anna.see('Sent for review 100.00 bonus', anna.card('History'));
   await anna.follow('max-win', anna.card('History'));
   await anna.prepare('Release win', { Reason });
-  await anna.see(/Amount200\.00 EURBonus part100\.00 EUR/, anna.dialog);
+  await anna.see(/Amount200\.00 EUR.*Available[\d.]+100\.00/, anna.dialog);
   await anna.page.keyboard.press('Escape');
   await cluster.ctlOk('held-win', 'release', 'max-win', '--provider', 'demo');
   await play('bets', 'max-cash', { amount: '95', round: undefined });

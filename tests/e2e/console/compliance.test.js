@@ -41,17 +41,17 @@ async function voidLateWin(player, shard, settled, won) {
 test('the void of a win that replaced a settle says what it takes, and leads to the settle', async () => {
   await voidLateWin('alone', 'home', '80', '100');
   await anna.button('Review').click();
-  await anna.see(/Won in its round.*takes back only 20\.00 EUR/, anna.dialog);
+  await anna.see(/Won in its round.*Available100\.00−20\.00.*replaced 80\.00 EUR/, anna.dialog);
   await confirm(anna);
   assert.equal(await balance(home, 'alone'), 80);
 
   for (const [player, shard, won] of [['equal', 's2', '80'], ['less', 'home', '50']]) {
     await voidLateWin(player, shard, '80', won);
-    await anna.see('takes back nothing', anna.dialog);
+    await anna.see('keeps that payment', anna.dialog);
     await anna.audit('void-both', 'light');
     await anna.follow(`s-${player}:settle`, anna.dialog);
     await anna.prepare('Void win', { Reason });
-    await anna.see(`Taken back${80 - won}.00 EUR`, anna.dialog);
+    assert.deepEqual(await anna.funds(), [`Available 80.00 ${won - 80}.00 ${won}.00`.replace('-', '−')]);
     await confirm(anna);
     await anna.open('transaction', { id: `w-${player}`, provider: 'demo', player });
     await anna.perform('Void win', { Reason });

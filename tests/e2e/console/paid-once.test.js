@@ -33,7 +33,7 @@ test('staff say whether a held win is the missing one', async () => {
   await tab.see('The player keeps this win and the missing win');
   await tab.open('transaction', { id: 'large', provider: 'demo' });
   const confirm = await tab.prepare('Release win', { 'This is': 'missing', Reason });
-  await tab.see('Taken back200.00 EURChange for the player0.00 EUR', tab.dialog);
+  assert.deepEqual(await tab.funds(), ['Available 297.00 0.00 297.00', 'Held 200.00 −200.00 0.00']);
   await tab.look('missing-win');
   await tab.navigate(() => confirm.click());
   assert.equal(await available('ann'), 297);

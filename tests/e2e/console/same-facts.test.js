@@ -41,7 +41,8 @@ async function holdWin(player) {
 
 /** Returns the lines of the approver's confirmation, which must include the requester's. */
 async function askAndCompare(action, values, { preview = /^$/, picture, decision = 'reject' } = {}) {
-  const linesOf = async ({ dialog }) => [...await factsOf(dialog), ...await dialog.locator('.notice.warn').allInnerTexts()];
+  const linesOf = async ({ dialog }) => [...await factsOf(dialog), ...await dialog.locator('tbody tr').allInnerTexts(),
+    ...await dialog.locator('.notice.warn').allInnerTexts()];
   const confirm = await anna.prepare(action, values);
   await confirm.waitFor();
   const asked = await linesOf(anna);
@@ -66,9 +67,9 @@ test('the approver of a release sees the settle, and what the player gains', asy
   await holdWin('ann');
   await anna.open('transaction', { id: 'ann-win', provider: 'demo' });
   assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, { picture: 'another-win' }),
-    /Paid by staff: 200.00 EUR.*\nThis is: Another win.*\nChange for the player: 200.00 EUR/);
+    /Paid by staff: 200.00 EUR.*\nThis is: Another win[^]*Available\s290.00\s200.00/);
   assert.match(await askAndCompare('Release win', { 'This is': 'missing', Reason }),
-    /This is: The missing win\nTaken back: 200.00 EUR\nChange for the player: 0.00 EUR/);
+    /This is: The missing win[^]*Available\s290.00\s0.00/);
   assert.match(await askAndCompare('Void win', { Reason }), /Won in its round: 400.00 EUR/);
   await anna.open('round', { id: 'r', provider: 'demo', player: 'ann' });
   await anna.button('Mark win final').click();
@@ -100,10 +101,10 @@ test('a missing win and the win that replaced it are both taken back, each with 
   await openWin('eli');
   await anna.button('Void win').click();
   await anna.follow('eli-paid:settle', anna.dialog);
-  assert.match(await askAndCompare('Void win', { Reason }, APPROVE), /Taken back: 40.00 EUR[^]*leave debt/);
+  assert.match(await askAndCompare('Void win', { Reason }, APPROVE), /Available\s190.00\s−40.00/);
   assert.equal(await availableOf('eli'), 150);
   await openWin('eli');
-  assert.doesNotMatch(await askAndCompare('Void win', { Reason }, APPROVE), /takes back nothing/);
+  assert.doesNotMatch(await askAndCompare('Void win', { Reason }, APPROVE), /keeps that payment/);
   assert.equal(await availableOf('eli'), 90);
 });
 
@@ -131,8 +132,8 @@ test('a release promises no bonus part that the player does not get', async () =
   await openWin('gus');
   const asMissing = await askAndCompare('Release win', { 'This is': 'missing', Reason });
   assert.doesNotMatch(asMissing, /bonus part/i);
-  assert.match(asMissing, /If staff paid bonus funds: .*may get less/);
-  assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, APPROVE), /At most 200.00 EUR[^]*the part is lost/);
+  assert.match(asMissing, /Available\s290.00\s0.00/);
+  assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, APPROVE), /Available\s290.00\s0.00[^]*the part is lost/);
   assert.equal(await availableOf('gus'), 290);
 });
 
@@ -154,9 +155,9 @@ test('both people learn that a void can take back less, and that a cancellation 
   await play('wins', 'win', 'ida', '200');
   await send('gateway', 'withdrawals', money('ida-out', 'ida', '150', { gateway: 'bank' }));
   await openWin('ida');
-  assert.match(await askAndCompare('Void win', { Reason }), /may take back less, leave debt/);
+  assert.match(await askAndCompare('Void win', { Reason }), /takes 50.00 EUR from the player; the casino loses 150.00 EUR/);
   await anna.open('round', { id: 'r', provider: 'demo', player: 'ida' });
-  assert.match(await askAndCompare('Void round', { Reason }), /may take back less, leave debt[^]*Value for the allowance: 300.00 EUR/);
+  assert.match(await askAndCompare('Void round', { Reason }), /Value for the allowance: 300.00 EUR[^]*the casino loses 50.00 EUR/);
   await anna.open('transaction', { id: 'ida-out', gateway: 'bank' });
   assert.match(await askAndCompare('Cancel withdrawal', { Reason }), /If there is debt: The amount repays it first/);
 });
@@ -185,7 +186,7 @@ const WORDS = {
   not_paid: 'but was not', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
-/** A dry run never waits, and a key that has an allowance may not send `paid`. */
+/** A dry run never waits, a request that waits keeps no maximum, and a key that has an allowance may not send `paid`. */
 const NEVER_WAITS = ['dry_run', 'max_write_off', 'paid'];
 
 /** For each operation of the API, requests that together use all of its fields. */

@@ -303,7 +303,7 @@ test('a correction moves money once after a double click, a 504 and a reload', a
   await cluster.addPlayer('once', '100');
   await tab.open('player', { id: 'once' });
   const credit = await tab.prepare('Post correction', { Amount: '12,50', Reason: 'Goodwill' });
-  await tab.see('Balance after112.50 EUR', tab.dialog);
+  await tab.see('Available100.0012.50112.50', tab.dialog);
   assert.equal((await funds('once')).balance, '100.00000');
   await tab.navigate(() => credit.dblclick());
   assert.equal((await funds('once')).balance, '112.50000');

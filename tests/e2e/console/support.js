@@ -113,6 +113,12 @@ class Tab {
     return this.dialog.locator('> footer .primary');
   }
 
+  /** The rows of a confirmation's preview, such as "Available 5.00 −2.00 3.00". */
+  async funds() {
+    await this.card('The player’s funds').waitFor();
+    return (await this.dialog.locator('tbody tr').allInnerTexts()).map((row) => row.replace(/\s+/g, ' ').trim());
+  }
+
   async perform(name, values, scope) {
     const confirm = await this.prepare(name, values, scope);
     await this.navigate(() => confirm.click());

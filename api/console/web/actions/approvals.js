@@ -1,11 +1,13 @@
 // A second person's decision on a request that exceeds a colleague's allowance.
 /** @import {Description} from '../lib/operation.js' */
+/** @import {Change} from '../lib/outbox.js' */
 /** @import {Approval} from '../lib/types.js' */
 import { accountName } from '../lib/accounts.js';
 import { formatMoney, negate, sum, toUnits } from '../lib/amount.js';
-import { get, path } from '../lib/api.js';
+import { ApiError, get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
 import { describe, readSubject } from '../lib/operation.js';
+import { previewed } from '../lib/preview.js';
 import { operationName } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
@@ -74,6 +76,16 @@ const NOT_YET = 'The player is frozen, or their withdrawals are locked. The amou
 const IN_DEBT = 'The player has a debt, as after a chargeback, so this must not be paid out. ' +
   'The amount stays on hold.';
 
+/**
+ * A preview leaves a stale request pending, so the approver must end it.
+ * @param {unknown} error
+ * @returns {never}
+ */
+function explainStale(error) {
+  if (!(error instanceof ApiError && error.problem.code === 'stale')) throw error;
+  throw new Error('The round or the amount has changed since this request. Reject it, so that your colleague can ask again.');
+}
+
 const DECISIONS = {
   approve: {
     title: 'Approve',
@@ -102,7 +114,8 @@ export const decide = (approval, how) => perform({
     /** @type {Approval} */
     const current = await get(path`/approvals/${approval.approval}`);
     const { facts, warnings } = await describeApproval(current);
-    return {
+    /** @type {Change} */
+    const change = {
       call: { method: 'POST', path: path`/approvals/${approval.approval}/${how}`, body: { reason } },
       facts: [['Request', operationName(approval.operation.type)], ...facts,
         ['Requested by', approval.requested_by], ['Your reason', reason]],
@@ -110,5 +123,6 @@ export const decide = (approval, how) => perform({
         ? [...new Set([...warnings, ...duplicateWarnings(current).map(({ text }) => text)])]
         : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
     };
+    return how === 'approve' ? previewed(current.operation, change).catch(explainStale) : change;
   },
 });

@@ -7,6 +7,7 @@ import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { previewed } from '../lib/preview.js';
 import { perform } from '../ui/dialog.js';
 import {
   NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
@@ -116,13 +117,13 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     const [amount, terms] = [parseAmount(values.amount), { ...termsOf(values), ...spinsOf(values) }];
     const body = { id: newId('bonus'), player, currency, amount, ...terms, reason };
     const call = { method: 'POST', path: '/bonuses', body };
-    /** @type {Entry} */
+    /** @type {Entry & import('../lib/types.js').Forecast} */
     const after = await request({ ...call, body: { ...body, dry_run: true } });
-    return {
+    return previewed({ type: 'bonus_grant', player }, {
       call,
       ...await describe({ type: 'bonus_grant', player, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }),
       warnings: isZero(after.bonus_converted) ? [] : ['Without wagering, this is cash at once.'],
-    };
+    }, after);
   },
 });
 

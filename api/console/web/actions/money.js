@@ -2,13 +2,14 @@
 /** @import {Subject} from '../lib/operation.js' */
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Entry, Operation, Params, Round} from '../lib/types.js' */
-import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
-import { path, request } from '../lib/api.js';
+import { formatMoney, negate, parseAmount } from '../lib/amount.js';
+import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { previewed } from '../lib/preview.js';
 import { owner, replacedBy, roundOf, settledRound } from '../lib/round.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
@@ -44,12 +45,8 @@ export const postCorrection = async (player, usedCurrencies) => perform({
     const body = { id: newId('correction'), player, currency, amount, reason,
       ...(category && { category }) };
     const call = { method: 'POST', path: '/corrections', body };
-    /** @type {Entry} */
-    const after = await request({ ...call, body: { ...body, dry_run: true } });
-    const { facts } = await describe({ type: 'correction', player, currency, amount, category, reason });
-    facts.push(['Balance after', formatMoney(after.balance, currency)],
-      ['Debt after', !isZero(after.debt) && formatMoney(after.debt ?? '', currency)]);
-    return { call, facts };
+    const operation = { type: 'correction', player, currency, amount, category, reason };
+    return previewed(operation, { call, ...await describe(operation) });
   },
 });
 
@@ -66,7 +63,7 @@ export const withReason = (texts, target, body, operation, subject) => perform({
   ...texts,
   movesMoney: true,
   fields: reasonField(),
-  prepare: async ({ reason }) => ({
+  prepare: async ({ reason }) => previewed(operation, {
     call: { method: 'POST', path: target, body: { ...body, reason } },
     ...await describe({ ...operation, reason }, subject),
   }),
@@ -97,10 +94,10 @@ function resolveWin(win, round) {
       // The ledger checks if_seq against the win's own round.
       const unchanged = round.round === win.round && { if_seq: round.last_seq };
       const body = { ...owner(win), reason, ...(missing && { missing_win: true, ...unchanged }) };
-      return {
+      return previewed({ ...win, type: 'win_release' }, {
         call: { method: 'POST', path: path`/wins/${win.id}/release`, body },
         ...await describe({ type: 'win_release', original: win.id, ...body }, { entry: win, round }),
-      };
+      });
     },
   });
 }
@@ -124,10 +121,10 @@ export async function releaseWin(win) {
 async function voiding(entry, { reason }) {
   const round = await roundOf(entry);
   const body = { ...owner(entry), reason, ...(round && await unlessChanged(round)) };
-  return {
+  return previewed({ ...entry, type: 'void' }, {
     call: { method: 'POST', path: path`/transactions/${entry.id}/void`, body },
     ...await describe({ type: 'void', original: entry.id, ...body }, { entry, round }),
-  };
+  });
 }
 
 /** @param {Entry} entry A bet, a win or a held adjustment. */

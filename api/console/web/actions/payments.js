@@ -298,6 +298,17 @@ export const refundPayment = (payment) => withReason({
 }, path`/unallocated/${payment.id}/refund`, { gateway: payment.gateway },
   { type: 'unallocated_refund', ...paymentFields(payment) });
 
+/**
+ * @param {Unallocated} payment
+ * @param {Entry} refund The entry with which staff have refunded it.
+ */
+export const reopenPayment = ({ gateway }, refund) => withReason({
+  title: 'Reverse refund',
+  effect: 'For a refund that the gateway has refused, or that was never made. What the gateway has not ' +
+    'reported as refunded can then be assigned or refunded again.',
+  success: 'Refund reversed.',
+}, path`/refunds/${refund.id}/reverse`, { gateway }, { type: 'reversal', original: refund.id, gateway }, { entry: refund });
+
 /** @param {KeptEvent} event */
 export const dismissEvent = (event) => withReason({
   title: 'Dismiss event',

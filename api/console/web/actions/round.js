@@ -8,6 +8,7 @@ import { voidWarnings } from '../lib/duplicates.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { previewed } from '../lib/preview.js';
 import { readRound, spinWarnings } from '../lib/round.js';
 import { perform } from '../ui/dialog.js';
 import { amountField, field, input, reasonField, select } from '../ui/form.js';
@@ -38,10 +39,11 @@ async function change(seen, verb, fields) {
   const { round, player, provider } = seen;
   if ((await readRound(seen)).last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
   const body = { player, provider, ...fields, ...(await unlessChanged(seen)) };
-  return {
+  const operation = { type: verb === 'settle' ? verb : `round_${verb}`, round, ...body };
+  return previewed(operation, {
     call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body: { id: newId(verb), ...body } },
-    ...await describe({ type: verb === 'settle' ? verb : `round_${verb}`, round, ...body }, { round: seen }),
-  };
+    ...await describe(operation, { round: seen }),
+  });
 }
 
 const ENDINGS = {

@@ -3,7 +3,7 @@
 /** @import {Entry, Principal} from './types.js' */
 import { formatMoney, toUnits } from './amount.js';
 import { get, path } from './api.js';
-import { settledRound } from './round.js';
+import { roundOf, settledRound } from './round.js';
 
 /**
  * @param {Entry} win
@@ -17,11 +17,12 @@ async function causesOf(win, { max_win: limits = [], review_settles: reviews }) 
     max !== undefined && toUnits(win.amount) > toUnits(max) && `It is above the provider’s maximum of ${formatMoney(max, win.currency)}.`,
     round && `Staff have paid a missing win of ${formatMoney(round.settle_amount ?? '0', win.currency)} in its round.`,
     isSpin && win.bonus_state === 'converted' && 'This free spin was won after its bonus had converted.',
+    (await roundOf(win))?.voids?.length && 'Staff have voided a win of its round, which this one may correct.',
   ].filter(Boolean);
   if (causes.length > 0) return causes.join(' ');
   if (reviews) return 'This provider’s wins are held beside any missing win of the player.';
   return isSpin ? 'These free spins may belong to a bonus in another currency.'
-    : 'The provider’s settings or the round have changed since.';
+    : 'It corrects a voided win, or the provider’s settings or the round have changed since.';
 }
 
 /**

@@ -64,14 +64,6 @@ function amountOf({ type, amount, paid }, { entry }) {
 }
 
 /**
- * Released as the missing win, a win takes the split of the settle instead of its own.
- * @param {Operation} operation
- * @param {Entry} [entry]
- */
-const bonusPart = ({ type, missing_win: isMissing }, entry) =>
-  (['win_release', 'void'].includes(type) && !isMissing && entry?.bonus_amount) || '0';
-
-/**
  * @param {Operation} operation
  * @param {Subject} subject
  * @returns {Change['facts']}
@@ -85,10 +77,8 @@ function amountFacts(operation, subject) {
   if (!amount) return [];
   if (type === 'correction') return [amount.startsWith('-') ? ['Debit', money(negate(amount))] : ['Credit', money(amount)]];
   const rest = paid && entry ? sum([entry.requested ?? entry.amount, negate(paid)]) : '0';
-  const part = bonusPart(operation, entry);
   return [
     [type === 'settle' ? 'To pay' : 'Amount', money(amount)],
-    ['Bonus part', !isZero(part) && money(part)],
     ['Released', !isZero(rest) && money(rest)],
   ];
 }
@@ -109,9 +99,6 @@ function describeRelease({ missing_win: isMissing }, { entry, round }) {
     facts: [
       ['Paid by staff', `${formatMoney(round.settle_amount ?? left, currency)} as the missing win of round ${round.round}`],
       ['This is', which],
-      ['Taken back', isMissing && formatMoney(left, currency)],
-      ['Change for the player', isMissing ? formatMoney(sum([held, negate(left)]), currency)
-        : `${isZero(entry.bonus_amount) ? '' : 'At most '}${formatMoney(held, currency)}`],
     ],
     warnings: isMissing && warning ? [warning] : [],
   };
@@ -125,10 +112,7 @@ function describeVoid({ entry, round }) {
   if (!entry) return { facts: [] };
   const replaced = replacedBy(entry, round);
   return {
-    facts: [
-      ['Taken back', entry.type === 'settle' && round?.provisional && formatMoney(round.provisional, round.currency)],
-      ['Won in its round', round && formatMoney(round.won, round.currency)],
-    ],
+    facts: [['Won in its round', round && formatMoney(round.won, round.currency)]],
     warnings: replaced ? [replaced.warning] : [],
   };
 }
@@ -158,10 +142,6 @@ async function describeEffect(operation, subject) {
     ({ deposit }) => deposit !== undefined && deposit.id === original && deposit.gateway === entry.gateway) };
 }
 
-const IF_SPENT = 'The void may take back less, leave debt or be refused. Check the balance afterwards';
-
-const IF_BONUS = 'The player may get less, or get bonus funds instead of cash. Check the balance afterwards';
-
 const BONUS_TERMS = 'The bonus part falls under the terms of its bonus. If that bonus has expired or been forfeited, ' +
   'the part is lost. If it has converted, the part is cash, up to its maximum payout.';
 
@@ -170,27 +150,22 @@ const OTHER_ROUND = 'This provider may send a missing win under another round. L
   'If staff paid bonus funds, ask a supervisor before you void: the void may not recover them.';
 
 /**
- * Names what can make the effect differ from the amount. It predicts no outcome, because that would
- * repeat the ledger's rules for bonuses, debt and shortfalls.
+ * The warnings that a preview's figures cannot express.
  * @param {Operation} operation
  * @param {Subject} subject
  * @returns {Promise<Description>}
  */
-async function describeRules(operation, { entry, round }) {
+async function describeRules(operation, { entry }) {
   const { type, provider = entry?.provider ?? '' } = operation;
   const isRelease = type === 'win_release' && !operation.missing_win;
-  const takesWin = type === 'round_void' ? !isZero(round?.won) : type === 'void' && entry?.type !== 'bet' && entry?.state !== 'held';
   /** @type {Principal | undefined} The home shard may be down. */
   const policy = isRelease ? await get(path`/providers/${provider}`).catch(() => undefined) : undefined;
   return {
-    facts: [
-      ['If it is spent', takesWin && IF_SPENT],
-      ['If staff paid bonus funds', operation.missing_win && IF_BONUS],
-      ['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first'],
-    ],
+    facts: [['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first']],
     warnings: [
       ...(isRelease && !isZero(entry?.bonus_amount) ? [BONUS_TERMS] : []),
       ...(isRelease && entry?.type !== 'settle' && (!policy || policy.review_settles) ? [OTHER_ROUND] : []),
+      ...(type === 'win_release' && entry ? voidWarnings(await roundOf(entry) ?? {}) : []),
     ],
   };
 }

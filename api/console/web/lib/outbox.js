@@ -19,6 +19,7 @@ const FINAL = [400, 404, 409, 422];
  *   or wait for approval.
  * @property {[string, string | false | undefined][]} facts
  * @property {string[]} [warnings]
+ * @property {import('./types.js').Forecast} [preview]
  */
 
 /** Ids are unique per principal, so another principal's retry would be a second transaction. */

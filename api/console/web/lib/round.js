@@ -42,13 +42,11 @@ export function replacedBy(win, round) {
   const replaced = !isWhole ? win.replaces ?? '0' : !settle || settle.seq > win.seq ? '0' : sum([
     round.settle_amount ?? '0', ...[round.provisional, ...others.map((each) => each.replaces)].map((part) => negate(part ?? '0'))]);
   if (toUnits(replaced) <= 0n) return undefined;
-  const rest = sum([win.amount, negate(replaced)]);
-  const [stays, taken] = toUnits(rest) > 0n ? [replaced, `only ${formatMoney(rest, win.currency)}`] : [win.amount, 'nothing'];
+  const stays = toUnits(replaced) < toUnits(win.amount) ? replaced : win.amount;
   return {
     settle: isWhole ? settle : undefined,
     warning: `This win replaced ${formatMoney(stays, win.currency)} that staff had paid as a missing win. ` +
-      `Voiding only this win ${isWhole && others.length === 0 ? 'takes' : 'may take'} back ${taken}, ` +
-      'because the player keeps that payment until it is voided too.',
+      'The player keeps that payment until it is voided too.',
   };
 }
 

@@ -24,8 +24,10 @@
  * @typedef {RequestCounts['principals'][number]} Counts
  * @typedef {Schemas['Dialects']['dialects'][number]} DialectInfo
  * @typedef {Schemas['Difference']} Difference
- * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated'> &
+ * @typedef {Schemas['Effect']} Effect
+ * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated' | 'net_change' | 'written_off'> &
  *   {transactions?: Entry[]}} Entry
+ * @typedef {{effects?: Effect[], needs_approval?: boolean, withdrawals?: Entry[]}} Forecast
  * @typedef {Schemas['FreeRounds']} FreeRounds
  * @typedef {Schemas['Game']} Game
  * @typedef {Required<Schemas['GameWeights']>} GameWeights

@@ -23,9 +23,14 @@ export async function withBreak(player) {
   const { id, restriction } = player;
   const { status, until } = restriction ?? player;
   if (status !== 'self_excluded' || !until || Date.parse(until) > Date.now() + BREAK_MAX_MS) return player;
-  /** @type {{events: PlayerEvent[]}} */
-  const { events } = await get(path`/players/${id}/timeline`, { limit: 100 }).catch(() => ({ events: [] }));
-  const lapses = events.find((event) => event.status === status && event.until === until)?.lapses;
+  let start;
+  for (let after; !start && after !== null;) {
+    /** @type {{events: PlayerEvent[], next: string | null}} */
+    const { events, next } = await get(path`/players/${id}/timeline`, { after, limit: 100 }).catch(() => ({ events: [], next: null }));
+    start = events.find((event) => event.status === status && event.until === until);
+    after = next;
+  }
+  const lapses = start?.lapses;
   return restriction ? { ...player, restriction: { ...restriction, lapses } } : { ...player, lapses };
 }
 

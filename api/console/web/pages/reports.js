@@ -51,7 +51,7 @@ const REPORTS = [
 
 const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
   'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited', 'win_with_settle',
-  'withdrawal_forced', 'withdrawal_in_doubt'];
+  'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 

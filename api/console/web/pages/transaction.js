@@ -15,7 +15,7 @@ import { readRound } from '../lib/round.js';
 import { href } from '../lib/router.js';
 import { can, session } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { approvalWarning, isOwnOfToday, refusalText } from '../lib/withdrawal.js';
+import { approvalWarning, isOwnOfToday, refusalText, writeOffsSince } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import {
   authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
@@ -85,6 +85,15 @@ function payoutNotice(hold) {
 }
 
 /**
+ * A void or rollback cannot take what is held for a withdrawal. The history has such write-offs even
+ * where reports are off or behind.
+ * @param {Entry} hold A pending withdrawal.
+ */
+const writeOffNotices = (hold) => load(() => writeOffsSince(hold), (entries) => entries.map((entry) => notice('warn',
+  `The casino has written off ${formatMoney(entry.written_off ?? '0', entry.currency)} that it could not take back while this ` +
+  'withdrawal was pending. To recover that money, cancel the withdrawal and post a correction.', transactionLink(entry.id, entry))));
+
+/**
  * Only the report says that a payout was reported as paid after it had come back.
  * @param {Entry} entry A return.
  */
@@ -116,7 +125,7 @@ function explanation(entry) {
     return notice('info', 'The previous wallet booked this, and the opening balance includes it. ' +
       'It moved no money here, but a void, refund or reversal of it does.');
   }
-  if (type === 'withdrawal' && state === 'pending') return payoutNotice(entry);
+  if (type === 'withdrawal' && state === 'pending') return [writeOffNotices(entry), payoutNotice(entry)];
   if (type === 'withdrawal_return' && outcome === 'applied') return paidAgainNotice(entry);
   if (unallocated && outcome !== 'applied') {
     return notice('warn',

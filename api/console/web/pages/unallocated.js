@@ -1,6 +1,6 @@
 // A payment that the gateway received and the ledger could not credit, from arrival to resolution.
 /** @import {Entry, Params, Unallocated} from '../lib/types.js' */
-import { assignPayment, refundPayment } from '../actions/payments.js';
+import { assignPayment, refundPayment, reopenPayment } from '../actions/payments.js';
 import { formatMoney, isZero, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
@@ -61,11 +61,13 @@ async function readPayment({ id, gateway }) {
 /** @param {Params} params */
 export const unallocatedPage = (params) => load(() => readPayment(params), ([payment, entries]) => {
   const { id, gateway, currency, player } = payment;
+  const refund = !isZero(payment.unconfirmed_refund) && entries.findLast((entry) =>
+    entry.id.endsWith(`:refund:${entry.seq}`) && !entries.some(({ metadata }) => metadata?.reopens === entry.id));
   return [
     pageHeader(formatMoney(payment.amount, currency), {
       above: h('a', { href: href('attention', { queue: 'unallocated' }) }, 'Unallocated payments'),
       beside: paymentBadge(payment),
-      actions: paymentActions(payment),
+      actions: [refund && staffButton('payments', 'Reverse refund', () => reopenPayment(payment, refund)), ...paymentActions(payment)],
     }),
     ...explanation(payment),
     div('columns',

@@ -7,6 +7,7 @@ import { div, fill, h } from '../lib/dom.js';
 import { discardUnresolved, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
 import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
+import { effectsOf } from './effects.js';
 import { form } from './form.js';
 import { button, facts, notice, toast } from './widgets.js';
 
@@ -89,7 +90,7 @@ function closeIfStale(error, dialog) {
   dialog.close();
   refresh();
   inform('Nothing was changed', notice('warn',
-    'The round or the amount has changed in the meantime. Check the page, then decide again.'));
+    'The round, the amount or what the player can pay has changed in the meantime. Check the page, then decide again.'));
   return true;
 }
 
@@ -161,7 +162,7 @@ function review(action, dialog, change, back) {
   }
 
   offerButtons();
-  dialog.show(h('p', 'muted', action.effect), facts(change.facts),
+  dialog.show(h('p', 'muted', action.effect), facts(change.facts), change.preview && effectsOf(change.preview),
     change.warnings?.map((text) => notice('warn', text)), problem, footer);
 }
 

@@ -63,26 +63,46 @@ export const roundOf = (entry) =>
  * that adds to a debt leaves one.
  * @param {Entry} entry
  */
-function addedDebt({ type, outcome, amount, requested = amount, debt, debit, postings }) {
+function addedDebt({ type, outcome, amount, requested = amount, debt, debit, postings, written_off: lost = '0' }) {
   if (postings) {
     return sum(postings.filter((each) => each.debit.startsWith('debt:') &&
       !/^(player|bonus):/.test(each.credit)).map((each) => each.amount));
   }
   const short = outcome === 'applied' && debt && debit.startsWith('player:') &&
     !type.startsWith('withdrawal');
-  return short ? sum([requested, negate(amount)]) : '0';
+  return short ? sum([requested, negate(amount), negate(lost)]) : '0';
 }
 
 /**
  * The amount, negative if the player pays, new debt included. If nothing moved, it is the amount
- * requested or held.
+ * requested or held, except in an applied rollback.
  * @param {Entry} entry
  */
 export function signedAmount(entry) {
   const { type, amount, requested, debit } = entry;
   if (type.startsWith('round_')) return undefined;
-  const shown = isZero(amount) ? (requested ?? amount) : sum([amount, addedDebt(entry)]);
+  const isUndo = type === 'rollback' && entry.outcome === 'applied';
+  const shown = isZero(amount) && !isUndo ? (requested ?? amount) : sum([amount, addedDebt(entry)]);
   return /^(player|bonus):/.test(debit) && !shown.startsWith('-') ? negate(shown) : shown;
+}
+
+/**
+ * What an entry of a history has added to the balance less the debt.
+ * @param {Entry} entry
+ */
+const netChange = ({ net_change: net, amount, debit }) => net ?? (debit.startsWith('player:') ? negate(amount) : amount);
+
+/** @param {Entry} entry Of a history. Names its amount if the balance has changed by another. */
+function nominalPart(entry) {
+  const amount = signedAmount(entry) ?? '0';
+  return !isZero(amount) && !isZero(sum([amount, negate(netChange(entry))])) && `of ${formatAmount(amount.replace('-', ''))}`;
+}
+
+/** @param {Entry} entry */
+function writeOff({ written_off: given, postings = [] }) {
+  const lost = given ?? sum(postings.map(({ debit, credit, amount }) =>
+    (debit === 'house:shortfall' ? amount : credit === 'house:shortfall' ? negate(amount) : '0')));
+  return !isZero(lost) && (lost.startsWith('-') ? `${formatAmount(negate(lost))} of a write-off recovered` : `${formatAmount(lost)} written off`);
 }
 
 /** @param {Entry} entry */
@@ -116,7 +136,7 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
     {
       title: 'Type',
       cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && entryBadge(stateOf(e), e),
-        ' ', muted([e.replaces && `${formatAmount(e.replaces)} paid before`, bonusPart(e)]
+        ' ', muted([onePlayer && nominalPart(e), e.replaces && `${formatAmount(e.replaces)} paid before`, bonusPart(e), writeOff(e)]
           .filter(Boolean).join(', '))],
     },
     onePlayer && { title: 'Round', cell: (e) => [roundOf(e), e.game && div('muted', clipped(e.game))] },
@@ -124,7 +144,7 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
     !onePlayer && { title: 'Player', cell: (e) => playerLink(e.player) },
     { title: 'Source', cell: (e) => (e.key ? authorOf(e) : sourceOf(e)), class: 'wide secondary' },
     !onePlayer && { title: 'Round', cell: roundOf, class: 'wide secondary' },
-    { title: 'Amount', amount: signedAmount, currency: (e) => e.currency, tone: amountTone },
+    { title: 'Amount', amount: onePlayer ? netChange : signedAmount, currency: (e) => e.currency, tone: amountTone },
     onePlayer && { title: 'Balance', amount: (e) => e.balance },
     onePlayer && entries.some((e) => e.debt) &&
       { title: 'Debt', amount: (e) => e.debt, tone: () => 'alarming' },
@@ -162,6 +182,7 @@ export const timeline = (entries, current) =>
         entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
       entry.bet && div('muted', 'For bet ', h('bdi', {}, entry.bet)),
       shortfall(entry),
+      writeOff(entry) && div('muted', writeOff(entry)),
       provisionalPart(entry),
       bonusPart(entry) && div('muted', bonusPart(entry)),
       entry.category && div('muted', `Category: ${entry.category}`),

@@ -1,0 +1,155 @@
+// Staff see what an action will do before they confirm it, and what it did afterwards.
+import assert from 'node:assert/strict';
+import { after, afterEach, test } from 'node:test';
+
+import { openAdyen } from '../dialects/adyen-support.js';
+import { assertLinesAddUp } from '../reports/statement-lines.js';
+import { Traffic } from '../reports/traffic.js';
+import { balance, hire, payment } from '../staff/desk.js';
+import { startCluster } from '../support/cluster.js';
+import * as adyen from '../support/providers/adyen.js';
+import { minor, seededRandom } from '../support/util.js';
+import { launchBrowser, openTab } from './support.js';
+
+const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 7 } });
+const browser = await launchBrowser();
+after(() => Promise.all([browser.close(), cluster.stop()]));
+const tab = await openTab(browser, cluster.nodes[0], 'platform');
+afterEach(() => tab.assertNoErrors());
+
+const Reason = 'Ticket 4711';
+const send = (who, path, body) => cluster.ok(who, 'POST', `/v1/${path}`, body);
+const play = (type, player, amount, more) =>
+  send('provider', `${type}s`, { id: `${player}-${type}`, player, currency: 'EUR', amount, ...more });
+const openWin = (player) => tab.open('transaction', { id: `${player}-win`, provider: 'demo' });
+
+async function winner(player) {
+  await cluster.addPlayer(player, '10');
+  await play('bet', player, '10', { round: 'r' });
+  await play('win', player, '500', { round: 'r' });
+}
+
+test('a level or node without previews gets one warning, and the void still works', async () => {
+  for (const player of ['old-level', 'old-node']) {
+    await winner(player);
+    await openWin(player);
+    const confirm = await tab.prepare('Void win', { Reason });
+    await tab.see('cannot be shown until Florin has been upgraded', tab.dialog.locator('.notice'));
+    await tab.navigate(() => confirm.click());
+    assert.equal(await balance(cluster, player), 0);
+    await cluster.ctlOk('cluster', 'upgrade', '--yes');
+    await tab.page.route('**/void', (route) => (/dry_run|max_write_off/.test(route.request().postData())
+      ? route.fulfill({ status: 400, json: { status: 400, code: 'unknown_field' } }) : route.continue()));
+  }
+  await tab.page.unrouteAll();
+  tab.assertNoErrors(/status of 40[09]/);
+});
+
+test('a withdrawal outruns a void that waits for approval', async () => {
+  await winner('ann');
+  const id = await (await hire(cluster, '0')).ask('transactions/ann-win/void', { provider: 'demo', reason: Reason });
+  await tab.open('approval', { id });
+  const early = await tab.prepare('Approve', { Reason });
+  assert.deepEqual(await tab.funds(), ['Available 500.00 −500.00 0.00']);
+  await send('gateway', 'withdrawals', payment('ann', '500', 'ann-out'));
+  await early.click();
+  await tab.see('Nothing was changed', tab.dialog);
+  tab.assertNoErrors(/status of 409/);
+
+  await tab.open('approval', { id });
+  const confirm = await tab.prepare('Approve', { Reason });
+  await tab.see('takes 0.00 EUR from the player; the casino loses 500.00 EUR', tab.dialog);
+  const link = await tab.dialog.getByRole('link', { name: 'ann-out' }).getAttribute('href');
+  await tab.look('preview');
+  await tab.lookNarrow('preview');
+  await tab.navigate(() => confirm.click());
+  await tab.open('player', { id: 'ann' });
+  assert.match(await tab.card('History').getByRole('row', { name: 'ann-win:void' }).innerText(), /500\.00 written off[^]*\s0\.00 EUR/);
+  await tab.look('written-off');
+  await tab.navigate(() => tab.page.goto(`${tab.base}${link}`));
+  await tab.see(/Cancel withdrawal.*has written off 500\.00 EUR/);
+});
+
+test('a payout warns of a write-off by the provider’s rollback', async () => {
+  await winner('ben');
+  await send('gateway', 'withdrawals', payment('ben', '450', 'ben-out'));
+  await tab.open('transaction', { id: 'ben-out', gateway: 'bank' });
+  assert.doesNotMatch(await tab.main.innerText(), /written off/);
+  await play('rollback', 'ben', undefined, { original: 'ben-win' });
+  await tab.open('transaction', { id: 'ben-out', gateway: 'bank' });
+  await tab.see('has written off 450.00 EUR');
+});
+
+test('each dialog shows the funds before and after', async () => {
+  await winner('cy');
+  await send('platform', 'transactions/cy-win/void', { provider: 'demo', reason: 'Malfunction' });
+  await send('provider', 'transactions', { id: 'fix', player: 'cy', currency: 'EUR', round: 'r',
+    items: [{ type: 'rollback', id: 'undo', original: 'cy-win' }, { type: 'win', id: 'again', amount: '400' }] });
+  const [win, round] = [['transaction', { id: 'again', provider: 'demo' }], ['round', { id: 'r', provider: 'demo', player: 'cy' }]];
+  const [none, kept, gone] = ['Available 0.00 0.00 0.00', 'Held 400.00 0.00 400.00', 'Held 400.00 −400.00 0.00'];
+  for (const [page, action, values, expected, warning = ''] of [
+    [win, 'Release win', {}, ['Available 0.00 400.00 400.00', gone], 'Malfunction'],
+    [win, 'Void win', {}, [none, gone]],
+    [round, 'Void round', {}, ['Available 0.00 10.00 10.00', gone]],
+    [round, 'Pay missing win', { Amount: '7' }, ['Available 0.00 7.00 7.00', kept], 'Malfunction'],
+    [['player', { id: 'cy' }], 'Post correction', { Amount: '7' }, ['Available 0.00 7.00 7.00', kept]],
+    [['player', { id: 'cy' }], 'Grant bonus', { Amount: '7', Wagering: '5' }, [none, kept, 'Bonus funds 0.00 7.00 7.00']],
+  ]) {
+    await tab.open(...page);
+    await tab.prepare(action, { ...values, Reason });
+    assert.deepEqual(await tab.funds(), expected, action);
+    await tab.see(warning, tab.dialog);
+  }
+});
+
+test('staff reverse the refund of an unallocated payment, and assign it', async () => {
+  const { gateway, deliver } = await openAdyen(cluster);
+  await cluster.addPlayer('di');
+  await deliver(adyen.payment('stray', 'nobody', 100_00));
+  await tab.open('unallocated', { id: 'stray', gateway });
+  await tab.perform('Refund', { Reason });
+  await tab.perform('Reverse refund', { Reason });
+  await tab.perform('Assign', { Player: 'di', Reason });
+  assert.equal(await balance(cluster, 'di'), 100);
+});
+
+test('a break keeps its name after many other changes', async () => {
+  const change = (body) => cluster.ok('platform', 'PATCH', '/v1/players/eve', body);
+  await cluster.addPlayer('eve');
+  await change({ status: 'self_excluded', until: new Date(Date.now() + 86_400_000), lapses: true });
+  await Promise.all(Array.from({ length: 101 }, (_, i) => change({ reminder_s: 60 + i })));
+  await tab.open('player', { id: 'eve' });
+  await tab.see('On a break', tab.main.locator('.page-header'));
+});
+
+test('the amounts of generated histories and statements add up to their balances', async () => {
+  const traffic = new Traffic(cluster, seededRandom(process.env.SEED ?? 1));
+  await traffic.setUp();
+  await traffic.useLevel2(Date.now);
+  await traffic.useLevel3();
+  await cluster.ok('operator', 'PATCH', '/v1/providers/slots', { shortfall: 'clamp' });
+  await traffic.returnShortfall();
+  await traffic.useBonuses();
+  await traffic.play(250);
+  const figure = (text = '') => minor(text.replace('−', '-').replace(/[^-\d.]/g, '') || '0');
+  const notes = [];
+  for (const player of new Set((await cluster.ledger()).flatMap((entry) => entry.player ?? []))) {
+    const { transactions } = await cluster.ok('platform', 'GET', `/v1/players/${encodeURIComponent(player)}/transactions?limit=1000`);
+    const rows = await tab.page.evaluate(async (entries) => {
+      const { entryTable } = await import('/console/ui/entries.js');
+      return [...entryTable(entries, { onePlayer: true }).querySelectorAll('tbody tr')]
+        .map(({ cells }) => Object.fromEntries([...cells].map((cell) => [cell.dataset.title, cell.textContent])));
+    }, transactions);
+    const totals = {};
+    for (const row of rows.reverse()) {
+      const currency = row.Amount.slice(-3);
+      totals[currency] = (totals[currency] ?? 0n) + figure(row.Amount);
+      assert.equal(totals[currency], figure(row.Balance) - figure(row.Debt), JSON.stringify(row));
+      notes.push(row.Type);
+    }
+    const lines = await assertLinesAddUp(cluster.nodes[0], { player });
+    assert.doesNotMatch(JSON.stringify(lines), /in advance/);
+  }
+  const cases = ['written off', 'write-off recovered', 'converted to cash', 'paid before', 'Chargeback'];
+  assert.deepEqual(cases.filter((text) => !notes.join().includes(text)), [], 'the traffic misses cases');
+});
