@@ -91,7 +91,10 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     settle_hold_deferred(s);
     measure_and_drop(s, &draft, p);
     s->reopening = reopening;
-    s->actions = MUTANT(s, MUTANT_PREVIEW_AUDITED) ? s->actions : actions;
+    s->actions = actions;
+    if (MUTANT(s, MUTANT_PREVIEW_AUDITED) && c->n_by > 0) {
+        rules_write_action(s, c, d);
+    }
 }
 
 /* A request that waits writes nothing off yet. Its approver gives a maximum of their own. */
