@@ -16,8 +16,8 @@ struct amounts {
 struct item {
     struct amounts amounts;
     int64_t time_ms;
-    uint64_t reversed_seq; /* of a booked reversal that is listed under its payment, or 0 */
-    struct slice shard;    /* of a record; borrowed from the ledger source */
+    struct slice shard; /* of a record; borrowed from the ledger source */
+    uint32_t pair_hash; /* of a gateway's record: of its id, or of the id that it reverses */
     enum verdict verdict;
     enum item_type type;
     bool no_amount;    /* a rollback row that leaves the amount to the ledger */

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "node/reporting/movement.h"
+#include "statemachine/base/crc32c.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 
@@ -131,6 +132,7 @@ static int unallocated_item(const struct run *run, const struct record *r, struc
     }
     if (entry.reversed.len > 0) {
         *id = entry.reversed;
+        item->pair_hash = crc32c(0, id->base, id->len);
     }
     if (item->type == ITEM_DEPOSIT || run->statement.settings.original_ids) {
         *id = r->original;
@@ -143,8 +145,10 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
 {
     struct ledger_source *ledger = run->request->ledger;
     bool original_ids = run->statement.settings.original_ids;
+    const struct slice pair = r->type == COMMAND_REVERSAL ? r->original : r->id;
     struct record reversed;
 
+    item->pair_hash = crc32c(0, pair.base, pair.len);
     *id = listed_id(run, r, item);
     if (r->type == COMMAND_UNALLOCATED) {
         return unallocated_item(run, r, item, id);
@@ -163,7 +167,6 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
             return -1;
         }
         *id = found == 1 ? reversed.original : *id;
-        item->reversed_seq = found == 1 ? reversed.seq : 0;
     }
     /* The deposit that assigns an unallocated payment brings no new money. */
     bool assigned = run->request->form != NULL && strip_staff_suffix(id, "assign");

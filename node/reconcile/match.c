@@ -287,26 +287,35 @@ static void cancel_release(struct group *g, nanos uncaptured)
     }
 }
 
-/* A gateway that refuses a refund lists neither the refund nor its reversal. As with a payout, both
- * must be of this period. The row of a second, equal refund may have been paired with the first. */
-static void cancel_refused(struct group *g, struct side *reversal)
+/* The unpaired reversal of a refund, if both are of this period. */
+static struct side *reversal_of(struct group *g, const struct side *refund)
 {
-    const nanos net = -reversal->inside.net;
-    struct side *unlisted = find_unpaired(g->ledger, g->n_ledger, ITEM_REFUND, &net);
-
-    for (const struct side *s = g->ledger; unlisted != NULL && s < reversal; s++) {
-        bool is_undone = !g->run->statement.settings.original_ids ||
-                         s->item.position == reversal->item.reversed_seq;
-
-        if (is_undone && s->item.type == ITEM_REFUND && s->inside.net == net &&
-            strcmp(unlisted->item.player, reversal->item.player) == 0) {
-            unlisted->paired = reversal->paired = true;
+    for (struct side *s = g->ledger; s < g->ledger + g->n_ledger; s++) {
+        if (!s->paired && s->item.type == ITEM_REVERSAL &&
+            s->item.pair_hash == refund->item.pair_hash && s->inside.net != 0 &&
+            s->inside.net == -refund->inside.net) {
+            return s;
         }
+    }
+    return NULL;
+}
+
+/* A gateway that refuses a refund lists neither the refund nor its reversal. The row of a second,
+ * equal refund may have been paired with the first. */
+static void cancel_refused(struct group *g, const struct side *refund)
+{
+    struct side *reversal = reversal_of(g, refund);
+    struct side *unlisted = find_unpaired(g->ledger, g->n_ledger, ITEM_REFUND, &refund->inside.net);
+
+    if (reversal != NULL && unlisted != NULL &&
+        strcmp(unlisted->item.player, reversal->item.player) == 0) {
+        unlisted->paired = reversal->paired = true;
     }
 }
 
 /* The ledger has the whole authorization, and refunds what was not captured. Unless the statement
- * lists that refund, it has only the captured part, or nothing. */
+ * lists that refund, or the refund was reversed, the statement has only the captured part, or
+ * nothing. */
 static void deduct_unlisted(struct group *g)
 {
     struct side *deposit = find_unpaired(g->ledger, g->n_ledger, ITEM_DEPOSIT, NULL);
@@ -315,7 +324,7 @@ static void deduct_unlisted(struct group *g)
         if (rest->item.type != ITEM_UNCAPTURED) {
             continue;
         }
-        if (deposit == NULL ||
+        if (deposit == NULL || reversal_of(g, rest) != NULL ||
             find_unpaired(g->file, g->n_file, ITEM_REFUND, &rest->item.amounts.net) != NULL) {
             rest->item.type = ITEM_REFUND;
         } else {
@@ -392,7 +401,7 @@ static int finish_group(struct group *g)
         cancel_release(g, uncaptured);
     }
     for (struct side *s = g->ledger; s < g->ledger + g->n_ledger; s++) {
-        if (!s->paired && s->item.type == ITEM_REVERSAL && s->inside.net != 0) {
+        if (s->item.type == ITEM_REFUND) {
             cancel_refused(g, s);
         }
     }

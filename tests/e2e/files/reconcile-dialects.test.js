@@ -173,6 +173,8 @@ test("adyen's settlement details report matches what its events have booked", as
     [[['CANCEL_OR_REFUND', 'c', 100]], [['Settled', 100], ['Refunded', -100]]],
     [[['CAPTURE_FAILED', 'f', 100]], []],
     [[['CAPTURE_FAILED', 'f', 100]], [['Settled', 100], ['CaptureFailed', -100]]],
+    [[['REFUND', 'a', 10], ['REFUND_FAILED', 'a', 10]], [['Settled', 100]]],
+    [[['CANCEL_OR_REFUND', 'c', 100], ['REFUND_FAILED', 'c', 100]], [['Settled', 100]]],
   ];
   let psp = 7914073381342000;
   for (const fate of ['credited', 'unallocated', 'assigned']) {
@@ -190,8 +192,8 @@ test("adyen's settlement details report matches what its events have booked", as
   }
   const parameters = { gateway: client.id, from: '2020-01-01', to: '2099-01-01' };
   const result = await reconcile(cluster, parameters, lines);
-  assert.deepEqual([brief(result), result.summary.matched, result.skipped], [[], 39, 1]);
-  assert.equal(result.currencies[0].ledger, '465.00000');
+  assert.deepEqual([brief(result), result.summary.matched, result.skipped], [[], 45, 1]);
+  assert.equal(result.currencies[0].ledger, '1065.00000');
 
   // A partial capture whose rest was not released, a refund that is not listed, and a lost event.
   await client.deliver(adyen.payment('partial', 'dee', 100_00));
@@ -200,4 +202,20 @@ test("adyen's settlement details report matches what its events have booked", as
   row('7914073381342003', 'Chargeback', -60);
   assert.deepEqual(brief(await reconcile(cluster, parameters, lines)),
     ['mismatched partial', 'missing_in_ledger 7914073381342003', 'missing_in_file 7914073381342001']);
+});
+
+test("adyen's report needs no row for a refund or failed capture that staff have reversed", async () => {
+  const client = await new adyen.Adyen(cluster, 'adyen-staff').create();
+  const gateway = client.id;
+  const post = (path, body) => cluster.ok('platform', 'POST', `/v1/${path}`, { gateway, ...body });
+  await cluster.addPlayer('flo');
+  for (const id of ['P', 'Q']) await client.deliver(adyen.payment(id, 'flo', 100_00));
+  await client.deliver(adyen.event('CAPTURE_FAILED', 'failed', 'P', 100_00));
+  await post('refunds', { id: 'refused', player: 'flo', currency: 'EUR', amount: '10', original: 'Q' });
+  for (const id of ['failed', 'refused']) await post(`refunds/${id}/reverse`);
+
+  const lines = ['Psp Reference,Type,Gross Currency,Gross Debit (GC),Gross Credit (GC)', 'P,Settled,EUR,,100.00', 'Q,Settled,EUR,,100.00'];
+  const differences = async (...more) => brief(await reconcile(cluster, { gateway }, [...lines, ...more]));
+  assert.deepEqual(await differences(), []);
+  assert.deepEqual(await differences('P,CaptureFailed,EUR,100.00,', 'Q,Refunded,EUR,10.00,'), ['missing_in_file P', 'missing_in_file Q']);
 });
