@@ -83,13 +83,17 @@ test('--strict drops no restriction and changes no currency', async () => {
 test('a credit that a cell calls pending is refused, even if its column is ignored', async () => {
   const file = (column, value, type = 'deposit') =>
     ['transactions', `type,id,player,currency,amount,provider,${column}\n${type},t,p,EUR,50.00,${type === 'deposit' ? 'bank' : 'demo'},${value}\n`];
-  for (const [column, pending, booked] of [['confirmed', 0, 1], ['isPending', 'TRUE', 'FALSE'], ['stage', 'Pending', 'done']]) {
+  for (const [column, pending, booked] of [['confirmed', 0, 1], ['isPending', 'TRUE', 'FALSE'], ['stage', 'Pending', 'done'], ['seamless_stage', 'PENDING_CONFIRMATION', 'done']]) {
     for (const flags of [[], ignoring(column)]) {
       await refused(/line 2.*Leave out the pending and rejected rows/, ...file(column, pending), ...flags);
       await accepted(...file(column, booked), ...flags);
     }
   }
   await refused(/win is pending/, ...file('status', 'pending', 'win'), ...ignoring('status'));
+  const undone = (stage) => ['transactions', `type,id,player,currency,amount,provider,original,stage\nbet,b,p,EUR,5.50,demo,,done\nrollback,r,p,EUR,5.50,demo,b,${stage}\n`];
+  await refused(/rollback is pending/, ...undone('pending'));
+  await accepted(...undone('done'));
+  await accepted(...file('pending_bets', 1), ...ignoring('pending_bets'));
   await accepted(...file('status', 'pending', 'bet'), ...ignoring('status'));
   await accepted(...file('email_confirmed', 0));
   await accepted(...file('kyc', 'pending'));
@@ -143,9 +147,18 @@ for (const [reader, [[header, first, last], known]] of Object.entries(TABLES)) {
 test('--strict still skips totals and footers', async () => {
   const players = (end) => ['players', `no,player,currency,balance,note\n1,a,USD,1.50,x\n2,b,USD,2.25,x\n${end}`, ...ignoring('no', 'note')];
   for (const total of ['Total,,USD,3.75', ',Total,USD,3.75']) assert.equal((await accepted(...players(total))).players, 2);
-  await refused(/could be a total/, ...players('3,Total Fan,USD,,x'));
   assert.equal((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n(1 row)', '--strict')).skipped, 1);
   assert.equal((await accepted('rates', 'currency,2024-03-01,2024-03-02\nUSD,1.08,1.09', ...ignoring('2024-03-02'))).rates.length, 1);
+});
+
+test('under --strict, a name such as Total Fan after an ignored cell is no label', async () => {
+  const players = (balance) => ['players', `no,player,currency,balance\n1,a,USD,1.50\n2,Total Fan,USD,${balance}\n3,b,USD,7.25\n`, ...ignoring('no')];
+  for (const balance of ['0.00', '4.10']) assert.equal((await accepted(...players(balance))).players, 3);
+  for (const balance of ['', '1.50']) await refused(/could be a total/, ...players(balance));
+
+  const transactions = (row) => ['transactions', `note,player,type,id,provider,currency,amount\nx,a,bet,t1,demo,USD,1.50\n${row}\n`, ...ignoring('note')];
+  for (const start of ['x,Total Fan', 'Total Eclipse,a']) await refused(/line 3.*not a type/, ...transactions(`${start},payout,t2,demo,USD,9.50`));
+  for (const total of ['Total,,,', ',Total,,', 'Total,-,-,-', ',,Total,1']) await accepted(...transactions(`${total},,USD,1.50`));
 });
 
 test('a statement may have many ignored columns', async () => {

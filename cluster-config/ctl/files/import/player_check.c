@@ -29,6 +29,19 @@ static void check_total_row(struct import *im, const struct player_row *row)
     import_report_error(im);
 }
 
+/* An ignored cell must not decide whether "Total Fan" is a player, so the balance has to. */
+static void check_not_total(struct import *im, const struct player_row *row)
+{
+    const struct player_file *f = &im->file;
+
+    if (row->currency == NULL || !csv_has_own_value(&f->table, f->columns[IMPORT_BALANCE]) ||
+        row->balance == row->currency->balances.in_file) {
+        csv_cell_error(&f->table, f->columns[IMPORT_PLAYER], &im->fault,
+                       "could be a total; remove the row, or use --literal-ids if it is a player");
+        import_report_error(im);
+    }
+}
+
 /* A sort key. Line 0 stands for a player that exists already, and sorts before the player's rows.
  */
 static void write_key(struct bytes *key, struct slice player, uint16_t currency, uint64_t line,
@@ -142,6 +155,9 @@ static int check_rows(struct import *im, struct sorter *keys)
         if (row.is_total) {
             check_total_row(im, &row);
         } else {
+            if (row.resembles_total) {
+                check_not_total(im, &row);
+            }
             count_row(im, &row, &key);
             rc = sorter_add(keys, &key, &im->fault) != 0 ? -1 : spool_player(im, &row);
         }

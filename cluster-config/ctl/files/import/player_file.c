@@ -68,8 +68,8 @@ static int check_outcome(const struct player_file *f, struct slice name, struct 
                ? fault_set(fault,
                            "line %" PRIu64 ": column '%.*s' may say how a transaction ended, and "
                            "is not imported. Leave out the pending and rejected rows, and give "
-                           "each win and "
-                           "rollback a row of its own. Only then remove or ignore the column",
+                           "each win and rollback a row of its own. Only then remove or ignore "
+                           "the column",
                            f->table.header.line, csv_excerpt(name, 64), name.base)
                : 0;
 }

@@ -83,7 +83,8 @@ struct import_currency {
 };
 
 struct player_row {
-    bool is_total; /* a total row, of which only currency and balance are set */
+    bool is_total;        /* a total row, of which only currency and balance are set */
+    bool resembles_total; /* only an ignored cell before the id makes the row a player's */
     struct slice player, segment, rule_set, time_zone,
         same_person_as;               /* valid until the next row */
     struct import_currency *currency; /* NULL if the row has none */

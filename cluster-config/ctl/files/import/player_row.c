@@ -132,17 +132,14 @@ static int check_dropped(const struct player_file *f, const struct player_row *r
                                                      slice_of(row->currency->code), fault);
 }
 
-/* An ignored value before "Total Fan" suggests a player, but may not decide that. */
-static int check_label(const struct csv_table *t, int label, struct fault *fault)
+static bool follows_value(const struct csv_table *t, int column)
 {
-    for (int i = 0; i < label; i++) {
+    for (int i = 0; i < column; i++) {
         if (csv_has_own_value(t, i)) {
-            return csv_cell_error(
-                t, label, fault,
-                "could be a total; remove the row, or use --literal-ids if it is a player");
+            return true;
         }
     }
-    return 0;
+    return false;
 }
 
 static int read_total(struct player_file *f, struct player_row *row, struct fault *fault)
@@ -176,14 +173,15 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                     !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
                     (label == column ||
                      (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
+    row->resembles_total = row->is_total && label == column && follows_value(t, column);
+    row->is_total &= !row->resembles_total;
     if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
         player_file_currency(f, &row->currency, fault) != 0) {
         return -1;
     }
     row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
     if (row->is_total) {
-        return label == column && check_label(t, label, fault) != 0 ? -1
-                                                                    : read_total(f, row, fault);
+        return read_total(f, row, fault);
     }
     if (csv_check_complete(t, fault) != 0 || check_dropped(f, row, fault) != 0) {
         return -1;

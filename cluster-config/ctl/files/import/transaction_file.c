@@ -1,5 +1,6 @@
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 #include "api/files/csv/headers.h"
@@ -30,12 +31,16 @@ static bool is_outcome(struct slice header)
     return csv_header_matches(header, outcomes) && !csv_header_matches(header, harmless);
 }
 
-#define PENDING "pending|unconfirmed|not confirmed|processing|in progress|initiated|waiting"
+#define PENDING                                                                                    \
+    "pending|unconfirmed|not confirmed|processing|in progress|initiated|waiting|"                  \
+    "pending confirmation|pending payment|pending approval|payment pending|awaiting payment|"      \
+    "awaiting confirmation"
 
 static const char *pending_words(struct slice header)
 {
-    if (csv_header_matches(header, "kyc|aml|verif|mail|phone|player|user|account|bonus|wager|round|"
-                                   "settle|dispute|refund|charge ?back|withdraw")) {
+    if (csv_header_matches(
+            header, "kyc|verif|mail|phone|player|user|account|bonus|wager|round|"
+                    "settle|dispute|refund|charge ?back|withdraw|" CSV_WORD("aml|bets|count"))) {
         return NULL; /* it describes something else than the credit */
     }
     if (csv_header_matches(header, CSV_WORD(PENDING))) {
@@ -182,9 +187,10 @@ static int check_unread(const struct player_file *f, int type, const char *curre
                         struct fault *fault)
 {
     const struct csv_table *t = &f->table;
+    const bool is_credit = type == DEPOSIT || type == WIN || type == ROLLBACK || type == REVERSAL;
     const int dropped = f->dropped[IMPORT_CURRENCY];
 
-    for (int i = 0; (type == DEPOSIT || type == WIN) && i < t->row.n_cells; i++) {
+    for (int i = 0; is_credit && i < t->row.n_cells; i++) {
         if (f->pending_words[i] != NULL && csv_name_in(csv_text(t, i), f->pending_words[i])) {
             return csv_cell_error(
                 t, i, fault,
@@ -196,6 +202,19 @@ static int check_unread(const struct player_file *f, int type, const char *curre
     return csv_is_currency_code(csv_text(t, dropped))
                ? csv_check_dropped(t, dropped, slice_of(currency), fault)
                : 0;
+}
+
+/* A player or game may be named "Total Eclipse". Such a row has an id, and a word as its type. */
+static bool is_total_row(const struct player_file *f)
+{
+    const struct csv_table *t = &f->table;
+    const int label = csv_total_label(t), type = f->columns[IMPORT_TYPE];
+    const bool has_type = label != type && csv_has_own_value(t, type) &&
+                          isalpha((unsigned char)csv_text(t, type).base[0]);
+    const bool has_id =
+        label != f->columns[IMPORT_ID] && csv_has_own_value(t, f->columns[IMPORT_ID]);
+
+    return label != CSV_NO_COLUMN && !(has_type && has_id);
 }
 
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
@@ -214,7 +233,7 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
         type++;
     }
     if (type == IMPORT_TYPES) {
-        return csv_total_label(t) != CSV_NO_COLUMN
+        return is_total_row(f)
                    ? 0
                    : csv_cell_error(t, f->columns[IMPORT_TYPE], fault,
                                     "is not a type; expected bet, win, rollback, deposit, refund, "
