@@ -309,7 +309,7 @@ static const struct command *next_command(struct generator *g)
     if (g->n_made > 0 && generator_percent(g, g->repeat_percent)) {
         return repeat(g);
     }
-    if (!generator_reopen(g, &c)) {
+    if (!generator_sequel(g, &c)) {
         generator_command(g, &c);
     }
     generator_shard(g, &c);

@@ -128,8 +128,8 @@ void generator_chargeback(struct generator *g, struct command *c); /* or refund 
 void generator_reversal(struct generator *g, struct command *c);
 /* May turn a command that has a preview into one, or give it a max_write_off. */
 void generator_preview(struct generator *g, struct command *c);
-/* May make a reversal name a refund by staff. Returns whether it has. */
-bool generator_reopen(struct generator *g, struct command *c);
+/* May make a command that follows a recent void or unallocated payment, and then returns true. */
+bool generator_sequel(struct generator *g, struct command *c);
 void generator_by_staff(struct generator *g, struct command *c);   /* principal, key and reason */
 void generator_correction(struct generator *g, struct command *c); /* or opening balance */
 void generator_review(struct generator *g, struct command *c);     /* void or release */

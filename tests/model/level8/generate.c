@@ -1,7 +1,8 @@
-/* Previews, maximum write-offs, and the reversal of a refund by staff. */
+/* Previews, maximum write-offs, and what follows a void or refund by staff. */
 #include "tests/model/generate.h"
 
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/dialect/payment.h"
 
 void generator_preview(struct generator *g, struct command *c)
 {
@@ -16,22 +17,72 @@ void generator_preview(struct generator *g, struct command *c)
     }
 }
 
-bool generator_reopen(struct generator *g, struct command *c)
+static struct slice copy(struct generator *g, struct slice text)
 {
-    enum { RECENT = 10 };
+    return text.len > 0 ? generator_bytes(g, text.base, text.len) : slice_of("");
+}
+
+static void correct(struct generator *g, const struct record *win, struct command *c)
+{
+    c->type = COMMAND_ATOMIC;
+    c->principal = copy(g, win->principal);
+    c->player = copy(g, win->player);
+    c->currency = copy(g, win->currency);
+    c->round = copy(g, win->round);
+    c->items[c->n_items++] =
+        (struct command_item){.type = COMMAND_ROLLBACK,
+                              .id = generator_text(g, "undo%zu", (size_t)g->model.seq),
+                              .original = copy(g, win->id)};
+    c->items[c->n_items++] =
+        (struct command_item){.type = COMMAND_WIN,
+                              .id = generator_text(g, "redo%zu", (size_t)g->model.seq),
+                              .amount = {chance_below(&g->chance, 4), 0},
+                              .bet = copy(g, win->bet),
+                              .win_kind = win->win_kind};
+}
+
+/* Staff refund the entry's payment or, if the entry is their own, reverse it. */
+static void resolve(struct generator *g, const struct record *entry, struct command *c)
+{
+    static const char refund = PAYMENT_STAFF_REFUND;
+
+    if (entry->key.len > 0) {
+        c->type = COMMAND_REVERSAL;
+        c->gateway = copy(g, entry->gateway);
+        c->principal = generator_reporter(g, c->gateway);
+        c->original = copy(g, entry->id);
+        return;
+    }
+    c->type = COMMAND_PAYMENT;
+    c->principal = copy(g, entry->gateway);
+    c->id = copy(g, entry->original);
+    c->key = slice_of("key");
+    c->payload = (struct slice){&refund, 1};
+}
+
+bool generator_sequel(struct generator *g, struct command *c)
+{
+    enum { RECENT = 6 };
+    static const char received = PAYMENT_RECEIVED;
     const struct model *m = &g->model;
 
-    for (uint64_t seq = m->seq; m->level_7 && seq > 0 && seq + RECENT > m->seq; seq--) {
-        const struct record *r = &m->records[seq - 1];
-
-        if (r->type == COMMAND_UNALLOCATED && r->key.len > 0 && generator_percent(g, 8)) {
-            command_init(c);
-            c->type = COMMAND_REVERSAL;
-            c->gateway = generator_bytes(g, r->gateway.base, r->gateway.len);
-            c->principal = generator_reporter(g, c->gateway);
-            c->original = generator_bytes(g, r->id.base, r->id.len);
-            return true;
-        }
+    if (!m->level_7 || m->seq < RECENT || !generator_percent(g, 60)) {
+        return false;
     }
-    return false;
+    const struct record *r = &m->records[m->seq - 1 - chance_below(&g->chance, RECENT)];
+    const struct m_note *note = &m->notes[r->seq - 1];
+    const struct record *subject = note->subject_seq != 0 ? &m->records[note->subject_seq - 1] : r;
+
+    command_init(c);
+    if (r->type == COMMAND_UNALLOCATED) {
+        resolve(g, r, c);
+    } else if (subject->type == COMMAND_WIN && (r->actor.len > 0 || note->corrects_void)) {
+        correct(g, subject, c);
+    } else if (generator_percent(g, 1)) {
+        *c = (struct command){.type = COMMAND_PAYMENT, .amount = {9, 0}, .payload = {&received, 1}};
+        c->principal = generator_gateway(g);
+        c->id = generator_id(g);
+        c->currency = generator_currency(g);
+    }
+    return c->type != 0;
 }
