@@ -733,6 +733,23 @@ tests:
               runbook: "docs/monitoring/README.md#florindisknearlyfull"
   - interval: 1m
     input_series:
+      - {series: 'florin_disk_free_bytes{cluster="a",instance="n1"}', values: '9000x70 5100x70'}
+      - {series: 'florin_disk_reserve_bytes{cluster="a",instance="n1"}', values: '256x140'}
+      - {series: 'florin_store_bytes{cluster="a",instance="n1"}', values: '5000x140'}
+      - {series: 'florin_peer_connected{cluster="a",instance="n1",peer="2"}', values: '1x140'}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: FlorinNoRoomForSnapshot
+        exp_alerts: []
+      - eval_time: 135m
+        alertname: FlorinNoRoomForSnapshot
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 has no room for a snapshot beside its store."
+              runbook: "docs/monitoring/README.md#florinnoroomforsnapshot"
+  - interval: 1m
+    input_series:
       - {series: 'florin_store_full{cluster="a",instance="n1"}', values: '0x5 1x10'}
     alert_rule_test:
       - eval_time: 5m

@@ -133,9 +133,11 @@ test('the days of disk that are left follow from the last day', async (t) => {
     body.disk.free_bytes = body.disk.reserve_bytes + disk * GB;
     Object.assign(body.store, { bytes: 250 * GB, limit_bytes: (250 + store) * GB });
   }));
-  await finds(cluster, [], await withRoom(151, 1000));
-  await finds(cluster, [/^warning disk home: at 20000000 entries a day, node . fills its disk in 20.0 days/], await withRoom(100, 1000));
-  await finds(cluster, [/^problem disk home: .* fills its disk in 6.0 days/], await withRoom(30, 1000));
+  const noCopy = /^warning disk home: node . has no room for a snapshot of 250.0 GB/;
+  await finds(cluster, [], await withRoom(250, 1000));
+  await finds(cluster, [noCopy], await withRoom(151, 1000));
+  await finds(cluster, [noCopy, /^warning disk home: at 20000000 entries a day, node . fills its disk in 20.0 days/], await withRoom(100, 1000));
+  await finds(cluster, [/^problem disk home: .* fills its disk in 6.0 days/, noCopy], await withRoom(30, 1000));
   await finds(cluster, [/^problem disk home: .* reaches store_map_bytes in 2.0 days/], await withRoom(1000, 10));
 });
 

@@ -172,6 +172,13 @@ static void check_disk(struct exam *e, const json_t *node, json_int_t id)
              doctor_flag(disk, "short") ? "disk_reserve" : "store_map_bytes");
         return;
     }
+    if (json_array_size(json_object_get(node, "members")) > 1 &&
+        doctor_number(disk, "free_bytes") - doctor_number(disk, "reserve_bytes") < stored) {
+        find(e, WARNING, "disk",
+             "Add space, or the node cannot return after a long absence." SEE("storage-space.md"),
+             "node %lld has no room for a snapshot of %.1f GB beside its store", id,
+             (double)stored / 1e9);
+    }
     if (store == NULL || json_object_get(e->shard, "seq_a_day_ago") == NULL) {
         find(e, UNCHECKED, "disk", "Repeat when the shard has a leader, or upgrade it from 0.1.0.",
              "the days of disk that node %lld has left", id);

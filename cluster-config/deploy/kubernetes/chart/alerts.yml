@@ -201,6 +201,16 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} bytes of disk left."
           runbook: "docs/monitoring/README.md#florindisknearlyfull"
 
+      - alert: FlorinNoRoomForSnapshot
+        expr: |
+          florin_disk_free_bytes - florin_disk_reserve_bytes < florin_store_bytes
+          and on (cluster, instance) florin_peer_connected
+        for: 1h
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} has no room for a snapshot beside its store."
+          runbook: "docs/monitoring/README.md#florinnoroomforsnapshot"
+
       # The nodes hold the same data, so their disks fill together. A day's trend evens out the daily
       # peak. The offset ignores a new host, whose first hours are no trend.
       - alert: FlorinDiskFillsSoon
