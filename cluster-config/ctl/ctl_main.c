@@ -71,7 +71,7 @@ static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_
 
 int main(int argc, char **argv)
 {
-    struct ctl ctl = {.options.timeout_ms = 10000, .options.wait_ms = 600000};
+    struct ctl ctl = {.options.timeout_ms = 10000};
     struct cli_invocation call;
 
     if (has_control_character(argc, argv) || !is_utf8(argc, argv)) {

@@ -1,6 +1,7 @@
 /* Hands each file to the operator's command, in order and at least once. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster-config/archive/child.h"
@@ -8,6 +9,7 @@
 
 #define HOLE_FILE "hole.json"
 
+/* The command shows no progress, so a base backup gets a further second for each MiB. */
 enum { SEGMENT_TIMEOUT_S = 120, BASE_TIMEOUT_S = 86400 };
 
 static uint64_t read_index(const struct archiver *a, const char *history, const char *name)
@@ -92,9 +94,13 @@ int archiver_upload(const struct archiver *a, const struct archive_file *file, s
     struct bytes command = {0};
     char timeout[16];
     struct child child;
+    struct stat st;
 
     archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
     fill(&command, a->settings->upload_command, path, path + strlen(a->settings->dir) + 1);
+    if (file->is_base && stat(path, &st) == 0) {
+        timeout_s += (unsigned)(st.st_size >> 20);
+    }
     snprintf(timeout, sizeof timeout, "%u", timeout_s);
     const char *const argv[] = {"timeout", "--kill-after=5s",          timeout, "sh",
                                 "-c",      (const char *)command.base, NULL};

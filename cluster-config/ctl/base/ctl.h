@@ -47,6 +47,7 @@ struct ctl_options {
     const char *credential_file, *ca, *restart_command, *until;
     uint64_t limit, from, before; /* 0: not given */
     uint64_t timeout_ms;          /* of a call: no attempt begins after it */
+    uint64_t max_idle_ms;         /* see wait.h; 0: not given */
     uint64_t wait_ms;             /* of a node that catches up or restarts */
     bool json, stale, verify, if_missing, force, once;
 };

@@ -162,6 +162,7 @@ static int fill_fields(struct ctl *ctl, const char *usage)
     if (ctl_option_number(ctl, "limit", &o->limit) != CTL_OK ||
         ctl_option_number(ctl, "before", &o->before) != CTL_OK ||
         (from_is_number && ctl_option_number(ctl, "from", &o->from) != CTL_OK) ||
+        duration(ctl, "max-idle", WAIT_MAX_MS, &o->max_idle_ms) != CTL_OK ||
         duration(ctl, "timeout", TIMEOUT_MAX_MS, &o->timeout_ms) != CTL_OK) {
         return CTL_USAGE;
     }

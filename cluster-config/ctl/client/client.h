@@ -24,8 +24,8 @@ struct ctl_request {
     uint64_t csv_bytes;          /* its size */
     const struct ctl_sink *sink; /* NULL: the response stays in memory */
     /* Called at least about once a second until the response is complete; or NULL. It may make
-     * requests only with a ctl_http of its own. */
-    void (*waiting)(void *context, unsigned endpoint);
+     * requests only with a ctl_http of its own. False ends the request. */
+    bool (*waiting)(void *context, unsigned endpoint);
     void *context;
 };
 

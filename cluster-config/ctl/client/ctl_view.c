@@ -136,10 +136,42 @@ static double mib(const json_t *object, const char *key)
     return (double)json_integer_value(json_object_get(object, key)) / (1 << 20);
 }
 
+static struct ctl_work work_of(unsigned stage, const json_t *object, const char *done,
+                               const char *total)
+{
+    return (struct ctl_work){stage, json_integer_value(json_object_get(object, done)),
+                             json_integer_value(json_object_get(object, total))};
+}
+
+struct ctl_work ctl_view_work(const struct ctl_view *v, json_int_t id)
+{
+    const json_t *member = ctl_view_member(v, id), *snapshot = json_object_get(member, "snapshot");
+    const struct ctl_work check =
+        work_of(CTL_STAGE_CHECK, snapshot, "checked_bytes", "total_bytes");
+
+    if (copy_to(v, id) != NULL) {
+        return work_of(CTL_STAGE_COPY, copy_to(v, id), "bytes", "total");
+    }
+    if (snapshot != NULL) {
+        return check.done > 0 ? check
+                              : work_of(CTL_STAGE_COPY, snapshot, "received_bytes", "total_bytes");
+    }
+    if (ctl_view_near(v, id) || !json_is_true(json_object_get(member, "connected"))) {
+        return (struct ctl_work){0};
+    }
+    const json_int_t commit = json_integer_value(json_object_get(v->best, "commit_index"));
+    const json_t *match = json_object_get(member, "match_index"),
+                 *lag = json_object_get(member, "lag");
+
+    /* A follower knows only the lag, so there only a lag that shrinks is progress. */
+    return match != NULL ? (struct ctl_work){CTL_STAGE_LOG, json_integer_value(match), commit}
+                         : (struct ctl_work){CTL_STAGE_LOG, -json_integer_value(lag), 0};
+}
+
 void ctl_view_progress(const struct ctl_view *v, json_int_t id, char *text, size_t cap)
 {
     const json_t *member = ctl_view_member(v, id);
-    const json_t *copy = copy_to(v, id);
+    const json_t *copy = copy_to(v, id), *snapshot = json_object_get(member, "snapshot");
     json_int_t match = json_integer_value(json_object_get(member, "match_index"));
 
     if (v->best == NULL) {
@@ -151,6 +183,10 @@ void ctl_view_progress(const struct ctl_view *v, json_int_t id, char *text, size
                  "gets the state: %.1f of %.1f MiB, %" JSON_INTEGER_FORMAT " %%, %.1f MiB/s",
                  mib(copy, "bytes"), mib(copy, "total"),
                  json_integer_value(json_object_get(copy, "percent")), mib(copy, "bytes_per_s"));
+    } else if (snapshot != NULL) {
+        snprintf(text, cap, "has received %.1f and checked %.1f of %.1f MiB of the state",
+                 mib(snapshot, "received_bytes"), mib(snapshot, "checked_bytes"),
+                 mib(snapshot, "total_bytes"));
     } else if (!ctl_view_has_leader(v)) {
         snprintf(text, cap, "no endpoint's node leads");
     } else if (!json_is_true(json_object_get(member, "connected"))) {
@@ -166,7 +202,7 @@ bool ctl_view_behind(const struct ctl_view *v, json_int_t id)
 {
     const json_t *member = ctl_view_member(v, id);
 
-    return copy_to(v, id) != NULL ||
+    return copy_to(v, id) != NULL || json_object_get(member, "snapshot") != NULL ||
            (ctl_view_has_leader(v) && !json_is_true(json_object_get(member, "connected")));
 }
 

@@ -2,6 +2,7 @@
 #ifndef FLORIN_CTL_VIEW_H
 #define FLORIN_CTL_VIEW_H
 
+#include "cluster-config/ctl/base/wait.h"
 #include "cluster-config/ctl/client/client.h"
 
 struct ctl_view {
@@ -26,6 +27,9 @@ json_t *ctl_view_node(const struct ctl_view *v, json_int_t id);
 bool ctl_view_apart(const struct ctl_view *v, const json_t *row);
 /* One line about how far the member is with catching up: the copy it gets, or its entries. */
 void ctl_view_progress(const struct ctl_view *v, json_int_t id, char *text, size_t cap);
+/* The same as numbers. Entries count only until the member is near. */
+enum { CTL_STAGE_COPY = 1, CTL_STAGE_CHECK, CTL_STAGE_LOG, CTL_STAGE_APPLY };
+struct ctl_work ctl_view_work(const struct ctl_view *v, json_int_t id);
 /* True when there is something to say about that: it gets a copy, or is not connected. */
 bool ctl_view_behind(const struct ctl_view *v, json_int_t id);
 /* True when it may have caught up, as far as can be seen from here. */

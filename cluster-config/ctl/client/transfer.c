@@ -206,8 +206,7 @@ static int waiting(void *context, curl_off_t down_all, curl_off_t down, curl_off
     (void)down;
     (void)up_all;
     (void)up;
-    t->request->waiting(t->request->context, t->endpoint);
-    return 0;
+    return t->request->waiting(t->request->context, t->endpoint) ? 0 : 1;
 }
 
 /* Whether the route works on one cluster, and so takes the selected shard. */

@@ -5,10 +5,12 @@
 #include "cluster-config/ctl/archive/ctl_backup.h"
 #include "cluster-config/ctl/archive/restore_plan.h"
 #include "cluster-config/ctl/archive/verify.h"
+#include "cluster-config/ctl/base/wait.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/replicas.h"
 
-enum { AUDIT_MS_MAX = 24 * 3600 * 1000, POLL_MS = 1000 };
+/* Progress may be hidden behind a proxy. The total is only there because a request needs one. */
+enum { AUDIT_IDLE_MS = 24 * 3600 * 1000, AUDIT_MS_MAX = 10 * AUDIT_IDLE_MS, POLL_MS = 1000 };
 
 static void warn_if_outdated(const json_t *result)
 {
@@ -95,11 +97,13 @@ static bool any_response(struct ctl_retry *r, const struct ctl_reply *reply, str
 struct watch {
     struct ctl ctl; /* with a connection of its own */
     struct ctl_progress line;
+    struct ctl_wait wait;
     uint64_t began_ms, polled_ms;
+    bool is_stuck;
 };
 
 /* Behind a proxy another node may answer, and then only the time is shown. */
-static void show_node_progress(void *context, unsigned endpoint)
+static bool watch_node(void *context, unsigned endpoint)
 {
     struct watch *w = context;
     char path[CTL_PATH_MAX] = "/v1/cluster";
@@ -107,7 +111,10 @@ static void show_node_progress(void *context, unsigned endpoint)
     struct fault ignored;
 
     if (ctl_now_ms() - w->polled_ms < POLL_MS / 2) {
-        return;
+        return true;
+    }
+    if (w->is_stuck) { /* this is the next endpoint */
+        w->wait = ctl_wait_begin(&w->ctl, AUDIT_IDLE_MS);
     }
     if (w->ctl.shard != NULL) {
         ctl_path_add(path, sizeof path, "shard", w->ctl.shard);
@@ -119,12 +126,16 @@ static void show_node_progress(void *context, unsigned endpoint)
     const json_t *percent = json_object_get(reply.body, "verify_percent");
     unsigned seconds = (unsigned)((w->polled_ms - w->began_ms) / 1000);
 
-    if (percent != NULL) {
-        ctl_progress(&w->line, "verifying: %u s, %d %%", seconds, (int)json_integer_value(percent));
-    } else {
+    w->is_stuck = !ctl_wait_goes_on(
+        &w->wait, (struct ctl_work){percent != NULL, json_integer_value(percent), 100});
+    if (isatty(STDERR_FILENO) == 1 && percent != NULL) {
+        ctl_progress(&w->line, "verifying: %u s, %d %%%s", seconds,
+                     (int)json_integer_value(percent), w->wait.left);
+    } else if (isatty(STDERR_FILENO) == 1) {
         ctl_progress(&w->line, "verifying: %u s", seconds);
     }
     ctl_reply_release(&reply);
+    return !w->is_stuck;
 }
 
 /* A node takes as long as its ledger is long, so it is asked once, and waited for. */
@@ -140,8 +151,9 @@ static int verify_node(struct ctl *ctl)
     int rc;
 
     watch.ctl.http = NULL;
-    if (isatty(STDERR_FILENO) == 1 && ctl_http_open(&watch.ctl) == CTL_OK) {
-        request.waiting = show_node_progress;
+    watch.wait = ctl_wait_begin(ctl, AUDIT_IDLE_MS);
+    if (ctl_http_open(&watch.ctl) == CTL_OK) {
+        request.waiting = watch_node;
         request.context = &watch;
     }
     bool answered = ctl_retry(ctl, &request, &r, &reply);
@@ -151,7 +163,8 @@ static int verify_node(struct ctl *ctl)
     }
     ctl_http_close(&watch.ctl);
     if (!answered) {
-        return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s", r.fault.text);
+        return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s",
+                        watch.is_stuck ? "no progress within --max-idle" : r.fault.text);
     }
     if (reply.status == 200) {
         warn_if_outdated(reply.body);
@@ -188,7 +201,8 @@ static int ctl_verify(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_backup_commands[] = {
     {"backup", "FILE [--force] [--stale]", 1, 1, CTL_OPERATOR, ctl_backup,
      "Write a consistent backup to FILE. --stale backs up one node's state without a quorum."},
-    {"verify", "[FILE | DIR] [--stale] [--replicas] " ARCHIVE_POINT, 0, 1, CTL_OPERATOR, ctl_verify,
+    {"verify", "[FILE | DIR] [--stale] [--replicas] [--max-idle TIME] " ARCHIVE_POINT, 0, 1,
+     CTL_OPERATOR, ctl_verify,
      "Verify the backup FILE or the archive DIR locally. Without either, a node verifies its own "
      "state. For DIR it prints what can be restored; --to-time or --to-seq checks only that point, "
      "and N may be `latest`. --replicas instead compares every table between the nodes."},

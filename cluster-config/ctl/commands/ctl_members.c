@@ -28,8 +28,8 @@ static void member_path(char path[static PATH_BYTES], json_int_t id, const char 
 }
 
 /* Looks until it is worth asking again whether the node may have its vote, telling how far it is.
- * False when `deadline` has come; `text` then says how far. */
-static bool wait_near(struct ctl *ctl, json_int_t id, uint64_t deadline,
+ * False when the wait is over; `text` then says how far. */
+static bool wait_near(struct ctl *ctl, json_int_t id, struct ctl_wait *wait,
                       struct ctl_progress *progress, char text[static TEXT_MAX])
 {
     uint64_t ask_again = ctl_now_ms() + ASK_EVERY_MS;
@@ -41,9 +41,11 @@ static bool wait_near(struct ctl *ctl, json_int_t id, uint64_t deadline,
         ctl_view_take(ctl, &v);
         ctl_view_progress(&v, id, text, TEXT_MAX);
         near = ctl_view_near(&v, id);
+        const bool goes_on = ctl_wait_goes_on(wait, ctl_view_work(&v, id));
+
         ctl_view_release(&v);
-        ctl_progress(progress, "node %" JSON_INTEGER_FORMAT ": %s", id, text);
-        if (ctl_now_ms() >= deadline) {
+        ctl_progress(progress, "node %" JSON_INTEGER_FORMAT ": %s%s", id, text, wait->left);
+        if (!goes_on) {
             return false;
         }
         ctl_pause_ms(LOOK_EVERY_MS);
@@ -53,11 +55,11 @@ static bool wait_near(struct ctl *ctl, json_int_t id, uint64_t deadline,
     }
 }
 
-/* Asks until the node has caught up, for --wait at most. The leader decides what that is; each
+/* Asks until the node has caught up, or the wait is over. The leader decides what that is; each
  * question is a line in its log, so it is not asked while the answer is plain. */
 static int promote(struct ctl *ctl, json_int_t id, struct ctl_reply *reply)
 {
-    uint64_t deadline = ctl_now_ms() + ctl->options.wait_ms;
+    struct ctl_wait wait = ctl_wait_begin(ctl, CTL_WAIT_IDLE_MS);
     struct ctl_progress progress = {0};
     char path[PATH_BYTES];
     char text[TEXT_MAX];
@@ -70,13 +72,13 @@ static int promote(struct ctl *ctl, json_int_t id, struct ctl_reply *reply)
         ctl_reply_release(reply);
         rc = ctl_send(ctl, "POST", path, NULL, reply);
         waiting = rc == CTL_REFUSED && ctl_is_problem(reply, "not_caught_up");
-    } while (waiting && wait_near(ctl, id, deadline, &progress, text));
+    } while (waiting && wait_near(ctl, id, &wait, &progress, text));
     ctl->expected = NULL;
     ctl_progress_end(&progress);
     if (waiting) {
         rc = ctl_fail(CTL_REFUSED,
                       "node %" JSON_INTEGER_FORMAT " has not caught up in time (%s); the same "
-                      "command goes on waiting, --wait says for how long",
+                      "command goes on waiting, --wait and --max-idle say for how long",
                       id, text);
     }
     return rc;
@@ -446,19 +448,19 @@ static int ctl_cluster_switchover(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_member_commands[] = {
     {"cluster add", "NODE_ID ADDRESS", 2, 2, CTL_OPERATOR, ctl_cluster_add,
      "Add a non-voting node. ADDRESS is the host:port at which its peers reach it."},
-    {"cluster promote", "NODE_ID [--wait TIME]", 1, 1, CTL_OPERATOR, ctl_cluster_promote,
-     "Make a node a voter once it has caught up."},
+    {"cluster promote", "NODE_ID [--wait TIME] [--max-idle TIME]", 1, 1, CTL_OPERATOR,
+     ctl_cluster_promote, "Make a node a voter once it has caught up."},
     {"cluster demote", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_demote,
      "Make a voter a standby, which replicates the ledger without voting."},
     {"cluster remove", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_remove,
      "Remove and stop a node. Its id cannot be reused. A leader transfers leadership first."},
-    {"cluster replace", "OLD_ID NEW_ID ADDRESS [--wait TIME]", 3, 3, CTL_OPERATOR,
+    {"cluster replace", "OLD_ID NEW_ID ADDRESS [--wait TIME] [--max-idle TIME]", 3, 3, CTL_OPERATOR,
      ctl_cluster_replace,
      "Add the new node, promote it and remove the old one. If ADDRESS is the old node's, that must "
      "be stopped, and is removed first. Repeat the command to resume after an "
      "interruption."},
-    {"cluster switchover", "NODE_ID... [--wait TIME]", 1, MEMBERS_MAX, CTL_OPERATOR,
-     ctl_cluster_switchover,
+    {"cluster switchover", "NODE_ID... [--wait TIME] [--max-idle TIME]", 1, MEMBERS_MAX,
+     CTL_OPERATOR, ctl_cluster_switchover,
      "Make these members the voters and all others standbys, while bets go on. Repeat the command "
      "to resume after an interruption."},
     {0},

@@ -125,7 +125,7 @@ static size_t order(const struct ctl_view *v, json_int_t ids[static CONFIG_MEMBE
 /* Leadership goes elsewhere, if it is here; several may stand by, whoever takes it is fine. */
 static int hand_over(struct ctl *ctl, json_int_t id)
 {
-    uint64_t deadline = ctl_now_ms() + ctl->options.wait_ms;
+    struct ctl_wait wait = ctl_wait_begin(ctl, CTL_WAIT_IDLE_MS);
     bool said = false;
 
     for (;;) {
@@ -138,7 +138,7 @@ static int hand_over(struct ctl *ctl, json_int_t id)
         if (rc != CTL_OK || !leads) {
             return rc;
         }
-        if (ctl_now_ms() >= deadline) {
+        if (!ctl_wait_goes_on(&wait, (struct ctl_work){0})) {
             return ctl_fail(CTL_UNAVAILABLE,
                             "node %" JSON_INTEGER_FORMAT " still leads; nothing was restarted", id);
         }
@@ -247,9 +247,23 @@ static bool is_back(const struct ctl_view *v, struct restart *r, char text[stati
     return false;
 }
 
+/* The process that is to end may go on applying entries, which is no progress of the restart. */
+static struct ctl_work work_of(const struct ctl_view *v, const struct restart *r)
+{
+    const json_t *row = ctl_view_node(v, r->id);
+    const struct ctl_work work = ctl_view_work(v, r->id);
+
+    if (row == NULL || strcmp(ctl_text(row, "started_at"), r->started_at) == 0) {
+        return (struct ctl_work){0};
+    }
+    return work.stage != 0 || r->goal == 0
+               ? work
+               : (struct ctl_work){CTL_STAGE_APPLY, number_of(row, "applied_index"), r->goal};
+}
+
 static int wait_back(struct ctl *ctl, struct restart *r)
 {
-    uint64_t deadline = ctl_now_ms() + ctl->options.wait_ms;
+    struct ctl_wait wait = ctl_wait_begin(ctl, CTL_WAIT_IDLE_MS);
     struct ctl_progress progress = {0};
 
     for (;;) {
@@ -259,14 +273,16 @@ static int wait_back(struct ctl *ctl, struct restart *r)
 
         ctl_view_take(ctl, &v);
         back = is_back(&v, r, text);
+        const bool goes_on = ctl_wait_goes_on(&wait, work_of(&v, r));
+
         ctl_view_release(&v);
         if (back) {
             ctl_progress_end(&progress);
             ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": back, ready and caught up", r->id);
             return CTL_OK;
         }
-        ctl_progress(&progress, "node %" JSON_INTEGER_FORMAT ": %s", r->id, text);
-        if (ctl_now_ms() >= deadline) {
+        ctl_progress(&progress, "node %" JSON_INTEGER_FORMAT ": %s%s", r->id, text, wait.left);
+        if (!goes_on) {
             ctl_progress_end(&progress);
             return ctl_fail(CTL_UNAVAILABLE,
                             "node %" JSON_INTEGER_FORMAT
@@ -295,21 +311,42 @@ static bool alone_answers_reports(const struct ctl_view *v, json_int_t id)
     return own && !other && behind;
 }
 
+/* Of the report databases that are behind, the one that has indexed the most. */
+static struct ctl_work indexing(const struct ctl_view *v)
+{
+    struct ctl_work best = {0};
+
+    for (size_t i = 0; i < json_array_size(v->rows); i++) {
+        const json_t *row = json_array_get(v->rows, i);
+
+        if (strcmp(ctl_text(row, "reports"), "behind") == 0 &&
+            number_of(row, "reports_seq") > best.done) {
+            best =
+                (struct ctl_work){1, number_of(row, "reports_seq"), number_of(row, "applied_seq")};
+        }
+    }
+    return best;
+}
+
 static int wait_for_reports(struct ctl *ctl, json_int_t id)
 {
-    uint64_t deadline = ctl_now_ms() + ctl->options.wait_ms;
+    struct ctl_wait wait = ctl_wait_begin(ctl, CTL_WAIT_IDLE_MS);
+    struct ctl_progress progress = {0};
 
     for (bool said = false;; said = true) {
         struct ctl_view v;
 
         ctl_view_take(ctl, &v);
         bool alone = alone_answers_reports(&v, id);
+        bool goes_on = ctl_wait_goes_on(&wait, indexing(&v));
 
         ctl_view_release(&v);
         if (!alone) {
+            ctl_progress_end(&progress);
             return CTL_OK;
         }
-        if (ctl_now_ms() >= deadline) {
+        if (!goes_on) {
+            ctl_progress_end(&progress);
             return ctl_fail(CTL_UNAVAILABLE,
                             "only node %" JSON_INTEGER_FORMAT " answers reports, so it was not "
                             "restarted. Repeat this with a longer --wait, or restart it yourself",
@@ -318,6 +355,7 @@ static int wait_for_reports(struct ctl *ctl, json_int_t id)
         if (!said) {
             ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": waiting for another node's reports", id);
         }
+        ctl_progress(&progress, "indexed %lld entries%s", (long long)wait.last.done, wait.left);
         ctl_pause_ms(LOOK_EVERY_MS);
     }
 }
@@ -385,8 +423,8 @@ static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_rolling_commands[] = {
-    {"cluster rolling-restart", "--restart-command CMD [--wait TIME]", 0, 0, CTL_OPERATOR,
-     ctl_cluster_rolling_restart,
+    {"cluster rolling-restart", "--restart-command CMD [--wait TIME] [--max-idle TIME]", 0, 0,
+     CTL_OPERATOR, ctl_cluster_rolling_restart,
      "Run CMD for each node, the leader last, substituting {id} and {address}. Each node must "
      "catch up before the next one restarts."},
     {0},

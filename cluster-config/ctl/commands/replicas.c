@@ -8,12 +8,14 @@
 #include "statemachine/base/alloc.h"
 #include "statemachine/divergence.h"
 
-enum { DIGEST_MS_MAX = 24 * 3600 * 1000, ATTEMPTS = 3 };
+/* A digest shows no progress, so it gets a day, and a further second for each MiB of the store. */
+enum { DIGEST_MS = 24 * 3600 * 1000, ATTEMPTS = 3 };
 
 /* All members are asked at once, before a checkpoint of theirs passes the index. */
 struct member_call {
     struct ctl ctl; /* with a connection of its own, to this member only */
     json_int_t node;
+    uint64_t limit_ms;
     char body[48];
     pthread_t thread;
     struct ctl_reply reply;
@@ -37,7 +39,7 @@ static void *ask_member(void *context)
     const struct ctl_request request = {
         .method = "POST", .path = "/v1/verify/tables", .body = call->body};
 
-    if (ctl_http_try(&call->ctl, 0, &request, DIGEST_MS_MAX, &call->reply, &call->fault) ==
+    if (ctl_http_try(&call->ctl, 0, &request, call->limit_ms, &call->reply, &call->fault) ==
         TRY_ANSWERED) {
         ctl_reply_fault(&call->ctl, 0, &call->reply, &call->fault);
     }
@@ -70,6 +72,8 @@ static int find_members(struct ctl *ctl, struct comparison *c)
             break;
         }
         *call = (struct member_call){.ctl = *ctl, .node = node};
+        call->limit_ms =
+            DIGEST_MS + ((uint64_t)number(json_object_get(row, "store"), "bytes") >> 20) * 1000;
         snprintf(call->ctl.endpoints[0], CTL_ENDPOINT_LENGTH_MAX, "%s", ctl_text(row, "endpoint"));
         call->ctl.http = NULL;
         rc = ctl_http_open(&call->ctl);

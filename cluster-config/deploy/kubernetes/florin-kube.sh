@@ -236,7 +236,7 @@ command_restart() {
         founded=$(marker "$shard" nodes)
         [ "$founded" ] || continue
         use_shard "$shard"
-        admin cluster rolling-restart --shard "$shard" --wait 12h --restart-command 'echo delete {address}' |
+        admin cluster rolling-restart --shard "$shard" --max-idle 12h --restart-command 'echo delete {address}' |
             while read -r word rest; do
                 if [ "$word" = delete ]; then delete pod "${rest%%.*}"; else echo "$word $rest"; fi
             done

@@ -112,7 +112,7 @@
         set -e
         {% for id, shard in plan.shards.items() %}{% for command in shard.commands %}
         {{ florinctl }} {{ command }} --timeout 60s --endpoints {{ shard.urls | join(',') }} \
-          {{ '--shard ' ~ id if plan.shards | length > 1 else '' }} {{ '' if ' add ' in command else '--wait ' ~ florin_wait }}
+          {{ '--shard ' ~ id if plan.shards | length > 1 else '' }} {{ '' if ' add ' in command or not florin_wait else '--wait ' ~ florin_wait }}
         {% endfor %}{% endfor %}
       when: plan.shards.values() | map(attribute='commands') | flatten | length > 0
       changed_when: true

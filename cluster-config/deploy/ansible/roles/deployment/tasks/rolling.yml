@@ -5,7 +5,7 @@
   ansible.builtin.shell: |
     set -e
     {% for id in (due or '').split() %}
-    {{ florinctl }} cluster rolling-restart --timeout 60s --wait {{ florin_wait }} \
+    {{ florinctl }} cluster rolling-restart --timeout 60s {{ '--wait ' ~ florin_wait if florin_wait else '' }} \
       --endpoints {{ (plan.shards[id].urls + plan.shards[id].public_urls) | join(',') }} \
       {{ '--shard ' ~ id if planned.listed | length > 1 else '' }} \
       --restart-command {{ ['a={address};', on_host, restart, '&&', on_host, await_public_port] | join(' ') | quote }}

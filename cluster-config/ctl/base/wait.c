@@ -1,0 +1,48 @@
+#include "cluster-config/ctl/base/wait.h"
+
+struct ctl_wait ctl_wait_begin(const struct ctl *ctl, uint64_t idle_ms)
+{
+    struct ctl_wait w = {.deadline_ms = UINT64_MAX, .idle_ms = idle_ms, .moved_ms = ctl_now_ms()};
+
+    if (ctl->options.wait_ms != 0) {
+        w.deadline_ms = w.moved_ms + ctl->options.wait_ms;
+        w.idle_ms = UINT64_MAX;
+    }
+    if (ctl->options.max_idle_ms != 0) {
+        w.idle_ms = ctl->options.max_idle_ms;
+    }
+    return w;
+}
+
+/* The total may grow too, as a log does under load. */
+static void estimate(struct ctl_wait *w, uint64_t now_ms)
+{
+    const double left = (double)w->last.total - (double)w->last.done;
+    const double gained = (double)w->first.total - (double)w->first.done - left;
+
+    if (left > 0 && gained > 0) {
+        const double left_s = left / gained * (double)(now_ms - w->stage_began_ms) / 1000;
+        const bool in_minutes = left_s >= 120;
+
+        snprintf(w->left, sizeof w->left, ", about %.0f %s left", in_minutes ? left_s / 60 : left_s,
+                 in_minutes ? "min" : "s");
+    }
+}
+
+bool ctl_wait_goes_on(struct ctl_wait *w, struct ctl_work work)
+{
+    const uint64_t now_ms = ctl_now_ms();
+
+    w->left[0] = '\0';
+    if (work.stage != 0) {
+        if (work.stage != w->last.stage || work.done < w->last.done) {
+            w->first = work;
+            w->stage_began_ms = now_ms;
+        } else if (work.done > w->last.done) {
+            w->moved_ms = now_ms;
+        }
+        w->last = work;
+        estimate(w, now_ms);
+    }
+    return now_ms < w->deadline_ms && now_ms - w->moved_ms < w->idle_ms;
+}
