@@ -5946,6 +5946,13 @@ components:
         lag: {type: integer, format: int64, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
         disk_free_bytes: {type: integer, format: int64, description: "As it last reported. Absent while it is disconnected."}
         round_trip_us: {type: integer, format: int64, description: "Of the responding node's last probe. Absent if unknown."}
+        snapshot:
+          type: object
+          description: The snapshot that it receives and then checks, as it last reported. Absent if there is none.
+          properties:
+            total_bytes: {type: integer, format: int64, description: "An estimate."}
+            received_bytes: {type: integer, format: int64}
+            checked_bytes: {type: integer, format: int64, description: "The check skips free pages, so it can end below the total."}
         match_index: {type: integer, format: int64, description: "Its last replicated log index. Only the leader reports it."}
         version: {type: string, nullable: true, description: "Null until the responding node has heard from it."}
         max_feature_level: {type: integer, format: int64, nullable: true, description: "The highest feature level that it supports."}
@@ -6057,6 +6064,7 @@ components:
             complete_until: {$ref: "#/components/schemas/Time"}
             lag_s: {type: integer, format: int64, description: "The age of `complete_until` by this node's clock."}
         reports: {type: string, x-extensible-enum: [current, behind, "off"], description: "This node's report database. While it is `behind`, a member whose own is `current` answers for it."}
+        reports_seq: {type: integer, format: int64, description: "The last ledger entry in that database. Absent while reports are off."}
         members_index: {type: integer, format: int64, description: "The log index of the current membership."}
         highest_member_id: {type: integer, format: int64, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}

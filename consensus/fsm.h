@@ -26,7 +26,7 @@ struct fsm {
      * state machine may have its disk read what that needs. Only while it waits for the disk. Both
      * are NULL where there is none. */
     bool (*waits)(void *impl);
-    void (*coming)(void *impl, struct slice command);
+    void (*coming)(void *impl, uint64_t index, struct slice command);
 
     /* The command that comes next after those that were expected so far, in this entry; its bytes
      * stay until it was applied. A hint: the state machine may fetch what it will need. False: not
@@ -39,7 +39,8 @@ struct fsm {
     /* Ends every entry, also those without commands. */
     int (*end_entry)(void *impl, uint64_t index, uint64_t term, struct fault *fault);
 
-    /* False while the set of changes is full: entries wait, committed but not applied. */
+    /* False while the set of changes is full, or the disk reads for the next entry: entries wait,
+     * committed but not applied. */
     bool (*ready)(void *impl);
 
     /* Appends the answer, as it is at that time; -1: malformed query; *broken: the replica is.

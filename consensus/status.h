@@ -34,6 +34,11 @@ struct status_copy {
     uint64_t bytes_per_s; /* since it began */
 };
 
+/* How far a node is with a copy that it receives and then checks. All zero: it has none. */
+struct status_install {
+    uint64_t total_bytes, received_bytes, checked_bytes;
+};
+
 /* The newest formats that this binary writes and reads. */
 struct status_formats {
     uint32_t entry;    /* Raft entries */
@@ -76,7 +81,8 @@ struct cluster_status {
         bool books_in_order; /* as it last said; false for an earlier release */
         uint64_t lag;        /* committed log entries that it lacks, as the leader last reported */
         uint64_t disk_free_bytes;
-        uint64_t round_trip_us; /* of the last probe from this node; 0: not known */
+        uint64_t round_trip_us;        /* of the last probe from this node; 0: not known */
+        struct status_install install; /* as it last said */
     } members[STATUS_MEMBERS_MAX];
     uint32_t n_members;
     uint64_t members_index;     /* the entry of the members that are committed */

@@ -11,6 +11,7 @@
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/backfill.h"
+#include "statemachine/state/fetch.h"
 
 /* A store of up to this size has its ids read when it is opened: some milliseconds. */
 enum { SMALL_STORE_BYTES = 32 << 20 };
@@ -20,6 +21,7 @@ static int read_few_ids(struct machine *m, struct fault *fault)
     const struct store *store = &m->state.layers.store;
     const atomic_bool never = false;
 
+    seen_limit(&m->state.layers.seen, m->options.filter_bytes_max);
     saved_filter_open(m);
     if (!machine_may_read_ids(m) ||
         (store->bytes != NULL && store->bytes(store->impl) > SMALL_STORE_BYTES)) {
@@ -250,38 +252,23 @@ int machine_end_entry(struct machine *m, uint64_t index, uint64_t term, struct f
     return 0;
 }
 
-void machine_fetch(const struct machine *view, const void *command, size_t len, unsigned parts)
+void machine_fetch(struct machine *view, const void *command, size_t len, unsigned parts)
 {
-    struct command c, item;
+    struct command c;
     struct fault fault;
-    unsigned i;
 
-    if (command_decode(command, len, &c, &fault) != 0) {
-        return;
-    }
-    layers_release(&view->state.layers);
-    state_fetch(&view->state, &c, parts);
-    for (i = 0; i < c.n_items; i++) {
-        command_of_item(&c, i, &item);
-        state_fetch(&view->state, &item, parts);
+    view->state.layers.store.get = view->state.layers.store.fetch;
+    if (command_decode(command, len, &c, &fault) == 0) {
+        state_fetch(&view->state, &c, parts);
     }
 }
 
 unsigned machine_lacks(const struct machine *m, const void *command, size_t len)
 {
-    struct command c, item;
+    struct command c;
     struct fault fault;
 
-    if (command_decode(command, len, &c, &fault) != 0) {
-        return 0;
-    }
-    unsigned parts = state_lacks(&m->state, &c);
-
-    for (unsigned i = 0; i < c.n_items; i++) {
-        command_of_item(&c, i, &item);
-        parts |= state_lacks(&m->state, &item);
-    }
-    return parts;
+    return command_decode(command, len, &c, &fault) == 0 ? state_lacks(&m->state, &c) : 0;
 }
 
 bool machine_knows_ids(const struct machine *m)

@@ -28,6 +28,7 @@ struct machine_options {
     size_t filter_bytes;       /* what the filter of known ids takes at first; 0 is 2 MiB. Each MiB
                                   knows some 520,000; when it is full, a larger one is made, for
                                   which all ids are read once more */
+    size_t filter_bytes_max;   /* 0: a third of the memory */
     /* Reads exactly `len` bytes of the saved filter (saved_filter.h), on any thread; or NULL. */
     bool (*read_filter)(void *context, uint64_t offset, void *data, size_t len);
     void *filter_context;
@@ -187,10 +188,11 @@ struct feed_scan;
 int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault);
 
 /* The parts of what deciding that command reads that are not in the machine's own memory, as a set
- * of enum fetch_part (state/state.h). 0: there is nothing to fetch. */
+ * of enum fetch_part (state/fetch.h). 0: there is nothing to fetch. */
 unsigned machine_lacks(const struct machine *m, const void *command, size_t len);
-/* Looks those parts up in a view, so that machine_apply need not wait for the disk. */
-void machine_fetch(const struct machine *view, const void *command, size_t len, unsigned parts);
+/* Looks those parts up in a view, so that machine_apply need not wait for the disk. The view is
+ * good for nothing else afterwards. */
+void machine_fetch(struct machine *view, const void *command, size_t len, unsigned parts);
 /* Whether the filter is there: a larger one that is being made does not count. */
 bool machine_knows_ids(const struct machine *m);
 

@@ -52,6 +52,18 @@ static void write_url(struct writer *w, const char *url, const char *address)
     writer_put_given(w, "url", slice_of(url));
 }
 
+static void write_install(struct writer *w, const struct status_install *install)
+{
+    if (install->total_bytes != 0) {
+        writer_key(w, "snapshot");
+        writer_open_map(w);
+        writer_put_u64(w, "total_bytes", install->total_bytes);
+        writer_put_u64(w, "received_bytes", install->received_bytes);
+        writer_put_u64(w, "checked_bytes", install->checked_bytes);
+        writer_close_map(w);
+    }
+}
+
 static void write_members(struct writer *w, const struct cluster_status *s)
 {
     bool leads = s->leader_id == s->node_id;
@@ -76,6 +88,7 @@ static void write_members(struct writer *w, const struct cluster_status *s)
         if (s->members[i].round_trip_us != 0) {
             writer_put_u64(w, "round_trip_us", s->members[i].round_trip_us);
         }
+        write_install(w, &s->members[i].install);
         if (leads) {
             writer_put_u64(w, "match_index", s->members[i].match_index);
         }
@@ -259,6 +272,9 @@ int handle_cluster(struct exchange *x)
                       reports == NULL                          ? "off"
                       : reports->status(reports->impl).current ? "current"
                                                                : "behind");
+    if (reports != NULL) {
+        writer_put_u64(w, "reports_seq", reports->status(reports->impl).seq);
+    }
     writer_put_u64(w, "members_index", s.members_index);
     writer_put_u64(w, "highest_member_id", s.highest_member_id);
     writer_put_bool(w, "change_under_way", s.change_index != 0);

@@ -75,6 +75,7 @@ struct florin_config {
     uint64_t raft_trailing; /* entries kept behind a checkpoint */
     uint32_t archive_hold_ms;
     uint64_t archive_hold_bytes;
+    uint64_t member_hold_bytes;
 
     /* Requests. */
     uint32_t request_timeout_ms; /* deadline of a call that names none */
@@ -96,6 +97,7 @@ struct florin_config {
     uint32_t disk_stall_timeout_ms; /* 0: never */
     uint64_t copy_rate;             /* bytes a second of a state on its way to another node */
     uint64_t store_map_bytes;       /* 0: auto */
+    uint64_t id_filter_bytes;       /* 0: auto */
     uint64_t players_bytes;         /* of players and balances in memory */
     uint64_t cache_bytes;           /* of log entries */
     bool reports;                   /* maintain the read model and serve /v1/reports */

@@ -58,7 +58,8 @@ struct log_snapshot {
 struct log;
 
 struct log_options {
-    size_t segment_bytes; /* 0: 64 MiB */
+    size_t segment_bytes;   /* 0: 64 MiB */
+    void (*progress)(void); /* log_open and log_walk call it for each segment; or NULL */
 #ifdef FLORIN_MUTANTS
     enum mutant mutant;
 #endif
@@ -124,6 +125,10 @@ int log_cut_before(struct log *log, uint64_t index, struct fault *fault);
 /* Retains the segments from entry `index` on (0: none), as long as at most `max_bytes` of them
  * await removal. Any thread. */
 void log_retain(struct log *log, uint64_t index, uint64_t max_bytes);
+
+/* The lowest index that the log keeps if `bytes` of whole segments stay before the segment of
+ * `index`; `index` itself if `bytes` is 0. Any thread. */
+uint64_t log_reach(struct log *log, uint64_t index, uint64_t bytes);
 
 struct log_backlog {
     uint64_t bytes; /* in segments that log_cut_before has left */

@@ -129,6 +129,24 @@ void log_retain(struct log *log, uint64_t index, uint64_t max_bytes)
     pthread_mutex_unlock(&log->lock);
 }
 
+uint64_t log_reach(struct log *log, uint64_t index, uint64_t bytes)
+{
+    struct log_segment *kept;
+    struct log_mark mark;
+
+    pthread_mutex_lock(&log->lock);
+    if (bytes > 0 && log_index_find(&log->index, index, &kept, &mark)) {
+        const struct log_run *run = log->index.runs;
+
+        while (run->segment->number + bytes / log->segment_bytes < kept->number) {
+            run++;
+        }
+        index = run->first;
+    }
+    pthread_mutex_unlock(&log->lock);
+    return index;
+}
+
 struct log_backlog log_backlog(struct log *log)
 {
     struct log_backlog backlog = {0};

@@ -343,6 +343,9 @@ static int open_segments(struct log *log, struct fault *fault)
     }
     rv = load_segments(&o, &numbers, fault);
     for (i = 0; rv == 0 && i < log->n_segments; i++) {
+        if (log->progress != NULL) {
+            log->progress();
+        }
         rv = scan_one(&o, i, fault);
     }
 out:
@@ -375,6 +378,7 @@ int log_open(struct log **out, struct disk *disk, const struct log_identity *ide
     }
     log->disk = disk;
     log->reporter = reporter;
+    log->progress = options == NULL ? NULL : options->progress;
     log->segment_bytes = segment_size(options);
 #ifdef FLORIN_MUTANTS
     log->mutant = options == NULL ? MUTANT_NONE : options->mutant;

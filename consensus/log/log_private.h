@@ -26,6 +26,7 @@ struct log {
     struct disk *disk;
     struct reporter *reporter;
     uint32_t segment_bytes;
+    void (*progress)(void);
     struct vote_file vote;
     struct manifest manifest; /* snapshot.index 0: there is none */
 

@@ -170,6 +170,9 @@ int log_walk(struct log *log, void (*each)(void *context, const struct log_entry
     size_t i;
 
     for (i = 0; i < log->index.n; i++) {
+        if (log->progress != NULL) {
+            log->progress();
+        }
         if (walk_run(log, &log->index.runs[i], each, context, fault) != 0) {
             return -1;
         }

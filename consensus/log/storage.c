@@ -14,7 +14,7 @@ int storage_perform(struct log *log, const struct storage_write *w, struct fault
         }
         return log_cut_before(log, w->cut_before, fault);
     case STORAGE_CUT:
-        return log_cut_before(log, 0, fault);
+        return log_cut_before(log, w->cut_before, fault);
     case STORAGE_INSTALL:
         if (log_set_snapshot(log, &w->snapshot, fault) != 0) {
             return -1;

@@ -12,7 +12,7 @@ enum storage_kind {
     STORAGE_VOTE,     /* term and vote */
     STORAGE_SNAPSHOT, /* manifest of a checkpoint; then cut the log before `cut_before` */
     STORAGE_INSTALL,  /* manifest of an installed state; then restart the log after its index */
-    STORAGE_CUT,      /* continue an earlier cut (log_backlog) */
+    STORAGE_CUT,      /* cut before `cut_before`, or continue an earlier cut (log_backlog) */
 };
 
 /* One write. The storage owns it until `storage_done` hands it back to the driver. */
@@ -40,6 +40,7 @@ struct storage {
     /* Loop thread: reads back an entry that is durable. */
     int (*read)(void *impl, uint64_t index, struct log_entry *entry, struct bytes *data,
                 struct fault *fault);
+    uint64_t (*reach)(void *impl, uint64_t index, uint64_t bytes); /* as log_reach */
 };
 
 /* Does one write on the log, as the writer thread and the simulator both do it. Entries are not

@@ -259,9 +259,15 @@ static int writer_read(void *impl, uint64_t index, struct log_entry *entry, stru
     return log_read(w->options.log, index, entry, data, fault);
 }
 
+static uint64_t writer_reach(void *impl, uint64_t index, uint64_t bytes)
+{
+    return log_reach(((struct writer *)impl)->options.log, index, bytes);
+}
+
 void writer_storage(struct writer *w, struct storage *storage)
 {
-    *storage = (struct storage){.impl = w, .submit = writer_submit, .read = writer_read};
+    *storage = (struct storage){
+        .impl = w, .submit = writer_submit, .read = writer_read, .reach = writer_reach};
 }
 
 struct storage_write *writer_drain_done(struct writer *w)

@@ -114,6 +114,7 @@ void driver_link(struct driver *d, uint64_t peer, bool up)
     roster_link(&d->roster, peer, up);
     if (up) { /* at once, before any other frame of the driver's */
         roster_tick(&d->roster, d->now_ms, driver_leader(d) != 0);
+        driver_hold_link(d, peer);
     }
 }
 
@@ -251,7 +252,7 @@ int driver_open(struct driver **driver, const struct driver_options *options, st
 
 void driver_close(struct driver *d)
 {
-    if (d->install == INSTALL_FETCHING) {
+    if (d->install == INSTALL_FETCHING || d->install_orphaned) {
         message_release(&d->install_message);
     }
     driver_drop_outgoing(d);
@@ -371,6 +372,10 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
         message_release(&message);
         return 0;
     }
+    if (driver_guard_history(d, &message, fault) != 0) {
+        message_release(&message);
+        return -1;
+    }
     if (message.type == RAFT_INSTALL_SNAPSHOT) {
         return driver_receive_install(d, peer, &message, fault);
     }
@@ -392,9 +397,6 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     }
     if (message.type == RAFT_APPEND_ENTRIES) {
         raft_free(message.append_entries.entries); /* the batch is the core's or gone */
-    }
-    if (message.type == RAFT_APPEND_ENTRIES_RESULT) {
-        driver_hold_answered(d, peer);
     }
     return rv;
 }

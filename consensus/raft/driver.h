@@ -13,6 +13,7 @@
 #define FLORIN_DRIVER_H
 
 #include "consensus/raft/configuration.h"
+#include "consensus/raft/position.h"
 #include "consensus/log/log.h"
 #include "statemachine/base/mutant.h"
 #include "consensus/log/storage.h"
@@ -27,6 +28,7 @@
 struct installer {
     void *impl;
     void (*start)(void *impl, uint64_t peer, uint64_t index, struct slice manifest);
+    struct status_install (*progress)(void *impl); /* of the copy under way; or NULL */
 };
 
 /* What speaks against a voter as the next leader. A higher bit is worse than all lower ones. */
@@ -59,10 +61,12 @@ struct driver_options {
      * inflight_bytes. */
     unsigned inflight;
     size_t inflight_bytes;
-    unsigned trailing;  /* entries kept behind a checkpoint */
-    unsigned hold_ms;   /* how long a silent peer's copy holds the log (driver_hold.c); 0: not */
-    size_t cache_bytes; /* recent entries kept in memory */
-    unsigned seed;      /* of the election time-outs; another one for each life of the process */
+    unsigned trailing;   /* entries kept behind a checkpoint */
+    unsigned hold_ms;    /* a member without progress for so long is stuck (driver_hold.c) */
+    uint64_t hold_bytes; /* of log beyond `trailing`, for a member that is stuck or absent */
+    uint64_t applied_index, applied_term; /* the state's last entry at the start; or zeros */
+    size_t cache_bytes;                   /* recent entries kept in memory */
+    unsigned seed; /* of the election time-outs; another one for each life of the process */
 #ifdef FLORIN_MUTANTS
     enum mutant mutant;
 #endif
@@ -94,7 +98,7 @@ void driver_release_write(struct storage_write *w);
 int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fault);
 
 /* The state up to `index` (applicable, durable in the store) is a snapshot now: write its manifest,
- * tell the core, cut the log `trailing` entries behind it, or less while a peer gets the state.
+ * tell the core, cut the log `trailing` entries behind it, or less while a member lacks them.
  * Does nothing during an install, or after a later change of members: a newer snapshot follows. */
 int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
                         struct fault *fault);
@@ -102,11 +106,17 @@ int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
 /* Removes more of the segments that earlier cuts have left (log_backlog). */
 void driver_continue_cut(struct driver *d);
 
-/* A peer has asked for a copy of this node's state (begins), or has taken a piece of one: the log
- * is kept for it. False: it is no member, and must not have it. Whether this node is short of room:
- * then the log is kept for nobody. */
+/* A peer has asked for a copy of this node's state (begins), or has taken a piece of one. False: it
+ * is no member, and must not have it. */
 bool driver_copying(struct driver *d, uint64_t now_ms, uint64_t peer, bool begins);
-void driver_short_of_room(struct driver *d, bool is_short);
+
+/* This node's position, and what a peer says of its own. */
+struct member_position driver_position(const struct driver *d);
+void driver_take_position(struct driver *d, uint64_t now_ms, uint64_t peer,
+                          const struct member_position *position);
+
+/* About once a second: cuts what is no longer held. While `disk_low`, nothing is held. */
+int driver_review_hold(struct driver *d, uint64_t now_ms, bool disk_low, struct fault *fault);
 
 /* Whether this leader may change members now, and the entry of a change under way (0: none). */
 bool driver_may_change(const struct driver *d);

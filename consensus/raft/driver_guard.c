@@ -2,6 +2,9 @@
  * simulator, and each has a script or seed in tests/sim that fails without it. */
 #include "consensus/raft/driver_private.h"
 
+#include <inttypes.h>
+#include <sys/param.h>
+
 #include "consensus/raft/message.h"
 
 enum { REFUSED_SAY_EVERY_MS = 1000, FORGETFUL_MS = 2000 };
@@ -180,6 +183,52 @@ bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m)
         driver_refused(d, peer, why);
     }
     return why == NULL;
+}
+
+/* The last entry of the leader that the message names, of those up to `limit` if there is one. */
+static struct log_entry named_entry(const struct raft_message *m, uint64_t limit)
+{
+    const struct raft_append_entries *a = &m->append_entries;
+
+    if (m->type == RAFT_INSTALL_SNAPSHOT) {
+        return (struct log_entry){.index = m->install_snapshot.last_index,
+                                  .term = m->install_snapshot.last_term};
+    }
+    const uint64_t n = MIN(a->n_entries, limit - MIN(limit, a->prev_log_index));
+
+    return (struct log_entry){.index = a->prev_log_index + n,
+                              .term = n == 0 ? a->prev_log_term : a->entries[n - 1].term};
+}
+
+/* Every leader has all committed entries, unless a voter's disk has lost some. Logs that agree in
+ * one entry agree before it, and terms only rise along a log. */
+int driver_guard_history(struct driver *d, const struct raft_message *m, struct fault *fault)
+{
+    if ((m->type != RAFT_APPEND_ENTRIES && m->type != RAFT_INSTALL_SNAPSHOT) ||
+        term_of(m) < d->raft.current_term || d->install == INSTALL_WRITING) {
+        return 0;
+    }
+    const uint64_t committed = MAX(driver_applicable(d), d->start_commit);
+    const struct log_entry theirs = named_entry(m, committed);
+    struct log_entry ours = {.index = d->snapshot.index, .term = d->snapshot.term};
+    const uint64_t index = MAX(theirs.index, d->first_index);
+
+    if (theirs.index > committed) {
+        return 0;
+    }
+    if (index <= committed && driver_entry(d, index, &ours, fault) != 0) {
+        return -1;
+    }
+    if (ours.index == theirs.index ? ours.term == theirs.term : ours.term >= theirs.term) {
+        return 0;
+    }
+    return fault_set(
+        fault,
+        "the leader lacks committed entries: its entry %" PRIu64 " has term %" PRIu64
+        ", and entry %" PRIu64 " was committed here with term %" PRIu64
+        ". This node may have the only intact ledger. Keep every data directory, and see "
+        "docs/operating/differing-replicas.md",
+        theirs.index, theirs.term, ours.index, ours.term);
 }
 
 /* The core gives no vote when its own log does not make it a voter. But that log may not have heard

@@ -1,176 +1,199 @@
-/* The log is not cut under a state copy.
+/* Every node keeps the log that a member still lacks, because any voter may lead next.
  *
- * Who gets the state needs every entry after the snapshot that it was offered. Checkpoints go on
- * while it fetches, and would cut these entries away when the copy takes longer than `trailing`
- * entries last: the copy would be in vain, and the next one as well. So a leader keeps them from
- * the offer on until the peer has all that is committed, or has not moved for hold_ms. What the
- * peer has itself by then goes, so one that is just a little behind for ever holds next to nothing.
+ * - While the member's copy, check or log advances, only disk space limits that hold.
+ * - For a member that is absent or stuck, the limit is hold_bytes. Once that is too little, the
+ *   member needs a copy anyway, and nothing is held for it.
  *
- * Which of the offers a peer took nobody says. It drops them while it fetches, and asks for the
- * state at once when it takes one: what it asks for is not older than the first offer since it
- * asked last. So a peer that fails again and again moves its hold on, and does not hold the log for
- * ever.
+ * Within hold_bytes, the hold begins at the member's last checkpoint. So whichever snapshot a
+ * leader offers, the next leader's log continues it.
  *
- * One that was sent a damaged copy gets the next from another member, and asks nothing here. Offers
- * are all that passes between the two then, so they keep the log as well, for OFFERS_HOLD times as
- * long as a silence does: a peer that takes none of them does not hold it for ever either.
- *
- * Room for the log comes first: a node that is short of it lets go, and so does one that does not
- * lead any more. A copy may then have to begin again. */
+ * Positions are hints. A wrong one costs disk space or a copy, and never a committed entry. */
 #include "consensus/raft/driver_private.h"
 
-enum { OFFERS_HOLD = 30 };
+#include <inttypes.h>
+#include <sys/param.h>
 
-static bool holds(const struct driver *d, const struct hold *h)
+/* A release before 0.8.0 says nothing while it checks a copy. It gets this many times hold_ms. */
+enum { SILENT_CHECK_HOLDS = 30 };
+/* A member that keeps up lacks fewer entries. */
+enum { NEAR_ENTRIES = 1000 };
+
+static bool is_other_member(const struct driver *d, uint64_t id)
 {
-    return h->peer != 0 && d->now_ms < h->until_ms;
-}
+    const struct raft_configuration *c = &d->raft.configuration;
 
-static uint64_t held_from(const struct hold *h)
-{
-    return h->from != 0 ? h->from : h->offered;
-}
-
-static struct hold *find(struct driver *d, uint64_t peer)
-{
-    size_t i;
-
-    for (i = 0; i < STATUS_MEMBERS_MAX; i++) {
-        if (d->holds[i].peer == peer && holds(d, &d->holds[i])) {
-            return &d->holds[i];
+    for (unsigned i = 0; i < c->n; i++) {
+        if (c->servers[i].id == id) {
+            return id != d->options.id;
         }
     }
-    return NULL;
+    return false;
 }
 
-/* The peer itself has shown that it is at it. */
-static void heard(const struct driver *d, struct hold *h)
+/* NULL unless the peer is another member. One that has not spoken yet may need the whole log. */
+static struct hold *hold_of(struct driver *d, uint64_t peer)
 {
-    h->heard_ms = d->now_ms;
-    h->until_ms = d->now_ms + d->options.hold_ms;
-}
+    struct hold *unused = NULL;
 
-static void offered_again(const struct driver *d, struct hold *h)
-{
-    uint64_t last_ms = h->heard_ms + (uint64_t)OFFERS_HOLD * d->options.hold_ms;
-    uint64_t until_ms = d->now_ms + d->options.hold_ms;
-
-    h->until_ms = until_ms < last_ms ? until_ms : last_ms;
-}
-
-/* NULL when every place is taken: members came and went, and the log is cut as ever. */
-static struct hold *begin(struct driver *d, uint64_t peer)
-{
-    size_t i;
-
-    for (i = 0; i < STATUS_MEMBERS_MAX; i++) {
-        if (!holds(d, &d->holds[i])) {
-            d->holds[i] = (struct hold){.peer = peer};
-            heard(d, &d->holds[i]);
-            return &d->holds[i];
-        }
+    if (!is_other_member(d, peer)) {
+        return NULL;
     }
-    return NULL;
-}
-
-void driver_hold_offered(struct driver *d, uint64_t peer, uint64_t index)
-{
-    struct hold *h = find(d, peer);
-
-    if (!d->options.transport.connected(d->options.transport.impl, peer)) {
-        return; /* the offer does not reach it: the core takes it to be there a little longer */
-    }
-    if (h == NULL) {
-        h = begin(d, peer);
-    } else {
-        offered_again(d, h);
-    }
-    if (h != NULL && h->offered == 0) {
-        h->offered = index;
-    }
-}
-
-/* It took the last offer of a hold that is just over, and what that needs is still there. */
-static struct hold *revive(struct driver *d, uint64_t peer)
-{
-    size_t i;
-
-    for (i = 0; i < STATUS_MEMBERS_MAX; i++) {
-        struct hold *h = &d->holds[i];
-        if (h->peer == peer && h->offered >= d->first_index) {
+    for (struct hold *h = d->holds; h < d->holds + STATUS_MEMBERS_MAX; h++) {
+        if (h->peer == peer) {
             return h;
         }
+        unused = is_other_member(d, h->peer) ? unused : h;
     }
-    return NULL;
+    if (unused != NULL) {
+        *unused = (struct hold){peer, .recovers = d->options.hold_bytes > 0,
+                                .returning_until_ms = UINT64_MAX,
+                                .advances_until_ms = d->now_ms + d->options.hold_ms};
+    }
+    return unused;
+}
+
+struct member_position driver_position(const struct driver *d)
+{
+    const struct installer *installer = &d->options.installer;
+    struct member_position at = {.known = true,
+                                 .checkpoint = MAX(d->snapshot.index, d->install_index),
+                                 .committed = MAX(driver_applicable(d), d->install_index),
+                                 .first = d->first_index,
+                                 .stored = d->raft.last_stored};
+
+    if (d->install == INSTALL_FETCHING && installer->progress != NULL) {
+        at.install = installer->progress(installer->impl);
+    }
+    return at;
+}
+
+/* A release before 0.8.0 tells no position. The leader sees how far it is, and a follower assumes
+ * that it keeps up. */
+static struct member_position guess_position(struct driver *d, const struct hold *h)
+{
+    raft_index index;
+
+    if (raft_match_index(&d->raft, h->peer, &index) != 0) {
+        index = d->commit;
+    }
+    const uint64_t committed = MAX(h->at.committed, MIN(index, d->commit));
+
+    return (struct member_position){
+        .checkpoint = committed, .committed = committed, .stored = index};
+}
+
+static uint64_t install_bytes(const struct member_position *at)
+{
+    return at->install.received_bytes + at->install.checked_bytes;
+}
+
+void driver_take_position(struct driver *d, uint64_t now_ms, uint64_t peer,
+                          const struct member_position *position)
+{
+    d->now_ms = now_ms;
+    struct hold *h = hold_of(d, peer);
+
+    if (h == NULL) {
+        return;
+    }
+    const struct member_position at = position->known ? *position : guess_position(d, h);
+    const bool copies =
+        install_bytes(&at) > install_bytes(&h->at) && !MUTANT(&d->options, MUTANT_TIMED_HOLD);
+
+    if (copies || at.stored > h->at.stored || at.committed > h->at.committed) {
+        h->advances_until_ms = now_ms + d->options.hold_ms;
+    }
+    h->returning_until_ms = MIN(h->returning_until_ms, now_ms + d->options.hold_ms);
+    h->recovers = install_bytes(&at) > 0 || at.committed + NEAR_ENTRIES < d->commit;
+    h->at = at;
+}
+
+void driver_hold_link(struct driver *d, uint64_t peer)
+{
+    struct hold *h = hold_of(d, peer);
+
+    if (h != NULL) {
+        h->returning_until_ms = d->now_ms + d->options.hold_ms;
+    }
 }
 
 bool driver_copying(struct driver *d, uint64_t now_ms, uint64_t peer, bool begins)
 {
-    struct hold *h;
-
     d->now_ms = now_ms;
     if (!roster_lists(&d->roster, peer)) {
         driver_refused(d, peer, "a snapshot request from a non-member");
         return false;
     }
-    h = find(d, peer);
-    if (h == NULL && begins) {
-        h = revive(d, peer);
-    }
-    if (h == NULL) {
-        return true;
-    }
-    heard(d, h);
-    if (begins && h->offered != 0) {
-        h->from = h->offered;
-        h->offered = 0;
+    struct hold *h = hold_of(d, peer);
+
+    if (h != NULL && !h->at.known) {
+        h->advances_until_ms = now_ms + (uint64_t)SILENT_CHECK_HOLDS * d->options.hold_ms;
+        if (begins) {
+            h->at.checkpoint = h->at.committed = d->snapshot.index;
+        }
     }
     return true;
 }
 
-void driver_hold_answered(struct driver *d, uint64_t peer)
+bool driver_hold_serves_us(struct driver *d, uint64_t peer)
 {
-    struct hold *h = find(d, peer);
-    uint64_t from = h == NULL ? 0 : held_from(h);
-    raft_index match;
+    const struct hold *h = hold_of(d, peer);
 
-    if (h == NULL || raft_match_index(&d->raft, peer, &match) != 0) {
-        return;
-    }
-    if (match >= d->commit) {
-        h->peer = 0;
-    } else if (from != 0 && match > from) { /* it has the state, and catches up */
-        h->from = match;
-        h->offered = 0;
-        heard(d, h);
-    }
+    return h != NULL && h->at.known && h->at.first <= driver_applicable(d) &&
+           !MUTANT(&d->options, MUTANT_STALE_OFFER);
 }
 
-void driver_short_of_room(struct driver *d, bool is_short)
+/* The first entry to keep for a member, if hold_bytes reach back to `reach`; UINT64_MAX: none. */
+static uint64_t held_from(const struct driver *d, const struct hold *h, uint64_t reach)
 {
-    d->short_of_room = is_short;
+    const struct transport *links = &d->options.transport;
+    const uint64_t bounded = MAX(h->at.checkpoint, reach);
+
+    if (d->disk_low || (MUTANT(&d->options, MUTANT_LEADER_HOLDS) && !driver_is_leader(d))) {
+        return UINT64_MAX;
+    }
+    if (d->now_ms < h->advances_until_ms &&
+        (h->recovers || links->connected(links->impl, h->peer))) {
+        return MIN(bounded, h->at.committed);
+    }
+    const bool is_enough = h->at.committed + 1 >= MAX(reach, d->first_index);
+
+    return (is_enough || d->now_ms < h->returning_until_ms) &&
+                   !MUTANT(&d->options, MUTANT_FORGET_ABSENT)
+               ? bounded
+               : UINT64_MAX;
 }
 
-uint64_t driver_hold_limit(struct driver *d)
+static void report_lost(const struct driver *d, uint64_t cut)
 {
-    uint64_t limit = UINT64_MAX;
-    size_t i;
-
-    for (i = 0; i < STATUS_MEMBERS_MAX; i++) {
-        const struct hold *h = &d->holds[i];
-        if (holds(d, h) && held_from(h) < limit) {
-            limit = held_from(h);
+    for (const struct hold *h = d->holds; h < d->holds + STATUS_MEMBERS_MAX; h++) {
+        if (is_other_member(d, h->peer) && h->at.committed >= d->first_index &&
+            h->at.committed < cut) {
+            report(d->options.reporter, LEVEL_WARN, "consensus",
+                   "discarded log entries held for a member; it may need a snapshot transfer",
+                   "member=%" PRIu64 " index=%" PRIu64 " remedy=\"%s\"", h->peer, h->at.committed,
+                   d->disk_low ? "add disk space on this node"
+                               : "start that member, or raise member_hold_bytes");
         }
     }
-    if (limit == UINT64_MAX || (driver_is_leader(d) && !d->short_of_room)) {
-        return limit;
+}
+
+void driver_hold_cut(struct driver *d, uint64_t index)
+{
+    const struct storage *storage = &d->options.storage;
+    uint64_t cut = index - MIN(index, d->options.trailing);
+
+    if (cut <= d->first_index) {
+        return;
     }
-    if (d->short_of_room) {
-        report(d->options.reporter, LEVEL_WARN, "consensus",
-               "low disk space: discarding log entries retained for a snapshot transfer; the "
-               "transfer may restart",
-               "index=%llu remedy=\"free disk space on this node\"", (unsigned long long)limit);
+    const uint64_t reach = storage->reach(storage->impl, cut, d->options.hold_bytes);
+
+    for (unsigned i = 0; i < d->raft.configuration.n; i++) {
+        const struct hold *h = hold_of(d, d->raft.configuration.servers[i].id);
+        const uint64_t from = h == NULL ? UINT64_MAX : held_from(d, h, reach);
+
+        cut = MIN(cut, from);
     }
-    memset(d->holds, 0, sizeof d->holds);
-    return UINT64_MAX;
+    report_lost(d, cut);
+    d->first_index = MAX(d->first_index, cut);
 }

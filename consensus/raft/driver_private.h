@@ -28,13 +28,14 @@ struct pending_entries {
 
 enum { INSTALL_NONE, INSTALL_FETCHING, INSTALL_WRITING };
 
-/* The log is kept for a peer that is to have the state, until it has it or does not come on. */
+/* What this node knows of another member's need for its log. */
 struct hold {
-    uint64_t peer;     /* 0: a free place */
-    uint64_t offered;  /* the first snapshot that it was offered since it asked last; 0: none */
-    uint64_t from;     /* what it may be fetching, or has by now; 0: it has not asked yet */
-    uint64_t heard_ms; /* when it last asked, took a piece or moved; else when the hold began */
-    uint64_t until_ms;
+    uint64_t peer; /* 0: a free place */
+    struct member_position at;
+    uint64_t advances_until_ms;
+    bool
+        recovers; /* it copies or is far behind, so a broken link does not make it absent at once */
+    uint64_t returning_until_ms; /* its link is new, so it may be about to take an offer */
 };
 
 /* A follower that goes on refusing what it has acknowledged. One at a time: its refusals end when
@@ -72,6 +73,7 @@ struct driver {
     struct cache *cache;
     uint64_t first_index;   /* the log may have nothing below */
     uint64_t commit;        /* never goes back, whatever the core says */
+    uint64_t start_commit;  /* the log was applied up to here before the start */
     uint64_t leader_commit; /* in the last append that came from a leader */
     uint64_t submitted;     /* storage writes: last number given, last number durable */
     uint64_t durable;
@@ -87,13 +89,15 @@ struct driver {
     struct log_snapshot snapshot; /* the last durable manifest */
     uint64_t snapshot_writing;    /* the index of the newest manifest under way; 0: none is */
     int install;
-    struct raft_message install_message; /* owned while fetching */
+    struct raft_message install_message; /* owned while fetching or orphaned */
     uint64_t install_peer;
     uint64_t install_began_ms;
+    uint64_t install_index;   /* of the last offer that was taken */
+    bool install_orphaned;    /* its state is in place, and install_message awaits a leader */
     uint64_t next_install_ms; /* the leader's snapshot offers are dropped until then */
 
     struct hold holds[STATUS_MEMBERS_MAX];
-    bool short_of_room; /* no holds then */
+    bool disk_low; /* no holds then */
 
     struct forgetful forgetful;
     struct own_disk own_disk;
@@ -139,6 +143,8 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);
+/* -1 if the message proves that its leader lacks an entry which is committed here. */
+int driver_guard_history(struct driver *d, const struct raft_message *m, struct fault *fault);
 /* True for a message that the core is to send again later. */
 bool driver_postpone(struct driver *d, const struct raft_message *m);
 /* What the core must not say either, or should. */
@@ -181,10 +187,10 @@ int driver_manifest_read(const struct bytes *manifest, uint64_t *highest_id, str
                          struct fault *fault);
 
 /* driver_hold.c */
-/* The peer is offered the snapshot at `index`; it has answered an append. */
-void driver_hold_offered(struct driver *d, uint64_t peer, uint64_t index);
-void driver_hold_answered(struct driver *d, uint64_t peer);
-/* The log is not to be cut before a higher index than this. */
-uint64_t driver_hold_limit(struct driver *d);
+void driver_hold_link(struct driver *d, uint64_t peer); /* it has come up */
+/* Whether the peer has said that its log reaches back to this node's. */
+bool driver_hold_serves_us(struct driver *d, uint64_t peer);
+/* Moves first_index as far as the snapshot at `index` and the members allow. */
+void driver_hold_cut(struct driver *d, uint64_t index);
 
 #endif

@@ -178,7 +178,6 @@ static void send_install(struct driver *d, struct raft_message *m)
     message_encode(m, &frame);
     post(d, m->server_id, &frame);
     bytes_release(&frame);
-    driver_hold_offered(d, m->server_id, install->last_index);
     raft_configuration_close(&install->conf);
 }
 

@@ -92,15 +92,6 @@ int driver_copy_configuration(const struct raft_configuration *from, struct raft
     return rv;
 }
 
-/* Before which entry the log may be cut when `index` is its snapshot. */
-static uint64_t cut_before(struct driver *d, uint64_t index)
-{
-    uint64_t cut = index > d->options.trailing ? index - d->options.trailing : 0;
-    uint64_t limit = driver_hold_limit(d);
-
-    return cut < limit ? cut : limit;
-}
-
 int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
                         struct fault *fault)
 {
@@ -122,10 +113,8 @@ int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
     encode_configuration(&d->raft.configuration_committed, &w->snapshot.configuration);
     manifest_write_header(d, &w->snapshot.manifest);
     bytes_append(&w->snapshot.manifest, manifest.base, manifest.len);
-    w->cut_before = cut_before(d, index);
-    if (w->cut_before > d->first_index) {
-        d->first_index = w->cut_before;
-    }
+    driver_hold_cut(d, index);
+    w->cut_before = d->first_index;
     d->snapshot_writing = index;
     driver_submit_write(d, w);
     return 0;
@@ -136,22 +125,83 @@ void driver_continue_cut(struct driver *d)
     driver_submit_write(d, driver_new_write(STORAGE_CUT));
 }
 
-int driver_manifest_written(struct driver *d, struct storage_write *w, struct fault *fault)
+/* Tells the core of the snapshot, and of where the log begins. */
+static int announce_snapshot(struct driver *d, uint64_t first_index, struct fault *fault)
 {
     struct raft_event event = {.type = RAFT_SNAPSHOT};
 
-    d->snapshot_writing = d->snapshot_writing > w->snapshot.index ? d->snapshot_writing : 0;
-    log_snapshot_copy(&d->snapshot, &w->snapshot);
-    event.snapshot.metadata.index = w->snapshot.index;
-    event.snapshot.metadata.term = w->snapshot.term;
-    event.snapshot.metadata.configuration_index = w->snapshot.configuration_index;
+    event.snapshot.metadata.index = d->snapshot.index;
+    event.snapshot.metadata.term = d->snapshot.term;
+    event.snapshot.metadata.configuration_index = d->snapshot.configuration_index;
     /* The core drops up to the entry so far behind, and that one too; it is to keep what the log
      * keeps: a peer that has got the state of the first entry that is kept goes on from there. */
-    event.snapshot.trailing = (unsigned)(w->snapshot.index - w->cut_before + 1);
-    if (driver_decode_configuration(&w->snapshot.configuration,
+    event.snapshot.trailing = (unsigned)(d->snapshot.index - first_index + 1);
+    if (driver_decode_configuration(&d->snapshot.configuration,
                                     &event.snapshot.metadata.configuration, fault) != 0) {
         return -1;
     }
+    return driver_step(d, &event, fault);
+}
+
+int driver_manifest_written(struct driver *d, struct storage_write *w, struct fault *fault)
+{
+    d->snapshot_writing = d->snapshot_writing > w->snapshot.index ? d->snapshot_writing : 0;
+    log_snapshot_copy(&d->snapshot, &w->snapshot);
+    return announce_snapshot(d, w->cut_before, fault);
+}
+
+int driver_review_hold(struct driver *d, uint64_t now_ms, bool disk_low, struct fault *fault)
+{
+    const uint64_t first_index = d->first_index;
+
+    d->now_ms = now_ms;
+    d->disk_low = disk_low;
+    if (d->install != INSTALL_WRITING && d->snapshot_writing == 0) {
+        driver_hold_cut(d, d->snapshot.index);
+    }
+    if (d->first_index == first_index) {
+        return 0;
+    }
+    struct storage_write *w = driver_new_write(STORAGE_CUT);
+
+    w->cut_before = d->first_index;
+    driver_submit_write(d, w);
+    return announce_snapshot(d, d->first_index, fault);
+}
+
+/* A snapshot is committed, so it is part of every later leader's history. If the copy of an earlier
+ * term's offer is in place and still of use, that snapshot replaces the one in `m`. */
+static bool adopt_orphan(struct driver *d, struct raft_message *m)
+{
+    const struct raft_install_snapshot offered = m->install_snapshot;
+    struct raft_install_snapshot *orphan = &d->install_message.install_snapshot;
+    const bool useful =
+        orphan->last_index > driver_applicable(d) && !MUTANT(&d->options, MUTANT_COPY_PER_TERM);
+
+    if (useful) {
+        m->install_snapshot = *orphan;
+        m->install_snapshot.term = offered.term;
+        *orphan = offered;
+    }
+    message_release(&d->install_message);
+    d->install_orphaned = false;
+    return useful;
+}
+
+/* The leader's log would do, but a leader that has missed an acknowledgement only repeats its
+ * offer. So the offer becomes one of what is committed here, which the core acknowledges at once.
+ */
+static int decline_offer(struct driver *d, struct raft_message *m, struct fault *fault)
+{
+    struct raft_event event = {.type = RAFT_RECEIVE, .receive.message = m};
+    struct log_entry e = {.index = driver_applicable(d), .term = d->snapshot.term};
+
+    if (e.index > d->snapshot.index && driver_entry(d, e.index, &e, fault) != 0) {
+        message_release(m);
+        return -1;
+    }
+    m->install_snapshot.last_index = e.index;
+    m->install_snapshot.last_term = e.term;
     return driver_step(d, &event, fault);
 }
 
@@ -175,6 +225,13 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
         message_release(m); /* the leader asks again */
         return 0;
     }
+    if (driver_hold_serves_us(d, peer)) {
+        return decline_offer(d, m, fault);
+    }
+    if (d->install_orphaned && adopt_orphan(d, m)) {
+        event.receive.message = m;
+        return driver_step(d, &event, fault);
+    }
     if (read_manifest(&manifest, "", &highest_id, &state, &why) != 0) {
         driver_refused(d, peer, why.text); /* the peer's fault, or this node is too old for it */
         message_release(m);
@@ -183,6 +240,7 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
     d->install = INSTALL_FETCHING;
     d->install_message = *m;
     d->install_peer = peer;
+    d->install_index = install->last_index;
     d->install_began_ms = d->now_ms;
     report(d->options.reporter, LEVEL_INFO, "consensus", "fetching the state from the leader",
            "peer=%llu index=%llu", (unsigned long long)peer,
@@ -202,6 +260,10 @@ int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fau
         return 0;
     }
     d->install = INSTALL_NONE;
+    if (ok && d->install_message.install_snapshot.term < d->raft.current_term) {
+        d->install_orphaned = true;
+        return 0;
+    }
     if (!ok || !driver_guard(d, d->install_peer, &d->install_message)) {
         message_release(&d->install_message);
         return 0;

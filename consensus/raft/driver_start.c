@@ -124,6 +124,12 @@ int driver_start(struct driver *d, struct log *log, struct fault *fault)
     if (log_walk(log, collect_entry, &s, fault) != 0 || note_changes(d, &s, fault) != 0) {
         goto out;
     }
+    /* A copied state may be ahead of the log, or beside a tail that was never committed. */
+    const uint64_t applied_at = d->options.applied_index - log_first_index(log);
+
+    if (applied_at < s.n && s.entries[applied_at].term == d->options.applied_term) {
+        d->start_commit = d->options.applied_index;
+    }
     event.start.term = log_term(log);
     event.start.voted_for = log_vote(log);
     if (new_term_for_only_voter(d, &s, &event, fault) != 0) {

@@ -5,6 +5,31 @@
 
 enum { BIT_BOOKS_IN_ORDER = 1, BIT_KEEPS_UP = 2 };
 
+static void encode_position(const struct member_position *at, struct bytes *out)
+{
+    bytes_append_u64(out, at->checkpoint);
+    bytes_append_u64(out, at->committed);
+    bytes_append_u64(out, at->first);
+    bytes_append_u64(out, at->stored);
+    bytes_append_u64(out, at->install.total_bytes);
+    bytes_append_u64(out, at->install.received_bytes);
+    bytes_append_u64(out, at->install.checked_bytes);
+}
+
+static struct member_position decode_position(struct cursor *in)
+{
+    struct member_position at = {.known = true};
+
+    at.checkpoint = cursor_u64(in);
+    at.committed = cursor_u64(in);
+    at.first = cursor_u64(in);
+    at.stored = cursor_u64(in);
+    at.install.total_bytes = cursor_u64(in);
+    at.install.received_bytes = cursor_u64(in);
+    at.install.checked_bytes = cursor_u64(in);
+    return in->failed ? (struct member_position){0} : at;
+}
+
 void advertisement_encode(const struct advertisement *a, struct bytes *out)
 {
     bytes_append_u8(out, ROOM_LEVEL);
@@ -33,6 +58,9 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->probe.held_us);
         bytes_append_u8(out, (a->health.books_in_order ? BIT_BOOKS_IN_ORDER : 0) |
                                  (a->health.keeps_up ? BIT_KEEPS_UP : 0));
+        if (a->health.position.known) {
+            encode_position(&a->health.position, out);
+        }
     }
 }
 
@@ -91,6 +119,7 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
 
         a->health.books_in_order = (bits & BIT_BOOKS_IN_ORDER) != 0;
         a->health.keeps_up = (bits & BIT_KEEPS_UP) != 0;
+        a->health.position = decode_position(&optional);
     }
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);

@@ -1,11 +1,12 @@
 /* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
  * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
  * come u8 length and its API's URL, then u64 `archived_ms`, the three u64 of a probe, and u8 flags
- * (1: `books_in_order`, 2: `keeps_up`). Later releases may append fields. Pure; any thread. */
+ * (1: `books_in_order`, 2: `keeps_up`), and then the seven u64 of its position. Later releases may
+ * append fields. Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
-#include "consensus/status.h"
+#include "consensus/raft/position.h"
 #include "statemachine/base/bytes.h"
 
 struct peer_health {
@@ -18,6 +19,7 @@ struct peer_health {
     struct member_lag {
         uint64_t id, entries;
     } lags[STATUS_MEMBERS_MAX];
+    struct member_position position;
 };
 
 /* Measures a round trip. Each time is on the monotonic clock of the node that took it. */

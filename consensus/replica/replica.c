@@ -33,6 +33,19 @@ static uint64_t first_request(const struct replica_options *options)
     return (wall_ms << 22) + ((uint64_t)options->driver.seed << 32) + 1;
 }
 
+/* The other members hold their logs by this node's copy, so they hear of its end at once. */
+static void tell_position(struct replica *r)
+{
+    struct cluster_status s = {0};
+
+    driver_status(r->driver, &s);
+    for (uint32_t i = 0; i < s.n_members; i++) {
+        if (s.members[i].id != s.node_id && s.members[i].connected) {
+            replica_advertise(r, s.members[i].id, false);
+        }
+    }
+}
+
 /* A state that came by a copy may be newer than any snapshot of the leader of now, and that leader
  * may need this very node to get further. What it wants installed is here already, then. */
 static void start_install(void *impl, uint64_t peer, uint64_t index, struct slice manifest)
@@ -45,6 +58,15 @@ static void start_install(void *impl, uint64_t peer, uint64_t index, struct slic
         return;
     }
     installer->start(installer->impl, peer, index, manifest);
+    replica_advertise(r, peer, false); /* the leader is to hold its log from this offer on */
+}
+
+static struct status_install install_progress(void *impl)
+{
+    const struct installer *installer = &((struct replica *)impl)->options.driver.installer;
+
+    return installer->progress == NULL ? (struct status_install){0}
+                                       : installer->progress(installer->impl);
 }
 
 int replica_open(struct replica **replica, const struct replica_options *options, struct log *log,
@@ -80,7 +102,7 @@ int replica_open(struct replica **replica, const struct replica_options *options
         goto err;
     }
     if (driver.installer.start != NULL) {
-        driver.installer = (struct installer){r, start_install};
+        driver.installer = (struct installer){r, start_install, install_progress};
     }
     replica_clock_init(r);
     replica_standing_init(r);
@@ -217,7 +239,11 @@ int replica_fetched(struct replica *r, bool ok, struct fault *fault)
         r->applied = applied;
         r->counters.checkpoint_index = applied;
     }
-    return driver_fetched(r->driver, replica_now_ms(r), ok, fault);
+    if (driver_fetched(r->driver, replica_now_ms(r), ok, fault) != 0) {
+        return -1;
+    }
+    tell_position(r);
+    return 0;
 }
 
 /* ---- tickets ---- */
@@ -349,6 +375,7 @@ int replica_pump(struct replica *r, bool *again, struct fault *fault)
     }
     track_leadership(r);
     work_sweep(r);
+    replica_announce(r);
     if (replica_apply(r, again, fault) != 0) {
         return -1;
     }

@@ -79,8 +79,9 @@ bool replica_copying(struct replica *r, uint64_t peer, bool begins);
  * follows is done (replica_room.c, replica_clock.c). */
 int replica_room(struct replica *r, bool short_of_room, struct fault *fault);
 
-/* The free space that peers display for this node. The next replica_room sends it. */
-void replica_set_disk_free(struct replica *r, uint64_t bytes);
+/* The free space that peers display for this node. The next replica_room sends it. While it
+ * `is_low`, the node holds no log for other members. */
+void replica_set_disk_free(struct replica *r, uint64_t bytes, bool is_low);
 /* Likewise: the time up to which an archiver has told this node that the archive is complete. */
 void replica_set_archived(struct replica *r, uint64_t unix_ms);
 /* Likewise: that no verification of this node's state is pending or has failed. */

@@ -2,6 +2,7 @@
 #include "consensus/replica/replica_private.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "consensus/replica/entry.h"
 #include "consensus/histogram.h"
@@ -10,6 +11,8 @@
 enum { APPLY_BUDGET = 32, APPLY_BUDGET_COMMANDS = 2048 };
 /* After so long, a turn of the loop starts no further entry; and likewise no further query. */
 enum { SLICE_US = 4000 };
+/* How far ahead of the applied entry a node that catches up announces commands. */
+enum { ANNOUNCE_ENTRIES = 256 };
 
 /* Runs one command; the outcome lands in the waiting work's `out` as a frame, without a copy. */
 static int apply_command(struct replica *r, uint64_t index, uint64_t time_ms, struct slice command,
@@ -177,7 +180,7 @@ static void announce_entry(const struct fsm *fsm, const struct log_entry *e)
     /* One that can't be read is met again when it is applied. */
     if (e->type == LOG_COMMAND && entry_decode(e->data, e->len, &header, &frames, &fault) == 0) {
         while (header.count-- > 0 && frame_next(&frames, &command)) {
-            fsm->coming(fsm->impl, command);
+            fsm->coming(fsm->impl, e->index, command);
         }
     }
 }
@@ -185,15 +188,18 @@ static void announce_entry(const struct fsm *fsm, const struct log_entry *e)
 void replica_announce(struct replica *r)
 {
     const struct fsm *fsm = &r->options.fsm;
-    uint64_t last = driver_last_index(r->driver);
+    uint64_t last = MIN(driver_last_index(r->driver), r->applied + ANNOUNCE_ENTRIES);
     uint64_t i = r->announced < r->applied ? r->applied : r->announced;
+    struct fault ignored; /* apply meets it again */
     struct log_entry e;
 
     /* Entries may have been cut and replaced: those in their places are not told. */
     r->announced = last;
     if (i < last && fsm->waits != NULL && fsm->waits(fsm->impl)) {
         while (++i <= last) {
-            if (driver_recent(r->driver, i, &e)) {
+            if (driver_recent(r->driver, i, &e) ||
+                (i <= driver_applicable(r->driver) &&
+                 driver_entry(r->driver, i, &e, &ignored) == 0)) {
                 announce_entry(fsm, &e);
             }
         }

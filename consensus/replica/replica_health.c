@@ -8,7 +8,8 @@ static struct peer_health own_health(const struct replica *r, const struct clust
                                  .disk_free_bytes = r->disk_free_bytes,
                                  .archived_ms = r->archived_ms,
                                  .books_in_order = r->books_in_order,
-                                 .keeps_up = replica_keeps_up(r)};
+                                 .keeps_up = replica_keeps_up(r),
+                                 .position = driver_position(r->driver)};
 
     for (uint32_t i = 0; s->leader_id == s->node_id && i < s->n_members; i++) {
         uint64_t id = s->members[i].id, match = s->members[i].match_index;
@@ -24,8 +25,9 @@ static struct peer_health own_health(const struct replica *r, const struct clust
     return health;
 }
 
-void replica_set_disk_free(struct replica *r, uint64_t bytes)
+void replica_set_disk_free(struct replica *r, uint64_t bytes, bool is_low)
 {
+    r->disk_low = is_low;
     r->disk_free_bytes = bytes;
 }
 
@@ -95,6 +97,8 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;
         s->members[i].books_in_order = health.books_in_order && s->members[i].connected;
+        s->members[i].install =
+            s->members[i].connected ? health.position.install : (struct status_install){0};
         s->members[i].has_lag = false;
         for (uint8_t k = 0; k < leader.n_lags; k++) {
             if (leader.lags[k].id == s->members[i].id) {

@@ -79,6 +79,7 @@ void replica_take_level(struct replica *r, uint64_t peer, struct slice frame)
         driver_refused(r->driver, peer, "a malformed feature level advertisement");
         return;
     }
+    driver_take_position(r->driver, replica_now_ms(r), peer, &a.health.position);
     word = replica_word_for(r, peer);
     if (word != NULL) {
         word->max_level = a.max_level;

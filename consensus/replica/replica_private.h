@@ -100,6 +100,7 @@ struct replica {
     struct replica_options options;
     struct driver *driver;
     uint64_t applied;
+    bool disk_low;      /* see replica_set_disk_free */
     uint64_t announced; /* the state machine was told what comes, up to here */
     uint64_t term_led;  /* 0: does not lead */
     bool stopping;

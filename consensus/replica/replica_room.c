@@ -199,7 +199,10 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault)
     bool accepted = false;
 
     r->short_of_room = short_of_room;
-    driver_short_of_room(r->driver, short_of_room);
+    if (driver_review_hold(r->driver, replica_now_ms(r), short_of_room || r->disk_low, fault) !=
+        0) {
+        return -1;
+    }
     driver_status(r->driver, &s);
     tell_all(r, &s);
     replica_judge_clocks(r, &s);

@@ -10,9 +10,10 @@ uint64_t copy_now_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-bool copy_quiet(const struct copy *c, uint64_t moved_ms)
+bool copy_quiet(const struct copy *c, uint64_t moved_ms, bool resumes)
 {
-    return copy_now_ms() - moved_ms >= c->options.quiet_ms;
+    return copy_now_ms() - moved_ms >=
+           (uint64_t)c->options.quiet_ms * (resumes ? COPY_RESUME_QUIETS : 1);
 }
 
 struct copy *copy_new(const struct copy_options *options)
@@ -73,7 +74,7 @@ static void take(struct copy *c, uint64_t peer, enum copy_what what, uint64_t nu
     }
     switch (what) {
     case COPY_ASK:
-        copy_send_start(c, peer, number, kind);
+        copy_send_start(c, peer, number, kind, cursor_u8(in) == 1);
         break;
     case COPY_ACK:
         copy_send_acknowledged(c, peer, number, value);
@@ -86,7 +87,7 @@ static void take(struct copy *c, uint64_t peer, enum copy_what what, uint64_t nu
         break;
     case COPY_BEGIN:
         if (ours(c, peer, number)) {
-            copy_fetch_begin(c, value, kind);
+            copy_fetch_begin(c, value, kind, cursor_u8(in) == 1);
         }
         break;
     case COPY_PIECE:
@@ -125,17 +126,9 @@ void copy_frame(struct copy *c, uint64_t peer, struct slice frame)
 
 void copy_link(struct copy *c, uint64_t peer, bool up)
 {
-    size_t i;
-
-    if (up) {
-        return;
-    }
-    for (i = 0; i < COPY_SENDERS_MAX; i++) {
-        if (c->senders[i].used && c->senders[i].peer == peer) {
-            copy_sender_stop(&c->senders[i]);
-        }
-    }
-    if (c->fetch.active && !c->fetch.ended && c->fetch.peer == peer) {
+    copy_send_link(c, peer, up);
+    if (!up && !(c->fetch.resumes && c->fetch.written > 0) && c->fetch.active && !c->fetch.ended &&
+        c->fetch.peer == peer) {
         copy_fetch_fail(c, "the link to the sender is down");
     }
 }
@@ -154,6 +147,12 @@ static struct status_copy status_of(uint64_t peer, uint64_t bytes, uint64_t tota
     uint64_t took_ms = copy_now_ms() - began_ms;
 
     return (struct status_copy){peer, bytes, total, took_ms == 0 ? 0 : bytes * 1000 / took_ms};
+}
+
+struct status_install copy_fetch_progress(const struct copy *c)
+{
+    return (struct status_install){.total_bytes = c->fetch.total,
+                                   .received_bytes = c->fetch.received};
 }
 
 void copy_status(const struct copy *c, struct cluster_status *status)

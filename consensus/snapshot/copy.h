@@ -2,9 +2,12 @@
  * link, while both go on serving. Those who play go first: it yields to them.
  *
  * Guarantees: what the receiver is given is the sender's file, whole (a sum over all of it) and
- * synced, or nothing: a broken link, a full disk, a wrong sum leave only a file that the next
+ * synced, or nothing: a lost sender, a full disk, a wrong sum leave only a file that the next
  * try removes. At most one copy is received and COPY_SENDERS_MAX are sent at a time. On its way is
  * never more than a window, so that Raft's own messages are not kept waiting behind it.
+ *
+ * A copy that is under way outlasts a broken link for COPY_RESUME_QUIETS times quiet_ms, unless the
+ * peer's release is before 0.8.0: the sender keeps its window, and repeats it.
  *
  * How: the sender's file is written into a pipe by a thread of libuv's pool; the loop reads the
  * pipe and sends chunks; the receiver acknowledges what it has written; the window stops the
@@ -23,7 +26,7 @@
 #include "consensus/transport.h"
 #include "statemachine/base/report.h"
 
-enum { COPY_SENDERS_MAX = STATUS_SENDS_MAX, COPY_VERSION = 1 };
+enum { COPY_SENDERS_MAX = STATUS_SENDS_MAX, COPY_VERSION = 1, COPY_RESUME_QUIETS = 6 };
 
 struct copy_options {
     uv_loop_t *loop;
@@ -76,6 +79,9 @@ void copy_look(struct copy *c);
 /* Whether a thread may still be inside write_state; and how to have it end soon. */
 bool copy_sending(const struct copy *c);
 void copy_stop_sending(struct copy *c);
+
+/* The size of the last fetch, and how much of it has come. */
+struct status_install copy_fetch_progress(const struct copy *c);
 
 /* Fills `fetch` and `sends` of the status. */
 void copy_status(const struct copy *c, struct cluster_status *status);

@@ -8,7 +8,7 @@
 
 #include "statemachine/base/failpoint.h"
 
-enum { SAY_EVERY_MS = 1000 };
+enum { SAY_EVERY_MS = 1000, ACKS_A_QUIET = 10 };
 
 static void end(struct copy *c, bool ok)
 {
@@ -52,17 +52,27 @@ static void say_progress(struct copy *c)
     }
     f->said_ms = now;
     report(c->options.reporter, LEVEL_INFO, "consensus", "fetching the state",
-           "peer=%llu bytes=%llu of=%llu percent=%llu rate_mb_s=%llu", (unsigned long long)f->peer,
-           (unsigned long long)f->received, (unsigned long long)f->total,
+           "peer=%llu bytes=%llu of=%llu percent=%llu rate_mb_s=%llu left_s=%.0f",
+           (unsigned long long)f->peer, (unsigned long long)f->received,
+           (unsigned long long)f->total,
            (unsigned long long)(f->total == 0 ? 0 : f->received * 100 / f->total),
-           (unsigned long long)(took == 0 ? 0 : f->received / 1000 / took));
+           (unsigned long long)(took == 0 ? 0 : f->received / 1000 / took),
+           f->received == 0 || f->received > f->total
+               ? 0
+               : (double)(f->total - f->received) / (double)f->received * (double)took / 1000);
 }
 
 void copy_fetch_chunk(struct copy *c, uint64_t offset, struct slice bytes)
 {
     struct copy_fetch_state *f = &c->fetch;
 
-    if (offset != f->received) {
+    if (f->resumes) {
+        if (offset > f->received || f->received - offset >= bytes.len) {
+            return;
+        }
+        bytes =
+            (struct slice){bytes.base + (f->received - offset), bytes.len - (f->received - offset)};
+    } else if (offset != f->received) {
         copy_fetch_fail(c, "a chunk is missing");
         return;
     }
@@ -86,6 +96,18 @@ static void finish(struct copy *c)
     end(c, true);
 }
 
+static void acknowledge(struct copy *c)
+{
+    struct copy_fetch_state *f = &c->fetch;
+
+    f->acknowledged_ms = copy_now_ms();
+    copy_frame_begin(c, COPY_ACK, f->number);
+    bytes_append_u64(&c->frame, f->written);
+    if (!copy_post(c, f->peer) && !f->resumes) {
+        copy_fetch_fail(c, "no link to the sender");
+    }
+}
+
 /* Something was written: the sender may send as much again. */
 static void on_moved(void *context, uint64_t written, bool finished, int error)
 {
@@ -98,11 +120,8 @@ static void on_moved(void *context, uint64_t written, bool finished, int error)
     } else if (finished) {
         finish(c);
     } else if (!f->ended) {
-        copy_frame_begin(c, COPY_ACK, f->number);
-        bytes_append_u64(&c->frame, written);
-        if (!copy_post(c, f->peer)) {
-            copy_fetch_fail(c, "no link to the sender");
-        }
+        f->written = written;
+        acknowledge(c);
     }
 }
 
@@ -119,10 +138,17 @@ void copy_fetch_end(struct copy *c, uint64_t bytes, const uint8_t *sum)
     struct copy_fetch_state *f = &c->fetch;
     uint8_t own[COPY_SUM_BYTES];
 
+    if (f->resumes && bytes > f->received) {
+        return;
+    }
     copy_sum_end(&f->sum, own);
     if (bytes != f->received || memcmp(own, sum, sizeof own) != 0) {
         copy_fetch_fail(c, "checksum mismatch");
         return;
+    }
+    if (f->resumes) {
+        copy_frame_begin(c, COPY_STOP, f->number);
+        copy_post(c, f->peer);
     }
     f->ended = true;
     f->total_sum.kind = f->sum.kind;
@@ -169,13 +195,14 @@ void copy_fetch(struct copy *c, uint64_t peer)
     c->files++;
     copy_frame_begin(c, COPY_ASK, f->number);
     bytes_append_u8(&c->frame, COPY_SUM_CRC64);
+    bytes_append_u8(&c->frame, true);
     if (!copy_post(c, peer)) {
         copy_fetch_fail(c, "no link to the sender");
     }
 }
 
 /* What is fetched must not take the room that the log needs meanwhile. */
-void copy_fetch_begin(struct copy *c, uint64_t total, enum copy_sum_kind sum)
+void copy_fetch_begin(struct copy *c, uint64_t total, enum copy_sum_kind sum, bool resumes)
 {
     uint64_t room = c->options.room == NULL ? UINT64_MAX : c->options.room(c->options.context);
     char why[160];
@@ -185,6 +212,7 @@ void copy_fetch_begin(struct copy *c, uint64_t total, enum copy_sum_kind sum)
         return;
     }
     c->fetch.total = total;
+    c->fetch.resumes = resumes;
     copy_sum_begin(&c->fetch.sum, sum);
     if (total > room) {
         snprintf(why, sizeof why,
@@ -198,7 +226,13 @@ void copy_fetch_look(struct copy *c)
 {
     const struct copy_fetch_state *f = &c->fetch;
 
-    if (f->active && !f->ended && copy_quiet(c, f->moved_ms)) {
+    if (!f->active || f->ended) {
+        return;
+    }
+    if (copy_quiet(c, f->moved_ms, f->resumes)) {
         copy_fetch_fail(c, "the sender timed out");
+    } else if (f->resumes &&
+               copy_now_ms() - f->acknowledged_ms >= c->options.quiet_ms / ACKS_A_QUIET) {
+        acknowledge(c);
     }
 }

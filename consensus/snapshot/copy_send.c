@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "consensus/os/background.h"
@@ -33,6 +34,7 @@ static void maybe_free(struct copy_sender *s)
         return;
     }
     free(s->chunk);
+    free(s->window);
     s->used = false;
     copy_maybe_done(c);
 }
@@ -84,19 +86,59 @@ static void allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *buf)
     *buf = uv_buf_init((char *)s->chunk, COPY_CHUNK);
 }
 
-static void finish(struct copy_sender *s)
+/* An acknowledgement proves that BEGIN has arrived, which is never repeated. */
+static bool can_resume(const struct copy_sender *s)
 {
-    uint8_t sum[COPY_SUM_BYTES];
+    return s->window != NULL && s->acknowledged > 0;
+}
 
-    copy_sum_end(&s->sum, sum);
-    FAILPOINT("send: all but the end sent");
+static void note_moved(struct copy_sender *s)
+{
+    s->moved_ms = copy_now_ms();
+    s->repeat_ms = s->moved_ms + s->copy->options.quiet_ms;
+}
+
+static bool post_piece(struct copy_sender *s, uint64_t offset, const void *data, size_t len)
+{
+    copy_frame_begin(s->copy, COPY_PIECE, s->number);
+    bytes_append_u64(&s->copy->frame, offset);
+    bytes_append(&s->copy->frame, data, len);
+    return copy_post(s->copy, s->peer);
+}
+
+static void post_end(struct copy_sender *s)
+{
     copy_frame_begin(s->copy, COPY_END, s->number);
     bytes_append_u64(&s->copy->frame, s->sent);
-    bytes_append(&s->copy->frame, sum, sizeof sum);
+    bytes_append(&s->copy->frame, s->total_sum, sizeof s->total_sum);
     copy_post(s->copy, s->peer);
+}
+
+static void repeat_window(struct copy_sender *s)
+{
+    s->repeat_ms = copy_now_ms() + s->copy->options.quiet_ms;
+    for (uint64_t at = s->acknowledged, len; at < s->sent; at += len) {
+        len = MIN(s->sent - at, COPY_CHUNK - at % COPY_CHUNK);
+        if (!post_piece(s, at, s->window + at % COPY_RING, len)) {
+            return;
+        }
+    }
+    if (s->finished) {
+        post_end(s);
+    }
+}
+
+static void finish(struct copy_sender *s)
+{
+    copy_sum_end(&s->sum, s->total_sum);
+    FAILPOINT("send: all but the end sent");
+    s->finished = true;
+    post_end(s);
     report(s->copy->options.reporter, LEVEL_INFO, "consensus", "sent the state",
            "peer=%llu bytes=%llu", (unsigned long long)s->peer, (unsigned long long)s->sent);
-    copy_sender_stop(s);
+    if (!can_resume(s)) {
+        copy_sender_stop(s);
+    }
 }
 
 /* The end of the pipe is the end of the state only when the thread says so: a failed write closes
@@ -132,7 +174,7 @@ static void pace(struct copy_sender *s)
 {
     uint64_t now_us = uv_hrtime() / 1000;
     bool early = s->next_us > now_us;
-    bool may = s->sent - s->acknowledged < COPY_WINDOW && !early;
+    bool may = s->sent - s->acknowledged < COPY_WINDOW && !early && !s->at_end;
 
     if (may && !s->reading) {
         s->reading = uv_read_start((uv_stream_t *)&s->pipe, allocate, on_read) == 0;
@@ -171,7 +213,6 @@ static void count_rate(struct copy_sender *s, size_t bytes)
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 {
     struct copy_sender *s = stream->data;
-    struct copy *c = s->copy;
 
     if (n == UV_EOF) {
         uv_read_stop(stream);
@@ -185,13 +226,16 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
         return;
     }
     copy_sum_add(&s->sum, buf->base, (size_t)n);
-    copy_frame_begin(c, COPY_PIECE, s->number);
-    bytes_append_u64(&c->frame, s->sent);
-    bytes_append(&c->frame, buf->base, (size_t)n);
+    if (s->window != NULL) {
+        const size_t at = s->sent % COPY_RING, head = MIN((size_t)n, COPY_RING - at);
+
+        memcpy(s->window + at, buf->base, head);
+        memcpy(s->window, buf->base + head, (size_t)n - head);
+    }
     s->sent += (uint64_t)n;
     count_rate(s, (size_t)n);
-    s->moved_ms = copy_now_ms();
-    if (!copy_post(c, s->peer)) {
+    note_moved(s);
+    if (!post_piece(s, s->sent - (uint64_t)n, buf->base, (size_t)n) && !can_resume(s)) {
         give_up(s, "the peer's queue is full");
         return;
     }
@@ -211,11 +255,17 @@ static struct copy_sender *free_sender(struct copy *c)
     return NULL;
 }
 
-void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_sum_kind sum)
+void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_sum_kind sum,
+                     bool resumes)
 {
     struct copy_sender *s = free_sender(c);
     int fds[2];
 
+    for (struct copy_sender *old = c->senders; old < c->senders + COPY_SENDERS_MAX; old++) {
+        if (old->used && old->peer == peer) { /* a peer fetches one copy at a time */
+            copy_sender_stop(old);
+        }
+    }
     if (s == NULL || uv_pipe(fds, UV_NONBLOCK_PIPE, 0) != 0) {
         copy_frame_begin(c, COPY_STOP, number);
         copy_post(c, peer);
@@ -233,6 +283,7 @@ void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_s
     s->moved_ms = s->began_ms = copy_now_ms();
     s->total = c->options.state_bytes(c->options.context);
     s->chunk = xmalloc(COPY_CHUNK);
+    s->window = resumes ? xmalloc(COPY_RING) : NULL;
     copy_sum_begin(&s->sum, sum);
     uv_pipe_init(c->options.loop, &s->pipe, 0);
     uv_pipe_open(&s->pipe, fds[0]);
@@ -244,6 +295,7 @@ void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_s
     copy_frame_begin(c, COPY_BEGIN, number);
     bytes_append_u64(&c->frame, s->total);
     bytes_append_u8(&c->frame, (uint8_t)sum);
+    bytes_append_u8(&c->frame, resumes);
     if (!copy_post(c, peer)) {
         close(s->write_fd);
         s->thread_done = true; /* it never starts */
@@ -260,9 +312,12 @@ void copy_send_acknowledged(struct copy *c, uint64_t peer, uint64_t number, uint
 {
     struct copy_sender *s = find(c, peer, number);
 
-    if (s != NULL && bytes > s->acknowledged && bytes <= s->sent) {
+    if (s == NULL) {
+        copy_frame_begin(c, COPY_STOP, number);
+        copy_post(c, peer);
+    } else if (bytes > s->acknowledged && bytes <= s->sent) {
         s->acknowledged = bytes;
-        s->moved_ms = copy_now_ms();
+        note_moved(s);
         pace(s);
     }
 }
@@ -299,6 +354,20 @@ void copy_stop_sending(struct copy *c)
     }
 }
 
+void copy_send_link(struct copy *c, uint64_t peer, bool up)
+{
+    for (struct copy_sender *s = c->senders; s < c->senders + COPY_SENDERS_MAX; s++) {
+        if (!s->used || s->peer != peer) {
+            continue;
+        }
+        if (up) {
+            s->repeat_ms = 0;
+        } else if (!can_resume(s)) {
+            copy_sender_stop(s);
+        }
+    }
+}
+
 /* Not only for the receiver's sake: what is being sent holds pages of the store that it could use
  * again otherwise. */
 void copy_send_look(struct copy *c)
@@ -307,8 +376,13 @@ void copy_send_look(struct copy *c)
 
     for (i = 0; i < COPY_SENDERS_MAX; i++) {
         struct copy_sender *s = &c->senders[i];
-        if (s->used && s->pipe_open && copy_quiet(c, s->moved_ms)) {
+        if (!s->used || !s->pipe_open) {
+            continue;
+        }
+        if (copy_quiet(c, s->moved_ms, can_resume(s))) {
             give_up(s, "the receiver timed out");
+        } else if (can_resume(s) && copy_now_ms() >= s->repeat_ms) {
+            repeat_window(s);
         }
     }
 }

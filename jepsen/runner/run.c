@@ -191,7 +191,8 @@ static void make_cluster(struct run *run)
     nemesis_set_names(run, 0, false);
     c->shard_size = run->options.shards > 1 ? (int)run->options.nodes : 0;
     c->secret_box = true;
-    c->config = "http_threads = 320\ncheckpoint_interval = 2s\nraft_trailing = 2000\n";
+    c->config = "http_threads = 320\ncheckpoint_interval = 2s\nmember_hold_bytes = "
+                "0\nraft_trailing = 2000\n";
     c->before_run = enter_node;
     c->context = run;
     c->florinctl = run->options.florinctl;

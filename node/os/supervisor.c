@@ -38,6 +38,11 @@ static void touch(const char *path)
     }
 }
 
+void supervisor_starting(void)
+{
+    sd_notify(0, "EXTEND_TIMEOUT_USEC=600000000");
+}
+
 void supervisor_up(uint64_t node_id, const char *http)
 {
     sd_notifyf(0, "READY=1\nSTATUS=node %llu, http %s", (unsigned long long)node_id, http);

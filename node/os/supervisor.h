@@ -22,6 +22,9 @@ struct supervisor {
 /* Reads what the supervisor asked for (NOTIFY_SOCKET, WATCHDOG_USEC), once, at start. */
 void supervisor_init(struct supervisor *s, uint64_t now_ms);
 
+/* The start has made progress, so it gets ten more minutes. */
+void supervisor_starting(void);
+
 /* It listens, and has read what it had on disk. It may not know a leader yet: whether it serves is
  * /readyz's to say, and the first node of a cluster must not be taken for one that does not start.
  */

@@ -34,9 +34,9 @@ static bool bound_waits(void *impl)
     return !*b->recalling && prefetch_wanted(b->prefetch);
 }
 
-static void bound_coming(void *impl, struct slice command)
+static void bound_coming(void *impl, uint64_t index, struct slice command)
 {
-    prefetch_tell(((struct binding *)impl)->prefetch, command);
+    prefetch_tell(((struct binding *)impl)->prefetch, index, command);
 }
 
 static bool bound_expect(void *impl, struct slice command)
@@ -80,7 +80,9 @@ static bool bound_ready(void *impl)
 
     b->entry_began_us = monotonic_us();
     b->throttled = throttle_holds(&b->throttle, b->entry_began_us);
-    return machine_ready(*b->machine) && !*b->recalling && !b->throttled;
+    b->fetch_until_us = prefetch_wait_until_us(b->prefetch, machine_applied_index(*b->machine) + 1,
+                                               b->entry_began_us);
+    return machine_ready(*b->machine) && !*b->recalling && !b->throttled && b->fetch_until_us == 0;
 }
 
 static int bound_query(void *impl, uint64_t time_ms, struct slice query, struct bytes *answer,

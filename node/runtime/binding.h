@@ -15,6 +15,7 @@ struct binding {
     struct crash_watch crash;
     uint64_t entry_began_us;
     uint64_t query_pauses;
+    uint64_t fetch_until_us; /* an entry waits for its prefetch; cleared like `throttled` */
     bool throttled; /* an entry waits for throttle.resume_us; the loop clears it in each turn */
 };
 

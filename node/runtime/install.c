@@ -15,6 +15,7 @@
 #include "node/runtime/node_private.h"
 #include "node/tasks/filter_file.h"
 #include "statemachine/base/failpoint.h"
+#include "statemachine/divergence.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
 
@@ -100,11 +101,11 @@ static bool sending(void *context, uint64_t peer, bool begins)
 /* On a thread of its own. */
 static int read_copy(void *context, const atomic_bool *stop, struct fault *fault)
 {
-    const struct node *n = context;
+    struct node *n = context;
     char path[PATH_BYTES];
 
     path_in(n, "state.new", "data.mdb", path);
-    return install_read(path, &n->install_total, stop, fault);
+    return install_read(path, &n->install_total, stop, &n->install_checked_bytes, fault);
 }
 
 static void fetched(void *context, bool ok)
@@ -168,6 +169,7 @@ static void start(void *impl, uint64_t peer, uint64_t index, struct slice manife
     n->install_peer = other == 0 ? peer : other;
     n->install_ready = false;
     n->install_index = index;
+    n->install_checked_bytes = 0;
     bytes_clear(&n->install_manifest);
     bytes_append(&n->install_manifest, manifest.base, manifest.len);
     remove_state(n);
@@ -175,15 +177,46 @@ static void start(void *impl, uint64_t peer, uint64_t index, struct slice manife
     begin_when_due(n);
 }
 
+static struct status_install progress(void *impl)
+{
+    const struct node *n = impl;
+    struct status_install install = copy_fetch_progress(n->copy);
+
+    install.checked_bytes = n->install_checked_bytes;
+    return n->install_waits ? (struct status_install){0} : install;
+}
+
 void install_bind(struct node *n, struct installer *installer)
 {
-    *installer = (struct installer){n, start};
+    *installer = (struct installer){n, start, progress};
 }
 
 /* ---- the exchange ---- */
 
-/* Opens the copy as a machine and asks it what the manifest says; closes it again. 0, -1, or 1: it
- * is not needed any more. */
+enum { COPY_NOT_NEEDED = 1, COPY_OF_OTHER_LEDGER = 2 };
+
+/* All that this node has applied was committed, so a later state must contain it. */
+static int check_own_head(const struct node *n, struct machine *copy, struct fault *fault)
+{
+    uint8_t head[MACHINE_CHECK_BYTES];
+
+    machine_head(n->machine, head);
+    const int rc = divergence_check(copy, head, &(struct divergence){0}, fault);
+
+    if (rc != 1) {
+        return rc;
+    }
+    fault_set(fault,
+              "the leader lacks committed entries: the store from node %llu does not contain this "
+              "node's chain head at seq %llu. This node may have the only intact ledger. Keep "
+              "every data directory, and see " DIVERGENCE_RUNBOOK,
+              (unsigned long long)n->install_peer,
+              (unsigned long long)machine_sequence(n->machine));
+    return COPY_OF_OTHER_LEDGER;
+}
+
+/* Opens the copy as a machine and asks it what the manifest says; closes it again. 0, -1, or one of
+ * the two values above. */
 static int check_copy(struct node *n, struct fault *fault)
 {
     struct machine *machine;
@@ -204,9 +237,9 @@ static int check_copy(struct node *n, struct fault *fault)
         fault_set(fault, "this node has already applied index %llu; the snapshot ends at %llu",
                   (unsigned long long)machine_applied_index(n->machine),
                   (unsigned long long)machine_applied_index(machine));
-        rv = 1;
-    } else {
-        rv = machine_check(machine, n->install_manifest.base, fault);
+        rv = COPY_NOT_NEEDED;
+    } else if (machine_check(machine, n->install_manifest.base, fault) == 0) {
+        rv = check_own_head(n, machine, fault);
     }
     machine_close(machine);
     return rv;
@@ -301,10 +334,14 @@ static int install(struct node *n, struct fault *fault)
 
     FAILPOINT("install: copy whole");
     rv = unverified_receive(n->install_folder, &unverified, &why) != 0 ? -1 : check_copy(n, &why);
+    if (rv == COPY_OF_OTHER_LEDGER) {
+        *fault = why;
+        return -1;
+    }
     if (rv != 0 || mark(n, &why) != 0 ||
         (unverified && unverified_mark(n->config.data_dir, &why) != 0)) {
         say_unusable(n, &why);
-        if (rv != 1) {
+        if (rv != COPY_NOT_NEEDED) {
             return refuse(n, fault);
         }
         remove_state(n);

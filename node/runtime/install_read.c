@@ -2,13 +2,28 @@
 
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "statemachine/store/store.h"
 
-int install_read(const char *path, const struct copy_total *total, const atomic_bool *stop,
-                 struct fault *fault)
+struct reading {
+    const atomic_bool *stop;
+    _Atomic uint64_t *checked_bytes;
+};
+
+static bool count_page(void *context)
 {
-    int rv = store_lmdb_scrub_file(path, stop, fault);
+    const struct reading *r = context;
+
+    *r->checked_bytes += (uint64_t)getpagesize();
+    return !*r->stop;
+}
+
+int install_read(const char *path, const struct copy_total *total, const atomic_bool *stop,
+                 _Atomic uint64_t *checked_bytes, struct fault *fault)
+{
+    struct reading reading = {stop, checked_bytes};
+    int rv = store_lmdb_scrub_file_watched(path, (struct store_watch){count_page, &reading}, fault);
     struct fault why = *fault;
 
     if (rv >= 0) {

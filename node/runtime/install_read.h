@@ -19,8 +19,9 @@ enum {
     READ_UNUSABLE = -3, /* not damaged, as far as anybody knows */
 };
 
-/* On a thread that may take long. Those below zero come with the fault. */
+/* On a thread that may take long. Those below zero come with the fault. *checked_bytes grows
+ * by a page for each page that is read. */
 int install_read(const char *path, const struct copy_total *total, const atomic_bool *stop,
-                 struct fault *fault);
+                 _Atomic uint64_t *checked_bytes, struct fault *fault);
 
 #endif

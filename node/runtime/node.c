@@ -38,9 +38,8 @@ enum { OWN_WRITE_BYTES = 16 << 10, OWN_WRITE_US = 500 };
  * core last offered, and would hear nothing more until this is over. */
 enum { INSTALL_TIMEOUT_MS = 3000 };
 
-/* How long the log is kept for a peer that was sent the state and does not come on: it syncs what
- * it got and opens it. */
-enum { HOLD_MS = 60000 };
+/* A member without progress for so long is stuck. A copy may wait a minute for its link. */
+enum { HOLD_MS = 90000 };
 
 /* Files, peers, LMDB, the loop: everything that is no HTTP connection. */
 enum { OWN_DESCRIPTORS = 256 };
@@ -59,7 +58,8 @@ static uint64_t clock_now_us(void *impl)
 static int open_log(struct node *n, struct fault *fault)
 {
     struct log_identity identity = {.node_id = n->config.node_id};
-    struct log_options options = {.segment_bytes = n->config.segment_bytes};
+    struct log_options options = {.segment_bytes = n->config.segment_bytes,
+                                  .progress = supervisor_starting};
     struct writer_options writer = {.own_bytes = OWN_WRITE_BYTES,
                                     .pressure = &n->pressure,
                                     .own_us = OWN_WRITE_US,
@@ -123,7 +123,7 @@ static int open_machine(struct node *n, struct fault *fault)
     phase_keeper_observe(&n->keeper, n->machine);
     n->checkpointer = checkpointer_new(n->config.node_id, &n->pressure, node_wake, n);
     vault_open(n->vault, n->machine);
-    n->prefetch = prefetch_new(NULL);
+    n->prefetch = prefetch_new(NULL, node_wake, n);
     prefetch_open(n->prefetch, n->machine);
     node_open_checks(n);
     node_schedule_checkpoint(n);
@@ -221,6 +221,9 @@ static int open_replica(struct node *n, struct fault *fault)
                 .inflight_bytes = INFLIGHT_BYTES,
                 .trailing = (unsigned)n->config.raft_trailing,
                 .hold_ms = HOLD_MS,
+                .hold_bytes = n->config.member_hold_bytes,
+                .applied_index = machine_applied_index(n->machine),
+                .applied_term = machine_applied_term(n->machine),
                 .cache_bytes = n->config.cache_bytes,
             },
         .clock = {n, clock_now_ms, clock_now_us, node_wall_ms},

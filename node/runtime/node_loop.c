@@ -279,6 +279,9 @@ static void set_timer(struct node *n)
     if (n->binding.throttled) {
         at = MIN(at, n->binding.throttle.resume_us / 1000);
     }
+    if (n->binding.fetch_until_us != 0) {
+        at = MIN(at, n->binding.fetch_until_us / 1000 + 1);
+    }
     at = n->room.look_at_ms < at ? n->room.look_at_ms : at;
     if (supervisor_deadline_ms(&n->supervisor) < at) {
         at = supervisor_deadline_ms(&n->supervisor);
@@ -389,6 +392,7 @@ static void pump(struct node *n)
     bool again;
 
     n->pump_wanted = n->binding.throttled = false;
+    n->binding.fetch_until_us = 0;
     finish_writes(n);
     end_checkpoint(n);
     if (install_advance(n, &fault) != 0) {

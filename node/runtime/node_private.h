@@ -102,6 +102,7 @@ struct node {
     uint64_t install_index;
     uint64_t install_peer; /* whom the copy is from */
     struct copy_total install_total;
+    _Atomic uint64_t install_checked_bytes;
     uint64_t install_read_ms; /* when reading all of it began */
     bool install_waits;       /* it is to be asked for when its source says so */
     struct removal removal;   /* of a state that is not needed any more */

@@ -27,6 +27,7 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
         .changes_bytes_soft = n->config.checkpoint_bytes,
         .changes_bytes_hard = n->config.checkpoint_bytes_hard,
         .filter_bytes = MIN(n->config.checkpoint_bytes, FILTER_BYTES),
+        .filter_bytes_max = n->config.id_filter_bytes,
         .read_filter = filter_file_read,
         .filter_context = n->config.data_dir,
         .resident_bytes = n->config.players_bytes,

@@ -6,7 +6,7 @@
 
 #include "node/runtime/node_private.h"
 
-enum { LOOK_EVERY_MS = 1000, STORE_WARNING_PERCENT = 75, ARCHIVE_RESERVES = 4 };
+enum { LOOK_EVERY_MS = 1000, STORE_WARNING_PERCENT = 75, HOLD_RESERVES = 4 };
 
 /* What somebody without privileges may still use. A disk that can't be asked is not full: what else
  * is wrong with it the log's next write will say. */
@@ -85,11 +85,12 @@ bool room_wants_checkpoint(const struct node *n)
     return changes >= limit / 64 && machine_copy_bytes(n->machine) + 8 * changes >= limit;
 }
 
-/* The archiver's entries go long before anything else runs short of space. */
+/* Entries held for the archiver or a member go long before anything else runs short of space. */
 static void review_log(struct node *n)
 {
-    bool disk_low = n->room.free_bytes < ARCHIVE_RESERVES * n->config.disk_reserve_bytes;
+    bool disk_low = n->room.free_bytes < HOLD_RESERVES * n->config.disk_reserve_bytes;
 
+    replica_set_disk_free(n->replica, n->room.free_bytes, disk_low);
     if (log_server_review(n->log_server, disk_low)) {
         replica_continue_cut(n->replica);
     }
@@ -105,7 +106,6 @@ int room_look(struct node *n, struct fault *fault)
     }
     n->room.look_at_ms = now + LOOK_EVERY_MS;
     n->room.free_bytes = free_bytes(n);
-    replica_set_disk_free(n->replica, n->room.free_bytes);
     replica_set_archived(n->replica, log_server_archived_ms(n->log_server));
     judge(n);
     /* An empty node is about to get another's books. */

@@ -14,39 +14,48 @@
 #include "statemachine/base/alloc.h"
 
 enum {
-    THREADS = 8,       /* so many reads at once: what a disk does in the time of one */
-    PLACES = 4096,     /* commands that wait; more are not looked after */
-    PLACE_BYTES = 512, /* longer ones neither: they are few */
-    LOOK_US = 10000,   /* between two looks whether the loop waits for the disk */
-    WAITS_LEAST = 4,   /* ... and how often it did, or threads did for it, since the last one */
+    THREADS = 8,            /* so many reads at once: what a disk does in the time of one */
+    PLACES = 4096,          /* commands that wait; more are not looked after */
+    QUEUE_BYTES = 16 << 20, /* nor are more bytes */
+    PATIENCE_US = 250000,   /* then an entry is applied without its fetches */
+    LOOK_US = 10000,        /* between two looks whether the loop waits for the disk */
+    WAITS_LEAST = 4, /* ... and how often it did, or threads did for it, since it last went on */
     GO_ON_US = 1000000,
-    IDLE_S = 1, /* so long a thread that has nothing to do keeps its view */
+    GO_ON_COMMANDS = 2000, /* so that few of them wait on the loop at a low rate, too */
+    IDLE_S = 1,            /* so long a thread that has nothing to do keeps its view */
 };
 
 /* A command on its way to a thread. The loop fills it, one of the threads empties it. */
 struct place {
     atomic_bool full;
     unsigned parts; /* see machine_lacks */
-    uint16_t len;
-    uint8_t command[PLACE_BYTES];
+    uint64_t index, told_us;
+    size_t len;
+    uint8_t *command; /* owned while full */
 };
 
-/* The loop never waits for a thread: there is no lock. */
+/* The loop never blocks on a thread: there is no lock. */
 struct prefetch {
     const struct machine *machine; /* NULL: closed */
     uint64_t look_at_us, until_us;
+    unsigned commands_left;
+    void (*wake)(void *context);
+    void *context;
     long (*waits)(void);
-    long waited; /* the loop, as of the last look */
+    long waited; /* the loop, as of when it last went on */
 
     pthread_t threads[THREADS];
     unsigned n_threads;
     atomic_long fetched; /* pages that the threads waited for */
     atomic_bool stop;
-    atomic_uint state; /* grows with each newer state */
+    atomic_bool awaited; /* the loop wants to be woken */
+    atomic_uint state;   /* grows with each newer state */
 
     sem_t come;        /* as many as there are places to empty, or threads to end */
     unsigned last;     /* the place that is filled next */
     atomic_uint first; /* ... and emptied */
+    unsigned oldest;   /* the loop has seen all places before this one emptied */
+    size_t bytes;      /* of the commands from there on */
     struct place places[PLACES];
 };
 
@@ -57,11 +66,13 @@ static long waits_of_thread(void)
     return getrusage(RUSAGE_THREAD, &usage) == 0 ? usage.ru_majflt : 0;
 }
 
-struct prefetch *prefetch_new(long (*waits)(void))
+struct prefetch *prefetch_new(long (*waits)(void), void (*wake)(void *context), void *context)
 {
     struct prefetch *p = xcalloc(1, sizeof *p);
 
     p->waits = waits != NULL ? waits : waits_of_thread;
+    p->wake = wake;
+    p->context = context;
     sem_init(&p->come, 0, 0);
     return p;
 }
@@ -102,22 +113,18 @@ static void await(struct prefetch *p, struct look *look)
     } while (rc != 0);
 }
 
-/* The next command, or false at the end. */
-static bool take(struct prefetch *p, struct place *to, struct look *look)
+/* The next command, or NULL at the end. */
+static struct place *take(struct prefetch *p, struct look *look)
 {
-    struct place *place;
-
     await(p, look);
-    if (atomic_load(&p->stop)) {
-        return false;
-    }
-    place = &p->places[atomic_fetch_add(&p->first, 1) % PLACES];
-    assert(atomic_load(&place->full));
-    to->parts = place->parts;
-    to->len = place->len;
-    memcpy(to->command, place->command, place->len);
+    return atomic_load(&p->stop) ? NULL : &p->places[atomic_fetch_add(&p->first, 1) % PLACES];
+}
+
+static void empty(struct place *place)
+{
+    free(place->command);
+    place->command = NULL;
     atomic_store(&place->full, false);
-    return true;
 }
 
 /* A view of the newest state; false: there is none to be had. */
@@ -137,15 +144,20 @@ static void *fetch(void *context)
 {
     struct prefetch *p = context;
     struct look look = {NULL, 0};
-    struct place place;
+    struct place *place;
     long before = p->waits();
 
     pthread_setname_np(pthread_self(), "prefetch"); /* for `top -H` and profilers */
-    while (take(p, &place, &look)) {
+    while ((place = take(p, &look)) != NULL) {
         long after;
 
+        assert(atomic_load(&place->full));
         if (renew(p, &look)) {
-            machine_fetch(look.view, place.command, place.len, place.parts);
+            machine_fetch(look.view, place->command, place->len, place->parts);
+        }
+        empty(place);
+        if (atomic_exchange(&p->awaited, false)) {
+            p->wake(p->context);
         }
         after = p->waits();
         atomic_fetch_add(&p->fetched, after - before);
@@ -176,9 +188,10 @@ void prefetch_close(struct prefetch *p)
     while (sem_trywait(&p->come) == 0) {
     }
     for (i = 0; i < PLACES; i++) {
-        p->places[i].full = false;
+        empty(&p->places[i]);
     }
-    p->first = p->last = p->n_threads = 0;
+    p->first = p->last = p->oldest = p->commands_left = p->n_threads = 0;
+    p->bytes = 0;
     p->until_us = 0;
     p->machine = NULL;
     p->stop = false;
@@ -205,30 +218,64 @@ bool prefetch_wanted(struct prefetch *p)
     if (now >= p->look_at_us) {
         long waited = p->waits();
 
-        if (waited - p->waited + atomic_exchange(&p->fetched, 0) >= WAITS_LEAST) {
+        if (waited - p->waited + atomic_load(&p->fetched) >= WAITS_LEAST) {
             p->until_us = now + GO_ON_US;
+            p->commands_left = GO_ON_COMMANDS;
+            p->waited = waited;
+            atomic_store(&p->fetched, 0);
             start_threads(p);
         }
-        p->waited = waited;
         p->look_at_us = now + LOOK_US;
     }
-    return now < p->until_us;
+    return now < p->until_us || p->commands_left > 0;
 }
 
-void prefetch_tell(struct prefetch *p, struct slice command)
+/* The oldest command whose fetch has not ended, or NULL. */
+static const struct place *oldest_open(struct prefetch *p)
+{
+    for (; p->oldest != p->last; p->oldest++) {
+        const struct place *place = &p->places[p->oldest % PLACES];
+
+        if (atomic_load(&place->full)) {
+            return place;
+        }
+        p->bytes -= place->len;
+    }
+    return NULL;
+}
+
+void prefetch_tell(struct prefetch *p, uint64_t index, struct slice command)
 {
     struct place *place = &p->places[p->last % PLACES];
 
-    if (p->n_threads == 0 || command.len > PLACE_BYTES || atomic_load(&place->full)) {
+    p->commands_left -= p->commands_left > 0;
+    if (p->n_threads == 0 || oldest_open(p) == place || p->bytes > QUEUE_BYTES) {
         return;
     }
     place->parts = machine_lacks(p->machine, command.base, command.len);
     if (place->parts == 0) {
         return;
     }
-    place->len = (uint16_t)command.len;
-    memcpy(place->command, command.base, command.len);
+    place->index = index;
+    place->told_us = monotonic_us();
+    place->len = command.len;
+    place->command = memcpy(xmalloc(command.len), command.base, command.len);
     atomic_store(&place->full, true);
+    p->bytes += command.len;
     p->last++;
     sem_post(&p->come);
+}
+
+uint64_t prefetch_wait_until_us(struct prefetch *p, uint64_t index, uint64_t now_us)
+{
+    const struct place *place;
+
+    while ((place = oldest_open(p)) != NULL && place->index <= index &&
+           now_us < place->told_us + PATIENCE_US) {
+        atomic_store(&p->awaited, true);
+        if (atomic_load(&place->full)) { /* else its thread may have missed the flag */
+            return place->told_us + PATIENCE_US;
+        }
+    }
+    return 0;
 }

@@ -16,8 +16,9 @@
 struct prefetch;
 
 /* Loop thread, all of them. `waits` says how often the calling thread has waited for a page of a
- * file so far; NULL: as the system counts it. */
-struct prefetch *prefetch_new(long (*waits)(void));
+ * file so far; NULL: as the system counts it. A thread calls `wake` when a fetch that the loop
+ * waits for may have ended. */
+struct prefetch *prefetch_new(long (*waits)(void), void (*wake)(void *context), void *context);
 void prefetch_free(struct prefetch *p); /* closed */
 
 /* From now on this machine's commands are told; until close, which is to come before the machine is
@@ -29,7 +30,10 @@ void prefetch_renew(struct prefetch *p);
 
 /* Whether the loop has waited for the disk of late: else there is nothing to tell. */
 bool prefetch_wanted(struct prefetch *p);
-/* This command has come into the log. */
-void prefetch_tell(struct prefetch *p, struct slice command);
+/* This command has come into the log, in the entry at `index`. */
+void prefetch_tell(struct prefetch *p, uint64_t index, struct slice command);
+/* 0 if the entry at `index` may be applied: its fetches have ended, or have had their time. Else
+ * the monotonic time at which they will have had it. */
+uint64_t prefetch_wait_until_us(struct prefetch *p, uint64_t index, uint64_t now_us);
 
 #endif

@@ -95,6 +95,12 @@ enum mutant {
     MUTANT_PREVIEW_AUDITED,  /* the preview of an approval advances the audit log */
     MUTANT_FORGET_VOID,      /* only the first correction of a voided win is held */
     MUTANT_FREE_RETAKE,      /* a stake that is taken again counts only in the period of its bet */
+    /* Of the log that is held for members. */
+    MUTANT_FORGET_ABSENT, /* hold no log for a member that makes no progress */
+    MUTANT_TIMED_HOLD,    /* take a long copy or check for no progress */
+    MUTANT_LEADER_HOLDS,  /* hold the log only while leading */
+    MUTANT_COPY_PER_TERM, /* forget a copy that was offered in an earlier term */
+    MUTANT_STALE_OFFER,   /* take a copy from a leader whose log would do */
 };
 
 #ifdef FLORIN_MUTANTS

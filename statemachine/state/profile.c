@@ -309,3 +309,17 @@ int state_has_live_session(const struct state *s, struct slice player, struct sl
     }
     return rc != 0 ? rc : may_have_old_session(s, fault);
 }
+
+void state_read_visits(const struct state *s, struct slice player, struct slice provider)
+{
+    struct session session;
+    struct fault ignored;
+    struct slice row;
+
+    if (get(s, ROW_VISITS, player, provider, &row, &ignored) == 1) {
+        struct cursor ids = cursor_over(row);
+
+        while (next_live(s, &ids, &session, &ignored) == 1) {
+        }
+    }
+}

@@ -71,5 +71,7 @@ int state_had_session(const struct state *s, struct slice player, struct slice p
 /* The same for a live session that allows the currency. */
 int state_has_live_session(const struct state *s, struct slice player, struct slice provider,
                            struct slice currency, struct fault *fault);
+/* Reads what these three may read, for fetch.h. */
+void state_read_visits(const struct state *s, struct slice player, struct slice provider);
 
 #endif

@@ -266,19 +266,6 @@ void command_keys_make(const struct state *s, struct id_space ids, const struct 
 void state_expect(const struct state *s, const struct command *c, struct command_keys *keys);
 void state_expect_entries(const struct state *s, const struct command_keys *keys);
 
-enum fetch_part {
-    FETCH_RECORDS = 1 << 0, /* the player's, and the transactions that the command names */
-    FETCH_ID = 1 << 1,
-    FETCH_ROUND = 1 << 2,
-};
-
-/* Looks up these parts of what deciding the command will ask the store for, so that they come into
- * memory. */
-void state_fetch(const struct state *s, const struct command *c, unsigned parts);
-
-/* The parts that are neither in memory nor ruled out by the filter of ids. */
-unsigned state_lacks(const struct state *s, const struct command *c);
-
 /* Writes id, separator and suffix. Records show a colon; derived_ids has a slash. */
 struct slice id_with_suffix(struct slice id, char separator, const char *suffix,
                             char out[static RECORD_ID_MAX]);

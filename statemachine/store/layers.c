@@ -100,7 +100,7 @@ static const struct change *drafted(const struct layers *l, enum store_table tab
     return c;
 }
 
-void layers_begin_slice(struct layers *l, const struct read_meter *meter)
+void layers_begin_slice(const struct layers *l, const struct read_meter *meter)
 {
     assert(l->slow->meter == NULL && !l->drafting);
     if (slow_reads_is_full(l->slow)) {
@@ -109,7 +109,7 @@ void layers_begin_slice(struct layers *l, const struct read_meter *meter)
     l->slow->meter = meter;
 }
 
-void layers_end_slice(struct layers *l)
+void layers_end_slice(const struct layers *l)
 {
     l->slow->meter = NULL;
     l->slow->paused = false;
@@ -253,17 +253,6 @@ int layers_get(const struct layers *l, enum store_table table, struct slice key,
         memo->added = added;
     }
     return rc;
-}
-
-bool layers_holds(const struct layers *l, const struct layers_key *key)
-{
-    enum store_table table = (enum store_table)key->table;
-    struct slice value;
-
-    return seen_never(&l->seen, table, key->hash) ||
-           changes_get(l->active, table, text_of(key), key->hash) != NULL ||
-           changes_get(l->other, table, text_of(key), key->hash) != NULL ||
-           (stays(l, table) && resident_get(l->resident, table, text_of(key), key->hash, &value));
 }
 
 void layers_prefetch(const struct layers *l, const struct layers_key *key)

@@ -91,8 +91,8 @@ int layers_seek_stored(const struct layers *l, enum store_table table, struct sl
 
 /* Between these two, store reads fail once the meter refuses one (slow_reads.h). Nothing may
  * be put meanwhile, and what was borrowed before the beginning is gone. */
-void layers_begin_slice(struct layers *l, const struct read_meter *meter);
-void layers_end_slice(struct layers *l);
+void layers_begin_slice(const struct layers *l, const struct read_meter *meter);
+void layers_end_slice(const struct layers *l);
 
 static inline bool layers_is_paused(const struct layers *l)
 {
@@ -115,9 +115,6 @@ void layers_key(const struct layers *l, enum store_table table, size_t len, stru
 int layers_get_at(const struct layers *l, struct layers_key *key, struct slice *value,
                   struct fault *fault);
 void layers_put_at(struct layers *l, struct layers_key *key, struct slice value);
-
-/* Whether it is in memory: that of a set of changes, or what stays; or known to be nowhere. */
-bool layers_holds(const struct layers *l, const struct layers_key *key);
 
 /* Says that this key will be asked for soon, so that several wait for memory at once; and some time
  * later, that the entry which it has led to will be. */

@@ -139,6 +139,16 @@ void seen_init(struct seen *s, const struct store *store, size_t bytes)
     }
 }
 
+void seen_limit(struct seen *s, size_t bytes)
+{
+    if (bytes > 0) {
+        s->most_lines = MAX(bytes / SEEN_LINE_BYTES, 1);
+    }
+    if (s->next.n_lines > s->most_lines && !seen_resize(s, s->most_lines)) {
+        abort_with("out of memory for the filter of known ids");
+    }
+}
+
 void seen_release(struct seen *s)
 {
     free(s->whole.words);

@@ -48,6 +48,9 @@ void seen_release(struct seen *s);
 /* Before anything is put: gives the begun filter this size. False if there is no memory for it. */
 bool seen_resize(struct seen *s, uint64_t n_lines);
 
+/* Before anything is put: no filter may be larger than `bytes`. 0 changes nothing. */
+void seen_limit(struct seen *s, size_t bytes);
+
 bool seen_has_filter(enum store_table table);
 
 /* The hash is changes_hash's. For tables that have no filter, add does nothing and never says no.

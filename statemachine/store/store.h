@@ -104,8 +104,9 @@ struct store {
     int (*view)(void *impl, struct store *view, struct fault *fault);
 
     /* A view's: has the disk read where this key stands or would stand, so that whoever asks for it
-     * soon need not wait. */
-    void (*fetch)(void *impl, enum store_table table, struct slice key);
+     * soon need not wait. Returns as get, but may miss a key or find an older value. */
+    int (*fetch)(void *impl, enum store_table table, struct slice key, struct slice *value,
+                 struct fault *fault);
 
     /* A view's, or a file's: reads every record of every table, also those that nobody asks for.
      * 1 all is whole, 0 `watch` ended it, -1 with what is damaged. NULL where nothing can be. */
@@ -152,5 +153,7 @@ int store_lmdb_open_file(struct store *store, const char *path, struct fault *fa
  * fault says what is damaged, and not what to do. STORE_UNUSABLE: it can't be opened or read here,
  * or a newer program wrote it. */
 int store_lmdb_scrub_file(const char *path, const atomic_bool *stop, struct fault *fault);
+/* The same, under a watch that is asked on that thread. */
+int store_lmdb_scrub_file_watched(const char *path, struct store_watch watch, struct fault *fault);
 
 #endif

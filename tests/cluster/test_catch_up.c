@@ -72,8 +72,9 @@ int main(int argc, char **argv)
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
     http_init(&http);
-    cluster.config = CLUSTER_CONFIG "checkpoint_interval = 200ms\nraft_trailing = 50\n"
-                                    "log_level = debug\n";
+    cluster.config =
+        CLUSTER_CONFIG "checkpoint_interval = 200ms\nmember_hold_bytes = 0\nraft_trailing = 50\n"
+                       "log_level = debug\n";
     cluster_make(&cluster, argv[1], NODES);
     cluster_start_all(&cluster);
     cluster_wait_ready(&cluster);

@@ -24,7 +24,7 @@ enum {
     BATCHES = 6,    /* so much state that a copy takes a while */
     KILLS = 2,      /* in the middle of a copy */
     TRIES_MAX = 20, /* a copy may end before the kill */
-    LIMIT_S = 30,
+    LIMIT_S = 120,  /* a copy waits a minute for its sender */
 };
 
 struct test {
@@ -235,11 +235,13 @@ static void sender_killed(struct test *t, int leader, int other)
 {
     unsigned fetching = count(t, AWAY, FETCHING);
     unsigned failed = count(t, AWAY, FAILED);
+    unsigned fetched = count(t, AWAY, FETCHED);
     long seq = look_number(&t->cluster, leader, "applied_seq");
 
     cluster_start(&t->cluster, AWAY);
     wait_count(t, AWAY, FETCHING, fetching);
     kill_node(t, leader);
+    wait_count(t, AWAY, FETCHED, fetched);
     look_wait(&t->cluster, AWAY, "applied_seq", seq);
     printf("the sender killed: %s; the state came from node %d\n",
            count(t, AWAY, FAILED) > failed ? "the copy broke off" : "the copy was there already",
@@ -290,7 +292,7 @@ int main(int argc, char **argv)
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
     http_init(&t->http);
-    t->cluster.config = "checkpoint_interval = 200ms\nraft_trailing = 10\n";
+    t->cluster.config = "checkpoint_interval = 200ms\nmember_hold_bytes = 0\nraft_trailing = 10\n";
     t->cluster.florinctl = argv[2];
     cluster_make(&t->cluster, argv[1], NODES);
     cluster_start_all(&t->cluster);

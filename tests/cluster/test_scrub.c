@@ -96,7 +96,8 @@ static void add_node(struct cluster *c, int i)
 
 int main(int argc, char **argv)
 {
-    static struct cluster c = {.config = "checkpoint_interval = 200ms\nraft_trailing = 10\n"};
+    static struct cluster c = {
+        .config = "checkpoint_interval = 200ms\nmember_hold_bytes = 0\nraft_trailing = 10\n"};
     struct http http;
     int added, i;
     long index;

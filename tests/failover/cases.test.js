@@ -116,7 +116,7 @@ describe('a failover', { concurrency: 2 }, () => {
   });
 
   test('says so if it cannot save that', async (t) => {
-    const short = { raft_trailing: 2, checkpoint_interval: '1s' };
+    const short = { raft_trailing: 2, member_hold_bytes: 0, checkpoint_interval: '1s' };
     const sites = await startSites(t, { standbys: 2, prepare: ({ founders }) => Object.assign(founders[0].config, short) });
     await Promise.all(sites.standbys.map((node) => node.stop()));
     const segments = () => readdirSync(join(sites.old[0].dataDir, 'raft')).filter((name) => name.endsWith('.seg'));

@@ -313,7 +313,8 @@ int main(int argc, char **argv)
     t.cluster.florind = argv[1];
     n = list_points(&t, points);
     t.cluster.config = "http_threads = 160\nsegment_bytes = 64KiB\n"
-                       "checkpoint_interval = 100ms\ncheckpoint_bytes = 64KiB\nraft_trailing = "
+                       "checkpoint_interval = 100ms\ncheckpoint_bytes = 64KiB\nmember_hold_bytes = "
+                       "0\nraft_trailing = "
                        "100\ngroup_bytes = 16KiB\n"
                        "election_timeout = 500ms\nheartbeat = 50ms\nrequest_timeout = 1s\n";
     cluster_make(&t.cluster, argv[1], NODES);

@@ -256,7 +256,75 @@ static const char *a_demotion_is_committed_before_it_is_told(enum mutant mutant)
     return wrong;
 }
 
+static void follow_until_20(struct rig *rig, enum mutant mutant)
+{
+    rig_init(rig, 1, 3, mutant);
+    rig->hold_ms = 1000;
+    if (rig_open(rig) != 0 || rig_append(rig, 2, 2, 1, 1, 19, 2, 20) != 0) {
+        abort();
+    }
+    rig_write_all(rig);
+}
+
+static const char *a_long_check_holds_the_log(enum mutant mutant)
+{
+    struct member_position at = {.known = true, .checkpoint = 8, .committed = 8};
+    struct rig rig;
+
+    follow_until_20(&rig, mutant);
+    while (at.install.checked_bytes++ < 100) {
+        driver_take_position(rig.driver, rig.now_ms += rig.hold_ms, 3, &at);
+    }
+    driver_take_position(
+        rig.driver, rig.now_ms, 2,
+        &(struct member_position){.known = true, .checkpoint = 20, .committed = 20});
+    const bool held = driver_checkpointed(rig.driver, 20, slice_of("manifest"), &rig.fault) == 0 &&
+                      driver_position(rig.driver).first == 8;
+
+    rig_release(&rig);
+    return held ? NULL : "the log is cut under a check that advances";
+}
+
+/* Whether the node begins a copy when the leader's log is said to begin at `first`. */
+static bool takes_offer(struct rig *rig, uint64_t first)
+{
+    char manifest[] = "manifest";
+    struct raft_message m = {
+        .type = RAFT_INSTALL_SNAPSHOT,
+        .install_snapshot = {
+            .term = 2, .last_index = 50, .last_term = 2, .conf_index = 1, .data = {manifest, 8}}};
+
+    driver_take_position(rig->driver, rig->now_ms, 2,
+                         &(struct member_position){.known = true, .first = first});
+    raft_configuration_init(&m.install_snapshot.conf);
+    if (raft_configuration_add(&m.install_snapshot.conf, 2, "127.0.0.1:2", RAFT_VOTER) != 0 ||
+        rig_receive(rig, 2, &m) != 0) {
+        abort();
+    }
+    raft_configuration_close(&m.install_snapshot.conf);
+    return rig->fetch_index != 0;
+}
+
+static const char *a_late_offer_begins_no_copy(enum mutant mutant)
+{
+    struct rig rig;
+
+    follow_until_20(&rig, mutant);
+    struct raft_message answer;
+
+    rig_forget_sent(&rig);
+    const bool right = !takes_offer(&rig, 20) &&
+                       rig_last(&rig, RAFT_APPEND_ENTRIES_RESULT, &answer) &&
+                       answer.append_entries_result.last_log_index == 20 && rig_writes(&rig) == 0 &&
+                       takes_offer(&rig, 21);
+
+    rig_release(&rig);
+    return right ? NULL : "an offer is not judged by the leader's log";
+}
+
 const struct guard guards_member[] = {
+    {"a_long_check_holds_the_log", a_long_check_holds_the_log},
+    {"a_late_offer_begins_no_copy", a_late_offer_begins_no_copy},
     {"a_change_before_another_is_committed", a_change_before_another_is_committed},
     {"configurations_inside_are_refused", configurations_inside_are_refused},
     {"no_change_before_the_own_term", no_change_before_the_own_term},

@@ -27,6 +27,11 @@ static int read_back(void *impl, uint64_t index, struct log_entry *entry, struct
     return log_read(rig->log, index, entry, data, fault);
 }
 
+static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
+{
+    return log_reach(((struct rig *)impl)->log, index, bytes);
+}
+
 static bool send_frame(void *impl, uint64_t peer, enum frame_kind kind, struct slice frame)
 {
     struct rig *rig = impl;
@@ -167,9 +172,9 @@ struct driver_options rig_prepare(struct rig *rig)
     struct driver_options options = {
         .id = rig->id,
         .address = "127.0.0.1:1",
-        .storage = {rig, submit, read_back},
+        .storage = {rig, submit, read_back, reach},
         .transport = {rig, send_frame, connected, set_peers},
-        .installer = {rig, install},
+        .installer = {rig, install, NULL},
         .reporter = rig->reporter,
         .election_timeout_ms = 1000,
         .heartbeat_ms = 100,
@@ -177,6 +182,7 @@ struct driver_options rig_prepare(struct rig *rig)
         .inflight = 32,
         .trailing = rig->trailing,
         .hold_ms = rig->hold_ms,
+        .hold_bytes = rig->hold_bytes,
         .cache_bytes = 1 << 20,
         .seed = (unsigned)rig->id,
     };

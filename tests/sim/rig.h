@@ -25,6 +25,7 @@ struct rig {
     struct driver *driver;
     enum mutant mutant;
     unsigned trailing, hold_ms;
+    uint64_t hold_bytes;
     uint64_t now_ms;
 
     struct storage_write *writes, **writes_last; /* not yet done */

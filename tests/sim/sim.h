@@ -126,6 +126,7 @@ enum sim_count {
     COUNT_ADOPTION,
     COUNT_DECISION, /* of a merge, or its reversal */
     COUNT_OFFSET,
+    COUNT_HELD_COPY, /* a long one, under the law of copies */
     COUNT_FAILOVER,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */
@@ -145,6 +146,9 @@ struct profile {
     unsigned election_timeout_ms, heartbeat_ms, install_timeout_ms;
     unsigned inflight, trailing, hold_ms, group_window, gather_from, gather_us;
     size_t inflight_bytes, cache_bytes, group_bytes, segment_bytes, changes_soft, changes_hard;
+
+    uint64_t hold_bytes;
+    uint64_t copy_max_us; /* the longest transfer of a state, and the longest check */
 
     uint64_t net_min_us, net_max_us;
     uint64_t disk_min_us, disk_max_us;

@@ -3,11 +3,13 @@
  * the manifest, and moves it into place only when everything is right. */
 #include <string.h>
 
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_filter.h"
 #include "tests/sim/sim_node.h"
 
 enum { ROOM_EVERY_US = 1000000 }; /* how often a checkpoint that waits for room tries again */
+enum { COPY_STEP_US = 100000 };
 
 static uint64_t disk_delay(struct node *n)
 {
@@ -115,6 +117,11 @@ void node_checkpoint_end(struct node *n)
     if (n->checkpoint == CHECKPOINT_WRITING && random_chance(&n->world->random, 500)) {
         (void)machine_checkpoint_write(n->machine, &fault);
     }
+    sim_store_free(n->fetch_store);
+    n->fetch_store = NULL;
+    if (n->replica != NULL && n->copies.index > driver_snapshot_index(replica_driver(n->replica))) {
+        copies_excuse_member(n);
+    }
 }
 
 /* ---- installs ---- */
@@ -124,6 +131,11 @@ static void fetched(struct node *n, bool ok)
     struct fault fault;
 
     n->fetching = false;
+    sim_store_free(n->fetch_store);
+    n->fetch_store = NULL;
+    if (!ok) {
+        copies_excuse_member(n);
+    }
     if (replica_fetched(n->replica, ok, &fault) != 0) {
         node_fault(n, &fault);
     }
@@ -177,22 +189,35 @@ static void move_in(struct world *w, struct node *n, struct sim_store *copied)
     check_opened(w, n);
     filter_check(n);
     w->counts[COUNT_INSTALL]++;
+    copies_excuse_holder(n);
     world_say(w, "node %u: moved in the state of %llu", (unsigned)n->id,
               (unsigned long long)n->applied);
     fetched(n, true);
 }
 
+/* The transfer lasts until e->a, and the check, which needs no sender, until e->b. */
 static void copy(struct world *w, const struct event *e)
 {
     struct node *n = e->node;
     struct node *peer = &w->nodes[n->fetch_peer - 1];
 
-    if (n->checkpoint != CHECKPOINT_NONE) { /* of the state that is to be replaced */
-        world_schedule(w, 5000, (struct event){.run = copy, .node = n});
+    if (n->fetch_store == NULL ||
+        (w->now_us < e->a &&
+         (peer->life != n->fetch_peer_life || node_disk_full(n) ||
+          (node_awake(peer) && !replica_copying(peer->replica, n->id, false))))) {
+        fetched(n, false);
         return;
     }
-    if (n->fetch_denied || !node_awake(peer) || node_disk_full(n) ||
-        random_chance(&w->random, w->calm ? 0 : 100)) {
+    if (w->now_us < e->b && !w->calm) {
+        n->fetch_steps++;
+        world_schedule(w, COPY_STEP_US, *e);
+        return;
+    }
+    if (n->checkpoint != CHECKPOINT_NONE) { /* of the state that is to be replaced */
+        world_schedule(w, 5000, *e);
+        return;
+    }
+    if (node_disk_full(n) || random_chance(&w->random, w->calm ? 0 : 100)) {
         fetched(n, false);
         return;
     }
@@ -200,8 +225,23 @@ static void copy(struct world *w, const struct event *e)
     if (peer->leftover != NULL && random_chance(&w->random, w->calm ? 0 : 100)) {
         move_in(w, n, sim_store_copy(peer->leftover));
     } else {
-        move_in(w, n, sim_store_copy(peer->store));
+        move_in(w, n, sim_store_copy(n->fetch_store));
     }
+}
+
+/* The sender may have made another checkpoint by the time that the request reaches it. */
+static void ask(struct world *w, const struct event *e)
+{
+    struct node *n = e->node;
+    struct node *peer = &w->nodes[n->fetch_peer - 1];
+    const uint64_t sent_us = w->now_us + random_below(&w->random, w->profile.copy_max_us);
+    const uint64_t checked_us = sent_us + random_below(&w->random, w->profile.copy_max_us);
+
+    if (node_awake(peer) && replica_copying(peer->replica, n->id, true)) {
+        n->fetch_store = sim_store_copy(peer->store);
+        n->fetch_peer_life = peer->life;
+    }
+    world_schedule(w, 1000, (struct event){.run = copy, .node = n, .a = sent_us, .b = checked_us});
 }
 
 static void start(void *impl, uint64_t peer, uint64_t index, struct slice manifest)
@@ -218,15 +258,19 @@ static void start(void *impl, uint64_t peer, uint64_t index, struct slice manife
     n->fetch_index = index;
     n->fetch_manifest_len = manifest.len < sizeof n->fetch_manifest ? manifest.len : 0;
     memcpy(n->fetch_manifest, manifest.base, n->fetch_manifest_len);
-    n->fetch_denied = node_awake(&w->nodes[peer - 1]) &&
-                      !replica_copying(w->nodes[peer - 1].replica, n->id, true);
+    copies_begun(n, &w->nodes[peer - 1], index);
     uint64_t delay_us = node_disk_delay_us(n, 2000000);
 
-    world_schedule(w, delay_us + random_between(&w->random, 1000, w->calm ? 50000 : 1500000),
-                   (struct event){.run = copy, .node = n});
+    world_schedule(w, delay_us + random_between(&w->random, 1000, w->calm ? 50000 : 500000),
+                   (struct event){.run = ask, .node = n});
+}
+
+static struct status_install progress(void *impl)
+{
+    return (struct status_install){.received_bytes = ((struct node *)impl)->fetch_steps};
 }
 
 void node_installer(struct node *n, struct installer *installer)
 {
-    *installer = (struct installer){n, start};
+    *installer = (struct installer){n, start, progress};
 }

@@ -5,6 +5,7 @@
 #include "consensus/peer/handshake.h"
 #include "node/datadir/follow.h"
 #include "node/datadir/recover_choice.h"
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_upgrade.h"
 
@@ -182,6 +183,7 @@ static void recover(struct world *w, const struct event *e)
             n->files = hosts[i].new_files;
             sim_disk_crash(n->disk, random_next(&w->random));
         }
+        copies_excuse_member(n);
         n->retired = false;
         node_start(n);
     }

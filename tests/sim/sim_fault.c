@@ -82,6 +82,7 @@ const char *count_name(enum sim_count c)
         [COUNT_ADOPTION] = "adoption",
         [COUNT_DECISION] = "decision",
         [COUNT_OFFSET] = "offset",
+        [COUNT_HELD_COPY] = "held copy",
         [COUNT_FAILOVER] = "failover",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",

@@ -2,6 +2,8 @@
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_node.h"
 
+#include "statemachine/machine_private.h"
+#include "statemachine/state/fetch.h"
 #include "statemachine/types/level.h"
 
 static uint64_t fsm_applied_index(void *impl)
@@ -16,6 +18,24 @@ static bool fsm_valid(void *impl, struct slice command)
 
     (void)impl;
     return command_decode(command.base, command.len, &c, &fault) == 0;
+}
+
+/* One replica prefetches, and must still agree with the others. */
+static bool fsm_waits(void *impl)
+{
+    return ((struct node *)impl)->id == 1;
+}
+
+static void fsm_coming(void *impl, uint64_t index, struct slice command)
+{
+    const struct state *state = &((struct node *)impl)->machine->state;
+    struct command c;
+    struct fault fault;
+
+    (void)index;
+    if (command_decode(command.base, command.len, &c, &fault) == 0) {
+        state_fetch(state, &c, state_lacks(state, &c));
+    }
 }
 
 static bool fsm_expect(void *impl, struct slice command)
@@ -123,6 +143,8 @@ void node_fsm(struct node *n, struct fsm *fsm)
         .impl = n,
         .applied_index = fsm_applied_index,
         .valid = fsm_valid,
+        .waits = fsm_waits,
+        .coming = fsm_coming,
         .expect = fsm_expect,
         .apply = fsm_apply,
         .end_entry = fsm_end_entry,

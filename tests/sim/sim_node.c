@@ -3,6 +3,7 @@
 #include <raft.h>
 #include <stdlib.h>
 
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_filter.h"
 #include "tests/sim/sim_client.h"
@@ -192,6 +193,9 @@ static void look_at_room(struct world *w, const struct event *e)
     struct fault fault;
     bool waits = n->checkpoint == CHECKPOINT_WAITING;
 
+    if (waits || n->short_until_us > w->now_us) {
+        copies_excuse_holder(n);
+    }
     if (replica_room(n->replica, waits || n->short_until_us > w->now_us, &fault) != 0) {
         node_fault(n, &fault);
     }
@@ -282,6 +286,9 @@ static void options_of(struct node *n, struct replica_options *o)
                 .inflight_bytes = p->inflight_bytes,
                 .trailing = p->trailing,
                 .hold_ms = p->hold_ms,
+                .hold_bytes = p->hold_bytes,
+                .applied_index = machine_applied_index(n->machine),
+                .applied_term = machine_applied_term(n->machine),
                 .cache_bytes = p->cache_bytes,
                 .seed = (unsigned)random_next(&w->random),
             },

@@ -75,10 +75,19 @@ struct node {
     uint8_t checkpoint_head[MACHINE_CHECK_BYTES];
 
     bool fetching;
-    bool fetch_denied; /* the peer does not give it */
     uint64_t fetch_peer, fetch_index;
     uint8_t fetch_manifest[64];
     size_t fetch_manifest_len;
+    struct sim_store *fetch_store; /* the sender's, as of the request; or NULL */
+    uint64_t fetch_peer_life, fetch_steps;
+
+    struct copy_account {
+        bool owed[SIM_NODES_MAX];         /* nodes[i] must keep the log that this node lacks */
+        uint64_t apart_us[SIM_NODES_MAX]; /* when such a debt last could not begin */
+        uint64_t index, term; /* of the copy that it takes or has just taken; index 0: none */
+        uint64_t offered;     /* the index of its last copy, even a failed one */
+        uint64_t work, advanced_us;
+    } copies; /* copies/law.h */
 
     /* The state machine's binding (sim_fsm.c). */
     uint64_t applied;     /* the last index whose entry ended */

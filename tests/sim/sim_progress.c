@@ -31,6 +31,7 @@ struct probe {
 
 struct progress {
     unsigned healthy;        /* bit i: nodes[i]; 0: no majority is healthy */
+    unsigned recovering;     /* they need a copy or a held log, and have not caught up since */
     uint64_t waits_since_us; /* for an acknowledgement by one of these nodes */
     uint64_t n_indexes;      /* committed at the previous look */
     struct probe probes[SIM_NODES_MAX];
@@ -80,11 +81,29 @@ static bool needs_snapshot(const struct world *w, const struct node *n)
     return n->fetching;
 }
 
+static void note_recovering(struct world *w, const struct node *n)
+{
+    enum { FAR_ENTRIES = 200 };
+    const unsigned bit = 1u << (n->id - 1);
+
+    if (!n->up) {
+        return;
+    }
+    const uint64_t has_index = driver_applicable(replica_driver(n->replica));
+    const bool is_far = has_index + MAX(FAR_ENTRIES, w->profile.trailing) < w->check->n_indexes;
+
+    if (needs_snapshot(w, n) || is_far) {
+        w->progress->recovering |= bit;
+    } else if (has_index >= w->check->n_indexes) {
+        w->progress->recovering &= ~bit;
+    }
+}
+
 /* The speed of the disk is judged apart. */
 static bool runs_well(const struct world *w, const struct node *n)
 {
     return node_awake(n) && !n->stopping && n->short_until_us <= w->now_us &&
-           check_is_member(w->check, n->id) && !needs_snapshot(w, n);
+           check_is_member(w->check, n->id);
 }
 
 static bool connected(struct world *w, unsigned nodes)
@@ -137,7 +156,9 @@ static unsigned healthy_majority(struct world *w)
         const struct node *n = &w->nodes[i];
 
         voters[i] = n->up && check_is_member(w->check, n->id) ? voters_of(n) : 0;
-        sound |= (unsigned)(runs_well(w, n) && n->slow_until_us <= w->now_us) << i;
+        sound |= (unsigned)(runs_well(w, n) && !has(w->progress->recovering, n->id) &&
+                            n->slow_until_us <= w->now_us)
+                 << i;
     }
     for (unsigned nodes = sound; nodes != 0; nodes = (nodes - 1) & sound) {
         if (__builtin_popcount(nodes) > __builtin_popcount(best) && is_majority(w, nodes, voters) &&
@@ -284,7 +305,8 @@ static bool is_steady(struct world *w)
             return false;
         }
     }
-    return connected(w, (1u << w->n_nodes) - 1);
+    return (w->progress->recovering == 0 || w->progress->healthy != 0) &&
+           connected(w, (1u << w->n_nodes) - 1);
 }
 
 static void check_leader_stays(struct world *w)
@@ -361,6 +383,10 @@ void progress_pumped(struct world *w, struct node *n)
     if (h->term == 0 || !driver_is_leader(d)) {
         return;
     }
+    if (driver_transferring(d) && has(p->recovering, driver_transferee(d))) {
+        *h = (struct handover){0};
+        return;
+    }
     if (h->began_us == 0 && driver_transferring(d)) {
         h->began_us = w->now_us;
     }
@@ -388,7 +414,7 @@ static void check_lag(struct world *w, const struct node *n)
     const uint64_t limit_us =
         LAG_STEPS * (step_us(w) + 2 * w->profile.standby_distance_us) + slack_us(w);
 
-    if (is_well(w) && n->applied < w->check->n_indexes &&
+    if (is_well(w) && !has(w->progress->recovering, n->id) && n->applied < w->check->n_indexes &&
         w->now_us - w->check->indexes[n->applied].at_us > limit_us) {
         world_fail(w, "the healthy node %u lags by over %.3f s", (unsigned)n->id,
                    (double)limit_us / 1e6);
@@ -422,6 +448,9 @@ static void look(struct world *w, const struct event *e)
 {
     if (w->calm) {
         return;
+    }
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        note_recovering(w, &w->nodes[i]);
     }
     check_commits(w);
     check_leader_stays(w);

@@ -11,6 +11,8 @@
  * - While nothing is wrong, a planned handover succeeds, and pauses commands for a bounded number
  *   of syncs and round trips. Every member then trails the leader by a bounded time.
  *
+ * A node that copies or catches up is exempt, but the checks go on for the other nodes.
+ *
  * All clients may be waiting for a sick node, so the check sends commands of its own. */
 #ifndef FLORIN_SIM_PROGRESS_H
 #define FLORIN_SIM_PROGRESS_H

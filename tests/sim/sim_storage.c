@@ -131,9 +131,14 @@ static int read_back(void *impl, uint64_t index, struct log_entry *entry, struct
     return log_read(n->log, index, entry, data, fault);
 }
 
+static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
+{
+    return log_reach(((struct node *)impl)->log, index, bytes);
+}
+
 void node_storage(struct node *n, struct storage *storage)
 {
-    *storage = (struct storage){n, submit, read_back};
+    *storage = (struct storage){n, submit, read_back, reach};
 }
 
 /* It died somewhere in the middle of the batch, or, when it stopped in order, after all of it. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "consensus/replica/replica_invariants.h"
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/sim_failover.h"
@@ -229,6 +230,7 @@ static void draw_profile(struct world *w)
     struct profile *p = &w->profile;
     static const unsigned elections[] = {150, 300, 500, 1000};
     static const unsigned trailings[] = {2, 8, 30, 200};
+    static const unsigned holds[] = {0, 20000, HOLD_AMPLE_BYTES};
     static const unsigned drifts[] = {0, 50, 5000, 200000};
 
     p->n_nodes = random_chance(r, 200) ? 5 : 3;
@@ -237,7 +239,9 @@ static void draw_profile(struct world *w)
     p->install_timeout_ms = (unsigned)random_between(r, 500, 5000);
     p->inflight = (unsigned)random_between(r, 1, 32);
     p->trailing = trailings[random_below(r, 4)];
-    p->hold_ms = p->install_timeout_ms % 2 == 0 ? 2 * p->install_timeout_ms : 0;
+    p->hold_ms = 7000;
+    p->hold_bytes = holds[random_below(r, 3)];
+    p->copy_max_us = random_chance(r, 500) ? 15000000 : 500000;
     p->group_window = (unsigned)random_between(r, 1, 8);
     p->gather_from = 1 + p->group_window % 3;
     p->gather_us = p->inflight % 4 * 700;
@@ -301,6 +305,7 @@ static void begin(struct world *w)
     }
     w->stories = stories_new();
     progress_start(w);
+    copies_start(w);
     clients_new(w);
     faults_start(w);
     operator_start(w);

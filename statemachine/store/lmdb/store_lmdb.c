@@ -291,39 +291,27 @@ void store_lmdb_bind_reads(struct store_lmdb *s, struct store *store)
     };
 }
 
-/* Whether the key is there. A fault is left to whoever gets the record. */
-static bool fetch_place(struct store_lmdb *s, enum store_table table, struct store_tree *t,
-                        struct slice key)
-{
-    struct fault ignored;
-    struct slice value;
-
-    return store_tree_get(s, table, t, key, &value, &ignored) == 1;
-}
-
-static void lmdb_fetch(void *impl, enum store_table table, struct slice key)
+static int lmdb_fetch(void *impl, enum store_table table, struct slice key, struct slice *value,
+                      struct fault *fault)
 {
     struct store_lmdb *s = impl;
     struct store_runs *r;
     uint64_t without;
-    unsigned i;
+    int rc = 0;
 
-    if (s->absent[table]) {
-        return;
-    }
-    if (store_lmdb_runs_of(table) < 0) {
-        fetch_place(s, table, &s->trees[table], key);
-        return;
+    if (s->absent[table] || !store_table_is(table, STORE_FOLDED)) {
+        return lmdb_get(impl, table, key, value, fault);
     }
     r = s->runs[store_lmdb_runs_of(table)];
     without = r->lent == NULL ? 0 : (uint64_t)store_hints_without(r->lent, key) << 1;
-    for (i = 0; i < r->manifest.n_runs; i++) {
+    for (unsigned i = 0; rc == 0 && i < r->manifest.n_runs; i++) {
         unsigned slot = r->manifest.runs[i].slot;
 
-        if ((without >> slot & 1) == 0 && fetch_place(s, table, &r->gets[slot], key)) {
-            return;
+        if ((without >> slot & 1) == 0) {
+            rc = store_tree_get(s, table, &r->gets[slot], key, value, fault);
         }
     }
+    return rc;
 }
 
 static int lmdb_view(void *impl, struct store *view, struct fault *fault)

@@ -11,7 +11,7 @@
 /* All of a file is being read. */
 struct scrubbing {
     const char *path;
-    const atomic_bool *stop;
+    struct store_watch watch;
     struct fault *fault;
     bool damaged;
     int rc;
@@ -135,9 +135,9 @@ int store_lmdb_open_file(struct store *store, const char *path, struct fault *fa
 
 static bool not_stopped(void *context)
 {
-    const struct scrubbing *c = context;
+    const atomic_bool *const *stop = context;
 
-    return !*c->stop;
+    return !**stop;
 }
 
 static void *scrub(void *context)
@@ -151,7 +151,7 @@ static void *scrub(void *context)
     }
     c->rc = open_file(&store, c->path, c, c->fault);
     if (c->rc == 0) {
-        c->rc = store.scrub(store.impl, (struct store_watch){not_stopped, c}, c->fault);
+        c->rc = store.scrub(store.impl, c->watch, c->fault);
         store.close(store.impl);
     }
     return NULL;
@@ -159,7 +159,12 @@ static void *scrub(void *context)
 
 int store_lmdb_scrub_file(const char *path, const atomic_bool *stop, struct fault *fault)
 {
-    struct scrubbing c = {.path = path, .stop = stop, .fault = fault, .rc = -1};
+    return store_lmdb_scrub_file_watched(path, (struct store_watch){not_stopped, &stop}, fault);
+}
+
+int store_lmdb_scrub_file_watched(const char *path, struct store_watch watch, struct fault *fault)
+{
+    struct scrubbing c = {.path = path, .watch = watch, .fault = fault, .rc = -1};
     pthread_t thread;
 
     if (pthread_create(&thread, NULL, scrub, &c) != 0) {

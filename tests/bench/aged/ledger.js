@@ -37,6 +37,7 @@ class Ledger {
   }
 
   async reportsLag() {
+    if (this.node.config.reports === 'no') return 0;
     return Math.max((await this.metric('applied_seq')) - (await this.metric('reports_seq')), 0);
   }
 
@@ -62,9 +63,9 @@ class Ledger {
 }
 
 /** Creates or reuses the ledger in `folder`, grows it to `entries`, and stops its node. */
-export async function openLedger(folder, entries) {
+export async function openLedger(folder, entries, config = {}) {
   // Batches would otherwise leave a Raft log as large as the store.
-  const cluster = await createCluster({ nodes: 1, config: { raft_trailing: 1000, secret_box_file: undefined } });
+  const cluster = await createCluster({ nodes: 1, config: { raft_trailing: 1000, secret_box_file: undefined, ...config } });
   const ledger = new Ledger(cluster, folder);
   const identity = join(folder, 'identity.json');
 

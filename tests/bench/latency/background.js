@@ -17,7 +17,7 @@ const QUIET_SECONDS = 3;
 const [entries, runs] = process.argv.slice(2).map(Number);
 assert.ok(entries > 0 && runs > 0 && runs <= 5, 'ENTRIES is a positive number, and RUNS is 1 to 5');
 
-const cluster = await startDistant({ syncUs: 2000, roundTripUs: 2000 }, { config: { http_threads: undefined, raft_trailing: 100 } });
+const cluster = await startDistant({ syncUs: 2000, roundTripUs: 2000 }, { config: { http_threads: undefined, raft_trailing: 100, member_hold_bytes: 0 } });
 const send = async (load) => sendLoad([(await cluster.leader()).port], cluster.keys.provider, load);
 
 /** Resolves to the seconds of `work`, and the median p99 of those seconds. @param {() => Promise<unknown>} work */

@@ -39,7 +39,7 @@ function bytesRead(node, names) {
 }
 
 test('a new node copies the reports of a member, and builds them if the copy fails', async (t) => {
-  const [cluster, first] = await setUp(t, { raft_trailing: 0, checkpoint_interval: '100ms', segment_bytes: '1MiB' });
+  const [cluster, first] = await setUp(t, { raft_trailing: 0, member_hold_bytes: 0, checkpoint_interval: '100ms', segment_bytes: '1MiB' });
   await first.stop();
   await first.start().ready();
   await bets(first); // its reports open in the background

@@ -236,6 +236,7 @@ test('a non-voting node carries the reports, through snapshot installs', async (
   const config = {
     reports: 'no',
     raft_trailing: 0,
+    member_hold_bytes: 0,
     checkpoint_interval: '100ms',
     segment_bytes: '1MiB',
   };

@@ -10,7 +10,7 @@ import { waitFor } from '../support/util.js';
 import { PATIENT, plan, restoreAll } from './support.js';
 
 // Small checkpoints give a small filter, which is saved early.
-const config = { ...CONFIG, checkpoint_bytes: '64KiB', checkpoint_interval: '100ms', raft_trailing: 0, reports: 'no' };
+const config = { ...CONFIG, checkpoint_bytes: '64KiB', checkpoint_interval: '100ms', raft_trailing: 0, member_hold_bytes: 0, reports: 'no' };
 const cluster = await startCluster({ config, nodes: 1 });
 after(() => cluster.stop());
 const [node] = cluster.nodes;

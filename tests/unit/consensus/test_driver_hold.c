@@ -1,4 +1,4 @@
-/* The driver on a bench: a leader's checkpoints while other nodes get its state. */
+/* The driver on a bench: the log that it holds for other members. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 
 static const struct slice manifest = {"manifest", 8};
 
-enum { HOLD_MS = 1000, OFFER_AGAIN_MS = 5000 };
+enum { HOLD_MS = 1000, SEGMENT_BYTES = 8192 };
 
 static uint64_t first_index(struct rig *rig)
 {
@@ -23,17 +23,19 @@ static uint64_t first_index(struct rig *rig)
     return status.first_index;
 }
 
-enum { NO_ENTRY = 999 }; /* rejecting it is late news, and only shows that the peer is there */
-
-/* Only peer 2 and this one are there. */
-static void wait_ms(struct rig *rig, unsigned ms, uint64_t peer)
+static void tell(struct rig *rig, uint64_t peer, uint64_t index, uint64_t checked_bytes)
 {
-    for (; ms > 0; ms -= 100) {
-        rig_answer(rig, peer, NO_ENTRY, 0);
-        rig_answer(rig, 2, 0, driver_applicable(rig->driver));
-        rig_forget_sent(rig);
-        rig_pass(rig, 100);
-    }
+    driver_take_position(
+        rig->driver, rig->now_ms, peer,
+        &(struct member_position){true, index, index, .install.checked_bytes = checked_bytes});
+}
+
+static uint64_t first_after(struct rig *rig, unsigned ms, bool disk_low)
+{
+    rig->now_ms += ms;
+    assert_int_equal(driver_review_hold(rig->driver, rig->now_ms, disk_low, &rig->fault), 0);
+    rig_write_all(rig);
+    return first_index(rig);
 }
 
 /* Entries up to `index`, committed with peer 2. */
@@ -50,6 +52,7 @@ static void commit_until(struct rig *rig, uint64_t index)
         rig_forget_sent(rig);
     } while (last < index);
     assert_int_equal(driver_applicable(rig->driver), index);
+    tell(rig, 2, index, 0);
 }
 
 /* ... and all of them are a snapshot then. */
@@ -73,260 +76,93 @@ static void offer(struct rig *rig, uint64_t peer, uint64_t asked_for, uint64_t i
     message_release(&m);
 }
 
-static void lead(struct rig *rig, unsigned members, unsigned hold_ms)
+/* Member 3 has entry 8, and has made no progress since. */
+static void lead(struct rig *rig, uint64_t hold_bytes)
 {
-    rig_init(rig, 1, members, MUTANT_NONE);
-    rig->hold_ms = hold_ms;
+    rig_init(rig, 1, 3, MUTANT_NONE);
+    rig->hold_ms = HOLD_MS;
+    rig->hold_bytes = hold_bytes;
     assert_int_equal(rig_open(rig), 0);
     rig_elect(rig);
+    tell(rig, 3, 8, 0);
     work_until(rig, 8);
-    assert_int_equal(first_index(rig), 6);
+    assert_int_equal(first_after(rig, HOLD_MS, false), 6);
 }
 
-/* Checkpoints go on while it fetches, and behind that what it needs is there still. */
-static void test_the_log_is_kept_under_a_copy(void **state)
+static void test_an_absent_member_is_held_its_bytes_and_then_nothing(void **state)
 {
     struct rig rig;
-    struct raft_message m;
 
     (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    work_until(&rig, 20);
-    work_until(&rig, 30);
-    assert_int_equal(first_index(&rig), 8);
-    wait_ms(&rig, HOLD_MS - 100, 3);
-    driver_copying(rig.driver, rig.now_ms, 3, false);
-    wait_ms(&rig, HOLD_MS - 100, 3);
-    work_until(&rig, 40);
-    assert_int_equal(first_index(&rig), 8);
-
-    rig_forget_sent(&rig);
-    rig_answer(&rig, 3, 0, 8); /* installed; the core goes on from where it is itself */
-    rig_answer(&rig, 3, 30, 8);
-    assert_true(rig_last(&rig, RAFT_APPEND_ENTRIES, &m));
-    assert_int_equal(m.server_id, 3);
-    assert_int_equal(m.append_entries.prev_log_index, 8);
-    assert_int_equal(m.append_entries.n_entries, 32);
-    message_release(&m);
-    work_until(&rig, 41);
-    assert_int_equal(first_index(&rig), 8); /* it is catching up */
-    rig_answer(&rig, 3, 0, 41);
-    work_until(&rig, 42);
-    assert_int_equal(first_index(&rig), 40); /* it has caught up */
+    lead(&rig, SEGMENT_BYTES);
+    work_until(&rig, 200);
+    assert_int_equal(first_after(&rig, 1000 * HOLD_MS, false), 8);
+    work_until(&rig, 800);
+    assert_int_equal(first_index(&rig), 798);
+    work_until(&rig, 810);
+    assert_int_equal(first_index(&rig), 808);
     rig_release(&rig);
 }
 
-/* For longer than a silent peer is waited for, as long as it moves; and only what it has not yet.
- */
-static void test_the_log_is_kept_for_one_that_catches_up(void **state)
+static void test_a_check_is_held_the_log_while_it_advances(void **state)
 {
     struct rig rig;
 
     (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    work_until(&rig, 60);
-    rig_answer(&rig, 3, 0, 8);
-    wait_ms(&rig, HOLD_MS - 100, 3);
-    rig_answer(&rig, 3, 0, 20);
-    wait_ms(&rig, HOLD_MS - 100, 3);
-    work_until(&rig, 70);
-    assert_int_equal(first_index(&rig), 20);
-    wait_ms(&rig, 100, 3); /* it answers, and does not move */
-    work_until(&rig, 80);
-    assert_int_equal(first_index(&rig), 78);
-    rig_release(&rig);
-}
-
-/* Also when nothing at all trails: the entry of the snapshot itself, which the core asks for. */
-static void test_the_log_is_kept_under_a_copy_with_nothing_trailing(void **state)
-{
-    struct rig rig;
-    struct raft_message m;
-
-    (void)state;
-    rig_init(&rig, 1, 3, MUTANT_NONE);
-    rig.hold_ms = HOLD_MS;
-    rig.trailing = 0;
-    assert_int_equal(rig_open(&rig), 0);
-    rig_elect(&rig);
-    work_until(&rig, 8);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    work_until(&rig, 20);
-    rig_forget_sent(&rig);
-    rig_answer(&rig, 3, 0, 8);
-    assert_true(rig_last(&rig, RAFT_APPEND_ENTRIES, &m));
-    assert_int_equal(m.append_entries.prev_log_index, 8);
-    assert_int_equal(m.append_entries.n_entries, 12);
-    message_release(&m);
-    rig_release(&rig);
-}
-
-static void test_a_silent_peer_does_not_hold_the_log(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8); /* and it never asks */
-    work_until(&rig, 20);
-    assert_int_equal(first_index(&rig), 8);
-    wait_ms(&rig, HOLD_MS, 3);
-    work_until(&rig, 30);
-    assert_int_equal(first_index(&rig), 28);
-
-    driver_copying(rig.driver, rig.now_ms, 3, true); /* offered long ago */
-    work_until(&rig, 40);
-    assert_int_equal(first_index(&rig), 38);
-    rig_release(&rig);
-}
-
-static void test_who_asks_late_is_held_the_log_that_is_there(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8);
-    wait_ms(&rig, HOLD_MS, 3);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    work_until(&rig, 20);
-    assert_int_equal(first_index(&rig), 8);
-    rig_release(&rig);
-}
-
-static void test_room_comes_before_a_copy(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    driver_short_of_room(rig.driver, true);
-    work_until(&rig, 20);
-    assert_int_equal(first_index(&rig), 18);
-    driver_short_of_room(rig.driver, false);
-    work_until(&rig, 30);
-    assert_int_equal(first_index(&rig), 28);
-    rig_release(&rig);
-}
-
-static void wait_offer(struct rig *rig, uint64_t index)
-{
-    struct raft_message m;
-
-    wait_ms(rig, OFFER_AGAIN_MS, 3);
-    assert_true(rig_last(rig, RAFT_INSTALL_SNAPSHOT, &m));
-    assert_int_equal(m.install_snapshot.last_index, index);
-    message_release(&m);
-}
-
-/* Offers that it dropped while it fetched do not count; what it asked for before does not either,
- * once it asks again: a peer that fails each time does not hold the log for ever. */
-static void test_a_peer_that_asks_again_moves_its_hold(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, 2 * OFFER_AGAIN_MS);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    work_until(&rig, 20);
-    wait_offer(&rig, 20);
-    work_until(&rig, 30);
-    wait_offer(&rig, 30);
-    work_until(&rig, 40);
-    wait_offer(&rig, 40);
-    work_until(&rig, 50);
-    assert_int_equal(first_index(&rig), 8); /* offers are all that is heard while it syncs */
-    driver_copying(rig.driver, rig.now_ms, 3, true); /* it may have taken the offer of 20 */
-    work_until(&rig, 60);
-    assert_int_equal(first_index(&rig), 20);
-    rig_release(&rig);
-}
-
-/* Its copy comes from another member, and nothing is heard of it here but that it is there. */
-static void test_the_log_is_kept_under_a_copy_from_elsewhere(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, 2 * OFFER_AGAIN_MS);
-    offer(&rig, 3, 1, 8);
-    work_until(&rig, 20);
-    wait_offer(&rig, 20);
-    work_until(&rig, 30);
-    wait_offer(&rig, 30);
-    work_until(&rig, 40);
-    wait_offer(&rig, 40);
-    work_until(&rig, 50);
-    assert_int_equal(first_index(&rig), 8);
-    rig_answer(&rig, 3, 0, 8); /* installed, and it goes on from there */
-    rig_answer(&rig, 3, 0, 12);
-    work_until(&rig, 60);
-    assert_int_equal(first_index(&rig), 12);
-    rig_release(&rig);
-}
-
-static void test_offers_that_nobody_takes_do_not_hold_the_log_for_ever(void **state)
-{
-    enum { LONG = 100 }; /* offers */
-    struct rig rig;
-    unsigned i;
-
-    (void)state;
-    lead(&rig, 3, 2 * OFFER_AGAIN_MS);
-    offer(&rig, 3, 1, 8);
-    for (i = 0; i < LONG && first_index(&rig) <= 8; i++) {
-        work_until(&rig, 20 + 10 * i);
-        wait_offer(&rig, 20 + 10 * i);
+    lead(&rig, 0);
+    for (unsigned i = 1; i <= 100; i++) {
+        tell(&rig, 3, 8, i);
+        work_until(&rig, 10 + i);
+        assert_int_equal(first_after(&rig, HOLD_MS - 1, false), 8);
     }
-    assert_true(i > 10 && i < LONG);
+    tell(&rig, 3, 8, 100);
+    assert_int_equal(first_after(&rig, 1, false), 108);
     rig_release(&rig);
 }
 
-static void test_the_earliest_of_two_copies_holds_the_log(void **state)
+static void test_a_low_disk_frees_the_files_without_a_checkpoint(void **state)
 {
     struct rig rig;
 
     (void)state;
-    lead(&rig, 5, HOLD_MS);
-    offer(&rig, 4, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 4, true);
+    lead(&rig, 100 * SEGMENT_BYTES);
+    work_until(&rig, 800);
+    assert_true(log_first_index(rig.log) <= 8);
+    assert_int_equal(first_after(&rig, 0, true), 798);
+    assert_true(log_first_index(rig.log) > 400);
+    assert_int_equal(rig.driver->raft.trail.offset, 797);
+    offer(&rig, 3, 8, 800);
+    rig_release(&rig);
+}
+
+static void test_a_restart_keeps_the_hold(void **state)
+{
+    struct rig rig;
+
+    (void)state;
+    lead(&rig, 100 * SEGMENT_BYTES);
+    work_until(&rig, 800);
+    rig_crash(&rig);
+    assert_int_equal(rig_open(&rig), 0);
+    tell(&rig, 2, 800, 0);
+    assert_true(first_after(&rig, 0, false) <= 8);
+    assert_true(first_after(&rig, 1000 * HOLD_MS, false) <= 8);
+    rig_release(&rig);
+}
+
+static void test_an_older_release_is_held_the_log_of_its_copy(void **state)
+{
+    struct rig rig;
+
+    (void)state;
+    lead(&rig, 0);
     work_until(&rig, 20);
-    offer(&rig, 5, 1, 20);
-    driver_copying(rig.driver, rig.now_ms, 5, true);
-    work_until(&rig, 30);
-    assert_int_equal(first_index(&rig), 8);
-    rig_answer(&rig, 4, 0, 30);
+    driver_take_position(rig.driver, rig.now_ms, 3, &(struct member_position){0});
+    assert_true(driver_copying(rig.driver, rig.now_ms, 3, true));
     work_until(&rig, 40);
-    assert_int_equal(first_index(&rig), 20);
-    rig_answer(&rig, 5, 0, 40);
-    work_until(&rig, 50);
-    assert_int_equal(first_index(&rig), 48);
-    rig_release(&rig);
-}
-
-/* Its log does not matter to the peer any more. */
-static void test_who_does_not_lead_holds_no_log(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 3, HOLD_MS);
-    offer(&rig, 3, 1, 8);
-    driver_copying(rig.driver, rig.now_ms, 3, true);
-    rig_append(&rig, 2, 9, 8, 2, 10, 9, 18);
-    rig_write_all(&rig);
-    assert_false(driver_is_leader(rig.driver));
-    assert_int_equal(driver_checkpointed(rig.driver, 18, manifest, &rig.fault), 0);
-    rig_write_all(&rig);
-    assert_int_equal(first_index(&rig), 16);
+    driver_take_position(rig.driver, rig.now_ms, 3, &(struct member_position){0});
+    assert_int_equal(first_after(&rig, 29 * HOLD_MS, false), 20);
+    assert_int_equal(first_after(&rig, HOLD_MS, false), 38);
     rig_release(&rig);
 }
 
@@ -337,7 +173,7 @@ static void test_a_snapshot_is_not_offered_when_its_log_goes(void **state)
     struct raft_message m;
 
     (void)state;
-    lead(&rig, 3, HOLD_MS);
+    lead(&rig, 0);
     commit_until(&rig, 20);
     assert_int_equal(driver_checkpointed(rig.driver, 20, manifest, &rig.fault), 0);
     rig_answer(&rig, 3, 1, 0);
@@ -357,9 +193,9 @@ static void test_the_driver_hears_of_room(void **state)
 
     (void)state;
     assert_int_equal(replica_room(h->replica, true, &fault), 0);
-    assert_true(h->replica->driver->short_of_room);
+    assert_true(h->replica->driver->disk_low);
     assert_int_equal(replica_room(h->replica, false, &fault), 0);
-    assert_false(h->replica->driver->short_of_room);
+    assert_false(h->replica->driver->disk_low);
     host_free(h);
 }
 
@@ -372,7 +208,7 @@ static void test_only_members_get_the_state(void **state)
     struct bytes frame;
 
     (void)state;
-    lead(&rig, 3, HOLD_MS);
+    lead(&rig, 0);
     assert_true(driver_copying(rig.driver, rig.now_ms, 3, true));
     assert_false(driver_copying(rig.driver, rig.now_ms, 9, true));
     bytes_init(&frame);
@@ -388,17 +224,11 @@ static void test_only_members_get_the_state(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_the_log_is_kept_under_a_copy),
-        cmocka_unit_test(test_the_log_is_kept_for_one_that_catches_up),
-        cmocka_unit_test(test_the_log_is_kept_under_a_copy_with_nothing_trailing),
-        cmocka_unit_test(test_a_silent_peer_does_not_hold_the_log),
-        cmocka_unit_test(test_who_asks_late_is_held_the_log_that_is_there),
-        cmocka_unit_test(test_room_comes_before_a_copy),
-        cmocka_unit_test(test_a_peer_that_asks_again_moves_its_hold),
-        cmocka_unit_test(test_the_log_is_kept_under_a_copy_from_elsewhere),
-        cmocka_unit_test(test_offers_that_nobody_takes_do_not_hold_the_log_for_ever),
-        cmocka_unit_test(test_the_earliest_of_two_copies_holds_the_log),
-        cmocka_unit_test(test_who_does_not_lead_holds_no_log),
+        cmocka_unit_test(test_an_absent_member_is_held_its_bytes_and_then_nothing),
+        cmocka_unit_test(test_a_check_is_held_the_log_while_it_advances),
+        cmocka_unit_test(test_a_low_disk_frees_the_files_without_a_checkpoint),
+        cmocka_unit_test(test_a_restart_keeps_the_hold),
+        cmocka_unit_test(test_an_older_release_is_held_the_log_of_its_copy),
         cmocka_unit_test(test_a_snapshot_is_not_offered_when_its_log_goes),
         cmocka_unit_test(test_the_driver_hears_of_room),
         cmocka_unit_test(test_only_members_get_the_state),

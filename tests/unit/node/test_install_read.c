@@ -50,7 +50,10 @@ static void damage(const struct world *w)
 
 static void expect(struct world *w, const struct copy_total *total, int result, const char *why)
 {
-    assert_int_equal(install_read(w->path, total, &never, &w->fault), result);
+    _Atomic uint64_t checked_bytes = 0;
+
+    assert_int_equal(install_read(w->path, total, &never, &checked_bytes, &w->fault), result);
+    assert_true(result != READ_WHOLE || checked_bytes > 0);
     if (why != NULL && strstr(w->fault.text, why) == NULL) {
         fail_msg("%s", w->fault.text);
     }

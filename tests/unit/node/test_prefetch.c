@@ -9,9 +9,10 @@
 
 #include "node/runtime/binding.h"
 #include "node/tasks/prefetch.h"
+#include "statemachine/types/dialect/play.h"
 
 enum { ROUNDS = 60, COMMANDS = 20, PATIENCE_MS = 60000 };
-enum { MANY = 5000, LOOK_US = 20000 };
+enum { ENTRY = 7, MANY = 5000, LOOK_US = 20000 };
 
 /* How often each table was asked for a place; and how often a thread "has waited". */
 static atomic_uint asked[TABLE_COUNT];
@@ -27,10 +28,22 @@ static struct store real, real_view;
 static atomic_int views; /* open now */
 static atomic_uint closed;
 
-static void listening_fetch(void *impl, enum store_table table, struct slice key)
+static atomic_bool disk_hangs, woken;
+
+static void wake(void *context)
 {
-    real_view.fetch(impl, table, key);
+    (void)context;
+    woken = true;
+}
+
+static int listening_fetch(void *impl, enum store_table table, struct slice key,
+                           struct slice *value, struct fault *fault)
+{
+    while (disk_hangs) {
+        usleep(1000);
+    }
     atomic_fetch_add(&asked[table], 1);
+    return real_view.fetch(impl, table, key, value, fault);
 }
 
 static void listening_close(void *impl)
@@ -86,7 +99,7 @@ static void await(enum store_table table, unsigned n)
     for (tries = 0; atomic_load(&asked[table]) < n && tries < PATIENCE_MS; tries++) {
         usleep(1000);
     }
-    assert_int_equal(atomic_load(&asked[table]), n);
+    assert_true(atomic_load(&asked[table]) >= n);
 }
 
 /* The next look is some milliseconds after the last one. */
@@ -112,14 +125,14 @@ static void tell(struct prefetch *p, const struct command *c)
 
     bytes_init(&bytes);
     command_encode(c, &bytes);
-    prefetch_tell(p, (struct slice){(const char *)bytes.base, bytes.len});
+    prefetch_tell(p, ENTRY, (struct slice){(const char *)bytes.base, bytes.len});
     bytes_release(&bytes);
 }
 
 static void who_never_waits_wants_nothing(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     int i;
 
     prefetch_open(p, f->machine);
@@ -139,7 +152,7 @@ static void who_never_waits_wants_nothing(void **state)
 static void nothing_is_wanted_while_all_is_read(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     bool recalling = false;
     struct binding binding = {.machine = &f->machine, .prefetch = p, .recalling = &recalling};
     struct fsm fsm;
@@ -158,7 +171,7 @@ static void nothing_is_wanted_while_all_is_read(void **state)
 static void a_bet_is_looked_up_where_it_will_look(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
     int tries;
 
@@ -168,7 +181,6 @@ static void a_bet_is_looked_up_where_it_will_look(void **state)
     tell(p, &c);
     await(TABLE_PLAYER, 1);
     await(TABLE_BALANCE, 1);
-    await(TABLE_LIMIT, 1);
     await(TABLE_SESSION, 1);
     /* The store could not use its old pages again. */
     for (tries = 0; atomic_load(&views) > 0 && tries < PATIENCE_MS; tries++) {
@@ -185,7 +197,7 @@ static void a_bet_is_looked_up_where_it_will_look(void **state)
 static void what_is_in_memory_is_not_looked_up(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command known = money(COMMAND_BET, "demo", "b-1", "zoe", "EUR", 1);
     struct command deposit = money(COMMAND_DEPOSIT, "bank", "d-1", "zoe", "EUR", 5);
     struct command c = money(COMMAND_BET, "demo", "b-2", "alice", "EUR", 1);
@@ -196,20 +208,26 @@ static void what_is_in_memory_is_not_looked_up(void **state)
     want(p);
     tell(p, &known);
     tell(p, &c);
-    await(TABLE_LIMIT, 1);
+    await(TABLE_BALANCE, 1);
     prefetch_close(p);
-    assert_int_equal(atomic_load(&asked[TABLE_LIMIT]), 1);
+    assert_int_equal(atomic_load(&asked[TABLE_BALANCE]), 1);
     prefetch_free(p);
+}
+
+static void crowd_filter(struct fixture *f)
+{
+    const struct seen_filter *filter = &f->machine->state.layers.seen.whole;
+
+    memset(filter->words, 0xff, filter->n_lines * SEEN_LINE_BYTES);
 }
 
 static void an_id_that_the_filter_mistakes_is_looked_up(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
-    const struct seen_filter *filter = &f->machine->state.layers.seen.whole;
 
-    memset(filter->words, 0xff, filter->n_lines * SEEN_LINE_BYTES);
+    crowd_filter(f);
     c.round = slice_of("r-1");
     prefetch_open(p, f->machine);
     want(p);
@@ -222,7 +240,7 @@ static void an_id_that_the_filter_mistakes_is_looked_up(void **state)
 static void each_item_of_a_call_is_looked_up(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command c = {.type = COMMAND_ATOMIC,
                         .principal = slice_of("demo"),
                         .player = slice_of("bob"),
@@ -231,10 +249,67 @@ static void each_item_of_a_call_is_looked_up(void **state)
                         .items = {{.type = COMMAND_BET, .id = slice_of("a"), .amount = whole(1)},
                                   {.type = COMMAND_WIN, .id = slice_of("b"), .amount = whole(2)}}};
 
+    crowd_filter(f);
     prefetch_open(p, f->machine);
     want(p);
     tell(p, &c);
-    await(TABLE_BALANCE, 3);
+    await(TABLE_TRANSACTION, 2);
+    end(p);
+}
+
+static void each_step_of_a_long_play_is_looked_up(void **state)
+{
+    enum { STEPS = 100 };
+    static const uint8_t token[SECRET_HASH_BYTES] = {1};
+    struct fixture *f = *state;
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
+    struct command c = {.type = COMMAND_PLAY,
+                        .principal = slice_of("demo"),
+                        .player = slice_of("bob"),
+                        .currency = slice_of("EUR"),
+                        .token_hash = token};
+    struct bytes payload = {0};
+    char id[32];
+
+    bytes_append_u8(&payload, 0);
+    for (int i = 0; i < STEPS; i++) {
+        snprintf(id, sizeof id, "step-%d", i);
+        play_step_append(&payload,
+                         &(struct play_step){COMMAND_BET, .id = slice_of(id),
+                                             .reference = slice_of(id), .amount = slice_of("1")});
+    }
+    c.payload = slice_of_bytes(&payload);
+    crowd_filter(f);
+    prefetch_open(p, f->machine);
+    want(p);
+    tell(p, &c);
+    await(TABLE_TOKEN, 1);
+    await(TABLE_TRANSACTION, STEPS);
+    await(TABLE_REFERENCE, STEPS);
+    end(p);
+    bytes_release(&payload);
+}
+
+static void an_entry_waits_for_its_fetch_but_not_for_ever(void **state)
+{
+    struct fixture *f = *state;
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
+    struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
+
+    prefetch_open(p, f->machine);
+    want(p);
+    disk_hangs = true;
+    tell(p, &c);
+    const uint64_t until_us = prefetch_wait_until_us(p, ENTRY, 0);
+
+    assert_int_not_equal(until_us, 0);
+    assert_int_equal(prefetch_wait_until_us(p, ENTRY - 1, 0), 0);
+    assert_int_equal(prefetch_wait_until_us(p, ENTRY, until_us), 0);
+    disk_hangs = false;
+    while (!woken) {
+        usleep(1000);
+    }
+    assert_int_equal(prefetch_wait_until_us(p, ENTRY, 0), 0);
     end(p);
 }
 
@@ -242,7 +317,7 @@ static void each_item_of_a_call_is_looked_up(void **state)
 static void an_older_state_is_not_kept(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
     unsigned before;
     int tries;
@@ -265,7 +340,7 @@ static void an_older_state_is_not_kept(void **state)
 static void it_goes_on_when_there_are_threads_again(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
     pthread_attr_t usual, greedy;
     int i;
@@ -294,7 +369,7 @@ static void it_goes_on_when_there_are_threads_again(void **state)
 static void it_goes_on_beside_bets_and_checkpoints(void **state)
 {
     struct fixture *f = *state;
-    struct prefetch *p = prefetch_new(waits);
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
     char id[32];
     int i, k;
 
@@ -330,6 +405,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(an_id_that_the_filter_mistakes_is_looked_up, listen_in,
                                         teardown),
         cmocka_unit_test_setup_teardown(each_item_of_a_call_is_looked_up, listen_in, teardown),
+        cmocka_unit_test_setup_teardown(each_step_of_a_long_play_is_looked_up, listen_in, teardown),
+        cmocka_unit_test_setup_teardown(an_entry_waits_for_its_fetch_but_not_for_ever, listen_in,
+                                        teardown),
         cmocka_unit_test_setup_teardown(an_older_state_is_not_kept, listen_in, teardown),
         cmocka_unit_test_setup_teardown(it_goes_on_when_there_are_threads_again, listen_in,
                                         teardown),

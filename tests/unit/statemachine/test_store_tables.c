@@ -67,7 +67,7 @@ static void readers_keep_their_snapshot_while_a_table_is_created(void **state)
         assert_int_equal(w->store.view(w->store.impl, &before, &w->fault), 0);
         write_to(w, t);
         assert_int_equal(w->store.view(w->store.impl, &after, &w->fault), 0);
-        before.fetch(before.impl, t, key);
+        assert_int_equal(before.fetch(before.impl, t, key, &(struct slice){0}, &w->fault), 0);
         expect_written(&before, t);
         expect_written(&after, t + 1);
         expect_written(&w->store, t);

@@ -103,10 +103,16 @@ static bool waits(void *impl)
     return ((struct host *)impl)->waits;
 }
 
-static void coming(void *impl, struct slice command)
+static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
+{
+    return log_reach(((struct host *)impl)->log, index, bytes);
+}
+
+static void coming(void *impl, uint64_t index, struct slice command)
 {
     struct host *h = impl;
 
+    (void)index;
     assert_true(command.len > 0);
     h->coming++;
 }
@@ -249,9 +255,9 @@ void host_start(struct host *h, unsigned seed)
         .pressure = &h->pressure,
         .driver = {.id = 1,
                    .address = "127.0.0.1:1",
-                   .storage = {h, submit, read_back},
+                   .storage = {h, submit, read_back, reach},
                    .transport = {h, send_frame, connected, set_peers},
-                   .installer = {h, fetch},
+                   .installer = {h, fetch, NULL},
                    .election_timeout_ms = 1000,
                    .heartbeat_ms = 100,
                    .install_timeout_ms = 1000,
