@@ -3283,8 +3283,8 @@ components:
       schema: {type: string, enum: [linearizable, stale], default: linearizable}
     From: {name: from, in: query, description: "The first sequence number to return.", schema: {type: integer, format: int64, default: 1}}
     Before: {name: before, in: query, description: "List entries with a lower sequence number.", schema: {type: integer, format: int64}}
-    Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
-    Player: {name: player, in: query, description: "Filter by player.", schema: {$ref: "#/components/schemas/LongId"}}
+    Limit: {name: limit, x-go-name: PageLimit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+    Player: {name: player, x-go-name: PlayerFilter, in: query, description: "Filter by player.", schema: {$ref: "#/components/schemas/LongId"}}
     OfPlayer:
       name: player
       in: query
@@ -3342,7 +3342,7 @@ components:
     StatementHeaderLine: {name: header_line, in: query, description: "The line of the column names.", schema: {type: integer, format: int64}}
     StatementLiteralIds: {name: literal_ids, in: query, description: "Take ids exactly as written, even 1.23E+17.", schema: {type: boolean}}
     StatementSpreadsheet: {name: spreadsheet, in: query, description: "Amounts are a workbook's binary floats; round them to 15 significant digits.", schema: {type: boolean}}
-    Shard: {name: shard, in: query, description: "Required if there are several shards.", schema: {$ref: "#/components/schemas/Id"}}
+    Shard: {name: shard, x-go-name: ShardFilter, in: query, description: "Required if there are several shards.", schema: {$ref: "#/components/schemas/Id"}}
     EventTypes: {name: type, in: query, description: "Only these types or families, separated by commas.", schema: {type: string, maxLength: 600}, example: "player.*,transaction.deposit"}
     EventPlayer: {name: player, in: query, description: "Only this player's events. It also selects the shard.", schema: {$ref: "#/components/schemas/LongId"}}
     EventAfter: {name: after, in: query, description: "A cursor of this shard: the `next` of a page, or an `id` of the stream. Overrides `since`.", schema: {type: string}}
@@ -3357,6 +3357,7 @@ components:
       content:
         application/json: {schema: {$ref: "#/components/schemas/PendingApproval"}}
     Problem:
+      x-go-name: ProblemBody
       description: |
         An RFC 9457 problem. Branch on `code`, which is stable. `title` and `detail` may change.
         Statuses 415 and 505 use the same format. `ErrorCode` lists the codes.

@@ -116,6 +116,12 @@ test('a later release can extend any response, and only a batch has a union', ()
   assert.deepEqual([...objects(spec)].filter(([, each]) => (each.oneOf || each.anyOf) && !each.discriminator), []);
 });
 
+test('no two components share a name in Go, where oapi-codegen puts all in one package', () => {
+  const names = ['schemas', 'parameters', 'responses'].flatMap((kind) =>
+    Object.entries(spec.components[kind]).map(([name, each]) => each['x-go-name'] ?? name));
+  assert.deepEqual(names.filter((name, i) => names.indexOf(name) !== i), []);
+});
+
 test('every optional list or map of a request is nullable', () => {
   for (const [path, { properties = {}, required = [] }] of reachable(everything('requestBody'))) {
     for (const [name, field] of Object.entries(properties)) {
