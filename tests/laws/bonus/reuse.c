@@ -234,7 +234,8 @@ static void play(struct trial *t, struct casino *c)
     c->n_games++;
     c->spins = g->is_spin ? c->spins : 0;
     submit(t, "close c& game ann r");
-    if (one_in(t, 4) && repeat(t, c)) {
+    /* Bonus play after a settle is rare, because only level 3 settles here. */
+    if ((one_in(t, 4) || (c->n_settled > 0 && g->bonus != 0)) && repeat(t, c)) {
         return;
     }
     if (one_in(t, 3)) {
