@@ -113,6 +113,41 @@ test('staff reverse the refund of an unallocated payment, and assign it', async 
   assert.equal(await balance(cluster, 'di'), 100);
 });
 
+test('the reversal of a partly confirmed refund shows both people what returns', async () => {
+  const { gateway, deliver } = await openAdyen(cluster);
+  await deliver(adyen.payment('part', 'nobody', 100_00));
+  await send('platform', 'unallocated/part/refund', { gateway });
+  const refund = (await cluster.ledger()).at(-1);
+  await deliver(adyen.event('REFUND', 'partR', 'part', 30_00));
+  const id = await (await hire(cluster, '0')).ask(`refunds/${refund.id}/reverse`, { gateway });
+  for (const [page, params, action] of [['unallocated', { id: 'part', gateway }, 'Reverse refund'], ['approval', { id }, 'Approve']]) {
+    await tab.open(page, params);
+    await (await tab.prepare(action, { Reason })).waitFor();
+    assert.match(await tab.dialog.innerText(), /Amount\s+70\.00.EUR/);
+  }
+});
+
+test('a write-off is shown although the withdrawals cannot be listed', async () => {
+  await winner('gus');
+  await send('gateway', 'withdrawals', payment('gus', '500'));
+  await openWin('gus');
+  await tab.page.route('**/v1/withdrawals?*', (route) => route.fulfill({ status: 500, json: { status: 500, code: 'internal' } }));
+  await tab.prepare('Void win', { Reason });
+  await tab.see('the casino loses 500.00 EUR', tab.dialog).finally(() => tab.page.unrouteAll());
+  tab.assertNoErrors(/status of 500/);
+});
+
+test('an approver is told to reject a request that a colleague has carried out', async () => {
+  await winner('hal');
+  const request = ['transactions/hal-win/void', { provider: 'demo', reason: Reason }];
+  const id = await (await hire(cluster, '0')).ask(...request);
+  await send('platform', ...request);
+  await tab.open('approval', { id });
+  await tab.prepare('Approve', { Reason });
+  await tab.see('Reject this one', tab.dialog);
+  tab.assertNoErrors(/status of 409/);
+});
+
 test('a break keeps its name after many other changes', async () => {
   const change = (body) => cluster.ok('platform', 'PATCH', '/v1/players/eve', body);
   await cluster.addPlayer('eve');

@@ -76,14 +76,20 @@ const NOT_YET = 'The player is frozen, or their withdrawals are locked. The amou
 const IN_DEBT = 'The player has a debt, as after a chargeback, so this must not be paid out. ' +
   'The amount stays on hold.';
 
+/** @type {Record<string, string | undefined>} By the code of the preview's refusal. */
+const OUTDATED = {
+  stale: 'The round or the amount has changed since this request. Reject it, so that your colleague can ask again.',
+  approval_closed: 'Another request has done this already, or has used its reference. Reject this one.',
+};
+
 /**
- * A preview leaves a stale request pending, so the approver must end it.
+ * A preview leaves an outdated request pending, so the approver must end it.
  * @param {unknown} error
  * @returns {never}
  */
-function explainStale(error) {
-  if (!(error instanceof ApiError && error.problem.code === 'stale')) throw error;
-  throw new Error('The round or the amount has changed since this request. Reject it, so that your colleague can ask again.');
+function explainOutdated(error) {
+  const text = error instanceof ApiError && OUTDATED[error.problem.code ?? ''];
+  throw text ? new Error(text) : error;
 }
 
 const DECISIONS = {
@@ -123,6 +129,8 @@ export const decide = (approval, how) => perform({
         ? [...new Set([...warnings, ...duplicateWarnings(current).map(({ text }) => text)])]
         : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
     };
-    return how === 'approve' ? previewed(current.operation, change).catch(explainStale) : change;
+    if (how !== 'approve') return change;
+    const shown = previewed(current.operation, change);
+    return current.status === 'pending' ? shown.catch(explainOutdated) : shown;
   },
 });

@@ -302,12 +302,13 @@ export const refundPayment = (payment) => withReason({
  * @param {Unallocated} payment
  * @param {Entry} refund The entry with which staff have refunded it.
  */
-export const reopenPayment = ({ gateway }, refund) => withReason({
+export const reopenPayment = (payment, refund) => withReason({
   title: 'Reverse refund',
   effect: 'For a refund that the gateway has refused, or that was never made. What the gateway has not ' +
     'reported as refunded can then be assigned or refunded again.',
   success: 'Refund reversed.',
-}, path`/refunds/${refund.id}/reverse`, { gateway }, { type: 'reversal', original: refund.id, gateway }, { entry: refund });
+}, path`/refunds/${refund.id}/reverse`, { gateway: payment.gateway },
+  { type: 'reversal', original: refund.id, gateway: payment.gateway }, { entry: refund, payment });
 
 /** @param {KeptEvent} event */
 export const dismissEvent = (event) => withReason({

@@ -1,7 +1,7 @@
 // Describes a request that can need approval. The requester's confirmation and the approver's are
 // both built from this description, so that the two people decide on the same facts.
 /** @import {Change} from './outbox.js' */
-/** @import {Entry, KeptEvent, Operation, Params, Principal, Round} from './types.js' */
+/** @import {Entry, KeptEvent, Operation, Params, Principal, Round, Unallocated} from './types.js' */
 import { formatMoney, isZero, negate, sum, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { forfeitWarnings, grantFacts } from './bonus.js';
@@ -14,6 +14,7 @@ import { formatDuration, label } from './text.js';
  * @property {Entry} [entry] The transaction that `original` names.
  * @property {Round} [round] For a release, only a round whose settle the win may repeat.
  * @property {KeptEvent} [event]
+ * @property {Unallocated} [payment] If `entry` is its refund by staff.
  */
 
 /** @typedef {Required<Pick<Change, 'facts' | 'warnings'>> & {amount?: string}} Description */
@@ -47,6 +48,9 @@ export async function readSubject(operation) {
   if (!original || type === 'bonus_end') return {};
   /** @type {Entry} */
   const entry = await get(path`/transactions/${original}`, { provider, gateway, player });
+  if (type === 'reversal' && entry.type === 'unallocated') {
+    return { entry, payment: await get(path`/unallocated/${entry.original ?? ''}`, { gateway: entry.gateway }) };
+  }
   if (type === 'win_release') return { entry, round: await settledRound(entry) };
   return { entry, round: type === 'void' ? await roundOf(entry) : undefined };
 }
@@ -56,9 +60,10 @@ export async function readSubject(operation) {
  * @param {Operation} operation
  * @param {Subject} subject
  */
-function amountOf({ type, amount, paid }, { entry }) {
+function amountOf({ type, amount, paid }, { entry, payment }) {
   // A chargeback or refund without an amount takes what is left, which the deposit does not say.
   if (amount || paid || !entry || ['chargeback', 'refund'].includes(type)) return amount ?? paid;
+  if (payment && toUnits(payment.unconfirmed_refund) < toUnits(entry.amount)) return payment.unconfirmed_refund;
   if (type === 'win_release') return entry.held_amount ?? entry.amount;
   return type === 'void' ? entry.amount : entry.requested ?? entry.amount;
 }

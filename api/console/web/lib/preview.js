@@ -17,11 +17,12 @@ function unlessTooOld(error) {
 }
 
 /**
+ * These only explain a write-off, so a list that cannot be read does not stop the void.
  * @param {string | undefined} player
  * @returns {Promise<Entry[]>}
  */
-const pendingWithdrawals = async (player) =>
-  (await getSome('/withdrawals', 'withdrawals', { player, status: 'pending', limit: 100 })).withdrawals;
+const pendingWithdrawals = (player) =>
+  getSome('/withdrawals', 'withdrawals', { player, status: 'pending', limit: 100 }).then((page) => page.withdrawals, () => []);
 
 /**
  * Adds the preview, if the operation has one. A void may then write off no more than was shown.
