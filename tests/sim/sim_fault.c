@@ -69,6 +69,7 @@ const char *count_name(enum sim_count c)
         [COUNT_BREAK] = "break",
         [COUNT_WELCOME_OFFER] = "welcome-offer",
         [COUNT_SPIN_SETTLE] = "spin-settle",
+        [COUNT_REOPENED_PAYMENT] = "reopened-payment",
         [COUNT_CONFIRMATION_WAITING] = "waiting-confirmation",
         [COUNT_REVIEWED_WIN] = "reviewed-win",
         [COUNT_BONUS_BET] = "bonus-bet",

@@ -1,14 +1,18 @@
 /* A payment with a refund and a dispute, which together may exceed it. */
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "statemachine/types/dialect/payment.h"
 #include "tests/sim/stories/story.h"
 
 /* The parts are what stays lost of the dispute. */
-enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART };
+enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART, STAFF_REFUND };
 
 static const struct message {
     enum payment_event event;
     unsigned slot;
-    /* If the player is known, the last two send a native deposit or reversal instead. */
+    /* If the player is known, the last two send a native deposit or reversal instead.
+     * Otherwise they reverse the first refund by staff, once there is one. */
     enum { GATEWAY, BACK_END, PERSON } sender;
 } messages[] = {
     {PAYMENT_RECEIVED, PAYMENT, GATEWAY},       {PAYMENT_RECEIVED, PAYMENT, BACK_END},
@@ -28,11 +32,11 @@ static void write_message(const struct story *s, unsigned number, struct command
 
     c->staff = m.sender == PERSON && !s->variant;
     c->key = slice_of(c->staff ? SIM_PLATFORM_KEY : "");
-    if (m.sender != GATEWAY && !s->variant && m.slot == DISPUTE) {
+    if (m.sender != GATEWAY && (s->variant ? s->staff_refund_id[0] != '\0' : m.slot == DISPUTE)) {
         c->type = COMMAND_REVERSAL;
         c->principal = slice_of(SIM_PLATFORM);
         c->gateway = slice_of(SIM_DIALECT_GATEWAY);
-        c->original = slice_of(s->ids[DISPUTE]);
+        c->original = slice_of(s->variant ? s->staff_refund_id : s->ids[DISPUTE]);
         return;
     }
     story_write_money(s, m.slot, c);
@@ -143,6 +147,30 @@ static enum verdict resolve(struct turn *t, bool assigns)
     credit(t, false, assigns ? minor : 0);
     p->assigned |= assigns;
     p->unconfirmed_minor += assigns ? 0 : minor;
+    if (!assigns && p->staff_refund_id[0] == '\0') {
+        snprintf(p->staff_refund_id, sizeof p->staff_refund_id, "%s:refund:%" PRIu64,
+                 p->ids[PAYMENT], t->head_seq + 1);
+        p->slots[STAFF_REFUND].amount_minor = minor;
+    }
+    return VERDICT_APPLIED;
+}
+
+/* From level 8, what the gateway has not confirmed returns to the house, once. */
+static enum verdict reverse_staff_refund(struct turn *t)
+{
+    struct story *p = t->story;
+    struct slot *s = &p->slots[STAFF_REFUND];
+    const int64_t minor = smaller(s->amount_minor, p->unconfirmed_minor);
+
+    if (s->reversed) {
+        return VERDICT_APPLIED;
+    }
+    if (minor == 0 || t->level < FEATURE_LEVEL_8) {
+        return VERDICT_INVALID_STATE;
+    }
+    s->reversed = true;
+    p->unconfirmed_minor -= minor;
+    credit(t, true, minor);
     return VERDICT_APPLIED;
 }
 
@@ -190,6 +218,10 @@ static enum verdict decide(struct turn *t, unsigned number)
 {
     const struct story *p = t->story;
     int64_t before_minor = p->remaining_minor;
+
+    if (p->variant && t->command->type == COMMAND_REVERSAL) {
+        return reverse_staff_refund(t);
+    }
     enum verdict verdict = decide_event(t, messages[number]);
 
     if (t->level >= FEATURE_LEVEL_3 && p->assigned && p->remaining_minor > before_minor) {

@@ -423,6 +423,7 @@ static void check_command(struct world *w, struct node *n, struct request *r,
                      w->stories->map_origin != 0,
                      w->stories->map_origin == c->origin,
                      w->check->restore,
+                     w->check->n_ledger,
                      c,
                      o,
                      w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
@@ -438,7 +439,6 @@ static void check_command(struct world *w, struct node *n, struct request *r,
                             : repeats            ? r->verdict
                             : lacks_claim(&t, c) ? VERDICT_UNCLAIMED
                                                  : tracked->kind->decide(&t, r->message);
-    uint64_t head_seq = w->check->n_ledger;
     struct fault fault;
 
     world_say(w, "message %u of %s, a %s at level %u: %s", r->message, s->name,
@@ -450,15 +450,16 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     r->checked = true;
     r->verdict = expected;
     add_records(w, n, r);
-    bool booked = expected == VERDICT_APPLIED && w->check->n_ledger > head_seq;
+    bool booked = expected == VERDICT_APPLIED && w->check->n_ledger > t.head_seq;
 
     if (ledger_reach(w->check->rules, s->player, &t.position, &fault) != 0) {
         fail(w, r, fault.text);
     }
     if (c->type == COMMAND_PLAY) {
         check_play(w, r, &t);
-    } else if (o->has_funds && (o->funds.available_minor != position_available(&t.position) ||
-                                o->funds.bonus.funds_minor != shown_bonus(&t))) {
+    } else if (o->has_funds && o->record.type != COMMAND_UNALLOCATED &&
+               (o->funds.available_minor != position_available(&t.position) ||
+                o->funds.bonus.funds_minor != shown_bonus(&t))) {
         fail(w, r, "it reports a wrong balance");
     }
     if (c->type == COMMAND_CLAIM && t.sharded) {
@@ -467,6 +468,8 @@ static void check_command(struct world *w, struct node *n, struct request *r,
             fail(w, r, "the claim reports a wrong owner");
         }
     }
+    w->counts[COUNT_REOPENED_PAYMENT] +=
+        booked && c->type == COMMAND_REVERSAL && slice_is(c->original, s->staff_refund_id);
     w->counts[COUNT_HANDOVER] += booked && c->type == COMMAND_HANDOVER;
     w->counts[COUNT_ADOPTION] += booked && c->type == COMMAND_MERGE;
     w->counts[COUNT_PLAY] += booked && c->type == COMMAND_PLAY;

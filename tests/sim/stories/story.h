@@ -50,6 +50,7 @@ struct story {
     char refused;  /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
     bool bank_tried, clerk_tried;               /* to confirm, in vain */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
+    char staff_refund_id[STORY_NAME_MAX + 32];  /* of its first refund by staff, or empty */
     char approval[SHORT_ID_MAX + 1];
     uint64_t restore;       /* the turn's, when the story last had one */
     uint64_t day;           /* on which a clerk has used ... */
@@ -67,6 +68,7 @@ struct turn {
     struct position position;   /* before the command; the story updates it */
     bool sharded, is_first_map; /* the cluster has a shard map; this request brought it */
     uint64_t restore;           /* differs after each restore */
+    uint64_t head_seq;          /* before the command */
     const struct command *command;
     const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
     /* The bonus is past its expiry but still active, for example because the cluster was closed
