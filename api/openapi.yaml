@@ -3383,7 +3383,7 @@ components:
       description: Change nothing, and return the call's refusal or its `effects`. Feature level 8.
     MaxWriteOff:
       allOf: [{$ref: "#/components/schemas/Amount"}]
-      description: "If more would be written off in any currency, nothing happens, the response is 409 `stale`, and an approval stays pending. A retry does not compare it, and a request that waits for approval ignores it. Feature level 8."
+      description: "If more would be written off in any currency, nothing happens, the response is 409 `stale`, and an approval stays pending. A retry does not compare it, and a request that waits for approval does not keep it. Feature level 8."
     Effect:
       type: object
       description: The signed changes of a player's funds in one currency, and what the casino would write off. `held` is for withdrawals and for review.

@@ -1,5 +1,6 @@
 #include "statemachine/preview.h"
 
+#include "statemachine/features/approval/approval.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/rules/book.h"
 #include "statemachine/types/staff/effects.h"
@@ -8,6 +9,7 @@ struct preview {
     struct effect_on_funds effects[BALANCES_MAX];
     unsigned n_effects;
     bool needs_approval;
+    bool is_waiting;     /* it repeats a request whose approval is pending */
     struct slice player; /* lasts until the command ends */
 };
 
@@ -68,6 +70,7 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
 {
     const struct reopening reopening = s->reopening;
     const struct action_head actions = s->actions;
+    const uint64_t n_approvals = approval_count(s);
     struct command real = *c;
     struct draft draft;
 
@@ -76,7 +79,8 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     draft_begin(s, &draft);
     decide(s, &real, d);
     p->needs_approval = d->verdict == VERDICT_PENDING;
-    if (p->needs_approval && c->dry_run && !MUTANT(s, MUTANT_PREVIEW_WAITS)) {
+    p->is_waiting = p->needs_approval && approval_count(s) == n_approvals;
+    if (p->needs_approval && !MUTANT(s, MUTANT_PREVIEW_WAITS)) {
         *d = (struct decision){.verdict = VERDICT_APPLIED};
         execute(s, &real, d);
     }
@@ -97,7 +101,7 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     }
 }
 
-/* A request that waits writes nothing off yet. Its approver gives a maximum of their own. */
+/* The retry of a waiting request must learn that it still waits, so it is never refused. */
 static bool writes_off_more(const struct preview *p, struct decimal most)
 {
     bool exceeds = false;
@@ -107,7 +111,7 @@ static bool writes_off_more(const struct preview *p, struct decimal most)
 
         exceeds |= e->written_off_minor > decimal_at_largest_scale(most) / unit;
     }
-    return exceeds && decimal_is_given(most) && !p->needs_approval;
+    return exceeds && decimal_is_given(most) && !p->is_waiting;
 }
 
 static struct slice encode_effects(const struct state *s, const struct preview *p)

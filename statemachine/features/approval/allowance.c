@@ -274,6 +274,14 @@ static void put_approval(const struct request *r, uint64_t number, struct slice 
     bytes_release(&operation);
 }
 
+uint64_t approval_count(const struct state *s)
+{
+    struct approval_queue queue;
+
+    TRY(state_approval_queue, s, &queue);
+    return queue.last;
+}
+
 static void ask_for_approval(const struct request *r)
 {
     struct approval_queue queue;

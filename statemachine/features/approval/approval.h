@@ -37,4 +37,7 @@ typedef int obsolete_fn(const struct state *s, const struct command *operation,
 int query_approvals(struct state *s, const struct query *q, obsolete_fn *is_obsolete,
                     struct bytes *out, struct answer *a, struct fault *fault);
 
+/* How many approvals have ever been requested on this shard. */
+uint64_t approval_count(const struct state *s);
+
 #endif

@@ -81,6 +81,7 @@ test('max_write_off stops a void that the player has outrun', async () => {
   for (const max_write_off of ['0', '0.00', '489.99999']) {
     assert.equal(outcome(await approve({ max_write_off })), 'stale');
     assert.equal(outcome(await post(path, { ...why, max_write_off })), 'stale');
+    assert.equal(outcome(await boss.post(path, { ...why, max_write_off })), 'stale', 'a new request that would wait');
     assert.equal(outcome(await post('rounds/r/void', { id: 'end', player, ...why, max_write_off })), 'stale');
   }
   for (const max_write_off of ['-1', 5, 'all']) assert.equal(outcome(await approve({ max_write_off })), 'bad_amount');

@@ -185,12 +185,13 @@ static void send_for_real(struct trial *t, const struct call *call, const struct
         deliver(t, call->line);
         return;
     }
-    if (sometimes(t, e->written_off_minor > 0 && !f->needs_approval,
-                  "a write-off exceeds its maximum")) {
+    if (sometimes(t, e->written_off_minor > 0, "a write-off exceeds its maximum")) {
         deliver_without_trace(t, with_maximum(t, call->line, e->written_off_minor - 1, e->scale));
-        expect(t, last_verdict(t) == VERDICT_WRITES_OFF_MORE, "max_write_off refuses it");
+        /* Nothing has changed, so a request that waits now has waited before. */
+        expect(t, last_verdict(t) == VERDICT_WRITES_OFF_MORE || last_verdict(t) == VERDICT_PENDING,
+               "max_write_off refuses it");
     }
-    deliver(t, with_maximum(t, call->line, f->needs_approval ? 0 : e->written_off_minor, e->scale));
+    deliver(t, with_maximum(t, call->line, e->written_off_minor, e->scale));
 }
 
 static uint64_t count_approvals(struct trial *t)

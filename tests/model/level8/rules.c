@@ -86,6 +86,7 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     const struct outcome blank = {.at_ms = m->clock_ms};
     const struct m_context call = m->call;
     const struct m_mark mark = model_try(m);
+    const uint64_t n_approvals = m->approvals.n;
     struct m_preview p = {.n = 0};
 
     for (uint64_t number = 1; number <= m->approvals.n; number++) {
@@ -94,6 +95,7 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     m->call.previews = true;
     decide(m, c, out);
     const bool waits = out->outcome.verdict == VERDICT_PENDING;
+    const bool is_retry = waits && m->approvals.n == n_approvals;
 
     if (waits) {
         out->outcome = blank;
@@ -107,7 +109,7 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     model_undo(m, mark);
     m->call = call;
     read_funds(m, &p, false);
-    const bool is_stale = !waits && exceeds(&p, c->max_write_off);
+    const bool is_stale = !is_retry && exceeds(&p, c->max_write_off);
 
     if (is_stale || !c->dry_run) {
         out->outcome = blank;
