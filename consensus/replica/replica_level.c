@@ -98,6 +98,10 @@ void replica_settle_level(struct replica *r, struct peer_word *word)
         word->max_level = FEATURE_LEVEL_1;
         snprintf(word->version, sizeof word->version, LEVEL_1_RELEASE);
     }
+    if (word->max_level == FEATURE_LEVEL_1) { /* it sends no advertisement */
+        driver_take_position(r->driver, replica_now_ms(r), word->peer,
+                             &(struct member_position){0});
+    }
     too_old = word->max_level < replica_level(r);
     if (too_old && !word->too_old_logged) {
         report(r->options.driver.reporter, LEVEL_ERROR, "consensus",

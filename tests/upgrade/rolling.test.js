@@ -49,6 +49,11 @@ async function assertSameState(pass, old) {
   }
 }
 
+// Earlier releases hold no log for an absent member, and do not know the setting.
+for (const node of cluster.nodes) {
+  Object.defineProperty(node.config, 'member_hold_bytes', { enumerable: true, get: () => (node.binary === NEW ? 0 : undefined) });
+}
+
 /** Keeps `node` down until the others have compacted the log entries that it needs. */
 async function forceSnapshot(node, source, old) {
   await lead(source);
