@@ -27,6 +27,8 @@ const note = (name, value) => console.log(name.padEnd(56), value.toFixed(1).padS
 const send = (...limits) => must(join(BUILD, 'tests/bench/bench_send'), leader.port, cluster.keys.provider, PLAYERS, 1, 0, ...limits);
 /** @type {(node: object) => number} */
 const heapMiB = (node) => Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${node.process.pid}/status`, 'utf8'))[1]) / 1024;
+/** @type {(node: object) => number} */
+const loopSeconds = (node) => parseInt(readFileSync(`/proc/${node.process.pid}/schedstat`, 'utf8'), 10) / 1e9;
 
 /** @param {object} node @param {number} missed */
 async function missAndReturn(node, missed) {
@@ -43,10 +45,12 @@ async function missAndReturn(node, missed) {
     peakMiB = Math.max(peakMiB, heapMiB(node));
     return (await metric(node, 'florin_applied_index')) >= goal;
   }, DAY_MS));
+  const cpuS = loopSeconds(node);
   loading = false;
   await load;
   assert.equal(copiesOf(node), 0);
   note(`catch-up of ${goal - from} entries (entries/s)`, ((goal - from) / ms) * 1000);
+  note('for each CPU second of its main loop (entries)', (goal - from) / cpuS);
   note('its peak heap (MiB)', peakMiB);
 }
 
@@ -67,6 +71,7 @@ await evict(current.dataDir);
 note('cold start with the held log (s)', (await timed(() => current.start().ready()))[0] / 1000);
 await leader.kill();
 away.start();
+await waitFor('its status', () => away.request('operator', 'GET', '/v1/cluster'));
 const site = await siteOf(cluster);
 const [ms, { code, stderr }] = await timed(() => site('failover', hostOf(current), hostOf(away), '--yes'));
 assert.equal(code, 0, stderr);
