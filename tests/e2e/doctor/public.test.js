@@ -47,6 +47,11 @@ test('a sound port gets the public name and no key, also if it is given as an en
   assert.deepEqual([...new Set(requests)], ['/readyz,florin.example,']);
 });
 
+test('a run that had only public ports, and so read no node, does not pass', async () => {
+  await serve();
+  await finds(cluster, [/^problem endpoint -: .*public name/, /^unchecked node/], { args: ['--endpoints', url] });
+});
+
 test('a certificate or intermediate that ends tomorrow, and one for another name', async () => {
   for (const certificate of [{ days: 1 }, { intermediateDays: 1 }]) {
     await serve(certificate);

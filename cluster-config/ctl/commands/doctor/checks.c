@@ -508,6 +508,10 @@ json_t *doctor_check(const json_t *facts)
     {
         check_endpoint(&e, item, true);
     }
+    if (json_array_size(json_object_get(facts, "endpoints")) == 0) {
+        find(&e, PROBLEM, "endpoint", "Give port 8444 of each host." SEE("doctor.md"),
+             "no endpoint got the key, because each has a certificate only for the public name");
+    }
     if (json_array_size(json_object_get(facts, "nodes")) == 0) {
         find(&e, UNCHECKED, "node", "Give the endpoint of a running node.",
              "everything else, because no node answered");
