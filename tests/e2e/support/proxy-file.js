@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ROOT } from './cluster.js';
 import { run } from './util.js';
 
-const ROLE = join(ROOT, 'cluster-config/deploy/ansible/roles/deployment');
+export const ROLE = join(ROOT, 'cluster-config/deploy/ansible/roles/deployment');
 export const SAMPLE = 'cluster-config/deploy/haproxy.cfg';
 
 /**

@@ -8,14 +8,25 @@
     {{ florinctl }} cluster rolling-restart --timeout 60s {{ '--wait ' ~ florin_wait if florin_wait else '' }} \
       --endpoints {{ (plan.shards[id].urls + plan.shards[id].public_urls) | join(',') }} \
       {{ '--shard ' ~ id if planned.listed | length > 1 else '' }} \
-      --restart-command {{ ['a={address};', on_host, restart, '&&', on_host, await_public_port] | join(' ') | quote }}
+      --restart-command {{ ['a={address};', find_listener, on_host, restart, '&&', on_host, await_public_port] | join(' ') | quote }}
     {% endfor %}
   args:
     chdir: "{{ lookup('env', 'PWD') or base_dir }}"  # where the operator's ansible.cfg may be
   vars:
     ansible_become: false
+    # On the host itself, Debian resolves the host's name to 127.0.1.1.
+    find_listener: >-
+      at=${a%:*}; case $at in
+      {% for host in ansible_play_hosts_all if hostvars[host].described.listen not in (host, '0.0.0.0') %}
+      {{ host }}) at={{ hostvars[host].described.listen | quote }};;
+      {% endfor %} esac;
+    # The operator's own sample may admit only providers, by address or by certificate.
     await_public_port: >-
-      -m raw -a "curl -fsSk --noproxy '*' -m 5 --retry 60 --retry-delay 1 --retry-all-errors https://${a%:*}:8443/healthz"
+      {% if florin_haproxy_sample is defined %}
+      -m wait_for -a "host=$at port=8443 timeout=60"
+      {% else %}
+      -m raw -a "curl -fsSk --noproxy '*' -m 5 --retry 60 --retry-delay 1 --retry-all-errors https://$at:8443/healthz"
+      {% endif %}
     on_host: ansible "${a%:*}" --become -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
     due: >-
       {% for id, shard in plan.shards.items() if not shard.founding and
