@@ -52,7 +52,7 @@ proxy_config() { # N: the sample as node N has it
     script="s|/etc/haproxy/florin|$dir/pki|g; /^ *\(user\|group\) /d; s|log /dev/log|log stderr|
         s|bind 10.0.0.1:8443|bind 127.0.0.1:$(api_port "$n")|; s|bind 10.0.0.1:8444|bind 127.0.0.1:$(node_port "$n")|
         s|/node-1.pem|/node-$n.pem|; s|127.0.0.1:8081|127.0.0.1:$(florind_port "$n")|; /server node$n /d
-        s|acl trusted src|& 127.0.2.0/24|; /server own /s/maxconn 200/maxconn 40/" # the demo has few threads
+        s|acl trusted src --|& 127.0.2.0/24|; /server own /s/maxconn 200/maxconn 40/" # the demo has few threads
     for m in 1 2 3; do
         script="$script; s|server node$m 10.0.0.$m:8444|server node$m 127.0.0.1:$(node_port "$m")|"
     done

@@ -1,6 +1,7 @@
 // What the playbooks make of the sample HAProxy file. test_haproxy.sh runs the sample itself.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import { createCluster, ROOT } from './support/cluster.js';
@@ -29,7 +30,14 @@ test('a proxy reaches its own node only over loopback, and a node for reports no
   assert.equal(await serversOf(second), 'own own_alone node1');
   assert.equal(await serversOf(reports), 'node1 node2');
   assert.match(first, /server node2 localhost:8444 init-addr libc,127.0.0.1 .*node-1.pem .* verifyhost node-2 /);
-  assert.match(first, /acl trusted src 192.0.2.0\/24 +2001:db8::\/32\n/);
+  assert.match(first, /acl trusted src -- 192.0.2.0\/24 +2001:db8::\/32\n/);
+});
+
+test('a sample that was edited for host 1, as its comment says, still reaches the other hosts', async () => {
+  const sample = readFileSync(join(ROOT, SAMPLE), 'utf8').replace(/^ +server node1 .*\n/gm, '');
+  const [, text] = await renderProxyFiles({ hosts: ['127.0.0.5', '127.0.0.6'], sample });
+  assert.equal(await serversOf(text), 'own own_alone node1');
+  assert.match(text, /server node1 127.0.0.5:8444 .*node-2.pem .* verifyhost node-1 sni str\(node-1\)/);
 });
 
 test('a sample that was copied from 0.7.0 keeps its routing', { skip: process.env.GIT_HISTORY === 'no' && 'needs the git history' }, async () => {
