@@ -125,7 +125,7 @@ nodes=$("$florinctl" --endpoints "$(tls_endpoints node_port)" cluster status --j
 expect "each address is one node" "1,2,3," "$nodes"
 doctor_passes() {
     "$florinctl" doctor --json --endpoints "$(tls_endpoints api_port),$(tls_endpoints node_port)" >"$dir/doctor.json" &&
-        ! grep -q unchecked "$dir/doctor.json"
+        ! grep -q '"severity": "unchecked"' "$dir/doctor.json"
 }
 wait_for "the doctor reads everything through the proxies" doctor_passes
 expect "certificates that the doctor has seen" 6 "$(grep -c '"certificate_end_seconds"' "$dir/doctor.json")"
