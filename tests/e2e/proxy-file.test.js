@@ -45,3 +45,10 @@ test('a sample that was copied from 0.7.0 keeps its routing', { skip: process.en
   assert.equal(await serversOf(text), 'node1 node2 node3');
   assert.match(text, /use-server node2 if write/);
 });
+
+test('both hops wait 48 hours for each route that reads the whole store', () => {
+  const read = (file) => readFileSync(`${ROOT}/${file}`, 'utf8');
+  const routes = read('api/openapi.yaml').match(/(?<=^ {2})\/v1\/(backup|verify).*(?=:$)/gm).sort();
+  const rules = read(SAMPLE).match(/(?<=set-timeout server 48h if \{ path ).*(?= \})/g);
+  assert.deepEqual(rules.map((paths) => paths.split(' ').sort()), [routes, routes]);
+});
