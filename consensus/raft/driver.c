@@ -372,9 +372,10 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
         message_release(&message);
         return 0;
     }
-    if (driver_guard_history(d, &message, fault) != 0) {
+    rv = driver_guard_history(d, &message, fault);
+    if (rv != 0) {
         message_release(&message);
-        return -1;
+        return rv;
     }
     if (message.type == RAFT_INSTALL_SNAPSHOT) {
         return driver_receive_install(d, peer, &message, fault);

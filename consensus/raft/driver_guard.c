@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
+#include "consensus/raft/history.h"
 #include "consensus/raft/message.h"
 
 enum { REFUSED_SAY_EVERY_MS = 1000, FORGETFUL_MS = 2000 };
@@ -222,13 +223,13 @@ int driver_guard_history(struct driver *d, const struct raft_message *m, struct 
     if (ours.index == theirs.index ? ours.term == theirs.term : ours.term >= theirs.term) {
         return 0;
     }
-    return fault_set(
-        fault,
-        "the leader lacks committed entries: its entry %" PRIu64 " has term %" PRIu64
-        ", and entry %" PRIu64 " was committed here with term %" PRIu64
-        ". This node may have the only intact ledger. Keep every data directory, and see "
-        "docs/operating/differing-replicas.md",
-        theirs.index, theirs.term, ours.index, ours.term);
+    fault_set(fault,
+              "the leader lacks committed entries: its entry %" PRIu64 " has term %" PRIu64
+              ", and entry %" PRIu64 " was committed here with term %" PRIu64
+              ". This node may have the only intact ledger. Keep every data directory, and see "
+              "docs/operating/differing-replicas.md",
+              theirs.index, theirs.term, ours.index, ours.term);
+    return HISTORY_LOST_BY_LEADER;
 }
 
 /* The core gives no vote when its own log does not make it a voter. But that log may not have heard

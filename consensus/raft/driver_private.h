@@ -143,7 +143,7 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);
-/* -1 if the message proves that its leader lacks an entry which is committed here. */
+/* 0, HISTORY_LOST_BY_LEADER, or -1 if the log cannot be read. */
 int driver_guard_history(struct driver *d, const struct raft_message *m, struct fault *fault);
 /* True for a message that the core is to send again later. */
 bool driver_postpone(struct driver *d, const struct raft_message *m);

@@ -335,8 +335,7 @@ static int install(struct node *n, struct fault *fault)
     FAILPOINT("install: copy whole");
     rv = unverified_receive(n->install_folder, &unverified, &why) != 0 ? -1 : check_copy(n, &why);
     if (rv == COPY_OF_OTHER_LEDGER) {
-        *fault = why;
-        return -1;
+        node_stop_with_proof(n, &why);
     }
     if (rv != 0 || mark(n, &why) != 0 ||
         (unverified && unverified_mark(n->config.data_dir, &why) != 0)) {

@@ -430,19 +430,8 @@ int node_run(struct node *node)
 static void last_checkpoint(struct node *n)
 {
     struct fault fault;
-    uint64_t index;
-    uint64_t us;
-    int rv;
+    const int rv = node_checkpoint_now(n, &fault);
 
-    checkpointer_wait(n->checkpointer);
-    rv = checkpointer_finish(n->checkpointer, &us, &fault);
-    if (rv > 0) {
-        rv = machine_checkpoint_end(n->machine, &index, &fault);
-    }
-    if (rv == 0 && machine_checkpoint_begin(n->machine)) {
-        rv = machine_checkpoint_write(n->machine, &fault);
-        rv = rv == 0 ? machine_checkpoint_end(n->machine, &index, &fault) : rv;
-    }
     if (rv == STORE_NO_ROOM) {
         report(n->reporter, LEVEL_WARN, "node",
                "out of storage space: skipping the final checkpoint; the next start replays the "

@@ -7,6 +7,7 @@
 
 #include "consensus/os/monotonic.h"
 #include "consensus/replica/entry.h"
+#include "consensus/raft/history.h"
 #include "consensus/raft/message.h"
 #include "node/runtime/certificates.h"
 #include "statemachine/base/failpoint.h"
@@ -68,7 +69,13 @@ void node_on_frame(void *node, uint64_t peer, enum frame_kind kind, struct slice
     }
     if (kind == FRAME_STATE) {
         copy_frame(n->copy, peer, frame);
-    } else if (replica_frame(n->replica, peer, kind, frame, &fault) != 0) {
+        return;
+    }
+    const int rv = replica_frame(n->replica, peer, kind, frame, &fault);
+
+    if (rv == HISTORY_LOST_BY_LEADER) {
+        node_stop_with_proof(n, &fault);
+    } else if (rv != 0) {
         node_fatal(n, &fault);
     }
 }

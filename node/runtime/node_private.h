@@ -122,6 +122,13 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
 /* node_shared.c: the scrubber and the verifier of n->machine, once it is open. */
 void node_open_checks(struct node *n);
 
+/* node_shared.c: blocks the loop for a last checkpoint. Returns 0, STORE_NO_ROOM or -1. */
+int node_checkpoint_now(struct node *n, struct fault *fault);
+
+/* node_shared.c: exits because the leader lacks committed entries. A supervisor restarts the node,
+ * which then knows only checkpointed entries to be committed, so a checkpoint comes first. */
+void node_stop_with_proof(struct node *n, const struct fault *proof) __attribute__((noreturn));
+
 void node_wake(void *node); /* node_shared.c: any thread */
 
 /* node_shared.c: the files that the config names for TLS between nodes; false: none. */

@@ -87,3 +87,34 @@ struct https_files node_https_files(const struct florin_config *config)
     return (struct https_files){.certificate = config->https_certificate_file,
                                 .key = config->https_key_file};
 }
+
+int node_checkpoint_now(struct node *n, struct fault *fault)
+{
+    uint64_t index;
+    uint64_t us;
+    int rv;
+
+    checkpointer_wait(n->checkpointer);
+    rv = checkpointer_finish(n->checkpointer, &us, fault);
+    if (rv > 0) {
+        rv = machine_checkpoint_end(n->machine, &index, fault);
+    }
+    if (rv == 0 && machine_checkpoint_begin(n->machine)) {
+        rv = machine_checkpoint_write(n->machine, fault);
+        rv = rv == 0 ? machine_checkpoint_end(n->machine, &index, fault) : rv;
+    }
+    return rv;
+}
+
+void node_stop_with_proof(struct node *n, const struct fault *proof)
+{
+    struct fault why;
+
+    if (node_checkpoint_now(n, &why) != 0) {
+        report(n->reporter, LEVEL_ERROR, "node",
+               "the final checkpoint failed, so the next start may overwrite committed entries",
+               "why=\"%s\" remedy=\"keep this node stopped, and copy its data directory\"",
+               why.text);
+    }
+    node_fatal(n, proof);
+}

@@ -80,6 +80,9 @@ for (const [name, config, passed, proof] of [
 ]) {
   test(`the only node with a deposit stops when the others' ${name} lacks it`, async (t) => {
     const [cluster, one, two, three] = await setUp(t, config);
+    await three.stop();
+    three.config.checkpoint_interval = '1h';
+    await three.start().ready();
     await betUntilPast(cluster, 'florin_applied_index');
     await two.stop();
     await one.stop();
@@ -90,7 +93,8 @@ for (const [name, config, passed, proof] of [
     await cluster.addPlayer('bob', '500');
     const [term, end] = [await metric(three, 'florin_term'), await metric(three, 'florin_last_index')];
     await one.kill();
-    await three.stop();
+    cluster.nodes.pop().process.kill('SIGSTOP');
+    t.after(() => three.kill());
     rmSync(one.dataDir, { recursive: true });
     renameSync(cluster.path('earlier'), one.dataDir);
 
@@ -98,9 +102,15 @@ for (const [name, config, passed, proof] of [
     while ((await metric(one, 'florin_commit_index')) < end + 5) await bet(cluster);
     for (let i = 0; (await metric(one, 'florin_term')) <= term + 1; i++) await lead(cluster, [one, two][i % 2]);
     await betUntilPast(cluster, passed);
-    three.start();
-    await waitFor('node 3 to stop', () => !three.process);
-    assert.match(/the leader lacks committed entries.*Keep every data directory/.exec(three.log())?.[0] ?? three.log(), proof);
+    cluster.nodes.push(three);
+    // No checkpoint has the deposit yet, and a supervisor restarts a node that has stopped.
+    for (const resume of [() => three.process.kill('SIGCONT'), () => three.start()]) {
+      const logged = three.log().length;
+      resume();
+      await waitFor('node 3 to stop', () => !three.process);
+      const log = three.log().slice(logged);
+      assert.match(/the leader lacks committed entries.*Keep every data directory/.exec(log)?.[0] ?? log, proof);
+    }
 
     await Promise.all([one.kill(), two.kill()]);
     await cluster.ctlOk('recover', '--config', three.writeConfig(), '--yes');
