@@ -18,6 +18,9 @@
 
 enum { LOOK_EVERY_MS = 200, COMMAND_MAX = 1024, TEXT_MAX = 160 };
 
+/* A node that trails by fewer entries only keeps up, which is no progress of its restart. */
+enum { USUAL_LAG_ENTRIES = 1000 };
+
 /* One node's restart. */
 struct restart {
     json_int_t id;
@@ -256,9 +259,13 @@ static struct ctl_work work_of(const struct ctl_view *v, const struct restart *r
     if (row == NULL || strcmp(ctl_text(row, "started_at"), r->started_at) == 0) {
         return (struct ctl_work){0};
     }
-    return work.stage != 0 || r->goal == 0
-               ? work
-               : (struct ctl_work){CTL_STAGE_APPLY, number_of(row, "applied_index"), r->goal};
+    /* A node that has stored the log stays unready, and so without a goal, while it applies. */
+    const json_int_t applied = number_of(row, "applied_index");
+    const json_int_t goal =
+        r->goal != 0 ? r->goal : number_of(v->best, "commit_index") - USUAL_LAG_ENTRIES;
+
+    return work.stage != 0 || applied >= goal ? work
+                                              : (struct ctl_work){CTL_STAGE_APPLY, applied, goal};
 }
 
 static int wait_back(struct ctl *ctl, struct restart *r)

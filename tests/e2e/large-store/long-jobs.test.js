@@ -1,7 +1,7 @@
 // Jobs that take several times as long as their limits, against a slow stand-in for a node.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,7 +28,30 @@ function verification(step) {
   };
 }
 
+/** Restarts a node that has its whole log. `stateAt(n)` describes it at the nth look after that. */
+function restart(t, marker, stateAt) {
+  let [looks, leader] = [0, 1];
+  const serve = (request, response) => {
+    if (request.method === 'POST') leader = 2; // the handover
+    if (request.url === '/v1/cluster' && existsSync(cluster.path(marker))) looks++;
+    const { ready, ...indexes } = looks ? stateAt(looks) : { ready: true };
+    const members = [{ id: 1, address: '127.0.0.1:1', role: 'voter', connected: true }];
+    response.statusCode = request.url === '/readyz' && !ready ? 503 : 200;
+    response.end(JSON.stringify({ node: 1, leader, state: 'leader', started_at: looks ? 'new' : 'old', members, ...indexes }));
+  };
+  return ctlAt(t, serve, 'cluster', 'rolling-restart', '--restart-command', `touch ${marker}`, '--max-idle', '2s');
+}
+
 describe('long jobs', { concurrency: true }, () => {
+  test('a restart goes on while an unready node applies its log', async (t) => {
+    const { code, stderr } = await restart(t, 'applies', (n) => ({ ready: n >= 25, applied_index: n * 1e4, commit_index: 25e4 }));
+    assert.equal(code, 0, stderr);
+  });
+
+  test('a restart is given up if the node keeps up and stays unready', async (t) => {
+    assert.match((await restart(t, 'unready', (n) => ({ applied_index: n * 1e4, commit_index: n * 1e4 + 5 }))).stderr, /florinctl: .*not ready/);
+  });
+
   test('a verification goes on while it advances', async (t) => {
     const { code, stderr } = await ctlAt(t, verification(9), 'verify', '--max-idle', '3s');
     assert.equal(code, 0, stderr);
