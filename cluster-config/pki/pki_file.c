@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/directory.h"
 #include "statemachine/base/private_file.h"
 
 int pki_path(const char *dir, const char *name, const char *suffix, char path[static PKI_PATH_MAX],
@@ -54,7 +55,7 @@ static int write_pem(const char *path, EVP_PKEY *key, X509 *certificate, struct 
                        : PEM_write_X509(file, certificate) == 1;
     good = good && fflush(file) == 0 && fsync(fd) == 0;
     good = fclose(file) == 0 && good;
-    if (!good || rename(partial, path) != 0) {
+    if (!good || rename(partial, path) != 0 || directory_sync_parent(path) != 0) {
         int error = errno;
         unlink(partial);
         return fault_set(fault, "%s: cannot be written: %s", path, strerror(error));

@@ -15,6 +15,7 @@
 #include "cluster-config/site/fetch.h"
 #include "cluster-config/site/words.h"
 #include "consensus/os/monotonic.h"
+#include "statemachine/base/directory.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32, KEY_BYTES = 512, POLL_US = 100000 };
 
@@ -74,6 +75,9 @@ static int open_host(struct host *h, bool changes)
     h->fd = open(path, O_CLOEXEC | O_NOFOLLOW | (changes ? O_RDWR | O_CREAT : O_RDONLY), 0644);
     if (h->fd < 0 ? changes || errno != ENOENT : flock(h->fd, LOCK_EX) != 0) {
         return fault_set(h->fault, "cannot lock %s: %s", path, strerror(errno));
+    }
+    if (changes && directory_sync_parent(path) != 0) {
+        return fault_set(h->fault, "cannot sync the directory of %s: %s", path, strerror(errno));
     }
     h->marks = json_loadfd(h->fd, JSON_DISABLE_EOF_CHECK, NULL);
     h->marks = h->marks != NULL ? h->marks : json_object();

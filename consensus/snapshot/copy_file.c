@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "consensus/os/background.h"
+#include "statemachine/base/directory.h"
 #include "statemachine/base/failpoint.h"
 #include "statemachine/base/write_behind.h"
 
@@ -34,13 +35,7 @@ struct copy_file {
 
 static int sync_all(struct copy_file *f)
 {
-    int folder = open(f->options.folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rv = folder < 0 || fsync(f->fd) != 0 || fsync(folder) != 0 ? errno : 0;
-
-    if (folder >= 0) {
-        close(folder);
-    }
-    return rv;
+    return fsync(f->fd) != 0 || directory_sync(f->options.folder) != 0 ? errno : 0;
 }
 
 /* What is on the disk does not stay in memory: gigabytes would take the place of pages that others

@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/directory.h"
+
 enum { PATH_BYTES = 2048, COPY_BYTES = 64 << 20, PIECE_BYTES = 64 << 10, OPEN_FOLDERS = 8 };
 
 /* One folder, and its name in the one above. */
@@ -87,16 +89,10 @@ int folder_remove(const char *path, struct fault *fault)
 
 int folder_sync(const char *path, struct fault *fault)
 {
-    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rv = fd < 0 ? -1 : fsync(fd);
-
-    if (rv != 0) {
-        fault_set(fault, "can't sync the folder %s: %s", path, strerror(errno));
+    if (directory_sync(path) != 0) {
+        return fault_set(fault, "can't sync the folder %s: %s", path, strerror(errno));
     }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return rv;
+    return 0;
 }
 
 /* What copy_file_range can't do between two file systems of some kinds. */

@@ -8,24 +8,7 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
-
-static char *parent_of(const char *path, char out[static ARCHIVE_PATH_MAX])
-{
-    return dirname(archive_path(out, "%s", path));
-}
-
-static int sync_parent(const char *path)
-{
-    char parent[ARCHIVE_PATH_MAX];
-    int fd = open(parent_of(path, parent), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-    if (fd < 0) {
-        return -1;
-    }
-    int rc = fsync(fd);
-    close(fd);
-    return rc;
-}
+#include "statemachine/base/directory.h"
 
 int archiver_make_directory(const char *path, struct fault *fault)
 {
@@ -36,7 +19,7 @@ int archiver_make_directory(const char *path, struct fault *fault)
             access(archive_path(part, "%.*s", (int)len, path), F_OK) == 0) {
             continue;
         }
-        if ((mkdir(part, 0700) != 0 && errno != EEXIST) || sync_parent(part) != 0) {
+        if ((mkdir(part, 0700) != 0 && errno != EEXIST) || directory_sync_parent(part) != 0) {
             return fault_set(fault, "cannot create %s: %s", part, strerror(errno));
         }
     }
@@ -64,7 +47,8 @@ static int end(struct ctl_partial *partial, int written, const char *path, struc
 {
     char parent[ARCHIVE_PATH_MAX];
 
-    if (written != 0 || archiver_make_directory(parent_of(path, parent), fault) != 0) {
+    if (written != 0 ||
+        archiver_make_directory(dirname(archive_path(parent, "%s", path)), fault) != 0) {
         ctl_partial_drop(partial);
         return -1;
     }

@@ -15,6 +15,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/directory.h"
+
 #define ENDING ".partial"
 enum { RANDOM_CHARS = 6, ENDING_CHARS = sizeof ENDING - 1 };
 
@@ -98,21 +100,6 @@ static int take_name(const char *path, const char *file, bool force)
     return 0;
 }
 
-static int sync_folder_of(const char *file)
-{
-    char path[CTL_PATH_MAX];
-    int rv, fd;
-
-    snprintf(path, sizeof path, "%s", file);
-    fd = open(dirname(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0) {
-        return -1;
-    }
-    rv = fsync(fd);
-    close(fd);
-    return rv;
-}
-
 int ctl_partial_end(struct ctl_partial *p, const char *file, bool force, struct fault *fault)
 {
     int rc = CTL_UNAVAILABLE;
@@ -123,7 +110,7 @@ int ctl_partial_end(struct ctl_partial *p, const char *file, bool force, struct 
         rc = errno == EEXIST ? CTL_USAGE : rc;
         fault_set(fault, "can't make %s: %s%s", file, strerror(errno),
                   errno == EEXIST ? " by now; --force replaces it" : "");
-    } else if (sync_folder_of(file) != 0) {
+    } else if (directory_sync_parent(file) != 0) {
         fault_set(fault, "%s was written, but its directory cannot be synced: %s", file,
                   strerror(errno));
     } else {

@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "statemachine/base/directory.h"
 #include "statemachine/store/lmdb/store_lmdb_pages.h"
 
 enum {
@@ -303,17 +304,7 @@ void store_lmdb_set_visible(struct store_lmdb *reader, int n_tables)
  * power cut although its first commit was durable. */
 static int sync_folder(const char *folder)
 {
-    int fd = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    int rc = 0;
-
-    if (fd < 0) {
-        return errno;
-    }
-    if (fsync(fd) != 0) {
-        rc = errno;
-    }
-    close(fd);
-    return rc;
+    return directory_sync(folder) != 0 ? errno : 0;
 }
 
 void store_lmdb_on_assert(MDB_env *env, const char *message)
