@@ -140,6 +140,14 @@ static enum verdict refuse(struct turn *t, char who)
     return t->story->locked ? VERDICT_WITHDRAWALS_LOCKED : VERDICT_PLAYER_IN_DEBT;
 }
 
+/* The deferral hides the refusal, but the hold remembers the attempt. */
+void story_payout_defer(struct turn *t)
+{
+    if (t->story->locked && !t->story->ended) {
+        refuse(t, t->command->key.len > 0 ? 'c' : 'b');
+    }
+}
+
 static bool may_cancel(const struct turn *t)
 {
     const struct story *s = t->story;

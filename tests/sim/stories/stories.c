@@ -513,6 +513,11 @@ bool stories_applied(struct world *w, struct node *n, struct slice command, stru
     if (c.dry_run && a.head_seq != w->check->n_ledger) {
         fail(w, r, "its preview has booked a record");
     }
+    if (c.type == COMMAND_WITHDRAW_CONFIRM && o.verdict == VERDICT_DEFERRED &&
+        tracked_at(w, r->story)->kind == &story_payout) {
+        story_payout_defer(&(struct turn){&tracked_at(w, r->story)->story,
+                                          machine_feature_level(n->machine), .command = &c});
+    }
     /* A play does not show whether its rejection was recorded. */
     if (!c.dry_run && !episode_postpones(&o) &&
         (o.verdict != VERDICT_ROLLED_BACK || w->check->phase == CLUSTER_OPEN)) {

@@ -96,6 +96,9 @@ extern const struct story_kind story_round, story_payment, story_capture, story_
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
 
+/* Notes a confirmation that the resend phase has deferred. */
+void story_payout_defer(struct turn *t);
+
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);
 /* Appends the step with the slot's id and, unless it is a rollback, its amount. */
