@@ -49,7 +49,7 @@ export async function readSubject(operation) {
   /** @type {Entry} */
   const entry = await get(path`/transactions/${original}`, { provider, gateway, player });
   if (type === 'reversal' && entry.type === 'unallocated') {
-    return { entry, payment: await get(path`/unallocated/${entry.original ?? ''}`, { gateway: entry.gateway }) };
+    return { entry, payment: await get(path`/unallocated/${String(entry.original)}`, { gateway: entry.gateway }) };
   }
   if (type === 'win_release') return { entry, round: await settledRound(entry) };
   return { entry, round: type === 'void' ? await roundOf(entry) : undefined };
