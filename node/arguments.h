@@ -12,7 +12,8 @@ struct arguments {
     bool format, join, check, facts;
     bool help, version;  /* the words after either are not read */
     const char *restore; /* the backup */
-    const char *plan;
+    const char *plan, *remote;
+    bool strict;
     struct restore_options restoring;
     struct archive_options archive;
     bool recover;

@@ -127,15 +127,19 @@ static int restore(const struct arguments *a, const struct florin_config *config
 
 static int restore_by_plan(const struct arguments *a, const struct florin_config *config)
 {
+    struct keyring ring;
     const struct planned_restore given = {.source = a->restore,
                                           .plan = a->plan,
+                                          .remote = a->remote,
+                                          .keyring = a->strict ? &ring : NULL,
                                           .identity = a->archive.identity,
                                           .drill = a->restoring.drill,
                                           .verify_later = a->restoring.verify_later,
                                           .force = a->recovery.force};
     struct fault fault;
 
-    if (node_restore_planned(&given, config, &fault) != 0) {
+    if ((a->strict && node_read_keyring(config, &ring, &fault) != 0) ||
+        node_restore_planned(&given, config, &fault) != 0) {
         return fail("node", &fault, EXIT_FATAL);
     }
     return 0;

@@ -3,17 +3,20 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
+#include "statemachine/machine.h"
 
 struct walk {
-    const struct api *api;
+    const struct keyring *keyring;
+    const struct endpoints *endpoints;
     secret_visit_fn *visit;
     void *context;
 };
 
-static bool is_encrypted(const struct api *api, const struct stored_secret *stored)
+static bool is_encrypted(const struct walk *walk, const struct stored_secret *stored)
 {
-    const struct dialect *dialect = endpoints_dialect(api->endpoints, stored->dialect);
+    const struct dialect *dialect = endpoints_dialect(walk->endpoints, stored->dialect);
 
     return stored->value.len > 0 && (dialect == NULL || dialect->algorithm != KEY_RSA_SHA256);
 }
@@ -22,8 +25,7 @@ static int visit_one(const struct walk *walk, enum secret_kind kind, struct stor
 {
     struct opened_secret secret = {kind, .stored = stored};
     char plain[DIALECT_KEY_MAX];
-    int len =
-        secret_decrypt(walk->api->keyring, stored.value, plain, sizeof plain, &secret.key_index);
+    int len = secret_decrypt(walk->keyring, stored.value, plain, sizeof plain, &secret.key_index);
 
     secret.decrypted = len >= 0;
     secret.plain = (struct slice){plain, secret.decrypted ? (size_t)len : 0};
@@ -34,18 +36,17 @@ static int visit_one(const struct walk *walk, enum secret_kind kind, struct stor
 }
 
 /* Leaves the page's last owner in `after`. Returns as a visit does. */
-static int visit_page(const struct walk *walk, enum secret_kind kind, const struct bytes *page,
+static int visit_page(const struct walk *walk, enum secret_kind kind, struct slice page,
                       char after[static ID_MAX + 1])
 {
     int rc = 0;
 
     after[0] = '\0';
-    for (struct cursor in = cursor_of(page->base, page->len);
-         rc == 0 && in.left > 0 && !in.failed;) {
+    for (struct cursor in = cursor_of(page.base, page.len); rc == 0 && in.left > 0 && !in.failed;) {
         struct stored_secret stored = stored_secret_take(&in);
 
         snprintf(after, ID_MAX + 1, "%.*s", (int)stored.owner.len, stored.owner.base);
-        rc = is_encrypted(walk->api, &stored) ? visit_one(walk, kind, stored) : 0;
+        rc = is_encrypted(walk, &stored) ? visit_one(walk, kind, stored) : 0;
     }
     return rc;
 }
@@ -53,7 +54,7 @@ static int visit_page(const struct walk *walk, enum secret_kind kind, const stru
 int secrets_visit(const struct api *api, const struct shard_call *call, unsigned shard,
                   enum ticket_kind kind, secret_visit_fn *visit, void *context)
 {
-    const struct walk walk = {api, visit, context};
+    const struct walk walk = {api->keyring, api->endpoints, visit, context};
     struct bytes page = {0};
     int rc = 0;
 
@@ -66,7 +67,7 @@ int secrets_visit(const struct api *api, const struct shard_call *call, unsigned
             bytes_clear(&page);
             rc = shard_query(call, shard, kind, &q, &page) != 0
                      ? -1
-                     : visit_page(&walk, of, &page, after);
+                     : visit_page(&walk, of, slice_of_bytes(&page), after);
         } while (rc == 0 && after[0] != '\0');
     }
     bytes_release(&page);
@@ -93,4 +94,34 @@ int secrets_count(const struct api *api, const struct shard_call *call, unsigned
 {
     *counts = (struct secret_counts){0};
     return secrets_visit(api, call, shard, kind, count, counts);
+}
+
+int secrets_check_state(struct machine *m, const struct keyring *ring, struct fault *fault)
+{
+    struct endpoints *endpoints = endpoints_new(dialect_registry);
+    struct secret_counts counts = {0};
+    const struct walk walk = {ring, endpoints, count, &counts};
+    char after[ID_MAX + 1] = "";
+    int rc = 0;
+
+    for (enum secret_kind of = 0; rc == 0 && of < SECRET_KINDS; of += after[0] == '\0') {
+        struct bytes query = {0}, encoded = {0};
+        struct answer answer;
+        bool broken = false;
+
+        query_encode(&(struct query){QUERY_SECRETS, .name = slice_of(after), .seq = of}, &query);
+        rc = machine_query(m, query.base, query.len, &encoded, &broken, fault) != 0 ||
+                     answer_decode(encoded.base, encoded.len, &answer, fault) != 0
+                 ? -1
+                 : visit_page(&walk, of, answer.payload, after);
+        bytes_release(&query);
+        bytes_release(&encoded);
+    }
+    endpoints_free(endpoints);
+    return rc != 0 || counts.undecryptable == 0
+               ? rc
+               : fault_set(fault,
+                           "no secret box key decrypts the secret of %s; nothing was done. Add the "
+                           "key that the cluster had at that point",
+                           counts.first_undecryptable);
 }

@@ -31,4 +31,9 @@ struct secret_counts {
 int secrets_count(const struct api *api, const struct shard_call *call, unsigned shard,
                   enum ticket_kind kind, struct secret_counts *counts);
 
+/* Returns 0 if `ring` decrypts every required secret of a state that no node runs on. Otherwise -1,
+ * with the fault. */
+struct machine;
+int secrets_check_state(struct machine *m, const struct keyring *ring, struct fault *fault);
+
 #endif

@@ -9,7 +9,8 @@
 
 static bool is_before_target(const struct archive_file *base, const struct archive_target *t)
 {
-    return base->seq <= t->seq && base->clock_ms <= t->time_ms && base->last <= t->index;
+    return base->seq <= t->seq && base->clock_ms <= t->time_ms && base->last <= t->index &&
+           base->last <= t->base_index;
 }
 
 static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
@@ -37,6 +38,9 @@ static int open_newest(struct replay *r, const struct archive_target *t,
     }
     if (i-- == 0) {
         return explain_no_base(t, bases, fault);
+    }
+    if (t->remote != NULL && replay_try_identity(t, &bases->files[i], fault) != 0) {
+        return -1;
     }
     if (replay_open(r, t, &bases->files[i], fault) == 0) {
         return 0;
@@ -72,7 +76,8 @@ static uint64_t end_ms(struct replay *r, const struct archive_file *last_base)
     size_t n;
 
     note_time(&latest_ms, last_base->last, last_base->clock_ms);
-    archive_last_segment(r->target->shard_dir, last_base->history, &last, &n, &ignored);
+    archive_last_segment(r->target->remote, r->target->shard_dir, last_base->history, &last, &n,
+                         &ignored);
     replay_each_time(r, last_base->history, last.first > 2 ? last.first - 2 : 0, note_time,
                      &latest_ms);
     return latest_ms;

@@ -193,26 +193,31 @@ int archive_list_bases(const char *shard_dir, const char *history, struct archiv
 }
 
 /* The buckets if `bucket` is NULL, else its segments. */
-static int list_log(const char *shard_dir, const char *history, const struct dirent *bucket,
-                    struct archive_listing *out, struct fault *fault)
+static int list_log(struct archive_remote *remote, const char *shard_dir, const char *history,
+                    const struct dirent *bucket, struct archive_listing *out, struct fault *fault)
 {
     char path[ARCHIVE_PATH_MAX];
 
     archive_path(path, "%s/%s/log/%s", shard_dir, history, bucket == NULL ? "" : bucket->d_name);
+    if (bucket != NULL && archive_remote_fetch(remote, path, fault) != 0) {
+        *out = (struct archive_listing){0};
+        return -1;
+    }
     return list(path, bucket == NULL ? is_bucket : is_segment, out, fault);
 }
 
-int archive_each_segment(const char *shard_dir, const char *history, uint64_t after,
-                         archive_visit_fn *visit, void *context, struct fault *fault)
+int archive_each_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
+                         uint64_t after, archive_visit_fn *visit, void *context,
+                         struct fault *fault)
 {
     struct archive_listing buckets, segments;
-    int rc = list_log(shard_dir, history, NULL, &buckets, fault);
+    int rc = list_log(remote, shard_dir, history, NULL, &buckets, fault);
 
     for (size_t b = 0; rc == 0 && b < buckets.n; b++) {
         if (b + 1 < buckets.n && strtoull(buckets.entries[b + 1]->d_name, NULL, 10) <= after) {
             continue;
         }
-        rc = list_log(shard_dir, history, buckets.entries[b], &segments, fault);
+        rc = list_log(remote, shard_dir, history, buckets.entries[b], &segments, fault);
         for (size_t i = 0; rc == 0 && i < segments.n; i++) {
             struct archive_file segment = file_of(history, buckets.entries[b], segments.entries[i]);
 
@@ -224,15 +229,15 @@ int archive_each_segment(const char *shard_dir, const char *history, uint64_t af
     return rc;
 }
 
-int archive_last_segment(const char *shard_dir, const char *history, struct archive_file *segment,
-                         size_t *n_in_bucket, struct fault *fault)
+int archive_last_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
+                         struct archive_file *segment, size_t *n_in_bucket, struct fault *fault)
 {
     struct archive_listing buckets, segments;
-    int rc = list_log(shard_dir, history, NULL, &buckets, fault);
+    int rc = list_log(remote, shard_dir, history, NULL, &buckets, fault);
 
     *n_in_bucket = 0;
     for (size_t b = buckets.n; rc == 0 && *n_in_bucket == 0 && b-- > 0;) {
-        rc = list_log(shard_dir, history, buckets.entries[b], &segments, fault);
+        rc = list_log(remote, shard_dir, history, buckets.entries[b], &segments, fault);
         if (segments.n > 0) {
             *segment = file_of(history, buckets.entries[b], segments.entries[segments.n - 1]);
         }

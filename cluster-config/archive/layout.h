@@ -13,8 +13,8 @@
 
 #include <dirent.h>
 
+#include "cluster-config/archive/remote.h"
 #include "statemachine/base/id.h"
-#include "statemachine/base/report.h"
 
 #define ARCHIVE_SHARD_PREFIX "shard-"
 
@@ -79,13 +79,15 @@ typedef int archive_visit_fn(void *context, const struct archive_file *segment,
                              struct fault *fault);
 
 /* Visits, in order, the segments that have entries beyond `after`. They may overlap or leave holes.
- * Returns 0, -1, or the visitor's other result. Memory does not grow with their number. */
-int archive_each_segment(const char *shard_dir, const char *history, uint64_t after,
-                         archive_visit_fn *visit, void *context, struct fault *fault);
+ * Returns 0, -1, or the visitor's other result. Memory does not grow with their number.
+ * Here and below, `remote` is NULL if all files are local. */
+int archive_each_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
+                         uint64_t after, archive_visit_fn *visit, void *context,
+                         struct fault *fault);
 
 /* The newest segment, and the number of segments in its directory: 0 if the history has none. */
-int archive_last_segment(const char *shard_dir, const char *history, struct archive_file *segment,
-                         size_t *n_in_bucket, struct fault *fault);
+int archive_last_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
+                         struct archive_file *segment, size_t *n_in_bucket, struct fault *fault);
 
 /* Removes a directory and everything in it. */
 int archive_remove_tree(const char *path, struct fault *fault);

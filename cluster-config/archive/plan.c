@@ -20,11 +20,12 @@ json_t *plan_to_json(const struct plan *plan)
         sodium_bin2hex(verified, sizeof verified, p->verified, HASH_BYTES);
         json_array_append_new(
             shards,
-            json_pack("{ss ss ss sI sI ss ss ss*}", "shard", p->shard, "cluster",
+            json_pack("{ss ss ss sI sI ss ss ss* so*}", "shard", p->shard, "cluster",
                       p->seal.cluster_id, "from", p->from, "index",
                       (json_int_t)p->seal.applied_index, "seq", (json_int_t)p->seal.seq, "time",
                       archive_time(p->seal.clock_ms, time), "digest", digest, "verified",
-                      sodium_is_zero(p->verified, HASH_BYTES) ? NULL : verified));
+                      sodium_is_zero(p->verified, HASH_BYTES) ? NULL : verified, "base",
+                      p->base_index == 0 ? NULL : json_integer((json_int_t)p->base_index)));
     }
     return json_pack("{si sI so}", "version", PLAN_VERSION, "generation",
                      (json_int_t)plan->generation, "shards", shards);
@@ -41,16 +42,17 @@ static bool read_digest(const char *hex, uint8_t digest[static HASH_BYTES])
 static bool read_point(json_t *json, struct plan_point *p)
 {
     const char *shard, *cluster, *from, *digest, *verified = NULL;
-    json_int_t index, seq;
+    json_int_t index, seq, base = 0;
 
-    if (json_unpack(json, "{ss ss ss sI sI ss s?s}", "shard", &shard, "cluster", &cluster, "from",
-                    &from, "index", &index, "seq", &seq, "digest", &digest, "verified",
-                    &verified) != 0 ||
+    if (json_unpack(json, "{ss ss ss sI sI ss s?s s?I}", "shard", &shard, "cluster", &cluster,
+                    "from", &from, "index", &index, "seq", &seq, "digest", &digest, "verified",
+                    &verified, "base", &base) != 0 ||
         !id_valid(slice_of(shard)) || !id_valid(slice_of(cluster)) ||
         strlen(from) >= sizeof p->from || strchr(from, '/') != NULL || index < 0 || seq < 0) {
         return false;
     }
-    *p = (struct plan_point){.seal = {.applied_index = (uint64_t)index, .seq = (uint64_t)seq}};
+    *p = (struct plan_point){.seal = {.applied_index = (uint64_t)index, .seq = (uint64_t)seq},
+                             .base_index = (uint64_t)base};
     snprintf(p->shard, sizeof p->shard, "%s", shard);
     snprintf(p->from, sizeof p->from, "%s", from);
     snprintf(p->seal.cluster_id, sizeof p->seal.cluster_id, "%s", cluster);

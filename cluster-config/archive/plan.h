@@ -19,6 +19,7 @@ struct plan_point {
     char from[ARCHIVE_NAME_BYTES]; /* the archive's history, or the backup's file name */
     struct backup_seal seal;       /* only cluster_id, applied_index, seq, clock_ms and digest */
     uint8_t verified[HASH_BYTES];  /* point_backup_digest if the books were verified, else zeros */
+    uint64_t base_index;           /* of the base backup to fetch from a remote; 0: the newest */
 };
 
 struct plan {

@@ -28,6 +28,9 @@ int point_open_archive(struct point *p, const struct archive_target *target, str
 {
     int rc = choice_replay(&p->replay, target, fault);
 
+    if (target->remote != NULL && target->remote->failure.text[0] != '\0') {
+        rc = fault_set(fault, "%s", target->remote->failure.text);
+    }
     p->machine = p->replay.machine;
     p->seal = p->replay.seal;
     p->path = p->replay.state_path;

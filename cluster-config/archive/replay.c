@@ -15,7 +15,7 @@
 
 #define GROWTH_BYTES_MAX (UINT64_C(512) << 30) /* of the store, beyond twice the base */
 
-enum { CHECKPOINT_BYTES = 64 << 20, RESIDENT_BYTES = 256 << 20 };
+enum { CHECKPOINT_BYTES = 64 << 20, RESIDENT_BYTES = 256 << 20, IDENTITY_TRIES = 3 };
 
 /* Results of a step, besides 0 and -1. */
 enum { REACHED = 1, OVERSHOT = 2 };
@@ -23,13 +23,23 @@ enum { REACHED = 1, OVERSHOT = 2 };
 static int unpack(const struct replay *r, const struct archive_file *file, struct packed_content to,
                   struct fault *fault)
 {
+    struct archive_remote *remote = file->is_base ? r->target->remote : NULL;
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
 
     if (file->encrypted && r->target->identity == NULL) {
         return fault_set(fault, "it is encrypted; pass the private key with --identity FILE");
     }
     archive_path(path, "%s/%s", r->target->shard_dir, archive_file_name(file, name));
-    return packed_read(path, file->encrypted ? r->target->identity : NULL, to, fault);
+    if (archive_remote_fetch(remote, path, fault) != 0) {
+        return -1;
+    }
+    int rc = packed_read(path, file->encrypted ? r->target->identity : NULL, to, fault);
+
+    /* An earlier base would not fit either. */
+    if (rc != 0 && remote != NULL && strstr(fault->text, strerror(ENOSPC)) != NULL) {
+        fault_set(&remote->failure, "%s has no room for the base backup", r->directory);
+    }
+    return rc;
 }
 
 /* Puts the file's name before the fault. Returns -1. */
@@ -230,6 +240,34 @@ static int read_segment(struct replay *r, const struct archive_file *file,
                : segment_open(reader, slice_of_bytes(&r->segment), file, fault);
 }
 
+struct identity_trial {
+    struct replay reader;
+    unsigned failures;
+};
+
+static int try_segment(void *context, const struct archive_file *file, struct fault *fault)
+{
+    struct identity_trial *trial = context;
+    struct segment_reader reader;
+
+    if (read_segment(&trial->reader, file, &reader, fault) == 0) {
+        return REACHED;
+    }
+    blame(file, fault);
+    return ++trial->failures < IDENTITY_TRIES ? 0 : -1;
+}
+
+int replay_try_identity(const struct archive_target *target, const struct archive_file *base,
+                        struct fault *fault)
+{
+    struct identity_trial trial = {.reader.target = target};
+    int rc = archive_each_segment(target->remote, target->shard_dir, base->history, base->last - 1,
+                                  try_segment, &trial, fault);
+
+    replay_close(&trial.reader);
+    return rc == REACHED || (rc == 0 && trial.failures == 0) ? 0 : -1;
+}
+
 struct time_scan {
     struct replay *replay;
     uint64_t after;
@@ -264,7 +302,8 @@ void replay_each_time(struct replay *r, const char *history, uint64_t after, rep
     struct time_scan scan = {r, after, visit, context};
     struct fault ignored;
 
-    archive_each_segment(r->target->shard_dir, history, after, scan_segment, &scan, &ignored);
+    archive_each_segment(r->target->remote, r->target->shard_dir, history, after, scan_segment,
+                         &scan, &ignored);
 }
 
 static int apply_segment(void *context, const struct archive_file *file, struct fault *fault)
@@ -299,7 +338,7 @@ static int apply_log(struct replay *r, struct fault *fault)
     if (read_ids(r->machine, fault) != 0) {
         return -1;
     }
-    return archive_each_segment(r->target->shard_dir, r->base.history,
+    return archive_each_segment(r->target->remote, r->target->shard_dir, r->base.history,
                                 machine_applied_index(r->machine), apply_segment, r, fault);
 }
 

@@ -41,6 +41,11 @@ struct replay {
 int replay_open(struct replay *r, const struct archive_target *target,
                 const struct archive_file *base, struct fault *fault);
 
+/* Fails if the identity opens none of the first segments around that base. This spares the download
+ * of base backups that it cannot open either. */
+int replay_try_identity(const struct archive_target *target, const struct archive_file *base,
+                        struct fault *fault);
+
 /* Applies the log up to the target and writes the state out. It is an error if the history ends
  * before the target; the fault then names the last point that can be restored. */
 int replay_run(struct replay *r, struct fault *fault);

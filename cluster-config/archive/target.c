@@ -75,7 +75,8 @@ int archive_target_read(struct archive_target *t, const char *dir, const struct 
                                  .identity = o->identity,
                                  .seq = UINT64_MAX,
                                  .time_ms = UINT64_MAX,
-                                 .index = UINT64_MAX};
+                                 .index = UINT64_MAX,
+                                 .base_index = UINT64_MAX};
     if (o->to_seq != NULL && o->to_time != NULL) {
         return fault_set(fault, "--to-seq and --to-time exclude each other");
     }

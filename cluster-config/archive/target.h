@@ -11,13 +11,15 @@ struct archive_options {
 
 struct archive_target {
     const char *dir;
+    struct archive_remote *remote; /* where the files of `dir` come from, or NULL */
     char shard_dir[ARCHIVE_PATH_MAX];
     const char *history;  /* NULL: any */
     const char *identity; /* the path of age's private keys, or NULL */
     const char *work_dir; /* where it is replayed; NULL: $TMPDIR, or /var/tmp */
     /* The state before the first command that would pass either. UINT64_MAX: no limit. */
     uint64_t seq, time_ms;
-    uint64_t index; /* the last entry to apply; likewise */
+    uint64_t index;      /* the last entry to apply; likewise */
+    uint64_t base_index; /* the newest base backup to try; likewise */
 };
 
 /* Whether any is given that only an archive takes, and the error if the source is none. */

@@ -109,7 +109,8 @@ static int read_history(struct search *s, const char *history, struct fault *fau
     }
     free(bases.files);
     return rc != 0 ? -1
-                   : archive_each_segment(s->shard_dir, history, s->agreed, read_segment, s, fault);
+                   : archive_each_segment(NULL, s->shard_dir, history, s->agreed, read_segment, s,
+                                          fault);
 }
 
 static int read_shard(struct search *s, const char *shard_dir, struct fault *fault)

@@ -4,8 +4,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "api/monitor/secrets.h"
 #include "cluster-config/archive/plan.h"
 #include "cluster-config/archive/point.h"
 #include "node/datadir/format.h"
@@ -102,6 +104,7 @@ static int set_aside(const struct florin_config *c, struct fault *fault)
 /* What an open point borrows. */
 struct origin {
     struct archive_target target;
+    struct archive_remote remote;
     char file[ARCHIVE_PATH_MAX];
     char stage[PATH_BYTES]; /* an archive is replayed there, so that its state needs no copy */
 };
@@ -112,6 +115,10 @@ static int open_point(const struct planned_restore *given, const struct plan_poi
     const struct archive_options options = {
         .shard = wanted->shard, .history = wanted->from, .identity = given->identity};
 
+    if (given->remote != NULL &&
+        archive_remote_open(&origin->remote, given->remote, given->source, fault) != 0) {
+        return -1;
+    }
     if (!archive_is_directory(given->source)) {
         return point_find_backup(point, given->source, fault);
     }
@@ -126,7 +133,25 @@ static int open_point(const struct planned_restore *given, const struct plan_poi
     origin->target.work_dir = origin->stage;
     origin->target.seq = wanted->seal.seq;
     origin->target.index = wanted->seal.applied_index;
+    if (given->remote != NULL) {
+        origin->target.remote = &origin->remote;
+        origin->target.base_index = wanted->base_index != 0 ? wanted->base_index : UINT64_MAX;
+    }
     return point_open_archive(point, &origin->target, fault);
+}
+
+static int check_fitness(const struct florin_config *c, struct machine *m,
+                         const struct keyring *ring, struct fault *fault)
+{
+    struct statvfs disk;
+
+    if (statvfs(c->data_dir, &disk) == 0 &&
+        (uint64_t)disk.f_bavail * disk.f_frsize < c->disk_reserve_bytes) {
+        return fault_set(fault,
+                         "%s has no room for the restored data and disk_reserve; nothing was done",
+                         c->data_dir);
+    }
+    return secrets_check_state(m, ring, fault);
 }
 
 static int restore_point(const struct planned_restore *given, const struct florin_config *config,
@@ -154,7 +179,11 @@ static int restore_point(const struct planned_restore *given, const struct flori
     }
     /* Another base can reach the same chain with other balances. */
     options.verified = memcmp(point_backup_digest(&point), wanted->verified, HASH_BYTES) == 0;
-    if (rv == 0 && (rv = node_restore_stage(&point, config, 1, &options, fault)) == 0) {
+    if (rv == 0 && (rv = node_restore_stage(&point, config, 1, &options, fault)) == 0 &&
+        given->keyring != NULL) {
+        rv = check_fitness(config, point.machine, given->keyring, fault);
+    }
+    if (rv == 0) {
         rv = set_aside(config, fault) != 0 ? -1
                                            : node_restore_place(&point, config, 1, &options, fault);
     }

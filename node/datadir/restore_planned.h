@@ -7,12 +7,16 @@
 #ifndef FLORIN_RESTORE_PLANNED_H
 #define FLORIN_RESTORE_PLANNED_H
 
+#include "api/backend/keyring.h"
 #include "node/datadir/restore.h"
 
 struct planned_restore {
     const char *source;   /* an archive, a directory of backups or one backup */
     const char *plan;     /* its path */
     const char *identity; /* the path of age's private keys, or NULL */
+    const char *remote;   /* the rclone remote that fills `source`, or NULL */
+    /* If set, these keys must decrypt the point's secrets, and disk_reserve must stay free. */
+    const struct keyring *keyring;
     bool drill, force, verify_later;
 };
 

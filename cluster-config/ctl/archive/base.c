@@ -111,7 +111,8 @@ static bool is_outgrown(struct archiver *a, const struct archive_file *base)
     if (a->tally.base.last != base->last || strcmp(a->tally.base.history, base->history) != 0) {
         a->tally = (struct log_tally){.base = *base, .until = base->last};
     }
-    archive_each_segment(a->shard_dir, base->history, a->tally.until, tally_segment, a, &ignored);
+    archive_each_segment(NULL, a->shard_dir, base->history, a->tally.until, tally_segment, a,
+                         &ignored);
     return a->tally.bytes * BASE_TO_LOG >= file_bytes(a, base);
 }
 

@@ -198,8 +198,8 @@ static int find_position(struct archiver *a, struct fault *fault)
     a->newest = (struct archive_file){.last = a->source.after};
     memcpy(a->newest.history, a->source.history, sizeof a->newest.history);
     if (a->source.history[0] != '\0' &&
-        archive_last_segment(a->shard_dir, a->source.history, &a->newest, &a->n_in_bucket, fault) !=
-            0) {
+        archive_last_segment(NULL, a->shard_dir, a->source.history, &a->newest, &a->n_in_bucket,
+                             fault) != 0) {
         return -1;
     }
     /* Somebody has removed segments. The remote must not get their entries in other files. */

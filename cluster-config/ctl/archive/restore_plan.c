@@ -15,13 +15,15 @@
 #include "cluster-config/ctl/archive/verify.h"
 #include "statemachine/base/feature_level.h"
 #include "statemachine/base/generation.h"
+#include "statemachine/base/split.h"
 
 /* Functions that return int give 0, or -1 with the planner's fault. */
 struct planner {
     struct ctl *ctl;
     const char *source;
     struct archive_options options;
-    bool verify_later; /* no books are verified, and a backup is not read whole */
+    struct archive_remote *remote; /* or NULL */
+    bool verify_later;             /* no books are verified, and a backup is not read whole */
     struct plan plan;
     uint64_t known_generation; /* the latest that the source has */
     struct shard_names held;   /* the shards that the source has */
@@ -89,6 +91,7 @@ static int add_point(struct planner *p, const struct point *point, const char *s
         memcpy(added->verified, point_backup_digest(point), HASH_BYTES);
     }
     added->seal = point->seal;
+    added->base_index = p->remote != NULL ? point->replay.base.last : 0;
     snprintf(added->shard, sizeof added->shard, "%s", shard);
     snprintf(added->from, sizeof added->from, "%s", from);
     p->plan.n++;
@@ -100,6 +103,21 @@ static int add_point(struct planner *p, const struct point *point, const char *s
 
 /* ---- an archive ---- */
 
+/* The last --history that is NAME, or ID=NAME for this shard. */
+static const char *history_of(const struct planner *p, const char *shard)
+{
+    const char *given, *found = NULL;
+
+    for (size_t i = 0; (given = ctl_option_at(p->ctl, "history", i)) != NULL; i++) {
+        struct slice name = slice_of(given);
+
+        if (strchr(given, '=') == NULL || slice_is(slice_cut(&name, '='), shard)) {
+            found = name.base;
+        }
+    }
+    return found;
+}
+
 static int add_archived_shard(struct planner *p, const char *shard)
 {
     struct archive_options options = p->options;
@@ -107,10 +125,12 @@ static int add_archived_shard(struct planner *p, const char *shard)
     struct point point;
 
     options.shard = shard;
+    options.history = history_of(p, shard);
     if (archive_target_read(&target, p->source, &options, &p->fault) != 0) {
         p->is_usage_error = true;
         return -1;
     }
+    target.remote = p->remote;
     int rc = point_open_archive(&point, &target, &p->fault);
 
     if (point.replay.warning.text[0] != '\0') {
@@ -144,12 +164,24 @@ static int survey_shard(struct planner *p, const char *directory)
 static int plan_archive(struct planner *p, const struct archive_listing *shards)
 {
     const struct archive_options *o = &p->options;
-    bool names_one = o->history != NULL || (o->to_seq != NULL && strcmp(o->to_seq, "latest") != 0);
+    bool names_one = o->to_seq != NULL && strcmp(o->to_seq, "latest") != 0;
+    char path[ARCHIVE_PATH_MAX];
+    const char *given;
 
+    for (size_t i = 0; (given = ctl_option_at(p->ctl, "history", i)) != NULL; i++) {
+        int id_length = (int)strcspn(given, "=");
+
+        names_one |= given[id_length] == '\0';
+        if (given[id_length] != '\0' &&
+            !archive_is_directory(archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%.*s", p->source,
+                                               id_length, given))) {
+            return fault_set(&p->fault, "--history %s names no shard of the archive", given);
+        }
+    }
     if (names_one && o->shard == NULL && shards->n > 1) {
         p->is_usage_error = true;
         return fault_set(&p->fault, "each shard has its own seq and histories: add --shard ID, or "
-                                    "use --to-time for all");
+                                    "use --to-time or --history ID=NAME");
     }
     for (size_t i = 0; i < shards->n; i++) {
         if (survey_shard(p, shards->entries[i]->d_name) != 0) {
@@ -328,9 +360,11 @@ static int conclude(struct planner *p, const char *out)
         rc = p->ctl->options.json ? ctl_show_json(plan)
                                   : ctl_show_rows(json_object_get(plan, "shards"), columns);
         ctl_say(p->ctl,
-                "Everything after these points is lost. Copy %s and %s to each node, and "
-                "run `florinctl restore` there with --plan%s.",
-                out, p->source, p->verify_later ? " and --verify-later" : "");
+                "Everything after these points is lost. Copy %s%s%s to each node, and "
+                "run `florinctl restore` there with --plan%s%s.",
+                out, p->remote != NULL ? "" : " and ", p->remote != NULL ? "" : p->source,
+                p->remote != NULL ? " and --remote" : "",
+                p->verify_later ? " and --verify-later" : "");
     }
     json_decref(plan);
     return rc;
@@ -338,9 +372,11 @@ static int conclude(struct planner *p, const char *out)
 
 int ctl_restore_plan(struct ctl *ctl, char **args, int n_args)
 {
-    const char *out = ctl_option(ctl, "out");
+    const char *out = ctl_option(ctl, "out"), *remote_name = ctl_option(ctl, "remote");
+    struct archive_remote remote;
     struct planner p = {.ctl = ctl,
                         .source = args[0],
+                        .remote = remote_name != NULL ? &remote : NULL,
                         .options = archive_options_of(ctl),
                         .verify_later = ctl_flag(ctl, "verify-later")};
 
@@ -350,6 +386,9 @@ int ctl_restore_plan(struct ctl *ctl, char **args, int n_args)
     }
     if (!ctl->options.force && access(out, F_OK) == 0) {
         return ctl_fail(CTL_USAGE, "%s exists already; --force replaces it", out);
+    }
+    if (p.remote != NULL && archive_remote_open(p.remote, remote_name, p.source, &p.fault) != 0) {
+        return ctl_fail(CTL_REFUSED, "%s", p.fault.text);
     }
     if (strlen(p.source) > ARCHIVE_DIR_MAX || access(p.source, R_OK) != 0) {
         return ctl_fail(CTL_USAGE, "cannot read %s: %s", p.source,

@@ -40,7 +40,7 @@ static int prune_log(const struct archiver *a, const struct archive_file *base, 
     struct archive_file newest;
     size_t n;
 
-    if (archive_last_segment(a->shard_dir, base->history, &newest, &n, fault) != 0) {
+    if (archive_last_segment(NULL, a->shard_dir, base->history, &newest, &n, fault) != 0) {
         return -1;
     }
     if (n == 0) {
@@ -48,8 +48,9 @@ static int prune_log(const struct archiver *a, const struct archive_file *base, 
     }
     p.up_to = p.up_to < base->last ? p.up_to : base->last;
     p.up_to = p.up_to < newest.last ? p.up_to : newest.last - 1;
-    return archive_each_segment(a->shard_dir, base->history, 0, prune_segment, &p, fault) < 0 ? -1
-                                                                                              : 0;
+    return archive_each_segment(NULL, a->shard_dir, base->history, 0, prune_segment, &p, fault) < 0
+               ? -1
+               : 0;
 }
 
 static int remove_histories_before(const struct archiver *a, const char *kept, struct fault *fault)
@@ -66,7 +67,7 @@ static int remove_histories_before(const struct archiver *a, const char *kept, s
         if (strcmp(history, kept) == 0) {
             break;
         }
-        rc = archive_last_segment(a->shard_dir, history, &newest, &n, fault);
+        rc = archive_last_segment(NULL, a->shard_dir, history, &newest, &n, fault);
         if (rc == 0 && newest.last <= archiver_uploaded(a, history, false)) {
             rc = archive_remove_tree(archive_path(path, "%s/%s", a->shard_dir, history), fault);
         }

@@ -144,7 +144,8 @@ int archiver_upload_step(struct archiver *a, struct fault *fault)
         uint64_t uploaded = archiver_uploaded(a, history, false);
 
         if (uploaded != UINT64_MAX) {
-            rc = archive_each_segment(a->shard_dir, history, uploaded, upload_segment, a, fault);
+            rc = archive_each_segment(NULL, a->shard_dir, history, uploaded, upload_segment, a,
+                                      fault);
         }
     }
     archive_listing_release(&histories);

@@ -207,21 +207,26 @@ const struct ctl_command ctl_backup_commands[] = {
      "state. For DIR it prints what can be restored; --to-time or --to-seq checks only that point, "
      "and N may be `latest`. --replicas instead compares every table between the nodes."},
     {"restore-plan",
-     "SOURCE --out PLAN [--abandon ID]... [--force] [--verify-later] " ARCHIVE_POINT, 1, 1,
-     CTL_NOBODY, ctl_restore_plan,
+     "SOURCE --out PLAN [--remote REMOTE] [--abandon ID]... [--force] "
+     "[--verify-later] " ARCHIVE_POINT,
+     1, 1, CTL_NOBODY, ctl_restore_plan,
      "Verify SOURCE, and write the point to which `restore --plan` takes each shard, or only the "
      "one of --shard. SOURCE is an archive, a backup, or a directory with one backup of each "
      "shard. --abandon drops a shard that was added after the point. --verify-later leaves the "
-     "verification to `restore`. Runs offline."},
+     "verification to `restore`. --history may be repeated as ID=NAME, for several shards. "
+     "--remote fetches what the point needs from that rclone remote into the directory SOURCE. It "
+     "calls no node."},
     {"restore",
-     "SOURCE --config NODE.conf [--plan PLAN [--force]] [--closed] [--drill] "
+     "SOURCE --config NODE.conf [--plan PLAN [--force] [--remote REMOTE] [--strict]] [--closed] "
+     "[--drill] "
      "[--verify-later] " ARCHIVE_POINT,
      0, 0, CTL_NOBODY, NULL,
      "Restore a stopped node to its shard's point in PLAN, and set its old data aside. It refuses "
      "providers, gateways and players until `cluster open`. --drill makes a practice copy, which "
      "calls no other cluster. A node that has a transaction from after PLAN was made needs "
      "--force. It checks every byte, and verifies the books unless PLAN has. --verify-later leaves "
-     "the books to the running node.\n"
+     "the books to the running node. --remote is as for `restore-plan`. --strict refuses if the "
+     "node would lack a secret box key or its disk_reserve.\n"
      "Without --plan, create the data directories of a cluster with a new cluster_id, from a "
      "backup or one shard of an archive. --config can then be repeated, and a backup starts "
      "closed only with --closed."},

@@ -1,0 +1,134 @@
+// A restore from an rclone remote fetches only what its point needs, and keeps every guard.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { test } from 'node:test';
+
+import { bet, files, newKey, started } from '../archive/support.js';
+import { BUILD } from '../support/cluster.js';
+import { addHmacKey, newBoxKey } from '../support/secrets.js';
+import { startShards } from '../support/shards.js';
+import { run, waitFor } from '../support/util.js';
+import { assertFails, PATIENT, plan, restoreNode } from './support.js';
+
+const cluster = await started();
+const [node] = cluster.nodes;
+const { identity, recipient } = await newKey(cluster);
+const archive = cluster.path('archive');
+const archiveTo = (dir, ...options) => cluster.ctlOk('archive', dir, '--recipient', recipient, ...options);
+const fresh = () => cluster.path(randomUUID());
+const from = (remote) => ['--remote', remote, '--identity', identity];
+const fetched = (dir, kind) => files(dir, kind).filter((file) => fs.statSync(file).size > 0).map((file) => basename(file));
+const planFails = (dir, options, message) => assertFails(cluster.ctl('restore-plan', dir, '--out', fresh(), ...options), message);
+
+await addHmacKey(cluster, 'signing');
+const bets = [];
+await waitFor('three base backups', async () => {
+  bets.push(await bet(cluster, 'ann'));
+  await archiveTo(archive, '--base-every', '1s');
+  return files(archive, 'base').length === 3;
+});
+await archiveTo('second'); // a newer history, which ends earlier
+for (let i = 0; i < 3; i++) {
+  bets.push(await bet(cluster, 'ann'));
+  await archiveTo(archive);
+}
+await node.kill();
+const bases = fetched(archive, 'base');
+
+/** A copy of the archive in which each segment has a bucket of its own. */
+function newRemote() {
+  const remote = fresh();
+  fs.cpSync(archive, remote, { recursive: true });
+  for (const file of files(remote, 'log')) {
+    const bucket = join(dirname(file), '..', basename(file).split('-')[0]);
+    fs.mkdirSync(bucket, { recursive: true });
+    fs.renameSync(file, join(bucket, basename(file)));
+  }
+  return remote;
+}
+
+test('a plan has the same point as from a whole copy, and fetches one base', async () => {
+  const remote = newRemote();
+  for (const [point, base] of [[[], bases[2]], [['--to-seq', bets[0].seq], bases[0]]]) {
+    const made = await plan(cluster, fresh(), ...from(remote), ...point);
+    const whole = await plan(cluster, remote, '--identity', identity, ...point);
+    assert.deepEqual(made.shards, [{ ...whole.shards[0], base: parseInt(base) }]);
+    assert.deepEqual(fetched(made.source, 'base'), [base]);
+    assert.ok(fetched(made.source, 'log').length < fetched(remote, 'log').length);
+  }
+});
+
+test('a wrong identity is refused before any base is fetched', async () => {
+  const [dir, other] = [fresh(), await newKey(cluster, 'other.key')];
+  await planFails(dir, ['--remote', archive, '--identity', other.identity], /no identity matched/);
+  assert.deepEqual(fetched(dir, 'base'), []);
+});
+
+test('a gap, and a remote that is missing or no archive, are refused', async () => {
+  const remote = newRemote();
+  fs.rmSync(files(remote, 'log').at(-2));
+  await planFails(fresh(), from(remote), /are missing before/);
+  await planFails(fresh(), from(fresh()), /directory not found/);
+  await planFails(fresh(), from(join(remote, 'shard-home')), /is not an archive/);
+  await planFails('offsite:florin', from(remote), /needs a local directory/);
+});
+
+test('an older history that ends later is noticed, and so is a failure to fetch its end', async () => {
+  const remote = newRemote();
+  const [older] = fs.readdirSync(join(remote, 'shard-home')).filter((name) => /^\d/.test(name));
+  fs.cpSync(cluster.path('second'), remote, { recursive: true });
+  await planFails(fresh(), from(remote), /continued until/);
+  assert.equal((await plan(cluster, fresh(), ...from(remote), '--history', older)).shards[0].seq, bets.at(-1).seq);
+
+  const script = `#!/bin/sh\ncase "$*" in *${older}*) echo offline >&2; exit 1;; esac\nPATH=\${PATH#*:} exec rclone "$@"\n`;
+  fs.chmodSync(cluster.write('rclone', script), 0o700);
+  const env = { ...process.env, PATH: `${cluster.dir}:${process.env.PATH}` };
+  await assertFails(run(join(BUILD, 'florinctl'), ['restore-plan', fresh(), '--out', fresh(), ...from(remote)], { env }), /offline/);
+});
+
+test('--strict refuses a wrong secret box key and a short disk, and sets nothing aside', async () => {
+  const made = await plan(cluster, fresh(), ...from(archive));
+  cluster.write('new-box.key', newBoxKey());
+  node.config.secret_box_file = 'new-box.key';
+  await assertFails(restoreNode(node, made, ...from(archive), '--strict'), /no secret box key decrypts the secret of key signing/);
+  node.config.secret_box_accept_file = 'box.key';
+  const { bavail, bsize } = fs.statfsSync(node.dataDir);
+  if (bavail * bsize < 1e12) {
+    node.config.disk_reserve = '1024GiB';
+    await assertFails(restoreNode(node, made, ...from(archive), '--strict'), /has no room/);
+    delete node.config.disk_reserve;
+  }
+  assert.doesNotMatch(fs.readdirSync(node.dataDir).join(), /before-restore/);
+});
+
+test('a node fetches only the earlier base on which the plan fell back', async () => {
+  const remote = newRemote();
+  fs.truncateSync(files(remote, 'base').at(-1), 1000);
+  const made = await plan(cluster, fresh(), ...from(remote));
+  assert.deepEqual(fetched(made.source, 'base'), bases.slice(1));
+  const source = fresh();
+  const { code, stdout, stderr } = await restoreNode(node, { ...made, source }, ...from(remote), '--strict');
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /the plan has verified it/);
+  assert.deepEqual(fetched(source, 'base'), [bases[1]]);
+  await node.start().ready();
+  const { entries } = await cluster.ok('operator', 'GET', `/v1/ledger?from=${bets.at(-1).seq}`);
+  assert.equal(entries[0].hash, bets.at(-1).hash);
+});
+
+test('--history ID=NAME chooses a history for each shard', async (t) => {
+  const site = await startShards(2, { nodes: 1, config: { http_threads: 32 } });
+  t.after(() => site.stop());
+  const [remote, newer] = [fresh(), fresh()];
+  const histories = async (...options) => (await plan(cluster, fresh(), '--remote', remote, ...options)).shards.map((each) => each.from);
+  await site.home.ctlOk('archive', remote, ...PATIENT);
+  const old = await histories();
+  await site.home.ctlOk('archive', newer, ...PATIENT);
+  fs.cpSync(newer, remote, { recursive: true });
+  assert.deepEqual(await histories('--history', `home=${old[0]}`, '--history', `s2=${old[1]}`), old);
+  assert.deepEqual((await histories('--history', `s2=${old[1]}`)).map((name) => old.includes(name)), [false, true]);
+  await planFails(remote, ['--history', `eu=${old[1]}`], /names no shard/);
+  await planFails(remote, ['--history', old[1]], /--history ID=NAME/);
+});
