@@ -3,7 +3,6 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
 #include "statemachine/machine.h"
 
@@ -96,9 +95,10 @@ int secrets_count(const struct api *api, const struct shard_call *call, unsigned
     return secrets_visit(api, call, shard, kind, count, counts);
 }
 
-int secrets_check_state(struct machine *m, const struct keyring *ring, struct fault *fault)
+int secrets_check_state(struct machine *m, const struct keyring *ring,
+                        const struct dialect *const *dialects, struct fault *fault)
 {
-    struct endpoints *endpoints = endpoints_new(dialect_registry);
+    struct endpoints *endpoints = endpoints_new(dialects);
     struct secret_counts counts = {0};
     const struct walk walk = {ring, endpoints, count, &counts};
     char after[ID_MAX + 1] = "";

@@ -7,6 +7,9 @@
 #include "api/shard/shards.h"
 #include "statemachine/types/dialect/secret.h"
 
+struct dialect;
+struct machine;
+
 /* The slices are valid during the visit. */
 struct opened_secret {
     enum secret_kind kind;
@@ -33,7 +36,7 @@ int secrets_count(const struct api *api, const struct shard_call *call, unsigned
 
 /* Returns 0 if `ring` decrypts every required secret of a state that no node runs on. Otherwise -1,
  * with the fault. */
-struct machine;
-int secrets_check_state(struct machine *m, const struct keyring *ring, struct fault *fault);
+int secrets_check_state(struct machine *m, const struct keyring *ring,
+                        const struct dialect *const *dialects, struct fault *fault);
 
 #endif

@@ -7,6 +7,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "api/adapters/registry.h"
 #include "api/monitor/secrets.h"
 #include "cluster-config/archive/plan.h"
 #include "cluster-config/archive/point.h"
@@ -151,7 +152,7 @@ static int check_fitness(const struct florin_config *c, struct machine *m,
                          "%s has no room for the restored data and disk_reserve; nothing was done",
                          c->data_dir);
     }
-    return secrets_check_state(m, ring, fault);
+    return secrets_check_state(m, ring, dialect_registry, fault);
 }
 
 static int restore_point(const struct planned_restore *given, const struct florin_config *config,
