@@ -64,6 +64,7 @@ want_group() {
     peers) wanted+=(postgresql etcd-server nodejs) ;; # what make bench-peers compares with
     profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;
+    coverage) wanted+=(gcovr) ;;
     jepsen)
         wanted+=(iproute2 nftables libfaketime e2fsprogs mount util-linux)
         command -v node >/dev/null || wanted+=(nodejs)
