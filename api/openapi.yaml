@@ -1107,7 +1107,8 @@ paths:
         below feature level 4, wins that may be the same money are held for review. Under the provider's
         `review_settles`, every win is held instead. Returns 409 `stale`
         without `if_seq` if the round has paid a win, and 409 `settle_stands` until an earlier settle
-        of the round is voided. A free spin whose bonus has a reference is paid in cash. A rejection is not recorded. Needs feature level 3.
+        of the round is voided. From feature level 5, the settle of a free spin goes to the bonus that its bet names.
+        A rejection is not recorded. Needs feature level 3.
       x-florin-roles: [platform]
       x-florin-scopes: [disputes]
       requestBody:

@@ -130,8 +130,8 @@ const struct ctl_command ctl_back_office_commands[] = {
     {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID] [--dry-run]", 4, 4,
      CTL_PLATFORM, round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
-     "show`. Give --bet if the provider's wins name their bet. A free spin is paid in cash, even "
-     "if it has a bonus."},
+     "show`. Give --bet if the provider's wins name their bet. From feature level 5, a free "
+     "spin is paid to the bonus that its bet names."},
     {"round settle-final", "ROUND " OF_ROUND, 1, 1, CTL_PLATFORM, round_settle_final,
      "Record that the provider will never send the win that the round's settle paid. No money "
      "moves, and no later win replaces the settle."},
