@@ -11,7 +11,7 @@
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/backfill.h"
-#include "statemachine/state/fetch.h"
+#include "statemachine/fetch.h"
 
 /* A store of up to this size has its ids read when it is opened: some milliseconds. */
 enum { SMALL_STORE_BYTES = 32 << 20 };

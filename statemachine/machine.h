@@ -188,7 +188,7 @@ struct feed_scan;
 int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault);
 
 /* The parts of what deciding that command reads that are not in the machine's own memory, as a set
- * of enum fetch_part (state/fetch.h). 0: there is nothing to fetch. */
+ * of enum fetch_part (fetch.h). 0: there is nothing to fetch. */
 unsigned machine_lacks(const struct machine *m, const void *command, size_t len);
 /* Looks those parts up in a view, so that machine_apply need not wait for the disk. The view is
  * good for nothing else afterwards. */

@@ -3,7 +3,7 @@
 #include "tests/sim/sim_node.h"
 
 #include "statemachine/machine_private.h"
-#include "statemachine/state/fetch.h"
+#include "statemachine/fetch.h"
 #include "statemachine/types/level.h"
 
 static uint64_t fsm_applied_index(void *impl)

@@ -290,6 +290,41 @@ static void each_step_of_a_long_play_is_looked_up(void **state)
     bytes_release(&payload);
 }
 
+static void a_win_looks_up_the_bonus_of_its_bet(void **state)
+{
+    struct fixture *f = *state;
+    struct prefetch *p = prefetch_new(waits, wake, NULL);
+    struct command key = create(COMMAND_KEY_CREATE, "shop-key");
+    struct command grant = money(COMMAND_BONUS_GRANT, "shop", "g-1", "zoe", "EUR", 10);
+    struct command bet = money(COMMAND_BET, "demo", "b-1", "zoe", "EUR", 1);
+    struct command win = money(COMMAND_WIN, "demo", "w-1", "zoe", "EUR", 1);
+    struct bytes terms = {0};
+
+    assert_int_equal(fixture_upgrade(f, 2), 0);
+    assert_int_equal(fixture_upgrade(f, 3), 0);
+    key.principal = slice_of("shop");
+    key.role = ROLE_PLATFORM;
+    key.secret_hash = (const uint8_t[SECRET_HASH_BYTES]){1};
+    apply(f, key);
+    bonus_terms_append(&terms, &(struct bonus_terms){3600, .wagering = 1});
+    grant.payload = slice_of_bytes(&terms);
+    apply(f, grant);
+    bet.round = slice_of("r-1");
+    apply(f, bet);
+    assert_int_equal(f->outcome.verdict, VERDICT_APPLIED);
+    assert_int_equal(fixture_checkpoint(f), 0);
+    apply(f, create(COMMAND_PLAYER_CREATE, "yves"));
+    assert_int_equal(fixture_checkpoint(f), 0);
+
+    win.bet = slice_of("b-1");
+    prefetch_open(p, f->machine);
+    want(p);
+    tell(p, &win);
+    await(TABLE_BONUS, 1 + 2 + 3); /* rows that the wallet, the round and the bet lead to */
+    end(p);
+    bytes_release(&terms);
+}
+
 static void an_entry_waits_for_its_fetch_but_not_for_ever(void **state)
 {
     struct fixture *f = *state;
@@ -408,6 +443,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(each_step_of_a_long_play_is_looked_up, listen_in, teardown),
         cmocka_unit_test_setup_teardown(an_entry_waits_for_its_fetch_but_not_for_ever, listen_in,
                                         teardown),
+        cmocka_unit_test_setup_teardown(a_win_looks_up_the_bonus_of_its_bet, listen_in, teardown),
         cmocka_unit_test_setup_teardown(an_older_state_is_not_kept, listen_in, teardown),
         cmocka_unit_test_setup_teardown(it_goes_on_when_there_are_threads_again, listen_in,
                                         teardown),

@@ -1,7 +1,7 @@
 /* The thread that reads players beside a node's loop; here the test is the loop. */
 #define _GNU_SOURCE /* pthread_setattr_default_np */
 #include "tests/unit/support/machine_fixture.h"
-#include "statemachine/state/fetch.h"
+#include "statemachine/fetch.h"
 
 #include <pthread.h>
 #include <unistd.h>

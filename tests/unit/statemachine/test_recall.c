@@ -1,6 +1,6 @@
 /* Players and balances are read into memory beside a machine that goes on. */
 #include "tests/unit/support/machine_fixture.h"
-#include "statemachine/state/fetch.h"
+#include "statemachine/fetch.h"
 
 enum { MORE = 1500 };
 

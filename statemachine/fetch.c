@@ -1,5 +1,6 @@
-#include "statemachine/state/fetch.h"
+#include "statemachine/fetch.h"
 
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 #include "statemachine/state/state_dialect.h"
@@ -15,21 +16,50 @@ struct walk {
     struct fault ignored;
 };
 
-static void read_wallet(struct walk *w, struct slice name, struct slice currency)
+static void read_bonus(struct walk *w, uint64_t seq)
+{
+    struct bonus bonus;
+    struct slice weights;
+
+    if (seq != 0 && state_bonus(w->state, seq, &bonus, &w->ignored) == 0 &&
+        bonus.terms.weights.len > 0) {
+        (void)state_weights(w->state, bonus.terms.weights, &weights, &(uint64_t){0}, &w->ignored);
+    }
+}
+
+static void read_bonus_part(struct walk *w, const struct record *r)
+{
+    struct bonus_leg leg;
+    struct share share;
+
+    if (r->type == COMMAND_BET) {
+        if (state_leg_of_bet(w->state, r->seq, &leg, &(bool){false}, &w->ignored) == 0) {
+            read_bonus(w, leg.bonus_seq);
+        }
+    } else if (state_share(w->state, r->seq, &share, &w->ignored) == 1) {
+        read_bonus(w, share.bonus_seq);
+    }
+}
+
+/* Returns whether the wallet has ever had a bonus. */
+static bool read_wallet(struct walk *w, struct slice name, struct slice currency)
 {
     struct player player;
     struct limits limits;
     struct purse purse;
 
     if (name.len == 0 || state_player(w->state, name, &player, &w->ignored) != 1) {
-        return;
-    }
-    if (currency.len > 0) {
-        (void)state_purse(w->state, name, currency, &purse, &w->ignored);
+        return false;
     }
     if (player.has_limits) {
         (void)state_limits(w->state, name, &limits, &w->ignored);
     }
+    if (currency.len == 0 || state_purse(w->state, name, currency, &purse, &w->ignored) < 0 ||
+        !purse.has_had_bonus) {
+        return false;
+    }
+    read_bonus(w, purse.bonus.seq);
+    return true;
 }
 
 static void read_token(struct walk *w, const uint8_t *hash)
@@ -46,9 +76,12 @@ static void read_round(struct walk *w, struct slice name)
 {
     const struct command *c = w->command;
     struct round round;
+    struct bonus_leg leg;
 
-    if (name.len > 0 && c->principal.len > 0) {
-        (void)state_round(w->state, c->principal, c->player, name, &round, &w->ignored);
+    if (name.len > 0 && c->principal.len > 0 &&
+        state_round(w->state, c->principal, c->player, name, &round, &w->ignored) == 1 &&
+        state_bonus_leg(w->state, round.bonus_leg, &leg, &w->ignored) == 0) {
+        read_bonus(w, leg.bonus_seq);
     }
 }
 
@@ -61,7 +94,9 @@ static struct slice read_entry(struct walk *w, struct slice id)
         return slice_of(NULL);
     }
     read_round(w, entry.record.round);
-    read_wallet(w, entry.record.player, entry.record.currency);
+    if (read_wallet(w, entry.record.player, entry.record.currency)) {
+        read_bonus_part(w, &entry.record);
+    }
     return entry.record.bet;
 }
 

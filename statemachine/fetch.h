@@ -5,13 +5,13 @@
  * chains in a view of the store. No decision depends on either, so both ignore faults.
  *
  * Call these between commands: slices from earlier reads of the state end. */
-#ifndef FLORIN_STATE_FETCH_H
-#define FLORIN_STATE_FETCH_H
+#ifndef FLORIN_FETCH_H
+#define FLORIN_FETCH_H
 
 #include "statemachine/state/state.h"
 
 enum fetch_part {
-    FETCH_RECORDS = 1 << 0, /* the player, with the balance and limits */
+    FETCH_RECORDS = 1 << 0, /* the player, with the balance, bonus and limits */
     FETCH_SESSION = 1 << 1,
     FETCH_ROUND = 1 << 2,
     /* Of the command, and of each of its items or steps. */
