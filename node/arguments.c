@@ -72,6 +72,7 @@ void arguments_print_usage(void)
           "  2  Invalid command line or configuration.\n"
           "  3  The node was removed or replaced by a restore, or its data is lost or wrong.\n"
           "     Do not restart it.\n"
+          "  4  The leader lacks committed entries. Keep this node's data directory.\n"
           "  70  Fatal error. The last log line gives the cause and the remedy.\n",
           stdout);
 }

@@ -226,8 +226,8 @@ int driver_guard_history(struct driver *d, const struct raft_message *m, struct 
     fault_set(fault,
               "the leader lacks committed entries: its entry %" PRIu64 " has term %" PRIu64
               ", and entry %" PRIu64 " was committed here with term %" PRIu64
-              ". This node may have the only intact ledger. Keep every data directory, and see "
-              "docs/operating/differing-replicas.md",
+              ". This node may have the only intact ledger. Keep every data directory, and "
+              "see " HISTORY_RUNBOOK,
               theirs.index, theirs.term, ours.index, ours.term);
     return HISTORY_LOST_BY_LEADER;
 }

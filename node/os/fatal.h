@@ -5,7 +5,13 @@
 #include "statemachine/base/report.h"
 
 /* Exit codes of florind. */
-enum { EXIT_DISK_STALL = 1, EXIT_CONFIG = 2, EXIT_REMOVED = 3, EXIT_FATAL = 70 };
+enum {
+    EXIT_DISK_STALL = 1,
+    EXIT_CONFIG = 2,
+    EXIT_REMOVED = 3,
+    EXIT_LOST_ENTRIES = 4,
+    EXIT_FATAL = 70,
+};
 
 /* Logs the error and exits with EXIT_FATAL. Any thread; `node` is ignored. */
 void node_fatal(void *node, const struct fault *fault) __attribute__((noreturn));

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "consensus/raft/history.h"
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
 #include "node/datadir/unverified.h"
@@ -209,7 +210,7 @@ static int check_own_head(const struct node *n, struct machine *copy, struct fau
     fault_set(fault,
               "the leader lacks committed entries: the store from node %llu does not contain this "
               "node's chain head at seq %llu. This node may have the only intact ledger. Keep "
-              "every data directory, and see " DIVERGENCE_RUNBOOK,
+              "every data directory, and see " HISTORY_RUNBOOK,
               (unsigned long long)n->install_peer,
               (unsigned long long)machine_sequence(n->machine));
     return COPY_OF_OTHER_LEDGER;

@@ -125,7 +125,7 @@ void node_open_checks(struct node *n);
 /* node_shared.c: blocks the loop for a last checkpoint. Returns 0, STORE_NO_ROOM or -1. */
 int node_checkpoint_now(struct node *n, struct fault *fault);
 
-/* node_shared.c: exits because the leader lacks committed entries. A supervisor restarts the node,
+/* node_shared.c: exits because the leader lacks committed entries. A reboot restarts the node,
  * which then knows only checkpointed entries to be committed, so a checkpoint comes first. */
 void node_stop_with_proof(struct node *n, const struct fault *proof) __attribute__((noreturn));
 

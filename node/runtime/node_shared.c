@@ -3,8 +3,10 @@
 
 #include <sodium.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "node/datadir/format.h"
+#include "node/os/logfmt.h"
 #include "node/tasks/filter_file.h"
 
 /* So many at least, each synced before the next: all else that waits for the disk has its turn. */
@@ -116,5 +118,6 @@ void node_stop_with_proof(struct node *n, const struct fault *proof)
                "why=\"%s\" remedy=\"keep this node stopped, and copy its data directory\"",
                why.text);
     }
-    node_fatal(n, proof);
+    logfmt_fatal("node", proof);
+    _exit(EXIT_LOST_ENTRIES);
 }

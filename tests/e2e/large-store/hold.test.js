@@ -103,13 +103,15 @@ for (const [name, config, passed, proof] of [
     for (let i = 0; (await metric(one, 'florin_term')) <= term + 1; i++) await lead(cluster, [one, two][i % 2]);
     await betUntilPast(cluster, passed);
     cluster.nodes.push(three);
-    // No checkpoint has the deposit yet, and a supervisor restarts a node that has stopped.
+    // No checkpoint has the deposit yet, and a reboot restarts a node that has stopped.
     for (const resume of [() => three.process.kill('SIGCONT'), () => three.start()]) {
       const logged = three.log().length;
       resume();
       await waitFor('node 3 to stop', () => !three.process);
+      assert.equal(await three.exited, 4);
       const log = three.log().slice(logged);
-      assert.match(/the leader lacks committed entries.*Keep every data directory/.exec(log)?.[0] ?? log, proof);
+      assert.match(log, /the leader lacks committed entries.*Keep every data directory.*lost-entries.md/);
+      assert.match(log, proof);
     }
 
     await Promise.all([one.kill(), two.kill()]);

@@ -39,7 +39,7 @@ run() {
             case $code in
             0) ;;
             2) exit 2 ;;
-            3) write hold "exit code 3" ;;
+            3 | 4) write hold "exit code $code" ;;
             *) sleep 5 ;;
             esac
         else
