@@ -1,5 +1,7 @@
 #include "cluster-config/ctl/base/wait.h"
 
+enum { RESTARTS_MAX = 3 };
+
 struct ctl_wait ctl_wait_begin(const struct ctl *ctl, uint64_t idle_ms)
 {
     struct ctl_wait w = {.deadline_ms = UINT64_MAX, .idle_ms = idle_ms, .moved_ms = ctl_now_ms()};
@@ -34,11 +36,16 @@ bool ctl_wait_goes_on(struct ctl_wait *w, struct ctl_work work)
     const uint64_t now_ms = ctl_now_ms();
 
     w->left[0] = '\0';
+    if (work.stage == 1) {
+        /* A small step back is only the older view of another node. */
+        w->restarts += work.done < w->opening_done / 2;
+        w->opening_done = work.done;
+    }
     if (work.stage != 0) {
         if (work.stage != w->last.stage || work.done < w->last.done) {
             w->first = work;
             w->stage_began_ms = now_ms;
-        } else if (work.done > w->last.done) {
+        } else if (work.done > w->last.done && w->restarts <= RESTARTS_MAX) {
             w->moved_ms = now_ms;
         }
         w->last = work;

@@ -34,8 +34,8 @@ function restart(t, marker, stateAt) {
   const serve = (request, response) => {
     if (request.method === 'POST') leader = 2; // the handover
     if (request.url === '/v1/cluster' && existsSync(cluster.path(marker))) looks++;
-    const { ready, ...indexes } = looks ? stateAt(looks) : { ready: true };
-    const members = [{ id: 1, address: '127.0.0.1:1', role: 'voter', connected: true }];
+    const { ready, snapshot, ...indexes } = looks ? stateAt(looks) : { ready: true };
+    const members = [{ id: 1, address: '127.0.0.1:1', role: 'voter', connected: true, snapshot }];
     response.statusCode = request.url === '/readyz' && !ready ? 503 : 200;
     response.end(JSON.stringify({ node: 1, leader, state: 'leader', started_at: looks ? 'new' : 'old', members, ...indexes }));
   };
@@ -50,6 +50,18 @@ describe('long jobs', { concurrency: true }, () => {
 
   test('a restart is given up if the node keeps up and stays unready', async (t) => {
     assert.match((await restart(t, 'unready', (n) => ({ applied_index: n * 1e4, commit_index: n * 1e4 + 5 }))).stderr, /florinctl: .*not ready/);
+  });
+
+  /** Each copy takes five looks, and the node is ready after `copies` of them. */
+  const copying = (copies) => (n) => (n >= 5 * copies ? { ready: true } : { snapshot: { received_bytes: n % 5, total_bytes: 5 } });
+
+  test('a restart goes on through four copies', async (t) => {
+    const { code, stderr } = await restart(t, 'copies', copying(4));
+    assert.equal(code, 0, stderr);
+  });
+
+  test('a restart is given up if its copy keeps starting again', async (t) => {
+    assert.match((await restart(t, 'loops', copying(12))).stderr, /florinctl: node 1 /);
   });
 
   test('a verification goes on while it advances', async (t) => {
