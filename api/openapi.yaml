@@ -3130,6 +3130,7 @@ paths:
           description: The backup.
           headers:
             Florin-Backup-Seq: {description: "The last ledger entry in the backup.", schema: {type: integer, format: int64}}
+            Florin-Backup-Estimated-Bytes: {description: "The approximate size, for showing progress.", schema: {type: integer, format: int64}}
             Florin-Backup-Outdated:
               description: Present if the node had no space for a checkpoint. The backup then lacks the latest changes.
               schema: {type: boolean}

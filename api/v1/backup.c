@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "api/backend/reports.h"
 #include "api/v1/audit.h"
 #include "api/request/fields.h"
 #include "api/v1/handlers.h"
@@ -151,12 +152,10 @@ static int record(struct exchange *x, const char *call, enum ticket_kind kind)
 
 /* Audits the request and waits for the node to catch up. A node whose store is full may have
  * stopped applying entries. It can only offer its last checkpoint, so it serves a stale request. */
-static int prepare(struct exchange *x, const char *call, enum ticket_kind kind, bool *full)
+static int prepare(struct exchange *x, const char *call, enum ticket_kind kind,
+                   struct cluster_status *status)
 {
-    struct cluster_status status;
-
-    *full = ask_status(x, &status) == 0 && status.store_full;
-    if (*full) {
+    if (ask_status(x, status) == 0 && status->store_full) {
         kind = TICKET_STALE_QUERY;
     }
     if (record(x, call, kind) != 0) {
@@ -175,6 +174,17 @@ static void add_coverage_headers(struct exchange *x, const struct backup_seal *s
     if (full || seal->outdated) {
         exchange_add_header(x, "Florin-Backup-Outdated", "true");
     }
+}
+
+/* Either file can still grow before it is copied. */
+static void add_estimate_header(struct exchange *x, uint64_t store_bytes)
+{
+    const struct reports *reports = x->api->reports;
+    const uint64_t reports_bytes = reports == NULL ? 0 : reports->status(reports->impl).bytes;
+    char bytes[24];
+
+    snprintf(bytes, sizeof bytes, "%llu", (unsigned long long)store_bytes + reports_bytes);
+    exchange_add_header(x, "Florin-Backup-Estimated-Bytes", bytes);
 }
 
 static void run(struct exchange *x, const struct sink *sink)
@@ -214,7 +224,7 @@ int handle_backup(struct exchange *x)
     const struct vault *vault = &x->api->vault;
     enum ticket_kind kind = TICKET_QUERY;
     enum vault_result result;
-    bool full;
+    struct cluster_status status = {0};
     struct fault fault;
 
     if (reads_consistency(x, &kind) != 0) {
@@ -227,7 +237,7 @@ int handle_backup(struct exchange *x)
     if (x->head) {
         return 0;
     }
-    if (prepare(x, "backup", kind, &full) != 0) {
+    if (prepare(x, "backup", kind, &status) != 0) {
         return -1;
     }
     result = vault->backup_begin(vault->impl, &x->backup, &fault);
@@ -235,8 +245,9 @@ int handle_backup(struct exchange *x)
         return refuse(x, result, "A backup", &fault);
     }
     if (vault->backup_seal != NULL) {
-        add_coverage_headers(x, vault->backup_seal(x->backup), full);
+        add_coverage_headers(x, vault->backup_seal(x->backup), status.store_full);
     }
+    add_estimate_header(x, status.store_bytes);
     x->stream = run;
     return 0;
 }
@@ -293,7 +304,7 @@ int handle_verify(struct exchange *x)
     struct audit_report audit = {0};
     enum ticket_kind kind = TICKET_QUERY;
     enum vault_result result;
-    bool full;
+    struct cluster_status status = {0};
     struct fault fault;
     char hex[HEX_MAX];
 
@@ -305,7 +316,7 @@ int handle_verify(struct exchange *x)
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
     if (exchange_take(x, "/verify/", slice_of(x->who.key), by_key) != 0 ||
-        prepare(x, "verify", kind, &full) != 0) {
+        prepare(x, "verify", kind, &status) != 0) {
         return -1;
     }
     result = vault->audit(vault->impl, &audit, &seal, &fault);
@@ -319,7 +330,7 @@ int handle_verify(struct exchange *x)
     writer_put_u64(&x->w, "seq", seal.seq);
     writer_put_string(&x->w, "hash", hex);
     writer_put_u64(&x->w, "applied_index", seal.applied_index);
-    if (full || seal.outdated) {
+    if (status.store_full || seal.outdated) {
         writer_put_bool(&x->w, "outdated", true);
     }
     if (result == VAULT_OK) {

@@ -3,6 +3,7 @@
 #include "cluster-config/ctl/archive/ctl_backup.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -11,24 +12,31 @@
 enum { HEX_BYTES = 2 * HASH_BYTES + 1 };
 enum { SILENCE_S = 90 }; /* longer than a node takes to begin a backup */
 
-/* On a terminal: one line that changes. */
-static void progress(void *context, uint64_t done, uint64_t all)
+struct meter {
+    struct ctl_progress line;
+    struct ctl_wait wait;
+};
+
+/* On a terminal: one line that changes. `all` may be an estimate that is too low, or 0. */
+static void progress(void *meter, uint64_t done, uint64_t all)
 {
-    (void)context;
+    struct meter *m = meter;
+
+    (void)ctl_wait_goes_on(&m->wait, (struct ctl_work){1, (int64_t)done, (int64_t)all});
     if (isatty(STDERR_FILENO) != 1) {
         return;
     }
-    if (all == 0) {
-        fprintf(stderr, "\r%" PRIu64 " MiB ", done >> 20);
+    if (all == 0 || done > all) {
+        ctl_progress(&m->line, "%" PRIu64 " MiB", done >> 20);
     } else {
-        fprintf(stderr, "\r%" PRIu64 " %% ", done * 100 / all);
+        ctl_progress(&m->line, "%" PRIu64 " %%%s", done * 100 / all, m->wait.left);
     }
 }
 
 static void progress_end(void)
 {
     if (isatty(STDERR_FILENO) == 1) {
-        fputs("\r          \r", stderr);
+        fputs("\r\033[K", stderr);
     }
 }
 
@@ -82,12 +90,23 @@ static bool later_node_has_space(struct ctl *ctl, unsigned endpoint)
 struct download {
     const char *file;
     struct backup_seal *seal;
+    const struct ctl *ctl;
+    struct meter meter;
 };
+
+static void downloaded(void *download, uint64_t done)
+{
+    struct download *d = download;
+    const char *estimate = ctl_http_header(d->ctl, "Florin-Backup-Estimated-Bytes");
+
+    progress(&d->meter, done, strtoull(estimate, NULL, 10));
+}
 
 /* A backup is final once its digest is checked, unless a later node can give a more recent one. */
 static bool backup_is_final(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
 {
-    const struct backup_watch watch = {progress, NULL};
+    struct meter meter = {0};
+    const struct backup_watch watch = {progress, &meter};
     const struct download *d = r->context;
 
     if (reply->status != 200) {
@@ -108,12 +127,13 @@ static bool backup_is_final(struct ctl_retry *r, const struct ctl_reply *reply, 
 int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
                      struct fault *fault)
 {
-    const struct ctl_sink sink = {.fd = partial->fd, .silence_s = SILENCE_S, .progress = progress};
+    struct download d = {partial->path, seal, .ctl = ctl};
+    const struct ctl_sink sink = {partial->fd, SILENCE_S, downloaded};
     const struct ctl_request request = {.method = "GET",
                                         .path = ctl->options.stale ? "/v1/backup?consistency=stale"
                                                                    : "/v1/backup",
-                                        .sink = &sink};
-    struct download d = {partial->path, seal};
+                                        .sink = &sink,
+                                        .context = &d};
     struct ctl_retry r = {
         .is_final = backup_is_final, .context = &d, .once = true, .verbose = true};
     struct ctl_reply reply = {0};
@@ -159,11 +179,10 @@ int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what)
 
 static bool show_progress(void *context, unsigned percent)
 {
-    unsigned *shown = context;
+    struct meter *m = context;
 
-    if (percent != *shown) {
-        *shown = percent;
-        progress(NULL, percent, 100);
+    if (percent != m->wait.last.done) {
+        progress(m, percent, 100);
     }
     return true;
 }
@@ -171,8 +190,8 @@ static bool show_progress(void *context, unsigned percent)
 int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
                     struct fault *fault)
 {
-    unsigned shown = 100;
-    struct audit_report report = {.go_on = show_progress, .context = &shown};
+    struct meter meter = {0};
+    struct audit_report report = {.go_on = show_progress, .context = &meter};
 
     randombytes_buf(report.key, sizeof report.key);
     int rv = machine_audit_report(m, &report, fault);
@@ -194,7 +213,8 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
 
 int ctl_audit_file(const char *file, json_t *found, struct fault *fault)
 {
-    const struct backup_watch watch = {progress, NULL};
+    struct meter meter = {0};
+    const struct backup_watch watch = {progress, &meter};
     struct backup_seal seal;
     uint8_t hash_key[16];
     struct machine *m;

@@ -5,15 +5,14 @@
 
 #include "cluster-config/ctl/base/ctl.h"
 
-/* How far a long piece of work is; `all` is 0 if that is unknown. */
-typedef void ctl_progress_fn(void *context, uint64_t done, uint64_t all);
+typedef void ctl_progress_fn(void *context, uint64_t saved_bytes);
 
 /* A regular file that receives the body of a 2xx response. Each attempt empties it first and
  * rewinds it afterwards. */
 struct ctl_sink {
     int fd;
     uint32_t silence_s;        /* the attempt fails if nothing moves for this long */
-    ctl_progress_fn *progress; /* or NULL */
+    ctl_progress_fn *progress; /* gets the request's context; or NULL */
 };
 
 /* Everything is borrowed. */

@@ -128,7 +128,7 @@ static size_t save(struct transfer *t, const char *data, size_t len)
         }
     }
     if (sink->progress != NULL) {
-        sink->progress(NULL, t->saved_bytes, 0);
+        sink->progress(t->request->context, t->saved_bytes);
     }
     return len;
 }

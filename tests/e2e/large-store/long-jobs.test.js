@@ -6,7 +6,9 @@ import { createServer } from 'node:http';
 import { after, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { startCluster } from '../support/cluster.js';
+import { BUILD, startCluster } from '../support/cluster.js';
+import { run } from '../support/util.js';
+import { growStore } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -89,4 +91,14 @@ describe('long jobs', { concurrency: true }, () => {
     assert.equal(code, 0, stderr);
     assert.deepEqual(readFileSync(cluster.path('slow')), backup);
   });
+});
+
+test('a backup shows a terminal the time left', async () => {
+  await cluster.addPlayer('alice', '100');
+  await growStore(cluster, 4);
+  const command = `'${BUILD}/florinctl' backup '${cluster.path('watched')}'`;
+  const { code, stdout } = await run('script', ['-qec', command, '/dev/null'], { env: cluster.env });
+  assert.equal(code, 0, stdout);
+  // The check of the file comes later, and has a meter of its own.
+  assert.match(stdout, /^\r\d+ %\S*\r\d+ %, about \d+ (s|min) left/);
 });
