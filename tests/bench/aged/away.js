@@ -1,5 +1,5 @@
-// A member misses single bets, each in a log entry of its own, and returns under load. Then it stays
-// away until the hold is nearly used up, and the other nodes restart and fail over.
+// Members miss single bets, each in a log entry of its own, and return under load. Then a member
+// misses HOLD_MIB of log, and the other nodes restart and fail over.
 //
 // usage: away.js BETS HOLD_MIB
 import assert from 'node:assert/strict';
@@ -17,8 +17,12 @@ import { DAY_MS, must } from './ledger.js';
 
 const [bets, holdMiB] = process.argv.slice(2).map(Number);
 const [PLAYERS, LOAD_RATE] = [1000, 230];
+// The default caches take more than the whole gap, and would hide any other growth of the heap.
+const SMALL_CACHES = { cache_bytes: '8MiB', checkpoint_bytes: '8MiB', checkpoint_bytes_hard: '32MiB' };
+// A hold counts whole segments, and is dropped once it is exceeded.
+const SPARE_MIB = 128;
 
-const cluster = await startCluster({ nodes: 1, config: { reports: 'no', raft_trailing: 1000, member_hold_bytes: `${holdMiB}MiB` } });
+const cluster = await startCluster({ nodes: 1, config: { reports: 'no', raft_trailing: 1000, member_hold_bytes: `${holdMiB + SPARE_MIB}MiB` } });
 const [leader] = cluster.nodes;
 
 /** @type {(name: string, value: number) => void} */
@@ -30,11 +34,23 @@ const heapMiB = (node) => Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${n
 /** @type {(node: object) => number} */
 const loopSeconds = (node) => parseInt(readFileSync(`/proc/${node.process.pid}/schedstat`, 'utf8'), 10) / 1e9;
 
-/** @param {object} node @param {number} missed */
-async function missAndReturn(node, missed) {
-  const from = await metric(node, 'florin_applied_index');
+/** @param {object} node @param {string} log */
+async function startCold(node, log) {
+  console.error(`measuring a start with ${log}`);
   await node.stop();
-  await send(DAY_MS / 1000, missed);
+  await evict(node.dataDir);
+  note(`cold start with ${log} (s)`, (await timed(() => node.start().ready()))[0] / 1000);
+}
+
+/** @param {object} node @returns {Promise<number>} its applied index */
+async function leave(node) {
+  const index = await metric(node, 'florin_applied_index');
+  await node.stop();
+  return index;
+}
+
+/** @param {object} node @param {number} from @param {string} caches */
+async function catchUp(node, from, caches) {
   const goal = await metric(leader, 'florin_commit_index');
   let [loading, peakMiB] = [true, 0];
   const load = (async () => {
@@ -51,24 +67,30 @@ async function missAndReturn(node, missed) {
   assert.equal(copiesOf(node), 0);
   note(`catch-up of ${goal - from} entries (entries/s)`, ((goal - from) / ms) * 1000);
   note('for each CPU second of its main loop (entries)', (goal - from) / cpuS);
-  note('its peak heap (MiB)', peakMiB);
+  note(`its peak heap with ${caches} caches (MiB)`, peakMiB);
+  await node.stop();
 }
 
 await importPlayers(cluster, PLAYERS);
 await cluster.addPlayer('alice', '100');
-const [away] = await addStandbys(cluster, [cluster.newNode()]);
-await missAndReturn(away, Math.ceil(bets / 4));
-await missAndReturn(away, bets);
+const [away, current, brief] = await addStandbys(cluster, [cluster.newNode(), cluster.newNode(), cluster.newNode()]);
+for (const node of [away, brief]) Object.assign(node.config, SMALL_CACHES);
+const [awayFrom, currentFrom, briefFrom] = await Promise.all([away, current, brief].map(leave));
+await send(DAY_MS / 1000, bets / 4);
+await catchUp(brief, briefFrom, 'small');
+await cluster.ctlOk('cluster', 'remove', brief.id);
+await send(DAY_MS / 1000, bets - bets / 4);
+await startCold(leader, `${bets} single bets`); // so the leader must read the gap from its disk
+await catchUp(current, currentFrom, 'default');
+await catchUp(away, awayFrom, 'small');
 
 // The failover sends the whole held log through the workstation, to the member that lacks it.
-const [current] = await addStandbys(cluster, [cluster.newNode()], DAY_MS);
-await away.stop();
+console.error('filling the hold');
+await current.start().ready();
 const written = () => metric(leader, 'florin_log_bytes_written_total');
 const before = await written();
-while ((await written()) - before < (holdMiB - 128) * 2 ** 20) await fillLog(cluster, 8);
-await current.stop();
-await evict(current.dataDir);
-note('cold start with the held log (s)', (await timed(() => current.start().ready()))[0] / 1000);
+while ((await written()) - before < holdMiB * 2 ** 20) await fillLog(cluster, 8);
+await startCold(current, `${holdMiB} MiB of batches`);
 await leader.kill();
 away.start();
 await waitFor('its status', () => away.request('operator', 'GET', '/v1/cluster'));
