@@ -30,8 +30,9 @@ struct probe {
 };
 
 struct progress {
-    unsigned healthy;        /* bit i: nodes[i]; 0: no majority is healthy */
-    unsigned recovering;     /* they need a copy or a held log, and have not caught up since */
+    unsigned healthy;    /* bit i: nodes[i]; 0: no majority is healthy */
+    unsigned recovering; /* they need a copy or a held log, and have not caught up since */
+    unsigned replaying;  /* those, and nodes that have stored their backlog but still apply it */
     uint64_t waits_since_us; /* for an acknowledgement by one of these nodes */
     uint64_t n_indexes;      /* committed at the previous look */
     struct probe probes[SIM_NODES_MAX];
@@ -97,6 +98,10 @@ static void note_recovering(struct world *w, const struct node *n)
     } else if (has_index >= w->check->n_indexes) {
         w->progress->recovering &= ~bit;
     }
+    if (n->applied >= w->check->n_indexes) {
+        w->progress->replaying &= ~bit;
+    }
+    w->progress->replaying |= w->progress->recovering;
 }
 
 /* The speed of the disk is judged apart. */
@@ -414,7 +419,7 @@ static void check_lag(struct world *w, const struct node *n)
     const uint64_t limit_us =
         LAG_STEPS * (step_us(w) + 2 * w->profile.standby_distance_us) + slack_us(w);
 
-    if (is_well(w) && !has(w->progress->recovering, n->id) && n->applied < w->check->n_indexes &&
+    if (is_well(w) && !has(w->progress->replaying, n->id) && n->applied < w->check->n_indexes &&
         w->now_us - w->check->indexes[n->applied].at_us > limit_us) {
         world_fail(w, "the healthy node %u lags by over %.3f s", (unsigned)n->id,
                    (double)limit_us / 1e6);
