@@ -1,7 +1,6 @@
 #include "cluster-config/site/fetch.h"
 
-#include <curl/curl.h>
-
+#include "cluster-config/os/http.h"
 #include "statemachine/base/alloc.h"
 
 enum { CONNECT_TIMEOUT_S = 3, FETCH_TIMEOUT_S = 10, BODY_MAX = 1 << 20 };
@@ -24,8 +23,6 @@ json_t *site_fetch(const char *url, const char *path, const char *key, struct fa
     struct bytes body = {0};
     long status = 0;
 
-    curl_easy_setopt(curl, CURLOPT_URL, json_string_value(whole));
-    curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)FETCH_TIMEOUT_S);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
@@ -33,10 +30,8 @@ json_t *site_fetch(const char *url, const char *path, const char *key, struct fa
     curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, key);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, collect);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
-    if (ca != NULL && ca[0] != '\0') {
-        curl_easy_setopt(curl, CURLOPT_CAINFO, ca);
-    }
-    CURLcode code = curl_easy_perform(curl);
+    bool set = http_prepare(curl, json_string_value(whole), ca != NULL && *ca != '\0' ? ca : NULL);
+    CURLcode code = set ? curl_easy_perform(curl) : CURLE_FAILED_INIT;
     json_t *answer = json_loadb((const char *)body.base, body.len, 0, NULL);
 
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);

@@ -16,7 +16,7 @@ statemachine   base types store store/lmdb state rules '"$features"' . queries v
 consensus      os . gate log peer membership snapshot raft replica
 api            files codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
-cluster-config config site|pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/dialect_test|ctl/archive|ctl/files|ctl/report|ctl/deployment|ctl/export ctl/publish ctl/commands ctl
+cluster-config config|os site|pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/dialect_test|ctl/archive|ctl/files|ctl/report|ctl/deployment|ctl/export ctl/publish ctl/commands ctl
 jepsen         history checks html power names runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.
@@ -30,7 +30,7 @@ api/                $wallet consensus/submit.h consensus/os/resolver.h consensus
 api/files/          statemachine/base/
 cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h
 cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
-cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/site/
+cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/os/ cluster-config/site/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 

@@ -57,9 +57,6 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
 struct slice ctl_http_answer(const struct ctl *ctl);
 const char *ctl_http_header(const struct ctl *ctl, const char *name);
 
-/* Sets a curl handle's URL, protocols and trusted authority. False if curl refuses one. */
-bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url);
-
 /* Sets *list to a value for CURLOPT_RESOLVE, which the caller frees after the transfer. False if
  * the URL's host has no address. A name's first look-up can take RESOLVER_DEADLINE_MS. */
 struct curl_slist;

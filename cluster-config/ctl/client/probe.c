@@ -1,6 +1,6 @@
 #include "cluster-config/ctl/client/probe.h"
 
-#include <curl/curl.h>
+#include "cluster-config/os/http.h"
 
 enum { HANDSHAKE_MS = 3000, CONNECT_MS = 1000 };
 
@@ -33,7 +33,7 @@ static bool probe_open(struct probe *p, const struct ctl *ctl, const char *url, 
     fault_set(fault, "%s: the URL or the public name is malformed", url);
     return p->curl != NULL && p->url != NULL &&
            curl_url_set(p->url, CURLUPART_URL, url, 0) == CURLUE_OK &&
-           ctl_http_prepare(ctl, p->curl, NULL) && (name == NULL || rename_host(p, name)) &&
+           http_prepare(p->curl, NULL, ctl->options.ca) && (name == NULL || rename_host(p, name)) &&
            ctl_http_resolve(ctl, url, &p->addresses, fault) &&
            curl_easy_setopt(p->curl, CURLOPT_CURLU, p->url) == CURLE_OK &&
            curl_easy_setopt(p->curl, CURLOPT_RESOLVE, p->addresses) == CURLE_OK;

@@ -1,7 +1,6 @@
 /* One HTTP request to one node, over libcurl. Connections are kept between requests. */
 #include "cluster-config/ctl/client/client.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 
 #include "api/http/resolve.h"
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/os/http.h"
 #include "statemachine/base/write_behind.h"
 
 enum {
@@ -148,23 +148,6 @@ static size_t take(char *data, size_t size, size_t n, void *context)
     return size * n;
 }
 
-bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url)
-{
-    const char *ca = ctl->options.ca;
-
-    return curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
-           curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L) == CURLE_OK && /* ".." is an id */
-           curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&
-           curl_easy_setopt(curl, CURLOPT_NOPROXY, "*") == CURLE_OK && /* never by a detour */
-           curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
-           curl_easy_setopt(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) == CURLE_OK &&
-           /* Each new connection reads the file again, so that an authority can be replaced. */
-           curl_easy_setopt(curl, CURLOPT_CA_CACHE_TIMEOUT, 0L) == CURLE_OK &&
-           /* Beside the file, libcurl would trust the system's directory of authorities. */
-           (ca == NULL || (curl_easy_setopt(curl, CURLOPT_CAINFO, ca) == CURLE_OK &&
-                           curl_easy_setopt(curl, CURLOPT_CAPATH, NULL) == CURLE_OK));
-}
-
 bool ctl_http_resolve(const struct ctl *ctl, const char *url, struct curl_slist **list,
                       struct fault *fault)
 {
@@ -235,7 +218,7 @@ static bool set_url(const struct ctl *ctl, unsigned endpoint, const char *path)
     if (ctl->shard != NULL && takes_shard(path)) {
         ctl_path_add(url, cap, "shard", ctl->shard);
     }
-    bool ok = ctl_http_prepare(ctl, ctl->http->curl, url);
+    bool ok = http_prepare(ctl->http->curl, url, ctl->options.ca);
     free(url);
     return ok;
 }

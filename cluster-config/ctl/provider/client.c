@@ -2,11 +2,11 @@
 #include "cluster-config/ctl/provider/client.h"
 
 #include <assert.h>
-#include <curl/curl.h>
 #include <stdlib.h>
 #include <time.h>
 
 #include "cluster-config/ctl/provider/protocol.h"
+#include "cluster-config/os/http.h"
 
 enum { RESPONSE_BYTES_MAX = 1 << 20, CONNECT_MS = 2000, RETRY_PAUSE_MS = 100, POLL_MS = 1000 };
 
@@ -132,7 +132,7 @@ static void start(struct provider *p, const struct provider_call *call, struct t
         t->error = CURLE_COULDNT_RESOLVE_HOST;
         return;
     }
-    if (c != NULL && ctl_http_prepare(p->ctl, c, (const char *)a->url.base) &&
+    if (c != NULL && http_prepare(c, (const char *)a->url.base, p->ctl->options.ca) &&
         curl_easy_setopt(c, CURLOPT_RESOLVE, t->addresses) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)p->ctl->options.timeout_ms) == CURLE_OK &&

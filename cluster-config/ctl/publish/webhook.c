@@ -1,6 +1,5 @@
 /* Delivers events one at a time as signed POST requests. Only a 2xx status acknowledges one, and
  * no redirect is followed. */
-#include <curl/curl.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <time.h>
@@ -9,6 +8,7 @@
 #include "cluster-config/ctl/client/client.h"
 #include "cluster-config/ctl/publish/sink.h"
 #include "cluster-config/ctl/publish/webhook_secret.h"
+#include "cluster-config/os/http.h"
 #include "statemachine/base/alloc.h"
 
 enum { PAGE_EVENTS = 100, LINE_MAX_BYTES = 128, RETRY_AFTER_MAX_S = 86400 };
@@ -151,12 +151,11 @@ static int read_keys(const char *path, struct webhook_keys *keys)
 static int set_up(struct webhook *h, const struct ctl *ctl)
 {
     const char *url = ctl_option(ctl, "webhook");
-    struct ctl receiver = *ctl; /* --ca is the authority of the nodes */
+    const char *ca = ctl_option(ctl, "receiver-ca"); /* --ca is the authority of the nodes */
 
-    receiver.options.ca = ctl_option(ctl, "receiver-ca");
     h->ctl = ctl;
     h->curl = curl_easy_init();
-    if (h->curl == NULL || !is_http_url(url) || !ctl_http_prepare(&receiver, h->curl, url)) {
+    if (h->curl == NULL || !is_http_url(url) || !http_prepare(h->curl, url, ca)) {
         return ctl_fail(CTL_USAGE, "--webhook: expected a URL such as https://HOST/PATH");
     }
     curl_easy_setopt(h->curl, CURLOPT_TIMEOUT, (long)SINK_TIMEOUT_S);
