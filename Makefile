@@ -180,7 +180,7 @@ endif
 $(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CTL_OBJECTS)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
-$(SITE): $(SITE_OBJECTS) $(call objects,cluster-config/config statemachine/base)
+$(SITE): $(SITE_OBJECTS) $(call objects,cluster-config/config cluster-config/os statemachine/base)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(ROOMS_ARCHIVE): $(ALL_OBJECTS)

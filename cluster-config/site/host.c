@@ -7,48 +7,65 @@
 #include <signal.h>
 #include <sys/file.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "cluster-config/config/config.h"
 #include "cluster-config/config/value.h"
+#include "cluster-config/os/process.h"
 #include "cluster-config/site/fetch.h"
 #include "cluster-config/site/words.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/directory.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32, KEY_BYTES = 512, POLL_US = 100000 };
-
-#define FACTS_SECONDS "3600"
+enum { FACTS_IDLE_S = 3600, LOOK_MS = 500 };
 
 struct host {
     const char *path; /* of the configuration */
     struct florin_config config;
     bool has_node;
     struct fault no_node; /* why the configuration cannot be read */
-    const char *seconds;
+    uint64_t idle_s;
+    bool beats, starts_node;
     int fd;        /* of CONFIG.failover, locked; -1 if there is none */
     json_t *marks; /* its content: run, node (the id that was stopped) and archiver */
     struct fault *fault;
 };
 
+/* Tells the workstation of any progress. False once there has been none for too long. */
+static bool goes_on(const struct host *h, bool moved, uint64_t *moved_us)
+{
+    fputs(moved && h->beats ? HOST_BEAT : "", stderr);
+    *moved_us = moved ? monotonic_us() : *moved_us;
+    return monotonic_us() - *moved_us < h->idle_s * 1000000;
+}
+
 /* The program reads this process's input, and writes to `out`. Returns 0 if it succeeds. */
 static int execute(const struct host *h, bool as_florin, int out, const char *const *command)
 {
+    /* systemd itself ends a start that makes no progress. */
+    const char *const *is_starting =
+        WORDS("sh", "-c", "systemctl is-active florind | grep -qx activating");
+    const struct host quiet = {.idle_s = h->idle_s, .fault = h->fault};
+    uint64_t moved_us = monotonic_us(), work = 0;
     struct words w = {0};
     int status = -1;
 
-    words_add(&w, WORDS("timeout", "-sKILL", h->seconds));
-    if (as_florin) {
-        words_add(&w, WORDS("runuser", "-u", "florin", "--"));
-    }
+    words_add(&w, WORDS(as_florin ? "runuser" : NULL, "-u", "florin", "--"));
     words_add(&w, command);
     pid_t pid = words_spawn(&w, STDIN_FILENO, out, STDERR_FILENO);
 
-    if (pid < 0 || waitpid(pid, &status, 0) < 0 || status != 0) {
-        return fault_set(h->fault, "`%s %s` failed", command[0], command[1]);
+    while (pid > 0 && !process_ends_within(pid, LOOK_MS, &status)) {
+        uint64_t before = work;
+
+        work = h->starts_node ? work + (execute(&quiet, false, out, is_starting) == 0)
+                              : process_visit(pid, 0);
+        if (!goes_on(h, work != before, &moved_us)) {
+            fputs("no progress; --timeout allows more\n", stderr);
+            process_visit(pid, SIGKILL);
+        }
     }
-    return 0;
+    return status == 0 ? 0 : fault_set(h->fault, "`%s %s` failed", command[0], command[1]);
 }
 
 static int as_root(const struct host *h, const char *const *command)
@@ -233,21 +250,28 @@ static int print_facts(const struct host *h, const char *key)
 
 int host_facts(const char *config, const char *key, struct fault *fault)
 {
-    struct host h = {.path = config, .seconds = FACTS_SECONDS, .fault = fault};
+    struct host h = {.path = config, .idle_s = FACTS_IDLE_S, .fault = fault};
 
     return close_host(&h, open_host(&h, false) != 0 ? -1 : print_facts(&h, key));
 }
 
 /* --- steps --- */
 
-static int await(const struct host *h, const char *path)
+/* Applying counts as progress only up to the log's first known end, because a log grows forever. */
+static int await(const struct host *h, const char *path, const char *key)
 {
-    uint64_t deadline_us = monotonic_us() + strtoull(h->seconds, NULL, 10) * 1000000;
+    uint64_t moved_us = monotonic_us(), applied = 0, goal = 0;
     struct fault why;
     json_t *answer;
 
     while ((answer = ask_node(h, path, NULL, &why)) == NULL) {
-        if (monotonic_us() > deadline_us ||
+        json_t *status = key == NULL ? NULL : ask_node(h, "/v1/cluster", key, h->fault);
+        bool moved = applied < goal && number_at(status, "applied_index") > applied;
+
+        applied = moved ? number_at(status, "applied_index") : applied;
+        goal = goal != 0 ? goal : number_at(status, "last_index");
+        json_decref(status);
+        if (!goes_on(h, moved, &moved_us) ||
             as_root(h, WORDS("systemctl", "is-active", "--quiet", "florind")) != 0) {
             return fault_set(h->fault, "%.400s; see journalctl -u florind", why.text);
         }
@@ -333,11 +357,9 @@ static int switch_unit(struct host *h, bool archiver, bool on)
 
 static int run_step(struct host *h, struct slice name, const char *const *arguments)
 {
-    char path[PATH_BYTES];
+    char path[PATH_BYTES], key[KEY_BYTES];
 
     if (slice_is(name, "peek") || slice_is(name, "claim") || slice_is(name, "look")) {
-        char key[KEY_BYTES];
-
         return print_facts(h, fgets(key, sizeof key, stdin));
     }
     if (slice_is(name, "stop") || slice_is(name, "stop-archiver")) {
@@ -351,10 +373,11 @@ static int run_step(struct host *h, struct slice name, const char *const *argume
         return -1;
     }
     if (slice_is(name, "start")) {
-        return switch_unit(h, false, true) != 0 ? -1 : await(h, "/healthz");
+        h->starts_node = true;
+        return switch_unit(h, false, true) != 0 ? -1 : await(h, "/healthz", NULL);
     }
     if (slice_is(name, "await")) {
-        return await(h, "/readyz");
+        return await(h, "/readyz", fgets(key, sizeof key, stdin));
     }
     if (slice_is(name, "follow")) {
         return follow(h);
@@ -384,7 +407,8 @@ static int run_step(struct host *h, struct slice name, const char *const *argume
 
 int host_step(const char *config, char *const *words, struct fault *fault)
 {
-    struct host h = {.path = config, .seconds = words[2], .fault = fault};
+    struct host h = {
+        .path = config, .idle_s = strtoull(words[2], NULL, 10), .beats = true, .fault = fault};
     struct slice name = slice_of(words[0]);
     bool peeks = slice_is(name, "peek") || slice_is(name, "can-read"); /* they change nothing */
 

@@ -8,12 +8,15 @@
 
 #include "statemachine/base/report.h"
 
+/* What a step writes among its messages whenever it has made progress. */
+#define HOST_BEAT "\006"
+
 /* Prints the facts. With an operator's `key`, a running node is asked too. Returns 0, or -1 with
  * the fault. */
 int host_facts(const char *config, const char *key, struct fault *fault);
 
 /* `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. Each program that the step starts is
- * killed after SECONDS. Returns 0, or -1 with the fault.
+ * killed after SECONDS without reading or writing. Returns 0, or -1 with the fault.
  *
  * Three steps print the facts, and read the key from their input: `peek` belongs to no run, `claim`
  * gives the host to RUN, and `look` is an ordinary step of RUN. */

@@ -6,15 +6,17 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cluster-config/site/host.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
 
 enum {
-    SILENCE_MS = 30000,     /* of attempts, before a host counts as silent */
-    LAST_ATTEMPT_MS = 8000, /* more than ssh's ConnectTimeout */
+    SILENCE_MS = 30000, /* of attempts, before a host counts as silent */
+    SLACK_MS = 3000,    /* for ssh to report its own time-out */
     RETRY_MS = 1000,
     POLL_US = 5000,
 };
@@ -24,6 +26,8 @@ struct job {
     pid_t pid;           /* 0 between attempts */
     int messages;
     uint64_t start_ms; /* of the next attempt, since the first */
+    uint64_t moved_ms; /* when its messages last grew */
+    off_t printed;
 };
 
 bool remote_is_word(const char *text)
@@ -80,16 +84,25 @@ static int scratch_file(void)
     return open(folder != NULL ? folder : "/var/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
 }
 
+/* For a connection that is tried repeatedly, or to a host that is fenced. */
+static unsigned brief_s(const struct remotes *remotes)
+{
+    return MAX(remotes->timeout_s / 6, 5);
+}
+
 static void start(const struct remotes *remotes, struct job *job, bool probes)
 {
     struct remote *host = job->host;
     const char *user = user_of(remotes, host);
-    char login[2 * REMOTE_NAME_BYTES], input[32] = "/dev/null";
+    char login[2 * REMOTE_NAME_BYTES], input[32] = "/dev/null", connect[32], alive[40];
     struct words w = remotes->via;
 
     if (w.n == 0) {
-        words_add(&w, WORDS("ssh", "-oBatchMode=yes", "-oConnectTimeout=5",
-                            "-oServerAliveInterval=5", probes ? "-oLogLevel=DEBUG1" : NULL));
+        snprintf(connect, sizeof connect, "-oConnectTimeout=%u",
+                 probes || host->fenced ? brief_s(remotes) : remotes->timeout_s);
+        snprintf(alive, sizeof alive, "-oServerAliveInterval=%u", brief_s(remotes));
+        words_add(&w, WORDS("ssh", "-oBatchMode=yes", connect, alive,
+                            probes ? "-oLogLevel=DEBUG1" : NULL));
         user = user[0] == '\0' ? "root" : user;
     }
     snprintf(login, sizeof login, "%s%s%s", user, user[0] == '\0' ? "" : "@", host->name);
@@ -114,7 +127,7 @@ static void start(const struct remotes *remotes, struct job *job, bool probes)
 /* Keeps the last messages, on one line. */
 static void read_error(struct job *job)
 {
-    char *text = job->host->error;
+    char *text = job->host->error, *kept = text;
     off_t size = lseek(job->messages, 0, SEEK_END);
     ssize_t len =
         pread(job->messages, text, REMOTE_ERROR_BYTES - 1, MAX(size - REMOTE_ERROR_BYTES + 1, 0));
@@ -122,10 +135,12 @@ static void read_error(struct job *job)
     while (len > 0 && isspace((unsigned char)text[len - 1])) {
         len--;
     }
-    text[MAX(len, 0)] = '\0';
-    for (char *c = text; *c != '\0'; c++) {
-        *c = iscntrl((unsigned char)*c) ? ' ' : *c;
+    for (ssize_t i = 0; i < len; i++) {
+        if (text[i] != HOST_BEAT[0]) {
+            *kept++ = iscntrl((unsigned char)text[i]) ? ' ' : text[i];
+        }
     }
+    *kept = '\0';
     if (job->messages < 0) {
         snprintf(text, REMOTE_ERROR_BYTES, "cannot make a temporary file here; set TMPDIR");
     }
@@ -145,6 +160,12 @@ static bool is_silence(const struct remotes *remotes, int status, const char *er
     for (size_t i = 0; failure != NULL && i < sizeof causes / sizeof *causes; i++) {
         found |= strstr(failure, causes[i]) != NULL && strstr(error, "Connection refused") == NULL;
     }
+    /* These follow the failure of a jump host or proxy, which says nothing of the host behind it.
+     */
+    if (strstr(error, "_exchange_identification") != NULL ||
+        strstr(error, "UNKNOWN port") != NULL) {
+        return false;
+    }
     return remotes->via.n > 0 ? status != 0 : found && status == W_EXITCODE(255, 0);
 }
 
@@ -153,6 +174,7 @@ static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms
                  bool probes)
 {
     struct remote *host = job->host;
+    struct stat messages;
     int status = -1;
 
     if (job->pid == 0) {
@@ -161,7 +183,11 @@ static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms
         }
         return;
     }
-    bool late = now_ms > limit_ms;
+    if (!probes && fstat(job->messages, &messages) == 0 && messages.st_size > job->printed) {
+        job->printed = messages.st_size;
+        job->moved_ms = now_ms;
+    }
+    bool late = now_ms - job->moved_ms > limit_ms;
 
     if (late && job->pid > 0) {
         kill(job->pid, SIGKILL);
@@ -175,7 +201,8 @@ static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms
         host->state = REMOTE_SILENT;
         snprintf(host->error, sizeof host->error, "no answer for %d s", SILENCE_MS / 1000);
     } else if (late) {
-        snprintf(host->error, sizeof host->error, "no result after %u s; --timeout allows more",
+        snprintf(host->error, sizeof host->error,
+                 "no result after %u s without progress; --timeout allows more",
                  (unsigned)(limit_ms / 1000));
     } else if (probes) {
         host->state = REMOTE_UNASKED;
@@ -190,7 +217,8 @@ static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms
 static bool run_jobs(struct remotes *remotes, unsigned limit_s, bool probes)
 {
     uint64_t begun_us = monotonic_us(), notice_ms = remotes->timeout_s * UINT64_C(1000);
-    uint64_t limit_ms = MAX(limit_s * UINT64_C(1000), probes ? SILENCE_MS + LAST_ATTEMPT_MS : 0);
+    uint64_t limit_ms =
+        MAX(limit_s * UINT64_C(1000), probes ? SILENCE_MS + brief_s(remotes) * 1000 + SLACK_MS : 0);
     struct job jobs[REMOTES_MAX];
     bool busy = true, succeeded = true;
 
@@ -205,8 +233,8 @@ static bool run_jobs(struct remotes *remotes, unsigned limit_s, bool probes)
         notice_ms *= tells ? 2 : 1;
         for (size_t i = 0; i < remotes->n; i++) {
             if (jobs[i].host != NULL && tells) {
-                fprintf(stderr, "%s: no result yet, after %u s of at most %u s\n",
-                        jobs[i].host->name, (unsigned)(now_ms / 1000), limit_s);
+                fprintf(stderr, "%s: no result yet, after %u s\n", jobs[i].host->name,
+                        (unsigned)(now_ms / 1000));
             }
             if (jobs[i].host != NULL) {
                 tend(remotes, &jobs[i], now_ms, limit_ms, probes);

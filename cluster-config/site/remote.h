@@ -44,8 +44,8 @@ bool remote_is_word(const char *text);
 /* Finds or adds the host of "[USER@]HOST". NULL if that is no such name, or with too many hosts. */
 struct remote *remote_get(struct remotes *remotes, const char *login);
 
-/* Runs the commands at once, and kills those that take more than `limit_s`. Sets each host's state.
- * False if any failed. */
+/* Runs the commands at once, and kills those that print no message for `limit_s`. Sets each host's
+ * state. False if any failed. */
 bool remotes_run(struct remotes *remotes, unsigned limit_s);
 
 /* Keeps trying each host that is unasked and not fenced, until it answers or counts as silent. A

@@ -14,7 +14,7 @@
 #include "statemachine/types/shard/shard.h"
 
 enum {
-    STEP_TIMEOUTS = 20, /* a step may take this many times --timeout */
+    STEP_TIMEOUTS = 20, /* a step may make no progress for this many times --timeout */
     ROUNDS_MAX = 40,    /* a run without a fault has at most 13 */
     ADMIT_PAUSE_S = 2,
 };
@@ -349,6 +349,7 @@ static bool run_step(struct run *run)
         return false;
     }
     json_t *texts = json_array();
+    int key = step == STEP_AWAIT ? run->key_file : -1;
 
     printf("%s:", steps[step].doing);
     order_step(run, &run->survey.archivers, &run->plan.archivers, -1);
@@ -356,7 +357,7 @@ static bool run_step(struct run *run)
         const struct site_move *m = &run->plan.shards[s];
         const struct remote *source = source_of(run, s);
 
-        order_step(run, &run->survey.shards[s], m, source == NULL ? -1 : source->output);
+        order_step(run, &run->survey.shards[s], m, source != NULL ? source->output : key);
         each_node(n, m->step == step ? m->nodes : 0)
         {
             struct words *w = &run->survey.shards[s].hosts[n]->command;

@@ -25,7 +25,7 @@ async function roll(cluster, ...options) {
   return { ...result, restarted: restarted.sort() };
 }
 
-test('a rolling restart skips a standby that is down, and stops for a voter that is down', async (t) => {
+test('a rolling restart skips a standby that is down, and stops for a command that hangs or a voter that is down', async (t) => {
   const cluster = await startCluster({ seed: false });
   t.after(() => cluster.stop());
   const standby = cluster.newNode();
@@ -38,6 +38,12 @@ test('a rolling restart skips a standby that is down, and stops for a voter that
   assert.equal(beside.code, 0, beside.stderr);
   assert.deepEqual(beside.restarted, [1, 2, 3]);
   assert.match(beside.stdout + beside.stderr, /node 4: a standby that is down; not restarted[^]*3 nodes restarted/);
+
+  // The sleep holds florinctl's output open, so the call returns only if the sleep is killed too.
+  const hung = await cluster.ctl('cluster', 'rolling-restart', '--restart-command', '(sleep 3600; true); touch late', '--wait', '1s', '--timeout', '30s');
+  assert.equal(hung.code, 3, hung.stderr);
+  assert.match(hung.stderr, /the command ran out of time/);
+  assert.ok(!existsSync(cluster.path('late')));
 
   await cluster.nodes[0].kill();
   const refused = await roll(cluster, '--timeout', '1s');

@@ -94,7 +94,8 @@ describe('a failover', { concurrency: 2 }, () => {
     const [lost, ...living] = sites.old;
     const failover = () => sites.run('failover', ...hosts(sites.standbys), '--fenced', '--yes');
     await lost.kill();
-    for (const failure of ['refused', 'refusedFirst']) {
+    const silentJumpHost = `printf '%s\\n' 'ssh: connect to host jump port 22: No route to host' 'Connection closed by UNKNOWN port 65535' >&2; exit 255`;
+    for (const failure of ['refused', 'refusedFirst', silentJumpHost]) {
       sites.allow = (host) => !hosts(sites.old).includes(host) || failure;
       await refuses(failover(), /cannot reach 127.0.1.1 127.0.1.2 127.0.1.3/);
     }

@@ -6,17 +6,20 @@
  * the last one. It stops at the first node of which that can't be said. How a node is restarted is
  * the operator's command: this program knows neither hosts nor service managers. Given again it
  * begins anew, which only costs time. */
+#define _GNU_SOURCE /* environ */
 #include "cluster-config/config/config.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/ctl_view.h"
+#include "cluster-config/os/process.h"
 
 #include <ctype.h>
 #include <inttypes.h>
-#include <stdlib.h>
+#include <spawn.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
-enum { LOOK_EVERY_MS = 200, COMMAND_MAX = 1024, TEXT_MAX = 160 };
+enum { LOOK_EVERY_MS = 200, COMMAND_LOOK_MS = 1000, COMMAND_MAX = 16384, TEXT_MAX = 160 };
 
 /* A node that trails by fewer entries only keeps up, which is no progress of its restart. */
 enum { USUAL_LAG_ENTRIES = 1000 };
@@ -201,16 +204,29 @@ static bool fill(const char *template, const struct restart *r, char out[static 
     return len > 0;
 }
 
+/* The command may patch a whole host, and shows no progress, so only an option limits it. */
 static int run(struct ctl *ctl, const struct restart *r)
 {
-    char command[COMMAND_MAX];
-    int status;
+    struct ctl_wait wait = ctl_wait_begin(ctl, UINT64_MAX);
+    char command[COMMAND_MAX], *argv[] = {(char *)"sh", (char *)"-c", command, NULL};
+    int status = -1;
+    pid_t pid;
 
     if (!fill(ctl->options.restart_command, r, command)) {
         return ctl_fail(CTL_USAGE, "--restart-command is empty or too long");
     }
     ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": %s", r->id, command);
-    status = system(command); /* NOLINT: a command of the operator's own is what is asked for */
+    bool runs = posix_spawn(&pid, "/bin/sh", NULL, NULL, argv, environ) == 0;
+
+    while (runs && !process_ends_within(pid, COMMAND_LOOK_MS, &status)) {
+        if (!ctl_wait_goes_on(&wait, (struct ctl_work){0})) {
+            process_visit(pid, SIGKILL);
+            return ctl_fail(CTL_UNAVAILABLE,
+                            "node %lld: the command ran out of time, and was killed. Look at the "
+                            "node, then give this command again",
+                            r->id);
+        }
+    }
     if (status == -1 || !WIFEXITED(status) || WEXITSTATUS(status) != 0) {
         return ctl_fail(CTL_REFUSED,
                         "node %" JSON_INTEGER_FORMAT ": the command ended with %s%d; look at the "
