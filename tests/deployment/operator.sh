@@ -20,10 +20,10 @@ operator() { # COMMAND
 
 set_up_workstation() {
     bare_hosts "$WORKSTATION"
-    mkdir "$home"/{production,door,trial,offsite}
+    mkdir "$home"/{production,door,drift,trial,offsite}
     # With their default threads, 16 nodes would take most of the kernel's 32,768 process ids.
-    mkdir "$home"/{production,door,trial}/group_vars
-    echo 'florin_settings: {http_threads: 400}' | tee "$home"/{production,door,trial}/group_vars/all.yml >/dev/null
+    mkdir "$home"/{production,door,drift,trial}/group_vars
+    echo 'florin_settings: {http_threads: 400}' | tee "$home"/{production,door,drift,trial}/group_vars/all.yml >/dev/null
     cp "$package" "$home/florin.deb"
     cp "$old_package" "$home/old.deb"
     cp "$work/id" "$home/.ssh/id_ed25519"

@@ -8,6 +8,7 @@ set -euo pipefail
 . tests/deployment/first_install.sh
 . tests/deployment/steps.sh
 . tests/deployment/front_door.sh
+. tests/deployment/drift.sh
 
 finish() {
     local code=$?
@@ -30,13 +31,15 @@ seeded_order() {
     done
 }
 
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks)$ ]] || fail "ONLY=$ONLY names no part"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
 set_up_workstation
 say "$(operator 'ansible --version' </dev/null 2>&1 | sed -n 1p)"
-[ "${ONLY:-}" = playbooks ] || front_door
-[ "${ONLY:-}" != door ] || { say passed && exit; }
+[ "${ONLY:-door}" != door ] || front_door
+[ "${ONLY:-drift}" != drift ] || drift
+[ "${ONLY:-playbooks}" = playbooks ] || { say passed && exit; }
 first_install
 say "release 0.6.0, set up by its guide"
 set_up_by_hand

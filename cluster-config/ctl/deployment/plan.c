@@ -262,6 +262,7 @@ static void plan_member(struct planner *p, struct shard *s, const json_t *member
     } else {
         json_t *node = plan_node(p, s, host, id);
 
+        json_object_set(node, "role", json_object_get(member, "role"));
         if (!does(p, "upgrade")) {
             deployment_check_adoption(host, p->refusals);
         }

@@ -21,7 +21,7 @@
  *
  *   refusals, notes   sentences for the operator
  *   nodes         {HOST: {id, format: bool, founder: bool, start: bool, replaces: id, votes: bool}}
- *                 The playbook leaves the node of any other host alone.
+ *                 A member also has its role. The playbook leaves the node of any other host alone.
  *   shards        {ID: {founding: bool, founders: [member line], hosts: [HOST],
  *                  commands: [command line of florinctl]}}
  *   archiver      the host whose archiver is to run, or ""

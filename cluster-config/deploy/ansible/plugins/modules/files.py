@@ -1,5 +1,6 @@
 """Writes several files in one call. The module `copy` needs five round trips for each."""
 import os
+import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -35,11 +36,18 @@ class SilentModule(AnsibleModule):  # type: ignore[misc]
         """Ansible's entry in the journal would have each nested secret of several lines."""
 
 
-def write(module: AnsibleModule, file: dict[str, Any]) -> bool:
+def write(module: AnsibleModule, file: dict[str, Any], differences: dict[str, list[str]]) -> None:
     path, new = Path(file["path"]), Path(file["path"] + ".new")
     content = (file["content"].rstrip("\n") + "\n").encode()
-    if path.exists() and path.read_bytes() == content:
-        return False
+    old = path.read_bytes() if path.exists() else b""
+    if old == content:
+        return
+    # Only the first words of the lines that differ, and only of a file that everyone may read.
+    lines = set(old.splitlines()) ^ set(content.splitlines()) if file["mode"] == "0644" else set()
+    names = re.findall(rb"(?m)^[ \t-]*((?:acl |export |server )?\w[\w-]*)", b"\n".join(lines))
+    differences[str(path)] = sorted({name.decode() for name in names if old})
+    if module.check_mode:
+        return
     path.parent.mkdir(exist_ok=True)
     with new.open("wb") as out:
         out.write(content)
@@ -55,15 +63,16 @@ def write(module: AnsibleModule, file: dict[str, Any]) -> bool:
     if file["backup"]:
         module.backup_local(str(path))
     new.replace(path)
-    return True
 
 
 def main() -> None:
     files = {"type": "list", "elements": "dict", "required": True, "options": FILE}
-    module = SilentModule(argument_spec={"files": files})
+    module = SilentModule(argument_spec={"files": files}, supports_check_mode=True)
     os.umask(0o077)
-    written = [write(module, file) for file in module.params["files"] if file["content"]]
-    module.exit_json(changed=any(written))
+    differences: dict[str, list[str]] = {}
+    for file in (file for file in module.params["files"] if file["content"]):
+        write(module, file, differences)
+    module.exit_json(changed=bool(differences), differences=differences)
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 from contextlib import suppress
@@ -46,7 +47,9 @@ def has_files(directory: Path) -> bool:
     def fail(error: OSError) -> None:
         raise error  # A failing disk is not an empty one.
 
-    return directory.exists() and any(files for _, _, files in os.walk(directory, onerror=fail))
+    walk = os.walk(directory, onerror=fail)
+    beside = re.compile(re.escape(str(directory)) + r"/(before-(?!recovery)|restore(/|$))")
+    return directory.exists() and any(files for at, _, files in walk if not beside.match(at))
 
 
 def unit(name: str, loaded_at: str, files: list[Path]) -> dict[str, bool]:
@@ -73,6 +76,8 @@ def gather() -> dict[str, Any]:
     facts = {
         "packages": re.findall(f"^({PACKAGES}) installed$", installed, re.MULTILINE),
         "config": config.splitlines(),
+        "settings": settings,
+        "version": output("dpkg-query", "-W", "-f=${Version}", "florin"),
         "cluster_id": settings.get("cluster_id", ""),
         "node_id": int(settings.get("node_id", 0)),
         "members": [value for key, value in pairs if key == "member"],
@@ -84,10 +89,15 @@ def gather() -> dict[str, Any]:
         "proxy": unit("haproxy", "StateChangeTimestamp", proxy_files),
         "archiver": {
             "configured": (ETC / "archive.env").exists(),
+            "uploads": bool(re.search(rb"(?m)^[^#\n]*--upload-command", read(ETC / "archive.env"))),
             "recipient": digest(ETC / "archive.pub"),
             **unit("florin-archive", "ExecMainStartTimestamp", [ETC / "archive.env"]),
         },
     }
+    if facts["proxied"] and shutil.which("openssl"):
+        text = output("openssl", "x509", "-in", f"{PROXY}/florin/api.pem", "-ext", "subjectAltName")
+        names = re.findall(r"(?:dns|ip address):([^,\s]+)", text.lower())
+        facts["api"] = {"digest": digest(PROXY / "florin/api.pem"), "names": names}
     proxy_config = read(PROXY / "haproxy.cfg")
     if not proxy_config.startswith(b"# Written by the playbook"):
         keys = ("http_listen", "https_listen", "http_trusted_proxies")

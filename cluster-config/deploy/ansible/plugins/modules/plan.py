@@ -4,6 +4,8 @@ import json
 import re
 import socket
 import ssl
+from collections.abc import Iterator
+from fnmatch import fnmatch
 from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
 from typing import Any
@@ -23,6 +25,10 @@ options:
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 DENIED = {"denied": True}
+# The keys that florin.conf.j2 never takes from florin_settings, and the others that it handles.
+FIXED = ("cluster_id node_id data_dir peer_listen http_listen http_trusted_proxies advertise_url "
+         "peer_certificate_file peer_key_file peer_authority_file").split()
+HANDLED = re.compile(r"member|(cluster_secret|secret_box|operator_key)_file|https_.*")
 
 
 def digest(path: Path) -> str:
@@ -94,6 +100,48 @@ def describe_site(node: dict[str, Any], own: dict[str, Any], hosts: list[dict[st
     node["settings"] = {"reports": own["reports"]} if len(balanced) < len(site) else {}
 
 
+def unapplied(module: AnsibleModule, host: dict[str, Any], node: dict[str, Any]) -> Iterator[str]:
+    """Names the differences between the inventory and a host that install leaves as they are."""
+    request, wanted, facts = module.params["request"], host["wanted"], host["facts"]
+    paths = (Path(wanted[key]).expanduser() for key in ("package", "api_pem", "sample"))
+    package, pem, sample = (request["base"] / path for path in paths)
+    version = module.run_command(["dpkg-deb", "-f", str(package), "Version"])[1].strip()
+    if facts["version"] and not version:
+        yield "florin_package names no package. Correct it before you add a host."
+    elif facts["version"] not in ("", version) or facts["outdated"]:
+        yield f"florin_package has {version}, which does not run. Run the playbook upgrade."
+    votes = node.get("founder") or node.get("role") == "voter"
+    if host["archives"] and not host["names_remote"]:
+        if wanted["archive_options"]:
+            yield "florin_archive_options is ignored. Set florin_archive_remote, or remove it."
+        if facts["archiver"]["uploads"]:
+            yield "The archiver keeps its upload. Set florin_archive_remote, or edit archive.env."
+        elif votes:
+            yield "The only archive is on a voter, and is lost with it. Set florin_archive_remote."
+    if not node:
+        return
+    if votes != (host["site"] == request["voting_site"] and not host["reports"]):
+        yield (f"The node {'votes' if votes else 'has no vote'}, against florin_voting_site, "
+               "florin_site or florin_reports. Correct those, or use `florinctl cluster`.")
+    fixed = {key: facts["settings"].get(key) for key in FIXED} | node["settings"]
+    for key, value in (facts["settings"] | wanted["settings"]).items():
+        if key in wanted["settings"] and str(fixed.get(key, value)) != str(value):
+            hint = ", and mount the disk at the data directory" if key == "data_dir" else ""
+            yield f"{key} in florin_settings is ignored. Remove it{hint}."
+        elif key not in wanted["settings"] | fixed and not HANDLED.fullmatch(key):
+            yield f"{key} stays in florin.conf. Add it to florin_settings, or remove it by hand."
+    for acl in ("monitoring", "trusted") if wanted["trusted"] else ("monitoring",):
+        if sample.is_file() and f" acl {acl} ".encode() not in sample.read_bytes():
+            yield f"The {acl} networks are ignored. Add `acl {acl}` to florin_haproxy_sample."
+    api, names = None if node["format"] else facts.get("api"), wanted["names"].lower().split()
+    if api and not wanted["api_pem"] and set(api["names"]) != {host["name"].lower(), *names}:
+        yield "The certificate does not match florin_public_name. Run the playbook renew."
+    elif api and wanted["api_pem"] and api["digest"] != digest(pem):
+        yield "The certificate is not that of florin_api_pem. Run the playbook renew."
+    elif api and not all(any(fnmatch(name, own) for own in api["names"]) for name in names):
+        yield "florin_api_pem lacks a name of florin_public_name. Get a new certificate, and renew."
+
+
 def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, Any]]) -> None:
     names = [host[key] for host in hosts for key in ("name", "shard", "site") if key in host]
     for name in [module.params["cluster"], *names]:
@@ -129,8 +177,6 @@ def main() -> None:
     plan = json.loads(out)
     if plan["refusals"]:
         module.fail_json(msg="Nothing was changed. " + " ".join(plan["refusals"]))
-    for note in plan["notes"]:
-        module.warn(note)
     for id, shard in plan["shards"].items():
         known = facts["shards"][id]
         shard.update(directory=known["directory"], cluster_id=known["cluster_id"])
@@ -139,6 +185,14 @@ def main() -> None:
     planned = [host for host in request["hosts"] if host["name"] in plan["nodes"]]
     for host in planned:
         describe_site(plan["nodes"][host["name"]], host, planned)
+    places: dict[str, list[str]] = {}
+    for host in request["hosts"] if request["action"] == "install" else []:
+        node = plan["nodes"].get(host["name"], {})
+        for note in unapplied(module, host, node) if "facts" in host and "wanted" in host else []:
+            places.setdefault(note, []).append(host["name"])
+    plan["notes"] += [f"{', '.join(names)}: {note}" for note, names in places.items()]
+    for note in plan["notes"]:
+        module.warn(note)
     module.exit_json(changed=False, plan=plan, listed=facts["listed"])
 
 

@@ -2,7 +2,7 @@
 # Installs packages, given by name or as files, without a question. On bookworm, libraft comes from
 # backports on the mirror that the host already uses.
 set -eu
-export DEBIAN_FRONTEND=noninteractive
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 
 apt_get() { apt-get -qq -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold "$@"; }
 mirror_of() { # CODENAME

@@ -40,7 +40,7 @@
 - name: Configure the archiver
   florin.cluster.files:
     files:
-      - {path: /etc/florin/archive-ca.crt, owner: florin, content: "{{ lookup('file', secrets_dir ~ '/ca.crt') }}"}
+      - {path: /etc/florin/archive-ca.crt, owner: florin, content: "{{ lookup('template', 'ca.crt.j2') }}"}
       - path: /etc/florin/rclone.conf
         owner: florin
         content: "{{ lookup('file', secrets_dir ~ '/rclone.conf') if florin_archive_remote is defined else '' }}"
@@ -49,12 +49,13 @@
         content: "{{ '' if found.facts.archiver.configured else lookup('file', secrets_dir ~ '/archive.key') }}"
       - {path: /etc/florin/archive.pub, owner: florin, content: "{{ lookup('file', secrets_dir ~ '/archive.pub') }}"}
       - {path: /etc/florin/archive.env, owner: florin, content: "{{ lookup('template', 'archive.env.j2') }}"}
-  register: configured
+  register: archiver_files
 
 - name: Start the archiver with its settings
   ansible.builtin.systemd:
     name: florin-archive
     state: restarted
+  register: archiver_started
   vars:
-    outdated: "{{ configured.changed or found.facts.archiver.stale }}"
+    outdated: "{{ archiver_files.changed or found.facts.archiver.stale }}"
   when: outdated or not found.facts.archiver.active

@@ -20,22 +20,7 @@
   when: has_node and (node.format or (item == 'certificates.yml' and not found.facts.proxied))
 
 - name: Configure the node and HAProxy
-  florin.cluster.files:
-    files:
-      - path: /etc/florin/florin.conf
-        content: "{{ lookup('template', 'florin.conf.j2') }}"
-        owner: florin
-        mode: "0644"
-        validate: runuser -u florin -- florind --config %s --check
-      - path: /etc/systemd/system/haproxy.service.d/florin.conf
-        content: "{{ lookup('file', 'haproxy.conf') }}"
-        mode: "0644"
-      - path: /etc/haproxy/haproxy.cfg
-        content: "{{ lookup('template', 'haproxy.cfg.j2') }}"
-        mode: "0644"
-        validate: haproxy -c -f %s
-        backup: true
-  register: configured
+  ansible.builtin.import_tasks: node_files.yml
   when: has_node
 
 - name: Format the new nodes

@@ -11,7 +11,11 @@
     described: >-
       {{ {'name': inventory_hostname, 'site': florin_site | string, 'reports': florin_reports | bool,
           'listen': florin_listen, 'archives': 'florin_archiver' in group_names,
-          'names_sample': florin_haproxy_sample is defined, 'names_remote': florin_archive_remote is defined}
+          'names_sample': florin_haproxy_sample is defined, 'names_remote': florin_archive_remote is defined,
+          'wanted': {'settings': florin_settings, 'names': florin_public_name | default(''),
+                     'api_pem': florin_api_pem | default(''), 'package': florin_package | default('', true),
+                     'sample': florin_haproxy_sample | default(''), 'trusted': florin_trusted_clients is truthy,
+                     'archive_options': florin_archive_options | default('') is truthy} }
          | combine({'shard': florin_shard | string} if 'florin' in group_names else {},
                    {'facts': found.facts} if 'facts' in found else {}) }}
 
@@ -41,6 +45,7 @@
     cluster: "{{ florin_cluster }}"
     request:
       action: "{{ florin_action }}"
+      base: "{{ base_dir }}"
       voting_site: "{{ florin_voting_site | string }}"
       lost: "{{ florin_lost if florin_action == 'replace' else '' }}"
       new: "{{ florin_new if florin_action == 'replace' else '' }}"
@@ -59,8 +64,13 @@
 
 - name: Leave the other hosts alone
   ansible.builtin.meta: end_host
-  when: ansible_check_mode or not (has_node or is_archiver)
+  when: not (has_node or is_archiver)
+
+- name: Find what will change
+  ansible.builtin.include_tasks: differences.yml
+  when: florin_action in ('install', 'upgrade')
 
 - name: Carry out the plan
   ansible.builtin.include_tasks:
     file: "{{ 'install' if florin_action == 'replace' else florin_action }}.yml"
+  when: not ansible_check_mode

@@ -11,7 +11,7 @@
       --restart-command {{ ['a={address};', find_listener, on_host, restart, '&&', on_host, await_public_port] | join(' ') | quote }}
     {% endfor %}
   args:
-    chdir: "{{ lookup('env', 'PWD') or base_dir }}"  # where the operator's ansible.cfg may be
+    chdir: "{{ operator_dir }}"
   vars:
     ansible_become: false
     # On the host itself, Debian resolves the host's name to 127.0.1.1.
@@ -27,7 +27,7 @@
       {% else %}
       -m raw -a "curl -fsSk --noproxy '*' -m 5 --retry 60 --retry-delay 1 --retry-all-errors https://$at:8443/healthz"
       {% endif %}
-    on_host: ansible "${a%:*}" --become -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
+    on_host: '{{ nested_ansible }} "${a%:*}"'
     due: >-
       {% for id, shard in plan.shards.items() if not shard.founding and
          (reason == 'reboot' or shard.hosts | map('extract', hostvars, ['ansible_facts', 'florin', reason]) is any) %}

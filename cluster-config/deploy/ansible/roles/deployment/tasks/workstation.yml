@@ -12,11 +12,13 @@
       - {path: "{{ secrets_dir }}/prometheus.yml", mode: "0644", content: "{{ lookup('template', 'prometheus.yml.j2') }}"}
       - {path: "{{ secrets_dir }}/blackbox.yml", mode: "0644", content: "{{ lookup('template', 'blackbox.yml.j2') if florin_blackbox is defined else '' }}"}
       - {path: "{{ secrets_dir }}/florin-alerts.yml", mode: "0644", content: "{{ lookup('file', 'florin-alerts.yml') }}"}
+  register: workstation_files
 
 - name: Write each site's failover command
   florin.cluster.files:
     files:
       - {path: "{{ secrets_dir }}/failover-to-{{ item }}", mode: "0755", content: "{{ lookup('template', 'failover.j2') }}"}
+  register: failover_files
   loop: "{{ sites if sites | length > 1 else [] }}"
   vars:
     sites: "{{ plan.nodes.values() | map(attribute='site') | unique | list }}"

@@ -6,6 +6,14 @@ shard_dir: "{{ secrets_dir if florin_shard == 'home' else secrets_dir ~ '/shards
 # The lock keeps two rolling restarts apart.
 florinctl: >-
   flock {{ secrets_dir | quote }} florinctl --ca {{ (secrets_dir ~ '/ca.crt') | quote }} --key-file {{ (secrets_dir ~ '/operator.key') | quote }}
+operator_dir: "{{ lookup('env', 'PWD') or base_dir }}"  # where the operator's ansible.cfg may be
+nested_ansible: >-
+  ansible --become -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }} {{ query('florin.cluster.file_options') | map('quote') | join(' ') }}
+previews: "{{ ansible_check_mode and florin_action == 'install' }}"
+to_restart: >-
+  {% for shard in plan.shards.values() if not shard.founding %}{% for host in shard.hosts if florin_action == 'upgrade' or
+     hostvars[host].found.facts.stale or '/etc/florin/florin.conf' in hostvars[host].configured.differences | default({}) %}
+  {{ shard.hosts | join(' ') if loop.first else '' }} {% endfor %}{% endfor %}
 
 plan: "{{ planned.plan }}"
 node: "{{ plan.nodes[inventory_hostname] }}"
