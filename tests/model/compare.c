@@ -2,7 +2,9 @@
 
 #include "tests/model/bonus/rules.h"
 #include "statemachine/types/texts.h"
-#include "tests/model/level6/person.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
+#include "tests/model/protection/rules.h"
 
 bool records_equal(const struct record *a, const struct record *b)
 {

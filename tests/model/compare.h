@@ -33,9 +33,9 @@ bool compare_all(struct engine *e, struct model *m);
 /* compare_names.c: principals, keys, passwords, sessions, open rounds. */
 bool compare_names(struct engine *e, struct model *m);
 
-/* level2/compare.c: the lists of withdrawals and held wins; `bytes` is scratch space. */
+/* staff/compare.c: the lists of withdrawals and held wins; `bytes` is scratch space. */
 bool compare_lists(struct engine *e, struct model *m, struct bytes *bytes);
-/* level3/compare.c: the rounds that the last command may have changed. */
+/* money/compare.c: the rounds that the last command may have changed. */
 bool compare_touched_rounds(struct engine *e, struct model *m);
 /* dialect/compare.c: grants and unallocated payments. */
 bool compare_dialects(struct engine *e, struct model *m, struct bytes *bytes);

@@ -5,8 +5,9 @@
 
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/zone_rules.h"
-#include "tests/model/level4/rules.h"
 #include "tests/model/money_commands.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/bonus/rules.h"
 
 struct situation {
     const char *name;

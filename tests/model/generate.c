@@ -240,8 +240,10 @@ void generator_command(struct generator *g, struct command *c)
     generator_extend(g, c);
     generator_aim_at_bonus(g, c);
     generator_aim_at_settle(g, c);
+    generator_aim_at_hold(g, c);
     generator_link(g, c);
-    generator_pay_once(g, c);
+    generator_report_payout(g, c);
+    generator_release_missing_win(g, c);
     generator_open_state(g, c);
     name_own_gateway(c);
     generator_staff(g, c);

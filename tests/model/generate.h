@@ -121,18 +121,10 @@ void generator_update(struct generator *g, struct command *c); /* principal, key
 void generator_create(struct generator *g, struct command *c);
 void generator_action(struct generator *g, struct command *c);
 
-/* level2/generate.c */
+/* generate_upgrade.c */
 /* The command for this step if it is the upgrade or one of the set-up commands that follow it. */
 bool generator_upgrade(struct generator *g, size_t step, struct command *c);
-void generator_chargeback(struct generator *g, struct command *c); /* or refund */
-void generator_reversal(struct generator *g, struct command *c);
-/* May turn a command that has a preview into one, or give it a max_write_off. */
-void generator_preview(struct generator *g, struct command *c);
-/* May make a command that follows a recent void or unallocated payment, and then returns true. */
-bool generator_sequel(struct generator *g, struct command *c);
-void generator_by_staff(struct generator *g, struct command *c);   /* principal, key and reason */
-void generator_correction(struct generator *g, struct command *c); /* or opening balance */
-void generator_review(struct generator *g, struct command *c);     /* void or release */
+void generator_by_staff(struct generator *g, struct command *c); /* principal, key and reason */
 /* Changes a provider's shortfall, settlement and max_win, or a player's limits and time zone. */
 void generator_pressure(struct generator *g, struct command *c);
 /* Adds level 2 fields to a new command. At any level, most wins get a real bet. */
@@ -140,39 +132,55 @@ void generator_extend(struct generator *g, struct command *c);
 /* The gateway or one of the platforms. */
 struct slice generator_reporter(struct generator *g, struct slice gateway);
 
-/* level3/generate_rule_sets.c */
+/* protection/generate_rule_sets.c */
 void generator_rule_set(struct generator *g, struct command *c);
 /* An update of a rule set or of a limit that needs level 3, or a request to return. */
 void generator_protection(struct generator *g, struct command *c);
 
-/* level3/generate_settle.c */
+/* settle/generate.c */
 void generator_settle(struct generator *g, struct command *c);
 /* Now and then directs a new command at a recent settle, or gives it an if_seq. */
 void generator_aim_at_settle(struct generator *g, struct command *c);
+void generator_settle_final(struct generator *g, struct command *c);
+/* May add `missing_win` to a release. */
+void generator_release_missing_win(struct generator *g, struct command *c);
 
-/* level6/generate.c */
+/* payment/generate.c */
+void generator_chargeback(struct generator *g, struct command *c); /* or refund */
+void generator_reversal(struct generator *g, struct command *c);
 void generator_return(struct generator *g, struct command *c);
-/* May add `paid` to a confirmation, or `missing_win` to a release. */
-void generator_pay_once(struct generator *g, struct command *c);
+/* Directs most confirmations and cancellations at an open withdrawal; may add `not_paid`. */
+void generator_aim_at_hold(struct generator *g, struct command *c);
+/* May add `paid` or `check_debt` to a confirmation. */
+void generator_report_payout(struct generator *g, struct command *c);
 
-/* level6/generate_import.c */
+/* staff/generate_review.c */
+void generator_correction(struct generator *g, struct command *c); /* or opening balance */
+void generator_review(struct generator *g, struct command *c);     /* void or release */
+/* May turn a command that has a preview into one, or give it a max_write_off. */
+void generator_preview(struct generator *g, struct command *c);
+/* May make a command that follows a recent void or unallocated payment, and then returns true. */
+bool generator_sequel(struct generator *g, struct command *c);
+
+/* protection/generate_lock.c */
+void generator_lock(struct generator *g, struct command *c);
+
+/* import/generate.c */
 void generator_import(struct generator *g, struct command *c);
 void generator_import_usage(struct generator *g, struct command *c);
 /* May make an opening balance a debt, or give a grant `wagering_left`. */
 void generator_open_state(struct generator *g, struct command *c);
 
-/* level6/generate_person.c: a linked account's creation, or a link, break or exclusion. */
+/* protection/generate_person.c: a linked account's creation, or a link, break or exclusion. */
 void generator_person(struct generator *g, struct command *c);
 
-/* level4/generate.c */
-void generator_settle_final(struct generator *g, struct command *c);
-void generator_lock(struct generator *g, struct command *c);
+/* bonus/generate_links.c */
 /* May add a reference or a deposit, and then moves the grant to that deposit's wallet. */
 void generator_link_terms(struct generator *g, struct command *c, struct bonus_terms *terms);
 /* Gives some wins a reference, and directs some chargebacks at the deposit of a bonus. */
 void generator_link(struct generator *g, struct command *c);
 
-/* level4/free_rounds.c */
+/* bonus/free_rounds.c */
 void generator_free_rounds(struct generator *g, struct command *c);
 void generator_rounds_step(struct generator *g, struct command *c); /* or cancellation */
 
@@ -185,7 +193,7 @@ void generator_weights(struct generator *g, struct command *c);
 /* Moves much of the play into new rounds, because only those belong to a bonus. */
 void generator_aim_at_bonus(struct generator *g, struct command *c);
 
-/* level3/generate.c: in a tight episode, these aim a new command at the model's state. */
+/* generate_aim.c: in a tight episode, these aim a new command at the model's state. */
 void generator_steer_balance(struct generator *g, struct command *correction);
 void generator_aim_review(struct generator *g, struct command *c);
 void generator_aim_fee(struct generator *g, struct command *atomic);

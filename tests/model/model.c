@@ -5,11 +5,15 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/level6/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
 #include "statemachine/types/command_spec.h"
-#include "tests/model/level8/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/import/rules.h"
+#include "tests/model/protection/rules.h"
+#include "tests/model/bonus/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {

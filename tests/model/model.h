@@ -551,17 +551,6 @@ bool model_may_act(struct model *m, const struct command *c, struct outcome *o);
 void model_write_action(struct model *m, const struct command *c, const struct outcome *o);
 void model_sessions(struct model *m, const struct command *c, struct outcome *o);
 
-/* level7/correction.c */
-/* Before an operation's steps: one of them rolls `original` back. */
-void model_expect_rollback(struct model *m, const struct command *c, struct slice original);
-/* The win whose place this credit takes, or NULL. */
-const struct record *model_corrected(struct model *m, const struct command *credit);
-bool model_is_named_like(const struct record *r, const struct command *win);
-bool model_has_split(const struct model *m, const struct record *win);
-bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round);
-/* What a stake of the operation must leave of the cash, and of the room under a loss limit. */
-wide_sum model_reserved(struct model *m);
-
 /* Notes how the newest record, an applied one, counts towards limits. */
 void model_note_usage(struct model *m);
 /* Lets the held credits after record `seq` offset the loss that reversals of wins have added since.
@@ -572,13 +561,6 @@ enum verdict model_limits_fit(struct model *m, const struct command *c,
                               int64_t minor[static LIMIT_CHANGES_MAX]);
 void model_change_limit(struct model *m, struct slice player, const struct limit_change *change,
                         int64_t minor, struct terms terms);
-
-/* level3/rule_sets.c */
-struct m_rule_set *model_rule_set(struct model *m, struct slice id);
-enum verdict model_create_rule_set(struct model *m, const struct command *c);
-struct terms model_terms(const struct model *m, const struct m_player *p);
-/* Gives the player of an update its rule set, which exists. */
-void model_assign(struct model *m, const struct command *c);
 
 /* True when a limit of this kind would be exceeded. */
 bool model_over_limit(struct model *m, struct deed *d);

@@ -1,6 +1,6 @@
 /* Atomic commands: the items one after the other, for real; if one is refused all is undone, and
  * only that one's refusal is written down. */
-#include "tests/model/level3/rules.h"
+#include "tests/model/money/rules.h"
 
 static void refuse(struct outcome *o, const struct outcome *item, unsigned i)
 {

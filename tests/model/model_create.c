@@ -1,7 +1,7 @@
 /* Creation: a name is taken once; the same request again (same origin: our own nodes) is fine. And
  * what an operator changes later: principals, keys, passwords. */
-#include "tests/model/level2/rules.h"
-#include "tests/model/level6/person.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/protection/rules.h"
 
 static enum verdict taken(bool exists, uint64_t origin, const struct command *c)
 {

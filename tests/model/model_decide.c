@@ -2,6 +2,10 @@
  * would move. */
 #include "tests/model/bonus/rules.h"
 #include "tests/model/reopening/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/staff/rules.h"
 
 enum { HOLDS_MAX = 64 }; /* of one player in one currency, at one time */
 

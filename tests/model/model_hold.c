@@ -1,9 +1,10 @@
 /* Holds: what a withdrawal keeps from being spent, and how it ends. */
 #include <stdio.h>
 
-#include "tests/model/level2/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
 
 static bool holds_now(const struct model *m, const struct m_hold *h)
 {

@@ -1,9 +1,12 @@
 /* A money command from beginning to end: the same id again, names that nobody knows, the verdict,
  * and writing it down. */
 #include "tests/model/bonus/rules.h"
-#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
-#include "tests/model/level8/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/protection/rules.h"
+#include "tests/model/staff/rules.h"
 
 /* --- the same id again --- */
 

@@ -4,7 +4,9 @@
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/bonus/rules.h"
 #include "tests/model/bonus/rules.h"
-#include "tests/model/level6/person.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/protection/rules.h"
 
 static bool lasts(const struct model *m, const struct m_player *p)
 {

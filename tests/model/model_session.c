@@ -1,5 +1,5 @@
 /* Sessions: opened by the platform, known to the provider by a token, over by time or by hand. */
-#include "tests/model/level2/rules.h"
+#include "tests/model/records.h"
 
 static struct slice hash_of(const uint8_t *hash)
 {

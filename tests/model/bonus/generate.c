@@ -3,6 +3,7 @@
 
 #include "statemachine/types/bonus/weights.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/staff/rules.h"
 
 static struct slice weights_id(struct generator *g)
 {

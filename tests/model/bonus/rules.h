@@ -5,7 +5,7 @@
 #ifndef FLORIN_MODEL_BONUS_RULES_H
 #define FLORIN_MODEL_BONUS_RULES_H
 
-#include "tests/model/level3/rules.h"
+#include "tests/model/records.h"
 
 /* terms.c: grants, ends and weights. */
 /* The bonus that this record granted. */
@@ -46,5 +46,30 @@ void model_split_undo(struct model *m, struct deed *d, const struct record *orig
 int64_t model_bonus_pays(struct model *m, const struct deed *d);
 /* For an applied deed: adds its bonus postings, changes the bonus and says so in the record. */
 void model_book_bonus(struct model *m, struct deed *d, struct record *r);
+
+/* free_rounds.c: a grant or a step. It keeps the command. */
+void model_free_rounds(struct model *m, const struct command *c, struct outcome *o);
+
+/* links.c */
+/* The bonus of this provider and player that has the reference, in any currency; or NULL. */
+const struct m_bonus *model_referenced(struct model *m, struct slice provider, struct slice player,
+                                       struct slice reference);
+/* The same for a win, if the currencies match: the seq of the grant, or 0. */
+uint64_t model_spins_of(struct model *m, const struct command *win);
+/* Whether the win's reference is that of a bonus in another currency. */
+bool model_spins_mismatch(struct model *m, const struct command *win);
+/* Whether a resent win must wait for a bonus with its reference. */
+bool model_overtakes_spins(struct model *m, const struct command *win);
+/* The bonus whose exception a win without a stake becomes, or 0. */
+uint64_t model_suspected_spins(struct model *m, const struct command *win);
+/* The player's payment that the terms name, or NULL. */
+const struct record *model_grant_deposit(struct model *m, const struct command *grant,
+                                         const struct bonus_terms *terms);
+/* Applied, or why a grant cannot have the deposit that it names. */
+enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant);
+/* For a refund or chargeback, once d->deposit_seq is known. */
+void model_forfeit_with_deposit(struct model *m, struct deed *d);
+/* Whether late_spins holds the win or settle. */
+bool model_is_late_spin(struct model *m, const struct deed *d);
 
 #endif

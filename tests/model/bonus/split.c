@@ -1,5 +1,8 @@
 /* How much of a bet or win belongs to a bonus, and what a reversal does to that. */
-#include "tests/model/level4/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/bonus/rules.h"
+#include "tests/model/staff/rules.h"
 
 static const struct m_note *note_of(const struct model *m, const struct record *r)
 {

@@ -1,7 +1,10 @@
 /* Grants, forfeits, expiry and game weights. */
 #include "statemachine/types/bonus/weights.h"
-#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/protection/rules.h"
+#include "tests/model/bonus/rules.h"
+#include "tests/model/staff/rules.h"
 
 struct m_bonus *model_bonus(struct model *m, uint64_t grant_seq)
 {

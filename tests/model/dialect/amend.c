@@ -1,5 +1,6 @@
 /* A gateway's event corrects what a platform or staff have booked under its id. */
 #include "tests/model/dialect/payment_event.h"
+#include "tests/model/payment/rules.h"
 
 /* Sends the event that leaves `minor` of a charge lost, or that first books it. */
 static void leave_lost(struct m_event *e, struct slice id, int kind, int64_t minor, uint8_t scale)

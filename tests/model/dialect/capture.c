@@ -1,5 +1,6 @@
 /* Partial captures: the first standing refund that matches its payment's hint is reinstated. */
 #include "tests/model/dialect/rules.h"
+#include "tests/model/payment/rules.h"
 
 static const struct m_transaction *known(struct model *m, struct slice gateway, struct slice id)
 {

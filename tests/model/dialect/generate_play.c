@@ -1,8 +1,8 @@
 /* Random plays and grants. Each step is also remembered as a native command, so that later commands
  * of either kind settle, reverse and repeat it. */
-#include "tests/model/level2/rules.h"
 #include "tests/model/dialect/steps.h"
 #include "tests/model/generate.h"
+#include "tests/model/staff/rules.h"
 
 static void set_steps(struct generator *g, struct command *c, const struct steps *steps)
 {

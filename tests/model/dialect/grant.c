@@ -1,5 +1,6 @@
 /* Grants of free spins. */
 #include "tests/model/dialect/rules.h"
+#include "tests/model/records.h"
 
 struct grant *model_grant(struct model *m, struct slice provider, struct slice id)
 {

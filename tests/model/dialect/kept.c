@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "tests/model/dialect/rules.h"
+#include "tests/model/payment/rules.h"
 
 /* ---- Capped refunds ---- */
 

@@ -3,7 +3,8 @@
 
 #include <stdio.h>
 
-#include "tests/model/level8/rules.h"
+#include "tests/model/payment/rules.h"
+#include "tests/model/shard/rules.h"
 
 int64_t model_remaining(const struct model *m, const struct unallocated *payment)
 {

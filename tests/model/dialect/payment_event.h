@@ -3,6 +3,7 @@
 #define FLORIN_MODEL_DIALECT_PAYMENT_EVENT_H
 
 #include "tests/model/dialect/rules.h"
+#include "tests/model/payment/rules.h"
 
 struct m_event {
     struct model *m;

@@ -1,6 +1,7 @@
 /* A play: its wallet, its steps as a whole, the end of its round and its result. */
 #include "tests/model/bonus/rules.h"
 #include "tests/model/dialect/rules.h"
+#include "tests/model/money/rules.h"
 
 struct m_play {
     struct command c; /* with what the protocol left out */

@@ -7,7 +7,7 @@
 
 #include "statemachine/types/dialect/kept.h"
 #include "tests/model/dialect/steps.h"
-#include "tests/model/level3/rules.h"
+#include "tests/model/records.h"
 
 /* play.c; the outcome's payload is valid until the next play. */
 void model_play(struct model *m, const struct command *c, struct outcome *o);

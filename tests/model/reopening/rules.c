@@ -1,13 +1,13 @@
 #include "tests/model/reopening/rules.h"
 
-#include "tests/model/level3/rules.h"
-
 #include <stdio.h>
 #include <string.h>
 
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/reopening/restoration.h"
-#include "tests/model/level6/person.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/protection/rules.h"
 
 static void forget_all(struct table *table, size_t size)
 {

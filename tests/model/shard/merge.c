@@ -2,6 +2,7 @@
 #include "tests/model/bonus/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/shard/rules.h"
+#include "tests/model/settle/rules.h"
 
 static enum adoption_result compare(const struct record *own, const struct record *r)
 {

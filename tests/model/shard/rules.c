@@ -1,6 +1,7 @@
 /* Claims and handovers. The model ignores the entries that a payment brings back and keeps using
  * its ledger, so the engine's carried entries must act like the records that they stand for. */
 #include "tests/model/shard/rules.h"
+#include "tests/model/payment/rules.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "tests/model/dialect/rules.h"
-#include "tests/model/level3/rules.h"
+#include "tests/model/records.h"
 
 enum { DAY_MS = 86400000, WEEK_MS = 7 * DAY_MS };
 

@@ -1,5 +1,5 @@
-/* The model's allowances and approvals. What a command moves is found by trying it, and what a
- * person has used is counted anew from the ledger. One thread. */
+/* The model's staff commands, allowances and approvals. What a command moves is found by trying it,
+ * and what a person has used is counted anew from the ledger. One thread. */
 #ifndef FLORIN_MODEL_STAFF_RULES_H
 #define FLORIN_MODEL_STAFF_RULES_H
 
@@ -46,5 +46,31 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
 /* Leaves the audit event's detail in m->detail. */
 void model_decide_approval(m_rule *rule, struct model *m, const struct command *c,
                            struct outcome *o);
+
+/* review.c */
+bool model_staff_known(struct model *m, const struct command *c);
+/* Whether the record is an applied bet, win or held adjustment that is not reversed. */
+bool model_stands(struct model *m, const struct record *r);
+bool model_win_is_held(struct model *m, const struct record *win);
+/* Releases a held win in a trial that is undone. */
+void model_try_release(struct model *m, const struct record *win);
+void model_review(struct model *m, const struct command *c, struct outcome *o); /* void, release */
+/* Appends the rollbacks of a round void: all of them, or none. */
+enum verdict model_void_round(struct model *m, const struct command *c);
+/* For the approved void of a win: stale if anything but play has followed `seen` in its round. */
+enum verdict model_guard_of_play(struct model *m, const struct record *win, uint64_t seen);
+
+/* rights.c */
+/* Whether the sender's key has the scope compliance, and whether it lacks it among its scopes. */
+bool model_has_compliance(struct model *m, const struct command *c);
+bool model_lacks_compliance(struct model *m, const struct command *c);
+/* Whether the sender's key is a back end's. */
+bool model_is_service(struct model *m, const struct command *c);
+
+/* preview.c */
+/* Returns true if it has answered: a dry run, or a command that exceeds its max_write_off. `decide`
+ * includes allowances and approvals, and `execute` does not. */
+bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struct command *c,
+                   struct m_outcome *out);
 
 #endif

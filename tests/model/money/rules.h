@@ -1,0 +1,111 @@
+/* The model's rules for funds, bets, wins and their reversals, following
+ * docs/concepts/money-laws.md. Conventions are as in records.h. */
+#ifndef FLORIN_MODEL_MONEY_RULES_H
+#define FLORIN_MODEL_MONEY_RULES_H
+
+#include "tests/model/records.h"
+
+/* funds.c; amounts are in minor units. */
+int64_t model_available(struct model *m, struct slice player, struct slice currency);
+int64_t model_debt(struct model *m, struct slice player, struct slice currency);
+/* The debt that the unheld balance does not cover. */
+int64_t model_deficit(struct model *m, struct slice player, struct slice currency);
+/* Whether nothing is held and neither side owes anything. */
+bool model_is_square(struct model *m, struct slice player, struct slice currency);
+int64_t model_owed(const struct record *r); /* the debt that the record added */
+/* Plans to pay `to` from what is available, and the rest from debt. */
+enum verdict model_take_or_owe(struct model *m, struct deed *d, struct account to);
+/* After an applied command's own postings: updates held wins and plans the debt repayment. */
+void model_follow_funds(struct model *m, struct deed *d);
+
+/* policies.c */
+/* Changes the level 2 fields: all that `c` sets, or none. */
+enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p);
+bool model_lacks_session(struct model *m, const struct command *c);
+/* Whether the record is a bet that settlement "once" allows no further win or rollback for. */
+bool model_bet_is_final(struct model *m, const struct record *bet);
+/* The policy's result for a win or adjustment. Other commands pass. */
+bool model_above_max_win(struct model *m, const struct command *c, int64_t minor);
+enum verdict model_provider_policy(struct model *m, struct deed *d);
+
+/* fees.c: planning also sets m->call. The notes are made once all items have been applied. */
+struct m_fees {
+    int64_t paid_minor[ITEMS_MAX]; /* by each item, of fees that protection would have stopped */
+};
+
+void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees);
+void model_note_fees(struct model *m, const struct command *c, const struct m_fees *fees);
+bool model_fee_bars_rollback(struct model *m, const struct record *original);
+
+/* What the player paid for the bet when its stake was last taken. */
+int64_t model_own_stake(struct model *m, const struct record *bet);
+
+/* undo.c: these plan the postings of a rollback. */
+enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet);
+enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win);
+enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback);
+
+/* netting.c */
+/* The debt that a bet, win or rollback repaid, together with its bonus. */
+int64_t model_repaid_by(struct model *m, const struct record *r);
+/* Plans to take back what `credit` gave the player, under the provider's shortfall policy. */
+enum verdict model_take_credit(struct model *m, struct deed *d, const struct record *credit,
+                               int64_t minor);
+struct m_claim {
+    uint64_t credit_seq;
+    int64_t owed_minor, repaid_minor;
+    int64_t covered_minor; /* paid without available money */
+    int64_t
+        settled_minor; /* repaid debt of a settle and its win, whatever is owed; may be negative */
+};
+enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim);
+/* Decides who pays what the deed's bonus takes from a player whose cash changes by `refund_minor`.
+ */
+enum verdict model_pay_bonus(struct model *m, struct deed *d, int64_t refund_minor,
+                             struct m_claim claim);
+/* Runs the steps of one operation, which return false at a rejection and undo nothing. From level 3
+ * on, they first run as a trial that finds the net shortage. */
+bool model_net(struct model *m, struct slice player, bool (*steps)(struct model *m, void *context),
+               void *context);
+
+/* rounds.c */
+/* Whether a win that overtook the bet stood when the bet arrived. */
+bool model_had_early_win(struct model *m, const struct record *bet);
+/* The applied bet of the same player and currency that a win names, or NULL. */
+const struct record *model_named_bet(struct model *m, const struct command *win);
+const struct record *model_bet_of(struct model *m, const struct record *win);
+/* Whether the win is owed for an accepted bet, whatever the session policy. */
+bool model_win_is_owed(struct model *m, const struct command *win);
+/* Gives a win its round, and rejects it if that is voided or settled for good. */
+enum verdict model_check_win_round(struct model *m, struct deed *d);
+/* What stands of a round's current leg. All zero if the round opened below level 3. */
+struct m_leg {
+    uint64_t first_bet;
+    unsigned bets;
+    wide_sum stake_minor;
+    wide_sum gross_minor; /* with the reversed bets */
+    bool settled;
+};
+struct m_leg model_leg(struct model *m, struct slice provider, struct slice player,
+                       struct slice round);
+/* Before an accepted bet is recorded: it may start a leg and reopen its round. */
+void model_join_leg(struct model *m, struct m_round *round, const struct command *bet);
+/* If the applied deed is a play's rollback of a round's only result, opens the round. */
+bool model_unsettle(struct model *m, const struct deed *d);
+/* Before a bet is reinstated: it reopens the round that its refund had left empty. */
+void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet);
+
+/* correction.c */
+/* Before an operation's steps: one of them rolls `original` back. */
+void model_expect_rollback(struct model *m, const struct command *c, struct slice original);
+/* The win whose place this credit takes, or NULL. */
+const struct record *model_corrected(struct model *m, const struct command *credit);
+bool model_is_named_like(const struct record *r, const struct command *win);
+bool model_has_split(const struct model *m, const struct record *win);
+bool model_corrects_earlier_leg(struct model *m, const struct command *win, struct slice round);
+/* What a stake of the operation must leave of the cash, and of the room under a loss limit. */
+wide_sum model_reserved(struct model *m);
+/* Whether the win may correct a result that staff have voided and not released since. */
+bool model_corrects_void(struct model *m, const struct command *win);
+
+#endif

@@ -1,0 +1,224 @@
+/* Staff commands on a provider's transactions: release, void and round void. */
+#include "tests/model/bonus/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/settle/rules.h"
+#include "tests/model/staff/rules.h"
+
+enum { VOID_ENTRIES_MAX = 1000 };
+
+bool model_staff_known(struct model *m, const struct command *c)
+{
+    return model_principal(m, c->principal)->role == ROLE_PLATFORM &&
+           (c->provider.len == 0 || model_principal(m, c->provider)->role == ROLE_PROVIDER);
+}
+
+bool model_stands(struct model *m, const struct record *r)
+{
+    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->type == COMMAND_SETTLE ||
+            r->held) &&
+           r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0;
+}
+
+bool model_win_is_held(struct model *m, const struct record *win)
+{
+    return win->held && model_stands(m, win) && model_end(m, win, "release")->transaction.seq == 0;
+}
+
+/* Checks c->if_seq against the round of the transaction. */
+static enum verdict guard_of(struct model *m, const struct command *c,
+                             const struct record *original)
+{
+    bool in_round = model_round(m, original->principal, original->player, original->round)->exists;
+
+    return in_round && !m->indexing && m->level_5 && m->call.is_approved &&
+                   (original->type == COMMAND_WIN || original->type == COMMAND_SETTLE)
+               ? model_guard_of_play(m, original, c->if_seq)
+           : in_round || m->indexing    ? model_guard(m, c, original->player, original->round)
+           : c->if_seq == original->seq ? VERDICT_APPLIED
+                                        : VERDICT_STALE;
+}
+
+static void void_one(struct model *m, const struct command *c, const struct record *original,
+                     struct outcome *o)
+{
+    struct command full;
+    struct deed d = model_follow_up(c, original, model_end(m, original, "void"), &full);
+    bool can_void = original->type == COMMAND_ADJUST ? model_win_is_held(m, original)
+                                                     : model_stands(m, original);
+
+    if (d.own->seq != 0) {
+        model_first_answer(m, d.own, c->origin, o);
+        return;
+    }
+    if (can_void && c->type == COMMAND_VOID && c->if_seq != 0) {
+        o->verdict = guard_of(m, c, original);
+        if (o->verdict != VERDICT_APPLIED) {
+            return;
+        }
+    }
+    full.type = COMMAND_ROLLBACK;
+    d.debit = original->credit;
+    d.credit = original->debit;
+    d.marks = transaction_of(m, original);
+    o->verdict = can_void ? model_reverse(m, &d, original) : VERDICT_INVALID_STATE;
+    if (o->verdict == VERDICT_APPLIED) {
+        model_write_down(m, &d, VERDICT_APPLIED, o);
+    } else if (o->verdict != VERDICT_INVALID_STATE) {
+        model_decline(m, &d, o->verdict, o);
+    }
+}
+
+/* The first half of releasing the missing win. What the player lacks is lent. */
+static enum verdict void_settle(struct model *m, const struct command *c, const struct record *win,
+                                const struct record *settle)
+{
+    struct policy *policy = &model_principal(m, c->provider)->policy;
+    const enum shortfall shortfall = policy->shortfall;
+    struct outcome o = {.verdict = VERDICT_APPLIED};
+    struct command undo;
+
+    if (c->if_seq != 0) {
+        o.verdict = guard_of(m, c, win);
+    }
+    if (o.verdict == VERDICT_APPLIED) {
+        memcpy(&undo, c, offsetof(struct command, currencies));
+        undo.reason = c->reason.len > 0 ? c->reason : slice_of("The missing win has arrived.");
+        policy->shortfall = SHORTFALL_DEBT;
+        void_one(m, &undo, settle, &o);
+        policy->shortfall = shortfall;
+    }
+    return o.verdict;
+}
+
+static void release(struct model *m, const struct command *c, uint64_t seq, struct outcome *o)
+{
+    const struct record *win = &m->records[seq - 1], *settle = model_settle_beside(m, win);
+    const struct m_transaction *own = &model_end(m, win, "release")->transaction;
+    const bool is_another = settle != NULL && m->notes[seq - 1].settle_seq != settle->seq;
+    const uint64_t voided = c->missing_win && settle != NULL ? settle->seq : 0;
+    struct command full;
+
+    if (own->seq != 0 && c->missing_win &&
+        !slice_is(m->records[own->seq - 1].category, "missing_win")) {
+        o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+        o->conflicts = CONFLICT_CATEGORY;
+    } else if (own->seq != 0) {
+        model_first_answer(m, own, c->origin, o);
+    } else if (c->missing_win && model_win_is_held(m, win) && settle == NULL) {
+        o->verdict = VERDICT_NO_SETTLE;
+    } else if (model_under_review(m, win) == 0) {
+        o->verdict = VERDICT_WIN_NOT_HELD;
+    } else if (!c->missing_win ||
+               (o->verdict = void_settle(m, c, win, settle)) == VERDICT_APPLIED) {
+        win = &m->records[seq - 1]; /* the records may have moved */
+        struct deed d = model_follow_up(c, win, model_end(m, win, "release"), &full);
+
+        full.category = slice_of(c->missing_win ? "missing_win" : is_another ? "another_win" : "");
+        d.subject_seq = win->seq;
+        d.asked = model_under_review(m, win);
+        d.review_minor = -d.asked;
+        model_split_release(m, &d, win, voided != 0 ? &m->records[voided - 1] : NULL);
+        model_write_down(m, &d, VERDICT_APPLIED, o);
+    }
+}
+
+void model_try_release(struct model *m, const struct record *win)
+{
+    const struct command c = {COMMAND_WIN_RELEASE, .principal = win->principal,
+                              .provider = win->principal, .player = win->player,
+                              .original = win->id};
+    struct outcome o = {.verdict = VERDICT_APPLIED};
+
+    release(m, &c, win->seq, &o);
+}
+
+void model_review(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct m_transaction *t = model_transaction(m, c->provider, c->player, c->original);
+    const struct record *original = t->seq == 0 || t->items > 0 ? NULL : &m->records[t->seq - 1];
+
+    if (!model_staff_known(m, c)) {
+        o->verdict = VERDICT_UNKNOWN_PROVIDER;
+    } else if (original == NULL ||
+               (c->player.len > 0 && !slice_equal(c->player, original->player))) {
+        o->verdict = VERDICT_UNKNOWN_TRANSACTION;
+    } else if (c->type == COMMAND_VOID) {
+        void_one(m, c, original, o);
+    } else {
+        release(m, c, original->seq, o);
+    }
+}
+
+struct round_void {
+    const struct command *c;
+    uint64_t seqs[VOID_ENTRIES_MAX];
+    size_t n;
+    bool had_settle; /* its wins then go newest first */
+    struct outcome last;
+};
+
+static bool is_in_round(const struct record *r, const struct command *c)
+{
+    return r != NULL && slice_equal(r->round, c->round) && slice_equal(r->player, c->player) &&
+           slice_equal(record_provider(r), c->provider);
+}
+
+/* Bets first: the returned stakes help to pay the wins back. */
+static bool void_each(struct model *m, void *context)
+{
+    struct round_void *v = context;
+
+    v->last.verdict = VERDICT_APPLIED;
+    for (size_t i = 0; i < 2 * v->n && v->last.verdict == VERDICT_APPLIED; i++) {
+        size_t of_wins = v->had_settle ? 2 * v->n - 1 - i : i - v->n;
+        const struct record *r = &m->records[v->seqs[i < v->n ? i : of_wins] - 1];
+        bool is_win = r->type == COMMAND_WIN || r->type == COMMAND_SETTLE;
+
+        if ((i < v->n ? r->type == COMMAND_BET : is_win) && model_stands(m, r)) {
+            void_one(m, v->c, r, &v->last);
+        }
+    }
+    return v->last.verdict == VERDICT_APPLIED;
+}
+
+enum verdict model_void_round(struct model *m, const struct command *c)
+{
+    struct round_void v = {.c = c};
+    struct m_mark mark;
+
+    if (m->indexing) {
+        return VERDICT_INDEXING;
+    }
+    for (uint64_t i = 0; i < m->seq; i++) {
+        const struct record *r = &m->records[i];
+
+        if (is_in_round(r, c) || (m->level_3 && is_in_round(model_bet_of(m, r), c))) {
+            if (v.n == VOID_ENTRIES_MAX) {
+                return VERDICT_ROUND_TOO_LARGE;
+            }
+            v.seqs[v.n++] = r->seq;
+            v.had_settle |= r->type == COMMAND_SETTLE;
+        }
+    }
+    mark = model_try(m);
+    if (model_net(m, c->player, void_each, &v)) {
+        model_keep(m);
+    } else {
+        model_undo(m, mark);
+    }
+    return v.last.verdict;
+}
+
+enum verdict model_guard_of_play(struct model *m, const struct record *win, uint64_t seen)
+{
+    for (const struct record *r = newest_of(m, win->player); r != NULL && r->seq > seen;
+         r = older_than(m, r)) {
+        if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, win->principal) &&
+            slice_equal(r->round, win->round) &&
+            (r->type == COMMAND_ROLLBACK || r->type == COMMAND_SETTLE ||
+             r->type == COMMAND_SETTLE_FINAL)) {
+            return VERDICT_STALE;
+        }
+    }
+    return VERDICT_APPLIED;
+}
