@@ -1,23 +1,16 @@
-// Wins, withdrawals and breaks that release 0.6.0 has begun on two shards finish at level 8.
+// Wins, withdrawals and breaks that release 0.6.0 has begun.
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
 
-import { DAY_MS, moneyOf } from '../e2e/shards/policies-meet.js';
 import { outcome, payment, unique } from '../e2e/staff/desk.js';
-import { startShards } from '../e2e/support/shards.js';
-import { waitFor } from '../e2e/support/util.js';
-import { NEW, restartAs, until, V6 } from './support.js';
+import { DAY_MS, moneyOf } from '../e2e/support/money.js';
+import { startRelease } from './money.js';
 
-const site = await startShards(2, { nodes: 1, binary: V6, config: { request_timeout: '30s' } });
-after(() => site.stop());
-const { home } = site;
-const { post, send, read, update, money, funds, release, spentWin, correct, takeBreak, listed } = moneyOf(home);
+const { home, acrossUpgrade } = await startRelease('0.6.0');
+const { post, send, read, update, money, release, takeBreak, spentWin, correct, funds, listed } = moneyOf(home);
 const inDays = (days) => new Date(Date.now() + days * DAY_MS).toISOString();
-
 await home.ctlOk('provider', 'set', 'demo', '--max-win', 'EUR:500');
 await home.ctlOk('rule-set', 'add', 'strict', '--return-wait-s', '604800');
 
-// Each begins with a player who has nothing, and returns its last steps.
 const CASES = {
   async 'a spent win is corrected'(player) {
     const win = await spentWin(player);
@@ -85,26 +78,4 @@ const CASES = {
   },
 };
 
-const begun = [];
-for (const shard of ['home', 's2']) {
-  for (const [name, begin] of Object.entries(CASES)) {
-    const player = unique('player');
-    await send('platform', 'players', { id: player, shard });
-    begun.push([`${name} (${shard})`, await begin(player)]);
-  }
-}
-
-test('both shards reach level 8', async () => {
-  for (const node of site.nodes) await restartAs(node, NEW);
-  await waitFor('the upgrade', async () => (await home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home')).code === 0);
-  for (const node of site.nodes) await until(node, 'at level 8', (status) => status.feature_level === 8);
-});
-
-for (const [name, finish] of begun) test(name, finish);
-
-test('both shards verify', async () => {
-  for (const shard of ['home', 's2']) {
-    await home.ctlOk('verify', '--shard', shard);
-    await home.ctlOk('ledger', '--verify', '--shard', shard);
-  }
-});
+await acrossUpgrade(CASES);
