@@ -59,3 +59,15 @@ void deployment_check_adoption(const json_t *host, json_t *refusals)
             name);
     }
 }
+
+void deployment_check_restore(const json_t *host, json_t *refusals)
+{
+    const json_t *record = json_object_get(facts_of(host), "restore");
+
+    if (record != NULL && !flag(record, "finished")) {
+        say(refusals,
+            "A restore on %s is unfinished. Repeat the playbook restore or, if you have given it "
+            "up, delete /etc/florin/restore.json there.",
+            ctl_text(host, "name"));
+    }
+}

@@ -1,4 +1,4 @@
-/* Whether a playbook may take charge of a host. Both functions borrow the facts of plan.h, and
+/* Whether a playbook may take charge of a host. The functions borrow the facts of plan.h, and
  * append their objections to `refusals`. Pure functions, for any thread. */
 #ifndef FLORIN_CTL_DEPLOYMENT_HOST_H
 #define FLORIN_CTL_DEPLOYMENT_HOST_H
@@ -11,5 +11,8 @@ void deployment_check_owner(const json_t *workstation, const json_t *shard, cons
 
 /* A member that was set up by hand must not lose a listener or its proxy's rules. */
 void deployment_check_adoption(const json_t *host, json_t *refusals);
+
+/* Only the playbook restore may continue its work. */
+void deployment_check_restore(const json_t *host, json_t *refusals);
 
 #endif

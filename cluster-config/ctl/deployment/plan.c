@@ -4,6 +4,7 @@
 
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/host.h"
+#include "cluster-config/ctl/deployment/restore.h"
 #include "statemachine/base/feature_level.h"
 
 #define HOME      "home"
@@ -419,6 +420,7 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
             s.last_id = larger(s.last_id, number(facts_of(host), "node_id"));
             deployment_check_owner(json_object_get(p->facts, "workstation"), facts, host,
                                    p->refusals);
+            deployment_check_restore(host, p->refusals);
         }
     }
     if (json_array_size(p->refusals) > refused) {
@@ -507,6 +509,9 @@ static void check_inventory(struct planner *p)
 
 json_t *deployment_plan(json_t *facts)
 {
+    if (ctl_text_is(facts, "action", "restore")) {
+        return deployment_plan_restore(facts);
+    }
     struct planner p = {.facts = facts,
                         .refusals = json_array(),
                         .notes = json_array(),
