@@ -71,6 +71,7 @@ def gather() -> dict[str, Any]:
     config = read(ETC / "florin.conf").decode("utf-8-sig")
     pairs = re.findall(r"^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)(?:[ \t]+#.*)?\s*?$", config, re.MULTILINE)
     settings = {key: value.strip('"') for key, value in pairs}
+    data_dir = ETC / settings.get("data_dir", "/var/lib/florin")
     installed = output("dpkg-query", "-W", "-f=${Package} ${db:Status-Status}\n")
     proxy_files = [PROXY / "haproxy.cfg", *PROXY.glob("florin/*")]
     facts = {
@@ -83,7 +84,8 @@ def gather() -> dict[str, Any]:
         "members": [value for key, value in pairs if key == "member"],
         "secret": digest(ETC / settings.get("cluster_secret_file", "secret")),
         "box": digest(ETC / settings.get("secret_box_file", "box.key")),
-        "data": has_files(ETC / settings.get("data_dir", "/var/lib/florin")),
+        "data": has_files(data_dir),
+        "data_dir": str(data_dir),
         **unit("florind", "ExecMainStartTimestamp", [ETC / "florin.conf"]),
         "proxied": (PROXY / "florin/api.pem").exists(),
         "proxy": unit("haproxy", "StateChangeTimestamp", proxy_files),
@@ -103,8 +105,9 @@ def gather() -> dict[str, Any]:
         keys = ("http_listen", "https_listen", "http_trusted_proxies")
         listeners = {key: settings.get(key, "") for key in keys}
         facts["listeners"] = {**listeners, "haproxy": b"\nbackend " in proxy_config}
-    if (ETC / "newcomer.json").exists():
-        facts["newcomer"] = json.loads(read(ETC / "newcomer.json"))
+    for note in ("newcomer", "restore"):
+        if (ETC / f"{note}.json").exists():
+            facts[note] = json.loads(read(ETC / f"{note}.json"))
     return facts
 
 

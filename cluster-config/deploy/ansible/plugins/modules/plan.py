@@ -5,6 +5,7 @@ import re
 import socket
 import ssl
 from collections.abc import Iterator
+from contextlib import suppress
 from fnmatch import fnmatch
 from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
@@ -24,6 +25,7 @@ options:
 """
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
+SECRET = re.compile(rb"[0-9a-fA-F]{64}\r?\n?")
 DENIED = {"denied": True}
 # The keys that florin.conf.j2 never takes from florin_settings, and the others that it handles.
 FIXED = ("cluster_id node_id data_dir peer_listen http_listen http_trusted_proxies advertise_url "
@@ -142,6 +144,38 @@ def unapplied(module: AnsibleModule, host: dict[str, Any], node: dict[str, Any])
         yield "florin_api_pem lacks a name of florin_public_name. Get a new certificate, and renew."
 
 
+def words(value: Any) -> list[str]:
+    """Takes a mapping, a list, or a text with commas or spaces."""
+    if isinstance(value, dict):
+        return [f"{key}={value[key]}" for key in sorted(value)]
+    return re.findall(r"[^,\s]+", " ".join(value) if isinstance(value, list) else str(value))
+
+
+def prepare_restore(module: AnsibleModule, directory: Path, facts: Any) -> dict[str, str]:
+    """Completes the facts, and returns the path of each secret that a host needs, by its name."""
+    asked, request = facts["restore"], facts["restore"]["request"]
+    retired = sorted(path for path in directory.glob("*box*") if path.name != "box.key"
+                     and path.is_file() and SECRET.fullmatch(path.read_bytes()))
+    files = {name: directory / name for name in ("archive-identity.txt", "rclone.conf", "box.key")}
+    if not request["remote"]:
+        module.fail_json(msg="Set florin_archive_remote, or follow docs/operating/archive.md.")
+    for path in (*files.values(), directory / "operator.key"):
+        if not path.is_file():
+            module.fail_json(msg=f"A restore needs {path}.")
+    if len(retired) > 3:
+        module.fail_json(msg=f"Keep at most three retired secret box keys in {directory}.")
+    sites = {host["site"] for host in facts["hosts"] if "shard" in host}
+    request["site"] = request["site"] or (sites.pop() if len(sites) == 1 else "")
+    request["history"] = words(request["history"])
+    asked["over"] = int(asked["over"]) if str(asked["over"]).isdecimal() else 0
+    for host in (host for host in facts["hosts"] if "facts" not in host):
+        host["fenced"] = host["name"] in words(asked["fenced"])
+        with suppress(OSError), socket.create_connection((host["name"], 7001), timeout=1):
+            host["listens"] = True
+    files |= {f"retired-{n}.key": path for n, path in enumerate(retired, 1)}
+    return {name: str(path) for name, path in files.items()}
+
+
 def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, Any]]) -> None:
     names = [host[key] for host in hosts for key in ("name", "shard", "site") if key in host]
     for name in [module.params["cluster"], *names]:
@@ -154,7 +188,7 @@ def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, An
             module.fail_json(msg=f"'{name}' must be the host's IPv4 address or DNS name.")
     # Any other form is taken byte for byte, and would not survive as text.
     for path in (directory / "box.key", directory / "secret", *directory.glob("shards/*/secret")):
-        if path.exists() and not re.fullmatch(rb"[0-9a-fA-F]{64}\r?\n?", path.read_bytes()):
+        if path.exists() and not SECRET.fullmatch(path.read_bytes()):
             module.fail_json(msg=f"The playbooks need {path} to be 64 hexadecimal digits.")
     # A florinctl can outlive the playbook that started it.
     if directory.exists() and module.run_command(["flock", "-w10", str(directory), "true"])[0] != 0:
@@ -170,6 +204,7 @@ def main() -> None:
     directory, request = Path(module.params["directory"]), module.params["request"]
     check_input(module, directory, request["hosts"])
     facts = gather(directory, module.params["cluster"], request)
+    secrets = prepare_restore(module, directory, facts) if request["action"] == "restore" else {}
     florinctl = module.get_bin_path("florinctl", required=True)
     code, out, error = module.run_command([florinctl, "deployment", "plan"], data=json.dumps(facts))
     if code not in (0, 1):
@@ -193,7 +228,7 @@ def main() -> None:
     plan["notes"] += [f"{', '.join(names)}: {note}" for note, names in places.items()]
     for note in plan["notes"]:
         module.warn(note)
-    module.exit_json(changed=False, plan=plan, listed=facts["listed"])
+    module.exit_json(changed=False, plan=plan, listed=facts["listed"], secrets=secrets)
 
 
 if __name__ == "__main__":

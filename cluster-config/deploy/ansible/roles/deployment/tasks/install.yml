@@ -28,8 +28,12 @@
     set -e
     install -d -o florin -g florin -m 700 /var/lib/florin
     runuser -u florin -- florind --config /etc/florin/florin.conf --format {{ '' if node.founder else '--join' }}
-  when: has_node and node.format
+  when: has_node and node.format and florin_action != 'restore'
   changed_when: true
+
+- name: Put the restored data in place
+  florin.cluster.restore: {step: place}
+  when: has_node and node.format and florin_action == 'restore'
 
 # This follows the last format: once a founder has run, no other founder can be formatted.
 - name: Start the new nodes

@@ -6,6 +6,11 @@
   ignore_unreachable: true
   any_errors_fatal: false
 
+- name: Read each host's data
+  florin.cluster.restore: {step: facts, data_dir: "{{ found.facts.data_dir }}"}
+  register: stored
+  when: florin_action == 'restore' and 'florin' in found.facts.packages | default([])
+
 - name: Describe each host
   ansible.builtin.set_fact:
     described: >-
@@ -17,7 +22,7 @@
                      'sample': florin_haproxy_sample | default(''), 'trusted': florin_trusted_clients is truthy,
                      'archive_options': florin_archive_options | default('') is truthy} }
          | combine({'shard': florin_shard | string} if 'florin' in group_names else {},
-                   {'facts': found.facts} if 'facts' in found else {}) }}
+                   {'facts': found.facts, 'data': stored.result | default({})} if 'facts' in found else {}) }}
 
 - name: Check the inventory
   ansible.builtin.assert:
@@ -26,7 +31,7 @@
       - groups.florin | default([]) | length > 0
       - groups.florin_archiver | default([]) | length == 1
       - florin_cluster is defined and florin_public_name | default(none) is string
-      - ansible_play_hosts_all | length == groups.florin | union(groups.florin_archiver) | length
+      - ansible_play_hosts_all is superset(groups.florin + groups.florin_archiver + (groups.florin_former if florin_action == 'restore' else []))
       - florin_action != 'replace' or florin_lost is defined
     fail_msg: >-
       The inventory needs the group florin, one host in florin_archiver, florin_cluster and florin_public_name.
@@ -50,6 +55,17 @@
       lost: "{{ florin_lost if florin_action == 'replace' else '' }}"
       new: "{{ florin_new if florin_action == 'replace' else '' }}"
       hosts: "{{ ansible_play_hosts_all | map('extract', hostvars, 'described') | list }}"
+      restore:
+        step: "{{ florin_step | default('') }}"
+        point: "{{ restore_point | default({}) }}"
+        over: "{{ florin_restore_over | default(0) }}"
+        fenced: "{{ florin_fenced | default('') }}"
+        request:
+          remote: "{{ hostvars[groups.florin_archiver[0]].florin_archive_remote | default('') }}"
+          site: "{{ florin_restore_site | default('') | string }}"
+          time: "{{ florin_restore_time | default('') | string }}"
+          history: "{{ florin_restore_history | default('') }}"
+          options: "{{ florin_restore_options | default('') }}"
   register: planned
   run_once: true
   delegate_to: localhost
@@ -64,7 +80,7 @@
 
 - name: Leave the other hosts alone
   ansible.builtin.meta: end_host
-  when: not (has_node or is_archiver)
+  when: not (has_node or is_archiver or florin_action == 'restore')
 
 - name: Find what will change
   ansible.builtin.include_tasks: differences.yml

@@ -15,5 +15,10 @@
       - {path: /etc/florin/ca.crt, owner: florin, content: "{{ lookup('file', shard_dir ~ '/pki/ca.crt') }}"}
       - path: /etc/florin/operator.key
         owner: florin
-        content: "{{ lookup('file', secrets_dir ~ '/operator.key') if node.founder and florin_shard == 'home' else '' }}"
+        content: "{{ lookup('file', secrets_dir ~ '/operator.key') if node.founder and florin_shard == 'home' and plan.shards.home.founding else '' }}"
       - {path: /etc/florin/newcomer.json, content: "{{ {'replaces': node.replaces, 'votes': node.votes} | to_json }}"}
+
+- name: Copy the retired secret box keys
+  florin.cluster.files:
+    files: [{path: "/etc/florin/{{ item }}", owner: florin, content: "{{ lookup('file', planned.secrets[item]) }}"}]
+  loop: "{{ retired_keys }}"

@@ -32,7 +32,7 @@
       {% for id, shard in plan.shards.items() if not shard.founding and
          (reason == 'reboot' or shard.hosts | map('extract', hostvars, ['ansible_facts', 'florin', reason]) is any) %}
       {{ id }} {% endfor %}
-  when: florin_action != 'replace' and (due or '').split() | length > 0
+  when: florin_action in ('install', 'upgrade') and (due or '').split() | length > 0
   run_once: true
   delegate_to: localhost
   become: false

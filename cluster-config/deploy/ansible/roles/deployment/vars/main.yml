@@ -24,3 +24,7 @@ api_files: >-
   {{ [[base_dir, florin_api_pem | expanduser] | path_join] if florin_api_pem is defined
      else [own_api ~ '.key', own_api ~ '.crt'] }}
 public_name: "{{ florin_public_name.split() | first | default('') | replace('*', 'florin') }}"
+
+restore: "{{ plan.restore }}"
+is_old: "{{ inventory_hostname in restore.old }}"
+retired_keys: "{{ planned.secrets | select('match', 'retired-') | list }}"
