@@ -18,7 +18,7 @@ write_trial_inventory() {
 install_although_killed() {
     local every=${KILL_EVERY:-9} task
     for ((task = SEED % every + 5; ; task += every)); do
-        kill_install_at "$task" || break
+        kill_playbook install has_begun_tasks "$task" || break
         say "  killed at $(grep '^TASK' "$work/last.log" | tail -n 1 | grep -o ': .*]' | tr -d ':]')"
     done
     play install

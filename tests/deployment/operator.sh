@@ -34,7 +34,7 @@ set_up_workstation() {
         dnsmasq-base prometheus prometheus-blackbox-exporter
     ((SEED % 2 == 1)) || use_newer_ansible
     on "$WORKSTATION" "chown -R admin: /home/admin
-        systemd-run -q --uid admin rclone serve webdav /home/admin/offsite --addr $WORKSTATION:8080"
+        systemd-run -q --uid admin rclone serve webdav -v --dir-cache-time 2s /home/admin/offsite --addr $WORKSTATION:8080"
 }
 
 use_newer_ansible() {
@@ -96,20 +96,22 @@ renew_fails() { # MESSAGE [OPTION...]
     grep -q "$1" "$work/last.log" || { tail "$work/last.log" >&2 && fail "renew did not say: $1"; }
 }
 
-# Kills the playbook, with its ssh connections, soon after its Nth task has begun. Fails if it has fewer.
-kill_install_at() { # N
-    local job
+has_begun_tasks() { (($(grep -c '^TASK' "$work/last.log") >= $1)); }
+
+# Kills the playbook, with its ssh connections, soon after `CONDITION N` holds. Fails if it ends first.
+kill_playbook() { # 'NAME [OPTION...]' CONDITION N
+    local job code=0
     : >"$work/last.log"
-    operator "exec setsid -w bash -c 'echo \$\$ >../playbook.pid; exec ansible-playbook -i inventory florin.cluster.install'" \
+    operator "exec setsid -w bash -c 'echo \$\$ >../playbook.pid; exec ansible-playbook -i inventory florin.cluster.$1'" \
         >>"$work/last.log" 2>&1 </dev/null &
     job=$!
-    while kill -0 "$job" 2>/dev/null && (($(grep -c '^TASK' "$work/last.log") < $1)); do sleep 0.1; done
-    sleep "0.$(($1 % 10))"
+    while kill -0 "$job" 2>/dev/null && ! "$2" "$3"; do sleep 0.1; done
+    sleep "0.$(($3 % 10))"
     operator "kill -KILL -- -\$(cat ../playbook.pid); for s in ~/.ansible/cp/*; do ssh -S \$s -O exit host || true; done" \
         >/dev/null 2>&1 || true
-    wait "$job" || true
+    wait "$job" || code=$?
     cat "$work/last.log" >>"$work/ansible.log"
-    ! grep -A3 '^fatal' "$work/last.log" || fail "install failed after it had been killed"
+    ! grep -EA3 '^fatal.*FAILED|^.?ERROR|(unreachable|failed)=[1-9]' "$work/last.log" || fail "${1%% *} ended with $code after it had been killed"
     ! grep -q '^PLAY RECAP' "$work/last.log"
 }
 

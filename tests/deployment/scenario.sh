@@ -9,6 +9,7 @@ set -euo pipefail
 . tests/deployment/steps.sh
 . tests/deployment/front_door.sh
 . tests/deployment/drift.sh
+. tests/deployment/restore.sh
 
 finish() {
     local code=$?
@@ -20,7 +21,7 @@ trap finish EXIT
 
 # A switchover and a failover need the second site.
 seeded_order() {
-    local left=(shard site renew reboot replace drill) step rest
+    local left=(shard site renew reboot replace drill restore rewind) step rest
     while ((${#left[@]} > 0)); do
         draw "${left[@]}"
         echo "$drawn"
@@ -31,7 +32,8 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore)$ ]] || fail "ONLY=$ONLY names no part"
+[ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -39,13 +41,22 @@ set_up_workstation
 say "$(operator 'ansible --version' </dev/null 2>&1 | sed -n 1p)"
 [ "${ONLY:-door}" != door ] || front_door
 [ "${ONLY:-drift}" != drift ] || drift
-[ "${ONLY:-playbooks}" = playbooks ] || { say passed && exit; }
-first_install
-say "release 0.6.0, set up by its guide"
-set_up_by_hand
-start_bets
-check_foreign_host
-for step in adopt upgrade "${steps[@]}"; do run_step "$step"; done
+case ${ONLY:-playbooks} in
+playbooks)
+    first_install
+    say "release 0.6.0, set up by its guide"
+    set_up_by_hand
+    start_bets
+    check_foreign_host
+    steps=(adopt upgrade "${steps[@]}")
+    ;;
+restore)
+    set_up_by_playbook
+    start_bets
+    ;;
+*) say passed && exit ;;
+esac
+for step in "${steps[@]}"; do run_step "$step"; done
 stop_bets
 prometheus_sees $((3 * n_sites * n_shards))
 # shellcheck disable=SC2046 # words

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The production site of the test, and the steps that change it.
-: "${work:?}" "${home:?}"
+: "${work:?}" "${home:?}" "${site:?}"
 
 # A host's address is 10.SITE.SHARD.N.
 site_names=(north south) shard_names=(home eu)
@@ -32,7 +32,7 @@ write_inventory() {
         printf '%s\n' '[florin_archiver]' "$archiver" '[all:vars]' ansible_user=admin ansible_become=true florin_cluster=my-florin \
             florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package"
         [ -z "$remote" ] || echo "florin_archive_remote=$remote"
-    } >"$home/production/inventory"
+    } >"$home/$site/inventory"
 }
 
 # A new shard knows no provider's key until it has joined, so this follows the playbook.
@@ -124,6 +124,10 @@ follow_old_guide() { # PAGE BLOCK...
     done >>"$work/guide.log" 2>&1
 }
 
+create_secrets_with_remote() {
+    operator "mkdir -m 700 secrets; printf '%s\n' '[offsite]' 'type = webdav' 'url = http://$WORKSTATION:8080' >secrets/rclone.conf"
+}
+
 set_up_by_hand() {
     local host jobs=()
     # shellcheck disable=SC2046 # words
@@ -134,7 +138,7 @@ set_up_by_hand() {
         jobs+=($!)
     done
     for host in "${jobs[@]}"; do wait "$host"; done
-    operator "mkdir -m 700 secrets; printf '%s\n' '[offsite]' 'type = webdav' 'url = http://$WORKSTATION:8080' >secrets/rclone.conf"
+    create_secrets_with_remote
     cp "$home/production/secrets/rclone.conf" "$(root_of 10.0.0.4)/etc/florin/"
     old_environment='umask 077'
     follow_old_guide install 1 2 3 4
@@ -316,14 +320,19 @@ step_failover() {
     return_to_first_site "$first_archiver"
 }
 
-# Restores each shard from the uploaded archive, as a single node on the workstation.
-step_drill() {
-    local shard name cluster
-    cp "$bets/acknowledged" "$work/expected"
+await_archive() {
+    local shard
     for ((shard = 0; shard < n_shards; shard++)); do
         await 120 operator "florinctl --json cluster status $(shard_option "$shard") |
             jq -e 'any(.[]; .archive.complete_until > \"$(date -u -d '1 second' +%FT%T)\")'"
     done
+}
+
+# Restores each shard from the uploaded archive, as a single node on the workstation.
+step_drill() {
+    local shard name cluster
+    cp "$bets/acknowledged" "$work/expected"
+    await_archive
     operator "rm -rf ../drill; mkdir -m 700 ../drill; rclone -q --config secrets/rclone.conf copy offsite:florin ../drill/copy
         florinctl restore-plan ../drill/copy --identity secrets/archive-identity.txt --out ../drill/plan.json" >"$work/drill.log" 2>&1 ||
         fail "$(cat "$work/drill.log")"
@@ -332,12 +341,12 @@ step_drill() {
         operator "cd ../drill
             printf '%s\n' 'cluster_id = ${cluster%-home}' 'node_id = 1' 'member = 1 127.0.0.1:7001' 'data_dir = $name' \
                 'peer_listen = 127.0.0.1:7001' 'http_listen = 127.0.0.1:8081' 'http_threads = 32' \
-                'cluster_secret_file = ../production/secrets/secret' 'secret_box_file = ../production/secrets/box.key' >$name.conf
-            florinctl restore copy --plan plan.json --identity ../production/secrets/archive-identity.txt --config $name.conf --drill >&2
+                'cluster_secret_file = ../$site/secrets/secret' 'secret_box_file = ../$site/secrets/box.key' >$name.conf
+            florinctl restore copy --plan plan.json --identity ../$site/secrets/archive-identity.txt --config $name.conf --drill >&2
             florind --config $name.conf >&2 &
             trap 'kill \$!; wait' EXIT
             curl -fsS --retry 60 --retry-delay 1 --retry-all-errors 127.0.0.1:8081/readyz >&2
-            florinctl --endpoints http://127.0.0.1:8081 --key-file ../production/secrets/backoffice.key export --format jsonl"
+            florinctl --endpoints http://127.0.0.1:8081 --key-file ../$site/secrets/backoffice.key export --format jsonl"
     done 2>>"$work/drill.log" | jq -r .id >"$work/exported"
     each_bet_once "$work/expected" "$work/exported"
 }
