@@ -36,7 +36,8 @@ struct world {
     unsigned random, *reached;
 };
 
-#define each_host(w, h) for (struct host *h = (w)->hosts; h < (w)->hosts + HOSTS; h++)
+/* Names each host `h`. */
+#define each_host(w) for (struct host *h = (w)->hosts; h < (w)->hosts + HOSTS; h++)
 
 static int draw(struct world *w, int n)
 {
@@ -77,7 +78,7 @@ static json_t *facts_for(struct world *w, const char *step)
             : json_pack("{si s[{ss ss si so}]}", "generation", w->now, "shards", "shard", "home",
                         "from", "h2", "index", 50, "time", json_sprintf("%06d", w->remote_clock));
 
-    each_host(w, h)
+    each_host(w)
     {
         json_array_append_new(hosts, describe(h, names[h - w->hosts]));
         if (h->runs && !h->silent) {
@@ -119,7 +120,7 @@ static void check_laws(struct world *w, const json_t *plan, const json_t *record
         json_array_get(json_object_get(json_object_get(record, "point"), "shards"), 0);
 
     assert_int_equal(json_object_size(json_object_get(plan, "nodes")), 3);
-    each_host(w, h)
+    each_host(w)
     {
         bool is_new = h->data && h->generation == number(record, "generation");
 
@@ -137,17 +138,17 @@ static void place(struct world *w, const json_t *plan, json_t *record)
     const json_t *old = json_object_get(json_object_get(plan, "restore"), "old");
 
     check_laws(w, plan, record);
-    each_host(w, h)
+    each_host(w)
     {
         if (mentions(old, names[h - w->hosts]) && lives(w)) {
             keep(&h->record, record);
         }
     }
-    each_host(w, h)
+    each_host(w)
     {
         h->data &= !(mentions(old, names[h - w->hosts]) && lives(w));
     }
-    each_host(w, h)
+    each_host(w)
     {
         if (flag(node_of(w, plan, h), "format") && lives(w)) {
             h->id = number(node_of(w, plan, h), "id");
@@ -160,11 +161,11 @@ static void place(struct world *w, const json_t *plan, json_t *record)
             keep(&h->staged, NULL);
         }
     }
-    each_host(w, h)
+    each_host(w)
     {
         h->runs |= node_of(w, plan, h) != NULL && lives(w);
     }
-    each_host(w, h)
+    each_host(w)
     {
         if (!h->silent && json_equal(h->record, record) && lives(w)) {
             json_object_set(h->record, "finished", json_true());
@@ -193,13 +194,13 @@ static bool run_step(struct world *w, const char *step)
     } else if (ctl_text_is(restore, "step", "place")) {
         w->reached[RESUMED] += !goes_on;
         w->reached[RESTORED_OVER] += goes_on && number(record, "after") != 0;
-        each_host(w, h)
+        each_host(w)
         {
             assert_true(!goes_on || h->silent || !h->data || h->generation <= w->over);
         }
         place(w, plan, record);
     } else if (strcmp(step, "stage") == 0) {
-        each_host(w, h)
+        each_host(w)
         {
             if (node_of(w, plan, h) != NULL && lives(w)) {
                 keep(&h->staged, record);
@@ -238,7 +239,7 @@ static void disturb(struct world *w)
         break;
     case 5:
     case 6:
-        each_host(w, h)
+        each_host(w)
         {
             h->runs = h->silent = h->fenced = false;
         }
@@ -279,7 +280,7 @@ static void no_history_starts_two_ledgers_or_drops_bets_unasked(void **state)
                 disturb(&w);
             }
         }
-        each_host(&w, h)
+        each_host(&w)
         {
             json_decref(h->staged);
             json_decref(h->record);

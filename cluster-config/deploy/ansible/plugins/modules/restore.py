@@ -64,7 +64,7 @@ def archived() -> dict[str, Any]:
 
 class Host(AnsibleModule):  # type: ignore[misc]
     def __init__(self) -> None:
-        spec = {"step": {}, "data_dir": {}, "config": {}, "record": {"type": "dict"}}
+        spec: Any = {"step": {}, "data_dir": {}, "config": {}, "record": {"type": "dict"}}
         secrets = {"type": "dict", "no_log": True, "default": {}}
         super().__init__({**spec, "secrets": secrets}, supports_check_mode=True)
         self.data, self.given = Path(self.params["data_dir"]), self.params["record"]
@@ -112,10 +112,10 @@ class Host(AnsibleModule):  # type: ignore[misc]
         key = fingerprint(self.params)
         if load(self.work / "staged.json").get("key") != key or not (self.staged / "raft").exists():
             config = re.sub(r"(?m)^\s*data_dir\b.*", "", self.params["config"])
-            save(KEYS / "florin.conf", f"data_dir = {self.staged}\n{config}")
+            save(KEYS / "conf", f"data_dir = {self.staged}\n{config}")
             save(self.work / "plan.json", json.dumps(self.given["point"]))
             later = {"--verify-later"} & set(self.given["request"]["options"].split())
-            self.florinctl("restore", "--plan=plan.json", "--strict", "-c", KEYS / "florin.conf", *later)
+            self.florinctl("restore", "--plan=plan.json", "--strict", f"-c{KEYS}/conf", *later)
             save(self.work / "staged.json", json.dumps({"key": key, "record": self.given}))
 
     def record(self) -> None:
@@ -125,7 +125,7 @@ class Host(AnsibleModule):  # type: ignore[misc]
         """The log goes first: without it the node does not start."""
         aside = self.data / f"before-restore.{self.given['generation']}"
         done = self.work / aside.name
-        for name in ("raft", "raft.new", "state", "reports", "unverified", "before-recovery", "lead"):
+        for name in "raft raft.new state reports unverified before-recovery lead".split():
             if (self.data / name).exists() and not done.exists():
                 save(make(aside) / CONFIG.name, CONFIG.read_text())
                 (self.data / name).rename(aside / name)
