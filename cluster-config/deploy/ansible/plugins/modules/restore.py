@@ -28,6 +28,7 @@ options:
 CONFIG, RECORD = Path("/etc/florin/florin.conf"), Path("/etc/florin/restore.json")
 KEYS = Path("/run/florin-restore")  # in memory, so the archive's identity reaches no disk
 ARCHIVE = Path("/var/lib/florin-archive")
+BESIDE = re.compile(r"before-(?!recovery)|restore$|lost\+found$")  # not the old node's own
 
 
 def fingerprint(*values: Any) -> str:
@@ -125,10 +126,10 @@ class Host(AnsibleModule):  # type: ignore[misc]
         """The log goes first: without it the node does not start."""
         aside = self.data / f"before-restore.{self.given['generation']}"
         done = self.work / aside.name
-        for name in "raft raft.new state reports unverified before-recovery lead".split():
-            if (self.data / name).exists() and not done.exists():
+        for entry in sorted(self.data.iterdir(), key=lambda entry: entry.name != "raft"):
+            if CONFIG.exists() and not done.exists() and not BESIDE.match(entry.name):
                 save(make(aside) / CONFIG.name, CONFIG.read_text())
-                (self.data / name).rename(aside / name)
+                entry.rename(aside / entry.name)
         done.touch()
 
     def place(self) -> None:
