@@ -293,6 +293,18 @@ static void let_end(const struct certificates *c, const char *crt, int days)
     EVP_PKEY_free(key);
 }
 
+static void encrypt_key(const char *path)
+{
+    FILE *file = fopen(path, "r+");
+    EVP_PKEY *key = PEM_read_PrivateKey(file, NULL, NULL, NULL);
+    char passphrase[] = "secret";
+
+    rewind(file);
+    assert_true(PEM_write_PrivateKey(file, key, EVP_aes_128_cbc(), NULL, 0, NULL, passphrase));
+    fclose(file);
+    EVP_PKEY_free(key);
+}
+
 static void test_files_that_do_not_fit(void **state)
 {
     struct certificates c, other;
@@ -319,6 +331,8 @@ static void test_files_that_do_not_fit(void **state)
     assert_int_equal(chmod(c.key, 0660), 0);
     refused(&c, &f, "test", 1, "chmod 600");
     assert_int_equal(chmod(c.key, 0600), 0);
+    encrypt_key(c.key);
+    refused(&c, &f, "test", 1, c.key);
     authority_end(&c);
     authority_end(&other);
 }
