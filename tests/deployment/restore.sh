@@ -73,6 +73,10 @@ restore_although_killed() {
     done
 }
 
+of_all_nodes() { # FIELD
+    operator 'florinctl --json cluster status 2>/dev/null' | jq -r ".[].$1 // empty" | sort -u
+}
+
 check_point() {
     local shard seq
     for ((shard = 0; shard < n_shards; shard++)); do
@@ -99,7 +103,7 @@ reopen() {
     ! (check_bets 2>/dev/null) || fail "the restore has no lost tail"
     publish_hosts
     operator 'florinctl cluster open --resend' >/dev/null
-    node tests/deployment/bets.js "$bets" resend "$(operator 'florinctl --json cluster status' | jq -r 'map(.lost_tail_from // empty) | min')"
+    node tests/deployment/bets.js "$bets" resend "$(of_all_nodes lost_tail_from | head -n 1)"
     operator 'florinctl cluster open' >/dev/null
     start_bets
     fingerprint $(all_hosts) >"$work/before"
@@ -177,7 +181,7 @@ step_rewind() {
     local earlier generation host options=()
     ((n_sites == 1)) || options=(-e "florin_restore_site=${site_names[voting]}")
     fill_remote
-    generation=$(operator 'florinctl --json cluster status' | jq '.[0].generation // empty')
+    generation=$(of_all_nodes generation)
     if [ -n "$generation" ]; then
         restore_refuses 'florin_restore_over=' -e "florin_restore_time=$earlier"
         options+=(-e "$(grep -om 1 'florin_restore_over=[0-9]*' "$work/last.log" | head -n 1)")
@@ -192,7 +196,6 @@ step_rewind() {
     for host in $(node_hosts); do
         on "$host" 'cd /var/lib/florin; ls before-restore.*/{raft,state/data.mdb,florin.conf}' >/dev/null || fail "$host has lost its old data"
     done
-    operator 'florinctl --json cluster status' | jq -e --arg time "$earlier" 'map(.lost_tail_from // empty) | length > 0 and max <= $time' >/dev/null ||
-        fail "the ledger goes beyond $earlier"
+    [[ ! $(of_all_nodes lost_tail_from | tail -n 1) > $earlier ]] || fail "the ledger goes beyond $earlier"
     reopen
 }
