@@ -3,7 +3,7 @@
 //
 // usage: away.js BETS HOLD_MIB
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { copiesOf } from '../../e2e/large-store/support.js';
@@ -42,6 +42,13 @@ async function startCold(node, log) {
   note(`cold start with ${log} (s)`, (await timed(() => node.start().ready()))[0] / 1000);
 }
 
+/** Leaves the leader stopped. @param {string} dataDir */
+async function moveLeader(dataDir) {
+  await leader.stop();
+  await must('mv', '-T', leader.dataDir, dataDir);
+  leader.dataDir = dataDir;
+}
+
 /** @param {object} node @returns {Promise<number>} its applied index */
 async function leave(node) {
   const index = await metric(node, 'florin_applied_index');
@@ -76,10 +83,17 @@ await cluster.addPlayer('alice', '100');
 const [away, current, brief] = await addStandbys(cluster, [cluster.newNode(), cluster.newNode(), cluster.newNode()]);
 for (const node of [away, brief]) Object.assign(node.config, SMALL_CACHES);
 const [awayFrom, currentFrom, briefFrom] = await Promise.all([away, current, brief].map(leave));
+
+// A sync for each bet would take up to an hour, so the gap is written in memory.
+const [onDisk, inMemory] = [leader.dataDir, mkdtempSync('/dev/shm/florin-away-')];
+process.on('exit', () => rmSync(inMemory, { recursive: true, force: true }));
+await moveLeader(inMemory);
+await leader.start().ready();
 await send(DAY_MS / 1000, bets / 4);
 await catchUp(brief, briefFrom, 'small');
 await cluster.ctlOk('cluster', 'remove', brief.id);
 await send(DAY_MS / 1000, bets - bets / 4);
+await moveLeader(onDisk);
 await startCold(leader, `${bets} single bets`); // so the leader must read the gap from its disk
 await catchUp(current, currentFrom, 'default');
 await catchUp(away, awayFrom, 'small');
