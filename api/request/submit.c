@@ -162,6 +162,18 @@ int commands_run(struct exchange *x, struct command *c, struct ticket **held,
     return run(x, c, held, outcome);
 }
 
+int commands_apply(struct exchange *x, struct command *c)
+{
+    struct outcome outcome;
+    struct ticket *held;
+
+    if (commands_run(x, c, &held, &outcome) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    return 0;
+}
+
 /* A question's verdict says that something does not exist: -1 and the problem. */
 static int check_verdict(struct exchange *x, enum query_type type, const struct answer *a)
 {

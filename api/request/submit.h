@@ -15,6 +15,9 @@ struct actor audit_actor(const struct exchange *x);
 int commands_run(struct exchange *x, struct command *c, struct ticket **held,
                  struct outcome *outcome);
 
+/* The same, for a caller that does not read the outcome. Nothing is held. */
+int commands_apply(struct exchange *x, struct command *c);
+
 /* The steps of commands_run before and after routing_submit. The caller keeps the ticket, so it can
  * also read the outcome of a rejection. */
 int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket);

@@ -13,19 +13,13 @@ enum { LIMIT_DEFAULT = 100, BEGIN_MS = 250, CONFIRM_MS = 1000 };
 int audit_record(struct exchange *x, const char *call, struct slice subject, struct slice note)
 {
     struct command c;
-    struct outcome outcome;
-    struct ticket *held;
 
     command_init(&c);
     c.type = COMMAND_ACTION;
     c.id = slice_of(call);
     c.name = subject;
     c.note = note;
-    if (commands_run(x, &c, &held, &outcome) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    return 0;
+    return commands_apply(x, &c);
 }
 
 void audit_record_later(struct exchange *x, const char *call)

@@ -14,13 +14,9 @@
 /* Applies the command; 0 with the answer's map open. */
 static int create(struct exchange *x, struct command *c)
 {
-    struct outcome outcome;
-    struct ticket *held;
-
-    if (commands_run(x, c, &held, &outcome) != 0) {
+    if (commands_apply(x, c) != 0) {
         return -1;
     }
-    ticket_release(held);
     x->status = 201;
     writer_open_map(&x->w);
     return 0;

@@ -97,15 +97,12 @@ static int visit_step(struct listing *l, struct list_step *step, const uint8_t *
 static int advance_backfill(const struct listing *l, uint64_t unindexed, uint64_t deadline_us)
 {
     struct exchange *x = l->x;
-    struct outcome outcome;
-    struct ticket *held;
     struct command c;
 
     command_init(&c);
     c.type = COMMAND_REINDEX;
     if (l->consistency == TICKET_QUERY && time_steady_us() < deadline_us &&
-        commands_run(x, &c, &held, &outcome) == 0) {
-        ticket_release(held);
+        commands_apply(x, &c) == 0) {
         x->changed = false; /* to the client this is still a read */
         return 0;
     }

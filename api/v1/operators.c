@@ -174,15 +174,12 @@ int handle_key_update(struct exchange *x)
 {
     struct command c = {.type = COMMAND_KEY_UPDATE, .name = slice_of(x->ids[0])};
     struct bytes rights = {0};
-    struct outcome o;
-    struct ticket *held;
-    bool done = read_update(x, &c, &rights) == 0 && commands_run(x, &c, &held, &o) == 0;
+    bool done = read_update(x, &c, &rights) == 0 && commands_apply(x, &c) == 0;
 
     bytes_release(&rights);
     if (!done) {
         return -1;
     }
-    ticket_release(held);
     if (c.sets == 0) {
         writer_open_map(&x->w);
         writer_put_text(&x->w, "key", c.name);

@@ -118,17 +118,14 @@ int handle_player_create(struct exchange *x)
     };
     struct compiled_zone zone;
     struct command c;
-    struct outcome o;
-    struct ticket *held;
 
     command_init(&c);
     c.type = COMMAND_PLAYER_CREATE;
     if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0 ||
         read_time_zone(x, &c, &zone) != 0 || read_shard(x) != 0 ||
-        person_follow(x, c.same_person_as) != 0 || commands_run(x, &c, &held, &o) != 0) {
+        person_follow(x, c.same_person_as) != 0 || commands_apply(x, &c) != 0) {
         return -1;
     }
-    ticket_release(held);
     x->status = 201;
     writer_open_map(&x->w);
     writer_put_text(&x->w, "id", c.player);
@@ -273,8 +270,6 @@ int handle_player_update(struct exchange *x)
     };
     struct compiled_zone zone;
     struct command c;
-    struct outcome o;
-    struct ticket *held;
 
     command_init(&c);
     c.type = COMMAND_PLAYER_UPDATE;
@@ -284,14 +279,13 @@ int handle_player_update(struct exchange *x)
         read_sets(x, &c) != 0 || read_time_zone(x, &c, &zone) != 0) {
         return -1;
     }
-    if (commands_run(x, &c, &held, &o) != 0) {
+    if (commands_apply(x, &c) != 0) {
         if (x->problem.verdict == VERDICT_FORBIDDEN_CHANGE && (c.sets & SET_LAPSES)) {
             x->problem.advice = "The account is already self-excluded, perhaps by an earlier "
                                 "attempt, and cannot bet or deposit. Read the player for the end.";
         }
         return person_explain(x, c.same_person_as);
     }
-    ticket_release(held);
     return write_player(x, TICKET_QUERY);
 }
 
@@ -307,8 +301,6 @@ int handle_password_set(struct exchange *x)
     char hash[PASSWORD_TEXT_MAX];
     struct slice password;
     struct command c;
-    struct outcome o;
-    struct ticket *held;
 
     if (fields_read(x->tree.root, fields, 1, &password, &x->problem) != 0) {
         return -1;
@@ -320,10 +312,9 @@ int handle_password_set(struct exchange *x)
     c.type = COMMAND_PASSWORD_SET;
     c.player = slice_of(x->ids[0]);
     c.password_hash = slice_of(hash);
-    if (commands_run(x, &c, &held, &o) != 0) {
+    if (commands_apply(x, &c) != 0) {
         return -1;
     }
-    ticket_release(held);
     writer_open_map(&x->w);
     writer_put_text(&x->w, "player", c.player);
     writer_close_map(&x->w);

@@ -71,9 +71,7 @@ static int read_policies(struct exchange *x, struct command *c)
 /* The ledger stores a dialect's options without reading them, so it cannot check their level. */
 static int submit(struct exchange *x, struct command *c)
 {
-    struct outcome outcome;
     struct bytes dialect = {0};
-    struct ticket *held;
     unsigned level;
     struct policy given = {0};
     int result = -1;
@@ -81,8 +79,7 @@ static int submit(struct exchange *x, struct command *c)
     policy_update(&given, c, UINT32_MAX);
     if (dialect_setup_read(x, c, &dialect, &level) == 0 &&
         shard_levels_require(x, MAX(policy_level(&given, 0), level)) == 0 &&
-        commands_run(x, c, &held, &outcome) == 0) {
-        ticket_release(held);
+        commands_apply(x, c) == 0) {
         result = 0;
     }
     bytes_release(&dialect);

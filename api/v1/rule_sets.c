@@ -51,8 +51,6 @@ int handle_rule_set_create(struct exchange *x)
     };
     struct request r = {.command.type = COMMAND_RULE_SET_CREATE, .terms = terms_default()};
     struct bytes payload = {0};
-    struct ticket *held;
-    struct outcome o;
 
     if (fields_read(x->tree.root, fields, sizeof fields / sizeof *fields, &r, &x->problem) != 0 ||
         check_defaults(&r.command, &x->problem) != 0) {
@@ -61,13 +59,12 @@ int handle_rule_set_create(struct exchange *x)
     r.terms.return_on_request = value_get(x->tree.root, "return_wait_s") != NULL;
     terms_append(&payload, r.terms);
     r.command.payload = slice_of_bytes(&payload);
-    int rc = commands_run(x, &r.command, &held, &o);
+    int rc = commands_apply(x, &r.command);
 
     bytes_release(&payload);
     if (rc != 0) {
         return -1;
     }
-    ticket_release(held);
     x->status = 201;
     return write_rule_set(x, TICKET_QUERY, r.command.name);
 }

@@ -47,8 +47,6 @@ static int raise_shard(struct exchange *x, unsigned shard, const struct shard_le
                        unsigned level)
 {
     struct command c;
-    struct outcome outcome;
-    struct ticket *held;
 
     if (levels->active >= level) {
         return 0;
@@ -56,12 +54,11 @@ static int raise_shard(struct exchange *x, unsigned shard, const struct shard_le
     command_upgrade(&c, level);
     x->shard = shard;
     x->changed = false; /* not this shard, yet */
-    if (commands_run(x, &c, &held, &outcome) != 0) {
+    if (commands_apply(x, &c) != 0) {
         return strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0
                    ? reject(x, shard, levels, level)
                    : -1;
     }
-    ticket_release(held);
     return 0;
 }
 

@@ -96,12 +96,9 @@ int handle_weights_create(struct exchange *x)
 {
     struct command c = {.type = COMMAND_WEIGHTS_CREATE};
     struct bytes weights = {0};
-    struct outcome outcome;
-    struct ticket *held;
-    int rc = read_weights(x, &c, &weights) != 0 ? -1 : commands_run(x, &c, &held, &outcome);
+    int rc = read_weights(x, &c, &weights) != 0 ? -1 : commands_apply(x, &c);
 
     if (rc == 0) {
-        ticket_release(held);
         x->status = 201;
         render_weights(&x->w, c.name, c.payload);
     }

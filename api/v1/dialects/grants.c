@@ -39,13 +39,9 @@ static int write_grant(struct exchange *x, struct slice provider, struct slice i
 
 static int change_grant(struct exchange *x, struct command *c)
 {
-    struct outcome outcome;
-    struct ticket *held;
-
-    if (commands_run(x, c, &held, &outcome) != 0) {
+    if (commands_apply(x, c) != 0) {
         return -1;
     }
-    ticket_release(held);
     return write_grant(x, c->principal, c->id);
 }
 

@@ -208,14 +208,11 @@ static int resolve(struct exchange *x, enum payment_event event)
                         .key = slice_of(x->who.key),
                         .payload = {&payload, 1}};
     size_t n_fields = event == PAYMENT_STAFF_ASSIGN ? 3 : 2;
-    struct outcome outcome;
-    struct ticket *held;
 
     if (fields_read(x->tree.root, fields, n_fields, &c, &x->problem) != 0 ||
-        commands_run(x, &c, &held, &outcome) != 0) {
+        commands_apply(x, &c) != 0) {
         return -1;
     }
-    ticket_release(held);
     return respond_with_payment(x, c.principal, false);
 }
 

@@ -112,16 +112,13 @@ static int ask_step(struct exchange *x, const struct reader *r, enum ticket_kind
  * writes are refused: the expiry then waits, and the reader must not be told to hurry back. */
 static bool advance_ledger_time(struct exchange *x)
 {
-    struct outcome outcome;
-    struct ticket *held;
     struct command c;
 
     command_init(&c);
     c.type = COMMAND_REINDEX;
-    if (commands_run(x, &c, &held, &outcome) != 0) {
+    if (commands_apply(x, &c) != 0) {
         return false;
     }
-    ticket_release(held);
     x->changed = false; /* to the client this is still a read */
     return true;
 }

@@ -153,8 +153,6 @@ static int grant(struct issuing *job, struct command *c, struct free_rounds_term
 {
     struct exchange *x = job->x;
     struct bytes payload = {0};
-    struct outcome outcome;
-    struct ticket *held;
 
     if (issuing_read(job, c->id, c->player) != 0) {
         job->rounds = (struct free_rounds){.player = c->player,
@@ -171,13 +169,12 @@ static int grant(struct issuing *job, struct command *c, struct free_rounds_term
     terms.wins_lack_reference = job->rounds.terms.wins_lack_reference;
     free_rounds_terms_append(&payload, &terms);
     c->payload = slice_of_bytes(&payload);
-    int rc = commands_run(x, c, &held, &outcome);
+    int rc = commands_apply(x, c);
 
     bytes_release(&payload);
     if (rc != 0) {
         return -1;
     }
-    ticket_release(held);
     return issuing_read(job, c->id, c->player) != 0 ? -1 : issuing_finish(job);
 }
 

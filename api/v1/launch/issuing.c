@@ -77,8 +77,6 @@ static int take_step(struct issuing *job, enum free_rounds_status status, bool i
     const struct free_rounds *f = &job->rounds;
     struct exchange *x = job->x;
     struct bytes payload = {0};
-    struct outcome outcome;
-    struct ticket *held;
 
     free_rounds_step_append(&payload, &step);
     struct command c = {status == ROUNDS_CANCELLED ? COMMAND_FREE_ROUNDS_CANCEL
@@ -87,14 +85,12 @@ static int take_step(struct issuing *job, enum free_rounds_status status, bool i
                         .note = slice_of(note)};
 
     x->timeout_ms = x->api->deadline_ms;
-    bool taken = commands_run(x, &c, &held, &outcome) == 0;
+    bool taken = commands_apply(x, &c) == 0;
 
     bytes_release(&payload);
-    if (taken) {
-        ticket_release(held);
-    } else if (x->problem.verdict == VERDICT_STALE) {
+    if (!taken && x->problem.verdict == VERDICT_STALE) {
         x->problem = (struct problem){0};
-    } else {
+    } else if (!taken) {
         return -1;
     }
     return issuing_read(job, f->id, f->player) != 0 ? -1 : taken;
@@ -143,8 +139,6 @@ static int end_unused_bonus(struct issuing *job, bool *is_used)
                         .original = f->id,
                         .reason = slice_of("the provider failed to issue its free rounds")};
     struct exchange *x = job->x;
-    struct outcome outcome;
-    struct ticket *held;
     bool is_active;
 
     x->timeout_ms = x->api->deadline_ms;
@@ -154,9 +148,8 @@ static int end_unused_bonus(struct issuing *job, bool *is_used)
     if (!is_active || *is_used) {
         return 0;
     }
-    if (commands_run(x, &c, &held, &outcome) == 0) {
-        ticket_release(held);
-    } else if (x->problem.verdict != VERDICT_INVALID_STATE) { /* or it has ended meanwhile */
+    if (commands_apply(x, &c) != 0 &&
+        x->problem.verdict != VERDICT_INVALID_STATE) { /* or it has ended meanwhile */
         return -1;
     }
     return read_bonus(job, &is_active, is_used); /* a bet may have come first */

@@ -46,12 +46,9 @@ static void close_session(struct exchange *x, const char *session)
 {
     struct problem of_launch = x->problem;
     struct command c = {COMMAND_SESSION_CLOSE, .name = slice_of(session)};
-    struct outcome outcome;
-    struct ticket *held;
 
     x->timeout_ms = x->api->deadline_ms;
-    if (routing_follow_token(x, c.name) == 0 && commands_run(x, &c, &held, &outcome) == 0) {
-        ticket_release(held);
+    if (routing_follow_token(x, c.name) == 0 && commands_apply(x, &c) == 0) {
         x->problem = of_launch;
         return;
     }

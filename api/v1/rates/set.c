@@ -240,18 +240,13 @@ static int store(struct exchange *x, const struct rate *rates, size_t n)
 {
     struct command c = {COMMAND_RATES_SET, .name = rates->base};
     struct bytes payload = {0};
-    struct outcome outcome;
-    struct ticket *held;
 
     for (size_t i = 0; i < n; i++) {
         rate_append(&payload, &rates[i]);
     }
     c.payload = slice_of_bytes(&payload);
-    int rc = commands_run(x, &c, &held, &outcome);
+    int rc = commands_apply(x, &c);
 
-    if (rc == 0) {
-        ticket_release(held);
-    }
     bytes_release(&payload);
     return rc;
 }

@@ -13,15 +13,8 @@ enum { PASSES_MAX = 20 }; /* over a list that keeps growing */
 
 static int run(struct exchange *x, struct command *c)
 {
-    struct outcome outcome;
-    struct ticket *held;
-
     c->name = slice_of(x->api->phase->cluster_id);
-    if (commands_run(x, c, &held, &outcome) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    return 0;
+    return commands_apply(x, c);
 }
 
 static int open_node(struct exchange *x)

@@ -136,18 +136,6 @@ static void make_key_id(const char *issuer, struct slice subject, char id[static
     snprintf(id, ID_MAX + 1, "sso-%s", sodium_bin2hex(hex, sizeof hex, hash, sizeof hash));
 }
 
-static int run(struct exchange *x, struct command *c)
-{
-    struct outcome outcome;
-    struct ticket *held;
-
-    if (commands_run(x, c, &held, &outcome) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    return 0;
-}
-
 /* Leaves the map open. */
 static int write_key(struct exchange *x, struct slice id)
 {
@@ -221,7 +209,7 @@ static int open_session(struct exchange *x, uint64_t started_ms)
         COMMAND_SIGN_ON,       .name = slice_of(x->who.key), .principal = slice_of(x->who.name),
         .role = x->who.role,   .secret_hash = hash,          .rights = slice_of_bytes(&rights),
         .until_ms = started_ms};
-    int rc = run(x, &c) != 0 ? explain_rejection(x) : write_key(x, c.name);
+    int rc = commands_apply(x, &c) != 0 ? explain_rejection(x) : write_key(x, c.name);
 
     if (rc == 0) {
         snprintf(credential, sizeof credential, "%s.%s", x->who.key, secret);
@@ -272,7 +260,7 @@ int handle_sso_finish(struct exchange *x)
 
 int handle_sso_sign_out(struct exchange *x)
 {
-    if (run(x, &(struct command){COMMAND_SIGN_OUT, .name = slice_of(x->who.key)}) != 0) {
+    if (commands_apply(x, &(struct command){COMMAND_SIGN_OUT, .name = slice_of(x->who.key)}) != 0) {
         return x->problem.verdict != VERDICT_INVALID_STATE
                    ? -1
                    : problem_set(&x->problem, PROBLEM_FORBIDDEN,
@@ -292,7 +280,7 @@ static int link_by_operator(struct exchange *x, const struct sso_settings *setti
 
     make_key_id(settings->issuer, c.id, id);
     c.name = slice_of(id);
-    if (run(x, &c) != 0) {
+    if (commands_apply(x, &c) != 0) {
         if (x->problem.verdict == VERDICT_ALREADY_EXISTS) {
             snprintf(x->problem.detail, sizeof x->problem.detail,
                      "The principal has another role, or the subject is already linked. To link "

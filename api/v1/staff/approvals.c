@@ -335,8 +335,7 @@ static int decide(struct exchange *x, enum command_type type)
         {"max_write_off", FIELD_AMOUNT_OR_ZERO, offsetof(struct command, max_write_off), false},
     };
     struct command c = {.type = type, .name = slice_of(x->ids[0])};
-    struct ticket *read, *held;
-    struct outcome outcome;
+    struct ticket *read;
     struct decoded_approval d;
     struct cursor in;
 
@@ -353,7 +352,7 @@ static int decide(struct exchange *x, enum command_type type)
     }
     bool done = approval_decode(x, &in, &d) == 0 &&
                 (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&
-                commands_run(x, &c, &held, &outcome) == 0;
+                commands_apply(x, &c) == 0;
 
     if (done && type == COMMAND_APPROVE && d.operation.type == COMMAND_FREE_ROUNDS) {
         free_rounds_after_approval(x, &d.operation);
@@ -362,7 +361,6 @@ static int decide(struct exchange *x, enum command_type type)
     if (!done) {
         return -1;
     }
-    ticket_release(held);
     return respond_with_approval(x);
 }
 
