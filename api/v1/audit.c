@@ -109,12 +109,7 @@ static int write_page(struct exchange *x, struct answer *a)
         writer_close_map(&x->w);
     }
     writer_close_list(&x->w);
-    writer_key(&x->w, "next");
-    if (a->next != 0) {
-        writer_u64(&x->w, a->next);
-    } else {
-        writer_null(&x->w);
-    }
+    render_put_nonzero(&x->w, "next", a->next);
     writer_close_map(&x->w);
     return more == 0 ? 0 : problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
 }

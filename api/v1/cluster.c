@@ -238,7 +238,7 @@ int handle_cluster(struct exchange *x)
     if (x->api->phase != NULL && generation_of(slice_of(x->api->phase->cluster_id)) != 0) {
         writer_put_u64(w, "generation", generation_of(slice_of(x->api->phase->cluster_id)));
     }
-    render_node(w, "leader", s.leader_id);
+    render_put_nonzero(w, "leader", s.leader_id);
     writer_put_u64(w, "term", s.term);
     writer_put_bool(w, "ready", view.ready);
     writer_put_bool(w, "stopping", view.stopping);

@@ -158,7 +158,7 @@ int handle_transfer(struct exchange *x)
     if (result == 0) {
         gate_view(x->api->gate, &view);
         writer_open_map(&x->w);
-        render_node(&x->w, "leader", answered ? view.leader_id : 0);
+        render_put_nonzero(&x->w, "leader", answered ? view.leader_id : 0);
         writer_close_map(&x->w);
     }
     return result;

@@ -345,12 +345,12 @@ void render_round(struct writer *w, const struct round_info *r)
     writer_put_u64(w, "bets", r->bets);
 }
 
-void render_node(struct writer *w, const char *key, uint64_t id)
+void render_put_nonzero(struct writer *w, const char *key, uint64_t number)
 {
     writer_key(w, key);
-    if (id == 0) {
+    if (number == 0) {
         writer_null(w);
     } else {
-        writer_u64(w, id);
+        writer_u64(w, number);
     }
 }

@@ -48,7 +48,7 @@ void render_round(struct writer *w, const struct round_info *r);
 
 void render_balance(struct writer *w, const struct balance *b);
 
-/* A node's id, or null for none (0). */
-void render_node(struct writer *w, const char *key, uint64_t id);
+/* A number such as a node's id or a cursor, or null for none (0). */
+void render_put_nonzero(struct writer *w, const char *key, uint64_t number);
 
 #endif

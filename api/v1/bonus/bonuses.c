@@ -294,7 +294,7 @@ static int write_page(struct exchange *x, struct slice payload)
         }
     }
     writer_close_list(&x->w);
-    render_node(&x->w, "next", next);
+    render_put_nonzero(&x->w, "next", next);
     writer_close_map(&x->w);
     return 0;
 }

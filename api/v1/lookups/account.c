@@ -289,7 +289,7 @@ int handle_history(struct exchange *x)
         return -1;
     }
     writer_close_list(&x->w);
-    render_node(&x->w, "next", before);
+    render_put_nonzero(&x->w, "next", before);
     writer_close_map(&x->w);
     return 0;
 }

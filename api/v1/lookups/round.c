@@ -195,7 +195,7 @@ static void put_summary(struct writer *w, const struct round_view *v)
     if (v->closed_at_ms != 0) {
         render_put_time(w, "closed_at", v->closed_at_ms);
     }
-    render_node(w, "next", v->next);
+    render_put_nonzero(w, "next", v->next);
 }
 
 int handle_round(struct exchange *x)

@@ -106,16 +106,6 @@ static void write_summary(struct writer *w, const struct saved *s)
     copy_members(w, s->summary.root);
 }
 
-static void write_next(struct writer *w, uint64_t next)
-{
-    writer_key(w, "next");
-    if (next != 0) {
-        writer_u64(w, next);
-    } else {
-        writer_null(w);
-    }
-}
-
 static void write_object(struct writer *w, uint64_t number, const struct saved_difference *d,
                          const struct value *fields)
 {
@@ -264,7 +254,7 @@ static int write_page(struct exchange *x, struct slice id, struct page *page)
     } while (rc == 0 && page->limit > 0 && page->after < s.r.n_differences);
     if (rc == 0 && !page->csv) {
         writer_close_list(&x->w);
-        write_next(&x->w, page->after < s.r.n_differences ? page->after : 0);
+        render_put_nonzero(&x->w, "next", page->after < s.r.n_differences ? page->after : 0);
     } else if (rc == 0 && page->truncated) {
         write_csv_truncation(x, page->by_round);
     }
@@ -389,7 +379,7 @@ int handle_reconciliation_list(struct exchange *x)
         }
     }
     writer_close_list(&x->w);
-    write_next(&x->w, l.below != 1 ? l.below : 0);
+    render_put_nonzero(&x->w, "next", l.below != 1 ? l.below : 0);
     writer_close_map(&x->w);
     return 0;
 }

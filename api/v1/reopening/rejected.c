@@ -41,12 +41,7 @@ static void write_page(struct exchange *x, enum query_type type, struct cursor *
     writer_close_list(w);
     uint64_t next = cursor_u64(in);
 
-    writer_key(w, "next");
-    if (next == 0) {
-        writer_null(w);
-    } else {
-        writer_u64(w, next);
-    }
+    render_put_nonzero(w, "next", next);
     writer_close_map(w);
 }
 

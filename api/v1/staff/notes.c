@@ -163,12 +163,7 @@ int handle_note_list(struct exchange *x)
         writer_close_map(&x->w);
     }
     writer_close_list(&x->w);
-    writer_key(&x->w, "next");
-    if (note.number > 1) {
-        writer_u64(&x->w, note.number);
-    } else {
-        writer_null(&x->w);
-    }
+    render_put_nonzero(&x->w, "next", note.number > 1 ? note.number : 0);
     writer_close_map(&x->w);
     ticket_release(held);
     return check_read(x, &in);
