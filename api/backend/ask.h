@@ -9,6 +9,15 @@
 #include "consensus/submit.h"
 #include "statemachine/types/query.h"
 
+/* gate_view as a value, for reading one member. Any thread. */
+static inline struct gate_view ask_view(const struct gate *gate)
+{
+    struct gate_view view;
+
+    gate_view(gate, &view);
+    return view;
+}
+
 /* Hands the ticket in and waits. 0 when `out` is filled; else -1 and the problem. Only commands can
  * end in `outcome_unknown`: a question that was not answered in time has changed nothing. */
 int ask_submit(struct gate *gate, struct ticket *t, unsigned timeout_ms, struct problem *problem);

@@ -111,13 +111,11 @@ static bool ask(const struct api *api, struct slice urls, const struct game_sear
         .receive = receive,
         .context = reply,
     };
-    struct gate_view view;
 
     memcpy(question, search->digest, GAME_DIGEST_BYTES);
     question[GAME_DIGEST_BYTES] = (char)wants_games;
     *reply = (struct reply){0};
-    gate_view(api->gate, &view);
-    return !view.stopping && urls.len > 0 &&
+    return !ask_view(api->gate).stopping && urls.len > 0 &&
            rpc_client_call(api->shards->client, &rpc) == RPC_DONE && reply->has_offer;
 }
 

@@ -26,10 +26,7 @@ static int ask_own_shard(struct exchange *x, struct reopening *r)
 
 static bool is_level_3(const struct exchange *x)
 {
-    struct gate_view view;
-
-    gate_view(x->api->gate, &view);
-    return view.feature_level >= FEATURE_LEVEL_3;
+    return ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_3;
 }
 
 int closed_read_phase(struct exchange *x, struct reopening *r, bool *replicated)

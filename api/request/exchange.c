@@ -159,7 +159,6 @@ bool exchange_has_credentials(const struct exchange *x)
 
 int exchange_authenticate(struct exchange *x)
 {
-    struct gate_view view;
     struct claim claim = {
         .authorization = x->headers.authorization,
         .key = x->headers.key,
@@ -176,8 +175,7 @@ int exchange_authenticate(struct exchange *x)
             },
     };
 
-    gate_view(x->api->gate, &view);
-    x->directory_version = view.directory_version;
+    x->directory_version = ask_view(x->api->gate).directory_version;
     return credentials_check(x->api->credentials, &claim, x->timeout_ms, &x->who, &x->problem);
 }
 
@@ -410,10 +408,7 @@ bool exchange_client_left(const struct exchange *x)
 
 bool exchange_keeps_alive(const struct exchange *x, bool wants)
 {
-    struct gate_view view;
-
-    gate_view(x->api->gate, &view);
-    return wants && !view.stopping;
+    return wants && !ask_view(x->api->gate).stopping;
 }
 
 void exchange_render(const struct exchange *x, bool keep_alive, struct bytes *wire)

@@ -101,10 +101,9 @@ static int check_until(const struct command *c, uint64_t ledger_ms, struct probl
 static int run(struct exchange *x, struct command *c, struct ticket **held, struct outcome *outcome)
 {
     struct ticket *t;
-    struct gate_view view;
 
-    gate_view(x->api->gate, &view);
-    if (check_until(c, view.clock_ms, &x->problem) != 0 || commands_ask(x, c, &t) != 0) {
+    if (check_until(c, ask_view(x->api->gate).clock_ms, &x->problem) != 0 ||
+        commands_ask(x, c, &t) != 0) {
         return -1;
     }
     if (routing_submit(x, t) != 0 || commands_outcome(t, outcome, &x->problem) != 0 ||

@@ -212,10 +212,8 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     if (result == RESULT_UNAVAILABLE) {
         send_tagged(r, RPC_DECLINED, slice_of("it has no leader or is stopping"));
     } else {
-        struct gate_view view;
-
-        gate_view(call->shards->gate, &view);
-        send_tagged(r, RPC_OK, slice_of(view.voter ? "" : RPC_STANDBY_TEXT));
+        send_tagged(r, RPC_OK,
+                    slice_of(ask_view(call->shards->gate).voter ? "" : RPC_STANDBY_TEXT));
         send_tagged(r, result, result == RESULT_OK ? slice_of_bytes(&t->out) : slice_of(""));
     }
     ticket_release(t);

@@ -195,10 +195,7 @@ bool fence_is_up(const struct shards *shards)
 
 static bool is_level_4(const struct shards *shards)
 {
-    struct gate_view view;
-
-    gate_view(shards->gate, &view);
-    return view.feature_level >= FEATURE_LEVEL_4;
+    return ask_view(shards->gate).feature_level >= FEATURE_LEVEL_4;
 }
 
 /* The topology cannot tell: it may come from the successor's map, which calls this shard restored.

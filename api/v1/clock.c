@@ -33,7 +33,6 @@ static int move_clock(struct exchange *x, enum command_type type, const char *re
     static const struct field fields[] = {{"time", FIELD_TIME, 0, true}};
     char from[TIME_TEXT_MAX], to[TIME_TEXT_MAX], note[NOTE_MAX], name[24];
     uint64_t stated_ms, now_ms = time_now_ms();
-    struct gate_view view;
     struct command c;
     struct outcome outcome;
     struct ticket *held;
@@ -45,8 +44,7 @@ static int move_clock(struct exchange *x, enum command_type type, const char *re
         return mismatch(x, "The stated time is", stated_ms,
                         "They must agree within 5 minutes: correct the one that is wrong.");
     }
-    gate_view(x->api->gate, &view);
-    time_render(view.clock_ms, from);
+    time_render(ask_view(x->api->gate).clock_ms, from);
     time_render(now_ms, to);
     snprintf(note, sizeof note, "from=%s to=%s", from, to);
     command_init(&c);

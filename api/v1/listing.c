@@ -258,11 +258,8 @@ int listing_write_page(struct listing *l, const char *member, listing_visit_fn *
 
 bool listing_id_was_too_long(const struct listing *l)
 {
-    struct gate_view view;
-
-    gate_view(l->x->api->gate, &view);
     return l->query.id.len > ID_MAX && l->x->problem.status == 500 &&
-           view.feature_level < FEATURE_LEVEL_3;
+           ask_view(l->x->api->gate).feature_level < FEATURE_LEVEL_3;
 }
 
 static void ignore(struct listing *l, const struct listed *listed)

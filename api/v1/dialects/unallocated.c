@@ -155,11 +155,9 @@ int handle_unallocated_list(struct exchange *x)
 /* The ledger lists a payment's house entries from level 3. */
 static int put_entries(struct exchange *x, const struct query *payment)
 {
-    struct gate_view view;
     struct listing l;
 
-    gate_view(x->api->gate, &view);
-    if (view.feature_level < FEATURE_LEVEL_3) {
+    if (ask_view(x->api->gate).feature_level < FEATURE_LEVEL_3) {
         return 0;
     }
     listing_init(&l, x, LIST_HOUSE_ENTRIES);

@@ -33,10 +33,7 @@ static void note_candidate(struct listing *l, const struct listed *listed)
 
 static bool at_level_2(const struct listing *l)
 {
-    struct gate_view view;
-
-    gate_view(l->x->api->gate, &view);
-    return view.feature_level >= FEATURE_LEVEL_2;
+    return ask_view(l->x->api->gate).feature_level >= FEATURE_LEVEL_2;
 }
 
 static int ask_owner(const struct lookup *lookup, struct ticket **held, struct answer *a)

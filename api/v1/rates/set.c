@@ -132,7 +132,6 @@ static int read_request(struct exchange *x, struct rates_request *r)
 static int read_stored(struct exchange *x, struct rates_request *r)
 {
     struct rate_selection selection = {TICKET_QUERY, INT64_MAX, 0, .currency = r->base};
-    struct gate_view view;
 
     for (size_t i = 0; i < r->n; i++) {
         selection.from_day = MIN(selection.from_day, (int64_t)r->rates[i].day - LOOK_BACK_DAYS);
@@ -140,8 +139,7 @@ static int read_stored(struct exchange *x, struct rates_request *r)
     }
     int rc = rate_list_read(x, &selection, &r->stored);
 
-    gate_view(x->api->gate, &view);
-    r->replaces_inverse = view.feature_level >= FEATURE_LEVEL_6;
+    r->replaces_inverse = ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_6;
     return rc;
 }
 

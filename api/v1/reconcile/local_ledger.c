@@ -10,12 +10,11 @@ enum { RETRY_MS = 100, RETRIES = 100 };
 static int poll_node(struct ledger_source *s)
 {
     struct exchange *x = ((struct local_ledger *)s)->x;
-    struct gate_view view;
 
-    gate_view(x->api->gate, &view);
-    return view.stopping ? problem_set(&x->problem, PROBLEM_UNAVAILABLE,
-                                       "This node is stopping. Retry on another node.")
-                         : 0;
+    return ask_view(x->api->gate).stopping
+               ? problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                             "This node is stopping. Retry on another node.")
+               : 0;
 }
 
 static void drop(struct ticket **held)

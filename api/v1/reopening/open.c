@@ -58,20 +58,12 @@ static int open_cluster(struct exchange *x, enum opening opening, const struct r
                                                               unchecked_seq ? sizeof payload : 1}});
 }
 
-static unsigned feature_level(const struct exchange *x)
-{
-    struct gate_view view;
-
-    gate_view(x->api->gate, &view);
-    return view.feature_level;
-}
-
 /* Level 4 cannot make the opening depend on the list. A transaction that is listed between the
  * last pass and the opening is left to the pass after it. */
 static int lock_and_open(struct locks *l, enum opening opening, const struct reopening *before)
 {
     struct exchange *x = l->x;
-    bool is_checked = feature_level(x) >= FEATURE_LEVEL_5;
+    bool is_checked = ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_5;
     /* Then a lock would be in the way of the withdrawals that are still to be booked. */
     bool is_unresolved = opening == OPENING_PLAIN && (before->unresolved > 0 || before->overflowed);
 
@@ -153,7 +145,7 @@ int handle_cluster_open(struct exchange *x)
                       "The resend phase needs feature level 3. Run `florinctl cluster upgrade "
                       "--yes` while the cluster is closed, then repeat the request.");
     }
-    bool with_locks = !resend && feature_level(x) >= FEATURE_LEVEL_4;
+    bool with_locks = !resend && ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_4;
     struct locks locks;
 
     locks_init(&locks, x);

@@ -57,10 +57,8 @@ static bool is_overdue(const struct report_run *run)
 static const char *interruption(const void *context)
 {
     const struct report_run *run = context;
-    struct gate_view view;
 
-    gate_view(run->x->api->gate, &view);
-    if (view.stopping) {
+    if (ask_view(run->x->api->gate).stopping) {
         return "the node is stopping";
     }
     if (exchange_client_left(run->x)) {

@@ -472,10 +472,7 @@ int handle_duplicate_merge(struct exchange *x)
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
                            "The player is no duplicate. See: florinctl shard duplicates");
     }
-    struct gate_view view;
-
-    gate_view(x->api->gate, &view);
-    if (view.feature_level >= FEATURE_LEVEL_4 && duplicate_is_merged(&m.d) &&
+    if (ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_4 && duplicate_is_merged(&m.d) &&
         m.d.blocked[0] == '\0') {
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT, "The player is merged already.");
     }
