@@ -121,6 +121,17 @@ static inline bool ctl_text_is(const json_t *object, const char *key, const char
     return found != NULL && strcmp(found, text) == 0;
 }
 
+/* An integer member of an object, or 0 if there is none. */
+static inline json_int_t ctl_number(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+static inline bool ctl_is_true(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
 /* --- showing (ctl_show.c) --- */
 
 /* The JSON as it came; CTL_OK or CTL_UNAVAILABLE when stdout can't be written. */

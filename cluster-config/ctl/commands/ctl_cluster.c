@@ -85,11 +85,6 @@ static int show_members(const struct ctl_view *v)
     return rc;
 }
 
-static json_int_t number(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 /* Uses the row with the highest level, preferring the leader's. Rows of 0.1.0 have none. */
 static void show_level(const struct ctl_view *v)
 {
@@ -99,21 +94,22 @@ static void show_level(const struct ctl_view *v)
 
     json_array_foreach(v->rows, i, item)
     {
-        source = number(item, "feature_level") > number(source, "feature_level") ? item : source;
+        source =
+            ctl_number(item, "feature_level") > ctl_number(source, "feature_level") ? item : source;
     }
-    level = number(source, "feature_level");
+    level = ctl_number(source, "feature_level");
     if (level == 0) {
         return;
     }
     printf("\nfeature level: %lld\n", level);
     json_array_foreach(json_object_get(source, "members"), i, item)
     {
-        json_int_t most = number(item, "max_feature_level");
+        json_int_t most = ctl_number(item, "max_feature_level");
 
         supported = most < supported ? most : supported;
         if (most != 0 && most < level) {
             printf("node %lld: too old for this feature level; upgrade florind on it\n",
-                   number(item, "id"));
+                   ctl_number(item, "id"));
         }
     }
     if (i > 0 && supported > level) {
@@ -131,8 +127,8 @@ static void show_clocks(const struct ctl_view *v)
     json_array_foreach(v->rows, i, row)
     {
         if (json_object_get(row, "clock_skew_ms") != NULL &&
-            llabs(number(row, "clock_skew_ms")) > largest_ms) {
-            largest_ms = llabs(number(row, "clock_skew_ms"));
+            llabs(ctl_number(row, "clock_skew_ms")) > largest_ms) {
+            largest_ms = llabs(ctl_number(row, "clock_skew_ms"));
         }
     }
     if (largest_ms >= 0) {
@@ -140,13 +136,14 @@ static void show_clocks(const struct ctl_view *v)
     }
     json_array_foreach(v->rows, i, row)
     {
-        json_int_t skew_ms = number(row, "clock_skew_ms"), skew_s = (llabs(skew_ms) + 500) / 1000;
+        json_int_t skew_ms = ctl_number(row, "clock_skew_ms"),
+                   skew_s = (llabs(skew_ms) + 500) / 1000;
         bool pending = json_is_true(json_object_get(row, "clock_step_pending"));
 
         if (pending || llabs(skew_ms) > CLOCK_STEP_MAX_MS) {
             printf("node %lld: ledger time is %lldd %02lld:%02lld:%02lld %s its clock; correct the "
                    "clock or, if it is right, run `florinctl cluster %s-clock`\n",
-                   number(row, "node"), skew_s / 86400, skew_s / 3600 % 24, skew_s / 60 % 60,
+                   ctl_number(row, "node"), skew_s / 86400, skew_s / 3600 % 24, skew_s / 60 % 60,
                    skew_s % 60, skew_ms > 0 ? "ahead of" : "behind",
                    skew_ms > 0 ? "reset" : "confirm");
         }
@@ -164,7 +161,7 @@ static void show_archive(const struct ctl_view *v)
         const json_t *archive = json_object_get(row, "archive");
 
         if (archive != NULL &&
-            (freshest == NULL || number(archive, "lag_s") < number(freshest, "lag_s"))) {
+            (freshest == NULL || ctl_number(archive, "lag_s") < ctl_number(freshest, "lag_s"))) {
             freshest = archive;
         }
     }
@@ -174,7 +171,7 @@ static void show_archive(const struct ctl_view *v)
         puts("archive lag: no archiver has reported");
         return;
     }
-    printf("archive lag: %lld s (complete until %s)\n", number(freshest, "lag_s"), until);
+    printf("archive lag: %lld s (complete until %s)\n", ctl_number(freshest, "lag_s"), until);
 }
 
 static void show_checks(const struct ctl_view *v)
@@ -191,21 +188,21 @@ static void show_checks(const struct ctl_view *v)
         if (json_is_true(json_object_get(unverified, "failed"))) {
             printf("node %lld: its books do not verify: see its log, and "
                    "docs/monitoring/README.md#florinbookswrong\n",
-                   number(row, "node"));
-        } else if (unverified != NULL && number(unverified, "percent") == 0) {
+                   ctl_number(row, "node"));
+        } else if (unverified != NULL && ctl_number(unverified, "percent") == 0) {
             printf(
                 "node %lld: its books are not verified yet (waiting; if this lasts, see its log)\n",
-                number(row, "node"));
+                ctl_number(row, "node"));
         } else if (unverified != NULL) {
             printf("node %lld: its books are not verified yet (%lld %% done)\n",
-                   number(row, "node"), number(unverified, "percent"));
+                   ctl_number(row, "node"), ctl_number(unverified, "percent"));
         }
         if (json_is_true(json_object_get(scrub, "damaged"))) {
             printf("node %lld: the scrub found damage in its store: check the disk, and replace "
                    "the node with `florinctl cluster replace`\n",
-                   number(row, "node"));
+                   ctl_number(row, "node"));
         } else if (scrub != NULL) {
-            printf("node %lld: last scrub ended %s%s\n", number(row, "node"),
+            printf("node %lld: last scrub ended %s%s\n", ctl_number(row, "node"),
                    ended == NULL ? "never" : ended,
                    json_is_true(json_object_get(scrub, "late"))      ? "; the next is overdue"
                    : json_is_true(json_object_get(scrub, "running")) ? "; one is running"
@@ -227,11 +224,11 @@ static void show_phases(const struct ctl_view *v)
         if (phase != NULL && strcmp(phase, "open") != 0) {
             printf(
                 "node %lld: phase %s after a restore; players wait for `florinctl cluster open`\n",
-                number(row, "node"), phase);
+                ctl_number(row, "node"), phase);
         }
         if (json_is_true(json_object_get(row, "drill"))) {
             printf("node %lld: a drill copy, which talks to no other cluster\n",
-                   number(row, "node"));
+                   ctl_number(row, "node"));
         }
         const char *from = json_string_value(json_object_get(row, "lost_tail_from"));
 

@@ -28,11 +28,6 @@ struct comparison {
     struct member_call calls[CONFIG_MEMBERS_MAX];
 };
 
-static json_int_t number(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 static void *ask_member(void *context)
 {
     struct member_call *call = context;
@@ -61,7 +56,7 @@ static int find_members(struct ctl *ctl, struct comparison *c)
     }
     while (rc == CTL_OK && c->n < json_array_size(members)) {
         struct member_call *call = &c->calls[c->n];
-        json_int_t node = number(json_array_get(members, c->n), "id");
+        json_int_t node = ctl_number(json_array_get(members, c->n), "id");
         const json_t *row = ctl_view_node(&view, node);
 
         if (row == NULL) {
@@ -73,13 +68,13 @@ static int find_members(struct ctl *ctl, struct comparison *c)
         }
         *call = (struct member_call){.ctl = *ctl, .node = node};
         call->limit_ms =
-            DIGEST_MS + ((uint64_t)number(json_object_get(row, "store"), "bytes") >> 20) * 1000;
+            DIGEST_MS + ((uint64_t)ctl_number(json_object_get(row, "store"), "bytes") >> 20) * 1000;
         snprintf(call->ctl.endpoints[0], CTL_ENDPOINT_LENGTH_MAX, "%s", ctl_text(row, "endpoint"));
         call->ctl.http = NULL;
         rc = ctl_http_open(&call->ctl);
         c->n++;
-        c->index =
-            number(row, "applied_index") > c->index ? number(row, "applied_index") : c->index;
+        c->index = ctl_number(row, "applied_index") > c->index ? ctl_number(row, "applied_index")
+                                                               : c->index;
     }
     ctl_view_release(&view);
     return rc;
@@ -100,7 +95,7 @@ static const struct member_call *ask_members(struct comparison *c)
         struct member_call *call = &c->calls[i];
 
         pthread_join(call->thread, NULL);
-        if (call->reply.status == 200 && number(call->reply.body, "node") != call->node) {
+        if (call->reply.status == 200 && ctl_number(call->reply.body, "node") != call->node) {
             fault_set(&call->fault, "another node answered; give each node's own URL, not a proxy");
         } else if (call->reply.status == 200) {
             continue;

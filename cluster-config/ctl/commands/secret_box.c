@@ -4,11 +4,6 @@
 /* A node reports its keys shortly after it has become ready. */
 enum { REPORT_WAIT_MS = 3000, REPORT_POLL_MS = 200 };
 
-static bool is_true(const json_t *object, const char *member)
-{
-    return json_is_true(json_object_get(object, member));
-}
-
 static int show_tables(const json_t *status)
 {
     static const char *const node_columns[] = {"shard",         "id",      "reported",
@@ -37,7 +32,7 @@ static int show(const struct ctl *ctl, const json_t *status)
             ", first %s. Give it their key as secret_box_accept_file, or replace them",
             undecryptable, ctl_text(status, "first_undecryptable"));
     }
-    if (!is_true(status, "consistent")) {
+    if (!ctl_is_true(status, "consistent")) {
         return ctl_fail(CTL_REFUSED, "a node lacks a key that is needed, or has not reported its "
                                      "keys. Remove no key until it runs with every needed one");
     }
@@ -69,7 +64,7 @@ static int advise(const struct ctl *ctl, const json_t *keys)
     for (size_t i = 1; i < json_array_size(keys); i++) {
         const json_t *key = json_array_get(keys, i);
 
-        if (is_true(key, "needed")) {
+        if (ctl_is_true(key, "needed")) {
             return ctl_fail(CTL_UNKNOWN,
                             "a shard still has secrets under key %s; repeat the command",
                             ctl_text(key, "id"));

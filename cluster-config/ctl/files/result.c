@@ -3,11 +3,6 @@
 #include <strings.h>
 #include <unistd.h>
 
-static long long count(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 static bool is_saved(const json_t *result)
 {
     return json_object_get(result, "saved_at") != NULL;
@@ -35,7 +30,7 @@ static void show_differences(const json_t *result)
         columns[n++] = all[i];
     }
     ctl_show_rows(differences, columns);
-    if (count(result, "next") != 0) {
+    if (ctl_number(result, "next") != 0) {
         puts("`florinctl reconciliation show` lists the other saved differences.");
     }
     if (json_is_true(json_object_get(result, "truncated"))) {
@@ -50,7 +45,7 @@ void result_show_progress(const struct ctl *ctl, const json_t *result)
 {
     ctl_say(ctl, "Reconciliation %s, saved by %s at %s: %lld open, %lld resolved (status: %s).",
             ctl_text(result, "id"), ctl_text(result, "saved_by"), ctl_text(result, "saved_at"),
-            count(result, "open"), count(result, "resolved"), ctl_text(result, "status"));
+            ctl_number(result, "open"), ctl_number(result, "resolved"), ctl_text(result, "status"));
 }
 
 int result_show(const struct ctl *ctl, const json_t *result)
@@ -63,7 +58,8 @@ int result_show(const struct ctl *ctl, const json_t *result)
     ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
             ctl_text_or(result, "period_end", is_saved(result) ? "the comparison" : "now"));
     printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
-           count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
+           ctl_number(result, "rows"), ctl_number(result, "outside_period"),
+           ctl_number(result, "skipped"));
     if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {
         ctl_show_rows(json_object_get(result, "skipped_categories"), skipped);
         putchar('\n');

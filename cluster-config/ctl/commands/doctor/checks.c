@@ -58,7 +58,7 @@ static const json_t *member_of(const json_t *node, json_int_t id)
 
     json_array_foreach(json_object_get(node, "members"), i, member)
     {
-        if (doctor_number(member, "id") == id) {
+        if (ctl_number(member, "id") == id) {
             return member;
         }
     }
@@ -69,7 +69,7 @@ static const json_t *member_of(const json_t *node, json_int_t id)
 
 static void check_expiry(struct exam *e, const char *subject, json_int_t end_s, const char *remedy)
 {
-    json_int_t left_s = end_s - doctor_number(e->facts, "time_seconds");
+    json_int_t left_s = end_s - ctl_number(e->facts, "time_seconds");
     json_int_t days = left_s / DOCTOR_DAY_S;
 
     if (left_s <= 0) {
@@ -83,9 +83,9 @@ static void check_expiry(struct exam *e, const char *subject, json_int_t end_s, 
 static void check_endpoint(struct exam *e, const json_t *endpoint, bool is_public)
 {
     const char *error = ctl_text_or(endpoint, "error", NULL);
-    json_int_t end_s = doctor_number(endpoint, "certificate_end_seconds");
-    json_int_t status = doctor_number(endpoint, "http_status");
-    bool must_answer = is_public || doctor_flag(endpoint, "given") || doctor_flag(endpoint, "hung");
+    json_int_t end_s = ctl_number(endpoint, "certificate_end_seconds");
+    json_int_t status = ctl_number(endpoint, "http_status");
+    bool must_answer = is_public || ctl_is_true(endpoint, "given") || ctl_is_true(endpoint, "hung");
     const char *severity = must_answer ? PROBLEM : UNCHECKED;
 
     if (end_s != 0) {
@@ -101,7 +101,7 @@ static void check_endpoint(struct exam *e, const json_t *endpoint, bool is_publi
         find(e, severity, "endpoint",
              "Use an operator's or auditor's key, and only this deployment's endpoints.", "%s",
              error);
-    } else if (doctor_flag(endpoint, "untrusted")) {
+    } else if (ctl_is_true(endpoint, "untrusted")) {
         find(e, severity, "certificate",
              "Serve a valid certificate that names this host or $FLORIN_PUBLIC_NAME, and give its "
              "CA with --ca." SEE("tls.md"),
@@ -121,8 +121,8 @@ static void check_health(struct exam *e, const json_t *node, json_int_t id)
     const char *phase = ctl_text_or(node, "phase", "open");
     uint64_t value;
 
-    if (doctor_flag(e->witness, "ready") &&
-        (!doctor_flag(node, "ready") || doctor_flag(node, "behind"))) {
+    if (ctl_is_true(e->witness, "ready") &&
+        (!ctl_is_true(node, "ready") || ctl_is_true(node, "behind"))) {
         find(e, PROBLEM, "node", "Read its log, and check its disk and links." SEE("incidents.md"),
              "node %lld is stalled, catching up or without a leader", id);
     }
@@ -130,8 +130,8 @@ static void check_health(struct exam *e, const json_t *node, json_int_t id)
         find(e, PROBLEM, "node", "Finish the reopening." SEE("reopening.md"),
              "the cluster is in the phase %s after a restore, so players cannot bet", phase);
     }
-    if (doctor_flag(json_object_get(node, "scrub"), "damaged") ||
-        doctor_flag(json_object_get(node, "unverified"), "failed")) {
+    if (ctl_is_true(json_object_get(node, "scrub"), "damaged") ||
+        ctl_is_true(json_object_get(node, "unverified"), "failed")) {
         find(e, PROBLEM, "node", "Read its log, and choose a runbook." SEE("incidents.md"),
              "the store of node %lld is damaged, or its books do not verify", id);
     }
@@ -162,18 +162,18 @@ static void check_disk(struct exam *e, const json_t *node, json_int_t id)
 {
     static const char remedy[] = "Add space before writes stop." SEE("storage-space.md");
     const json_t *disk = json_object_get(node, "disk"), *store = json_object_get(node, "store");
-    json_int_t seq = doctor_number(node, "applied_seq");
-    json_int_t entries = seq - doctor_number(e->shard, "seq_a_day_ago");
-    json_int_t stored = doctor_number(store, "bytes");
+    json_int_t seq = ctl_number(node, "applied_seq");
+    json_int_t entries = seq - ctl_number(e->shard, "seq_a_day_ago");
+    json_int_t stored = ctl_number(store, "bytes");
     uint64_t indexed = 0;
 
-    if (doctor_flag(disk, "short") || doctor_flag(store, "full")) {
+    if (ctl_is_true(disk, "short") || ctl_is_true(store, "full")) {
         find(e, PROBLEM, "disk", remedy, "node %lld has reached its %s", id,
-             doctor_flag(disk, "short") ? "disk_reserve" : "store_map_bytes");
+             ctl_is_true(disk, "short") ? "disk_reserve" : "store_map_bytes");
         return;
     }
     if (json_array_size(json_object_get(node, "members")) > 1 &&
-        doctor_number(disk, "free_bytes") - doctor_number(disk, "reserve_bytes") < stored) {
+        ctl_number(disk, "free_bytes") - ctl_number(disk, "reserve_bytes") < stored) {
         find(e, WARNING, "disk",
              "Add space, or the node cannot return after a long absence." SEE("storage-space.md"),
              "node %lld has no room for a snapshot of %.1f GB beside its store", id,
@@ -190,10 +190,10 @@ static void check_disk(struct exam *e, const json_t *node, json_int_t id)
     metric(node, "florin_reports_bytes", &indexed);
     double share = (double)entries / (double)seq;
     double disk_days =
-        (double)(doctor_number(disk, "free_bytes") - doctor_number(disk, "reserve_bytes")) /
+        (double)(ctl_number(disk, "free_bytes") - ctl_number(disk, "reserve_bytes")) /
         (share * ((double)stored + (double)indexed));
     double store_days =
-        (double)(doctor_number(store, "limit_bytes") - stored) / (share * (double)stored);
+        (double)(ctl_number(store, "limit_bytes") - stored) / (share * (double)stored);
     double days = disk_days < store_days ? disk_days : store_days;
 
     if (days < DISK_WARNING_DAYS) {
@@ -206,17 +206,17 @@ static void check_disk(struct exam *e, const json_t *node, json_int_t id)
 static void check_clock(struct exam *e, const json_t *node, json_int_t id)
 {
     static const char remedy[] = "Run NTP on every host." SEE("clocks.md");
-    json_int_t offset_s = doctor_number(node, "clock_offset_seconds");
-    json_int_t apart_s = llabs(offset_s - doctor_number(e->witness, "clock_offset_seconds"));
-    json_int_t skew_s = llabs(doctor_number(node, "clock_skew_ms")) / 1000;
+    json_int_t offset_s = ctl_number(node, "clock_offset_seconds");
+    json_int_t apart_s = llabs(offset_s - ctl_number(e->witness, "clock_offset_seconds"));
+    json_int_t skew_s = llabs(ctl_number(node, "clock_skew_ms")) / 1000;
 
     if (json_object_get(node, "clock_offset_seconds") == NULL) {
         find(e, UNCHECKED, "clock", "Upgrade the node.", "the clock of node %lld", id);
     } else if (apart_s > CLOCK_WARNING_S) {
         find(e, apart_s > CLOCK_PROBLEM_S ? PROBLEM : WARNING, "clock", remedy,
              "the clocks of nodes %lld and %lld differ by %lld s", id,
-             doctor_number(e->witness, "node"), apart_s);
-    } else if (skew_s > CLOCK_PROBLEM_S || doctor_flag(node, "clock_step_pending")) {
+             ctl_number(e->witness, "node"), apart_s);
+    } else if (skew_s > CLOCK_PROBLEM_S || ctl_is_true(node, "clock_step_pending")) {
         find(e, PROBLEM, "clock",
              "Correct the clock. If it is right, confirm or reset ledger time." SEE("clocks.md"),
              "the clock of node %lld differs from ledger time by %lld s", id, skew_s);
@@ -231,8 +231,8 @@ static void check_clock(struct exam *e, const json_t *node, json_int_t id)
 static bool is_member(const struct exam *e, const json_t *node)
 {
     return doctor_in_shard(e->facts, node, e->shard) &&
-           doctor_number(node, "generation") == doctor_number(e->witness, "generation") &&
-           member_of(e->witness, doctor_number(node, "node")) != NULL;
+           ctl_number(node, "generation") == ctl_number(e->witness, "generation") &&
+           member_of(e->witness, ctl_number(node, "node")) != NULL;
 }
 
 static bool has_answered(const struct exam *e, json_int_t id)
@@ -242,7 +242,7 @@ static bool has_answered(const struct exam *e, json_int_t id)
 
     json_array_foreach(json_object_get(e->facts, "nodes"), i, node)
     {
-        if (is_member(e, node) && doctor_number(node, "node") == id) {
+        if (is_member(e, node) && ctl_number(node, "node") == id) {
             return true;
         }
     }
@@ -251,10 +251,10 @@ static bool has_answered(const struct exam *e, json_int_t id)
 
 static void check_member(struct exam *e, const json_t *member)
 {
-    json_int_t id = doctor_number(member, "id"), lag = doctor_number(member, "lag");
+    json_int_t id = ctl_number(member, "id"), lag = ctl_number(member, "lag");
     bool votes = ctl_text_is(member, "role", "voter");
 
-    if (!doctor_flag(member, "connected")) {
+    if (!ctl_is_true(member, "connected")) {
         find(e, PROBLEM, votes ? "quorum" : "standby",
              "Start it, or replace it if its data is lost." SEE("incidents.md"),
              "%s %lld at %s is not connected", ctl_text(member, "role"), id,
@@ -285,7 +285,7 @@ static int check_members(struct exam *e)
     int voters = 0;
     size_t i;
 
-    if (doctor_number(e->witness, "leader") == 0) {
+    if (ctl_number(e->witness, "leader") == 0) {
         find(e, PROBLEM, "quorum",
              "Start or reconnect a majority of the voters." SEE("incidents.md"),
              "there is no leader, so no bet is taken");
@@ -307,15 +307,15 @@ static int check_members(struct exam *e)
 static void check_versions(struct exam *e, const json_t *first)
 {
     static const char remedy[] = "Finish the upgrade." SEE("upgrading.md");
-    const char *usual = ctl_text(member_of(first, doctor_number(first, "node")), "version");
-    json_int_t level = doctor_number(e->witness, "feature_level"), supported = INT64_MAX;
+    const char *usual = ctl_text(member_of(first, ctl_number(first, "node")), "version");
+    json_int_t level = ctl_number(e->witness, "feature_level"), supported = INT64_MAX;
     json_t *member;
     size_t i;
 
     json_array_foreach(json_object_get(e->witness, "members"), i, member)
     {
-        json_int_t id = doctor_number(member, "id");
-        json_int_t highest = doctor_number(member, "max_feature_level");
+        json_int_t id = ctl_number(member, "id");
+        json_int_t highest = ctl_number(member, "max_feature_level");
         const char *version = ctl_text(member, "version");
 
         supported = highest < supported ? highest : supported;
@@ -346,7 +346,7 @@ static json_int_t member_at(struct exam *e, const char *url, const char *remedy)
 
     json_array_foreach(json_object_get(e->facts, "endpoints"), i, endpoint)
     {
-        json_int_t id = doctor_number(endpoint, "node");
+        json_int_t id = ctl_number(endpoint, "node");
 
         if (!ctl_text_is(endpoint, "url", url) || id == 0) {
             continue;
@@ -360,7 +360,7 @@ static json_int_t member_at(struct exam *e, const char *url, const char *remedy)
     json_array_foreach(json_object_get(e->witness, "members"), i, member)
     {
         if (ctl_text_is(member, "url", url)) {
-            return doctor_number(member, "id");
+            return ctl_number(member, "id");
         }
     }
     find(e, WARNING, "shard", remedy,
@@ -376,7 +376,7 @@ static void check_shard_endpoints(struct exam *e, int voters)
     const json_t *urls = json_object_get(e->shard, "endpoints");
     json_t *listed = json_object(), *url;
     /* A balancer's URL leads to other voters than the one that answered. */
-    bool certain = doctor_flag(e->shard, "follows_members");
+    bool certain = ctl_is_true(e->shard, "follows_members");
     size_t i;
 
     json_array_foreach(urls, i, url)
@@ -403,12 +403,12 @@ static void check_shard_endpoints(struct exam *e, int voters)
 static json_int_t check_node(struct exam *e, const json_t *node)
 {
     const json_t *archive = json_object_get(node, "archive");
-    json_int_t id = doctor_number(node, "node");
+    json_int_t id = ctl_number(node, "node");
 
     check_health(e, node, id);
     check_disk(e, node, id);
     check_clock(e, node, id);
-    return archive == NULL ? INT64_MAX : doctor_number(archive, "lag_s");
+    return archive == NULL ? INT64_MAX : ctl_number(archive, "lag_s");
 }
 
 static void check_nodes(struct exam *e)
@@ -426,7 +426,7 @@ static void check_nodes(struct exam *e)
         } else if (doctor_in_shard(e->facts, node, e->shard)) {
             find(e, PROBLEM, "node", "Stop the node, or finish adding it." SEE("membership.md"),
                  "node %lld at %s is no member, or is left from before a restore",
-                 doctor_number(node, "node"), ctl_text(node, "endpoint"));
+                 ctl_number(node, "node"), ctl_text(node, "endpoint"));
         }
     }
     if (archive_s == INT64_MAX) {

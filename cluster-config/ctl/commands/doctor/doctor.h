@@ -43,14 +43,4 @@ bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shar
  * no node of the shard answered. */
 json_t *doctor_witness(const json_t *facts, const json_t *shard);
 
-static inline json_int_t doctor_number(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
-static inline bool doctor_flag(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
-
 #endif

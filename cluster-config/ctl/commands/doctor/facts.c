@@ -88,15 +88,15 @@ static json_t *read_node(struct survey *s, const char *url, const char *path)
     json_t *known;
     size_t i;
 
-    if (!get(s, url, path) || doctor_number(s->reply.body, "node") == 0) {
+    if (!get(s, url, path) || ctl_number(s->reply.body, "node") == 0) {
         return NULL;
     }
     json_t *node = s->reply.body;
 
     json_array_foreach(s->nodes, i, known)
     {
-        if (doctor_number(known, "node") == doctor_number(node, "node") &&
-            agree(known, node, "shard") && agree(known, node, "started_at")) {
+        if (ctl_number(known, "node") == ctl_number(node, "node") && agree(known, node, "shard") &&
+            agree(known, node, "started_at")) {
             return known;
         }
     }
@@ -113,7 +113,7 @@ static void read_metrics(struct survey *s, const char *url, json_t *node)
     /* A balancer may pass this request to another node. */
     if (json_object_get(node, "metrics") == NULL && get(s, url, "/metrics") &&
         slice_number(slice_of(ctl_http_header(&s->ctl, "Florin-Node")), &id) == 0 &&
-        id == (uint64_t)doctor_number(node, "node")) {
+        id == (uint64_t)ctl_number(node, "node")) {
         struct slice text = ctl_http_answer(&s->ctl);
 
         json_object_set_new(node, "metrics", json_stringn(text.base, text.len));
@@ -184,7 +184,7 @@ static void visit(struct survey *s, const char *url, bool given)
     if (s->reply.status != 0) {
         json_object_set_new(endpoint, "http_status", json_integer(s->reply.status));
     }
-    if (doctor_number(endpoint, "certificate_end_seconds") > 0 && s->outcome == TRY_UNREACHED) {
+    if (ctl_number(endpoint, "certificate_end_seconds") > 0 && s->outcome == TRY_UNREACHED) {
         json_object_set_new(endpoint, "untrusted", json_true());
         /* The certificate may be sound for providers. The key is not sent to such a port. */
         if (s->public_name != NULL &&
@@ -222,7 +222,7 @@ static const char *read_list(struct survey *s, const char *name)
         char path[CTL_PATH_MAX];
 
         snprintf(path, sizeof path, "/v1/%s", name);
-        for (int n = 0; n < PAGES_MAX && doctor_flag(node, "ready") && get(s, url, path); n++) {
+        for (int n = 0; n < PAGES_MAX && ctl_is_true(node, "ready") && get(s, url, path); n++) {
             const char *next = ctl_text_or(s->reply.body, "next", NULL);
 
             json_array_extend(rows, json_object_get(s->reply.body, name));
@@ -313,7 +313,7 @@ static void read_growth(struct survey *s, json_t *shard, const json_t *witness)
     char path[CTL_PATH_MAX] = "/v1/ledger/position", before[32];
     time_t at_s;
 
-    if (!doctor_flag(witness, "ready") || !read_time(witness, "system_clock", &at_s)) {
+    if (!ctl_is_true(witness, "ready") || !read_time(witness, "system_clock", &at_s)) {
         return;
     }
     at_s -= DOCTOR_DAY_S;
@@ -334,7 +334,7 @@ static void try_report(struct survey *s)
     json_object_set_new(s->errors, "reports", json_string("no node is ready"));
     json_array_foreach(s->nodes, i, node)
     {
-        if (!doctor_flag(node, "ready")) {
+        if (!ctl_is_true(node, "ready")) {
             continue;
         }
         if (get(s, ctl_text(node, "endpoint"), "/v1/reports/ggr?from=2000-01-01&to=2000-01-01")) {
@@ -392,16 +392,16 @@ bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shar
 
 static bool knows_better(const json_t *a, const json_t *b)
 {
-    if (doctor_number(a, "generation") != doctor_number(b, "generation")) {
-        return doctor_number(a, "generation") > doctor_number(b, "generation");
+    if (ctl_number(a, "generation") != ctl_number(b, "generation")) {
+        return ctl_number(a, "generation") > ctl_number(b, "generation");
     }
     if (ctl_text_is(a, "state", "leader") != ctl_text_is(b, "state", "leader")) {
         return ctl_text_is(a, "state", "leader");
     }
-    if (doctor_flag(a, "ready") != doctor_flag(b, "ready")) {
-        return doctor_flag(a, "ready");
+    if (ctl_is_true(a, "ready") != ctl_is_true(b, "ready")) {
+        return ctl_is_true(a, "ready");
     }
-    return doctor_number(a, "commit_index") > doctor_number(b, "commit_index");
+    return ctl_number(a, "commit_index") > ctl_number(b, "commit_index");
 }
 
 json_t *doctor_witness(const json_t *facts, const json_t *shard)
