@@ -25,8 +25,8 @@ static json_t *row_of(struct ctl *ctl, unsigned endpoint, bool *answered)
     } else {
         row = json_object();
         if (up) {
-            const char *code = json_string_value(json_object_get(reply.body, "code"));
-            json_object_set_new(row, "state", json_string(code != NULL ? code : "error"));
+            json_object_set_new(row, "state",
+                                json_string(ctl_text_or(reply.body, "code", "error")));
             json_object_set_new(row, "status", json_integer(reply.status));
         } else {
             json_object_set_new(row, "state", json_string("unreachable"));
@@ -44,9 +44,7 @@ static json_t *row_of(struct ctl *ctl, unsigned endpoint, bool *answered)
 
 static bool leads(const json_t *row)
 {
-    const char *state = json_string_value(json_object_get(row, "state"));
-
-    return state != NULL && strcmp(state, "leader") == 0;
+    return ctl_text_is(row, "state", "leader");
 }
 
 void ctl_view_take(struct ctl *ctl, struct ctl_view *v)
@@ -120,9 +118,7 @@ static const json_t *copy_to(const struct ctl_view *v, json_int_t id)
     {
         json_array_foreach(json_object_get(row, "copies"), k, copy)
         {
-            const char *direction = json_string_value(json_object_get(copy, "direction"));
-
-            if (direction != NULL && strcmp(direction, "sending") == 0 &&
+            if (ctl_text_is(copy, "direction", "sending") &&
                 json_integer_value(json_object_get(copy, "peer")) == id) {
                 return copy;
             }

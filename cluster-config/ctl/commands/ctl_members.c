@@ -152,13 +152,6 @@ struct replacement {
     bool raised;        /* it has a vote, or the old one has none either */
 };
 
-static bool role_is(const json_t *member, const char *role)
-{
-    const char *text = json_string_value(json_object_get(member, "role"));
-
-    return text != NULL && strcmp(text, role) == 0;
-}
-
 /* The removal cannot be undone, so what would stop the new node is checked before it. */
 static int check_takeover(const struct ctl_view *v, const json_t *old, const struct replacement *r)
 {
@@ -204,7 +197,7 @@ static int look(struct ctl *ctl, struct replacement *r)
     r->takes_address = new == NULL &&strcmp(ctl_text(old, "address"), r->address) == 0;
     r->has_old = old != NULL;
     r->has_new = new != NULL;
-    r->raised = role_is(new, "voter") || role_is(old, "standby");
+    r->raised = ctl_text_is(new, "role", "voter") || ctl_text_is(old, "role", "standby");
     if (v.best == NULL) {
         rc = v.denied ? ctl_fail(CTL_CREDENTIALS, "the key may not see the cluster")
                       : ctl_fail(CTL_UNAVAILABLE, "no endpoint answered");
@@ -351,7 +344,7 @@ static int demote_unless_named(struct ctl *ctl, const json_t *member, const json
     struct ctl_reply reply = {0};
     char path[PATH_BYTES];
 
-    if (is_named(ids, n, id) || !role_is(member, "voter")) {
+    if (is_named(ids, n, id) || !ctl_text_is(member, "role", "voter")) {
         return CTL_OK;
     }
     ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": making it a standby", id);
@@ -369,7 +362,7 @@ static size_t count_voters(const struct ctl_view *v)
 
     json_array_foreach(json_object_get(v->best, "members"), i, member)
     {
-        n += role_is(member, "voter");
+        n += ctl_text_is(member, "role", "voter");
     }
     return n;
 }

@@ -5,13 +5,6 @@
 
 enum { HTTP_OK = 200, HTTP_NOT_FOUND = 404 };
 
-static const char *text_of(const json_t *object, const char *member)
-{
-    const char *text = json_string_value(json_object_get(object, member));
-
-    return text != NULL ? text : "";
-}
-
 /* Reads a bet or round of the win's provider and player, a round with `limit` of its entries. The
  * reply stays empty if there is none. */
 static int look_up(struct ctl *ctl, const json_t *win, const char *collection, const char *id,
@@ -24,8 +17,8 @@ static int look_up(struct ctl *ctl, const json_t *win, const char *collection, c
     }
     snprintf(path, sizeof path, "%s", collection);
     ctl_path_escape(path, sizeof path, id);
-    ctl_path_add(path, sizeof path, "provider", text_of(win, "provider"));
-    ctl_path_add(path, sizeof path, "player", text_of(win, "player"));
+    ctl_path_add(path, sizeof path, "provider", ctl_text(win, "provider"));
+    ctl_path_add(path, sizeof path, "player", ctl_text(win, "player"));
     ctl_path_add(path, sizeof path, "limit", limit);
     ctl_path_add_consistency(ctl, path, sizeof path);
     int rc = ctl_look(ctl, path, reply);
@@ -33,7 +26,7 @@ static int look_up(struct ctl *ctl, const json_t *win, const char *collection, c
     if (rc == CTL_OK && reply->status != HTTP_OK && reply->status != HTTP_NOT_FOUND) {
         /* The list is still of use, but must not say that there is no settle. */
         ctl_fail(CTL_OK, "cannot tell whether a settle stands beside %s (HTTP %d)",
-                 text_of(win, "id"), reply->status);
+                 ctl_text(win, "id"), reply->status);
     }
     if (rc != CTL_OK || reply->status != HTTP_OK) {
         ctl_reply_release(reply);
@@ -53,7 +46,8 @@ static int add_settle_of_round(struct ctl *ctl, json_t *win, const char *name)
     int rc = look_up(ctl, win, "/v1/rounds/", name, "1", &round);
     json_t *amount = json_object_get(round.body, "settle_amount");
 
-    if (amount != NULL && strcmp(text_of(round.body, "currency"), text_of(win, "currency")) == 0) {
+    if (amount != NULL &&
+        strcmp(ctl_text(round.body, "currency"), ctl_text(win, "currency")) == 0) {
         json_object_set(win, "settle", amount);
     }
     ctl_reply_release(&round);
@@ -64,8 +58,8 @@ static int add_settle_of_round(struct ctl *ctl, json_t *win, const char *name)
 static int add_settle(struct ctl *ctl, json_t *win)
 {
     struct ctl_reply bet = {0};
-    int rc = look_up(ctl, win, "/v1/transactions/", text_of(win, "bet"), NULL, &bet);
-    const char *of_bet = text_of(bet.body, "round"), *own = text_of(win, "round");
+    int rc = look_up(ctl, win, "/v1/transactions/", ctl_text(win, "bet"), NULL, &bet);
+    const char *of_bet = ctl_text(bet.body, "round"), *own = ctl_text(win, "round");
 
     if (rc == CTL_OK) {
         rc = add_settle_of_round(ctl, win, of_bet);
@@ -80,8 +74,8 @@ static int add_settle(struct ctl *ctl, json_t *win)
 /* A win that has replaced the settle is already matched with it. */
 static bool may_repeat_settle(const json_t *win)
 {
-    return strcmp(text_of(win, "state"), "held") == 0 &&
-           strcmp(text_of(win, "type"), "settle") != 0 && json_object_get(win, "replaces") == NULL;
+    return strcmp(ctl_text(win, "state"), "held") == 0 &&
+           strcmp(ctl_text(win, "type"), "settle") != 0 && json_object_get(win, "replaces") == NULL;
 }
 
 int ctl_show_held_wins(struct ctl *ctl, const json_t *wins)
