@@ -115,6 +115,9 @@ int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const c
 /* The same: a GET without a body, a POST with one. */
 int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
 
+/* ctl_send for a caller that does not read the reply. */
+int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *body);
+
 /* A GET that returns CTL_OK for any final response, and leaves its status to the caller. */
 int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
 

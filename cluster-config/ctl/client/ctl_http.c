@@ -150,3 +150,12 @@ int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body
     free(text);
     return rc;
 }
+
+int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *body)
+{
+    struct ctl_reply reply = {0};
+    int rc = ctl_send(ctl, method, path, body, &reply);
+
+    ctl_reply_release(&reply);
+    return rc;
+}

@@ -242,15 +242,11 @@ static int raise_new(struct ctl *ctl, const struct replacement *r)
 
 static int remove_old(struct ctl *ctl, const struct replacement *r)
 {
-    struct ctl_reply reply = {0};
     char path[PATH_BYTES];
-    int rc;
 
     ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": removing it", r->old);
     member_path(path, r->old, "");
-    rc = ctl_send(ctl, "DELETE", path, NULL, &reply);
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_submit(ctl, "DELETE", path, NULL);
 }
 
 static int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
@@ -341,7 +337,6 @@ static int await_targets(struct ctl *ctl, struct ctl_view *v, const json_int_t *
 static int demote_unless_named(struct ctl *ctl, const json_t *member, const json_int_t *ids, int n)
 {
     json_int_t id = json_integer_value(json_object_get(member, "id"));
-    struct ctl_reply reply = {0};
     char path[PATH_BYTES];
 
     if (is_named(ids, n, id) || !ctl_text_is(member, "role", "voter")) {
@@ -349,10 +344,7 @@ static int demote_unless_named(struct ctl *ctl, const json_t *member, const json
     }
     ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": making it a standby", id);
     member_path(path, id, "/demote");
-    int rc = ctl_send(ctl, "POST", path, NULL, &reply);
-
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_submit(ctl, "POST", path, NULL);
 }
 
 static size_t count_voters(const struct ctl_view *v)

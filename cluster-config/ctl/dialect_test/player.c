@@ -6,16 +6,6 @@
 #define FUNDS       (5 * PROVIDER_UNIT)
 #define BALANCE_MAX (INT64_MAX / 2)
 
-/* Takes over `body`, and discards the response. */
-static int submit(struct ctl *ctl, const char *method, const char *path, json_t *body)
-{
-    struct ctl_reply reply = {0};
-    int rc = ctl_send(ctl, method, path, body, &reply);
-
-    ctl_reply_release(&reply);
-    return rc;
-}
-
 static int read_balances(const struct test_player *p, struct ctl_reply *reply)
 {
     char path[CTL_PATH_MAX];
@@ -90,7 +80,7 @@ int test_player_open(struct test_player *p, struct ctl *ctl, const json_t *princ
     }
     if (rc == CTL_OK && id == NULL) {
         snprintf(p->id, sizeof p->id, TEST_GAME "-%.13s", provider_uuid().text);
-        rc = submit(ctl, "POST", "/v1/players", json_pack("{ss}", "id", p->id));
+        rc = ctl_submit(ctl, "POST", "/v1/players", json_pack("{ss}", "id", p->id));
         p->temporary = rc == CTL_OK;
     }
     return rc;
@@ -119,10 +109,10 @@ int test_player_balance(const struct test_player *p, int64_t *balance)
 
 static int correct(const struct test_player *p, int64_t amount)
 {
-    return submit(p->ctl, "POST", "/v1/corrections",
-                  json_pack("{ss ss ss ss ss}", "id", provider_uuid().text, "player", p->id,
-                            "currency", p->currency, "amount", provider_decimal(amount).text,
-                            "reason", "test money of florinctl's dialect checklist"));
+    return ctl_submit(p->ctl, "POST", "/v1/corrections",
+                      json_pack("{ss ss ss ss ss}", "id", provider_uuid().text, "player", p->id,
+                                "currency", p->currency, "amount", provider_decimal(amount).text,
+                                "reason", "test money of florinctl's dialect checklist"));
 }
 
 static int require_funds(const struct test_player *p)
@@ -168,7 +158,7 @@ int test_player_end_session(struct test_player *p)
     }
     ctl_path_escape(path, sizeof path, p->session);
     p->session[0] = '\0';
-    return submit(p->ctl, "DELETE", path, NULL);
+    return ctl_submit(p->ctl, "DELETE", path, NULL);
 }
 
 int test_player_close(struct test_player *p)
@@ -188,7 +178,7 @@ int test_player_close(struct test_player *p)
     }
     if (rc == CTL_OK) {
         ctl_path_escape(path, sizeof path, p->id);
-        rc = submit(p->ctl, "PATCH", path, json_pack("{ss}", "status", "closed"));
+        rc = ctl_submit(p->ctl, "PATCH", path, json_pack("{ss}", "status", "closed"));
     }
     return rc == CTL_OK ? rc : ctl_fail(rc, "the test player %s was not closed", p->id);
 }

@@ -79,10 +79,8 @@ static int shard_list(struct ctl *ctl, char **args, int n_args)
 
 static int change(struct ctl *ctl, const char *method, const char *path, json_t *body)
 {
-    struct ctl_reply reply = {0};
-    int rc = ctl_send(ctl, method, path, body, &reply);
+    int rc = ctl_submit(ctl, method, path, body);
 
-    ctl_reply_release(&reply);
     return rc == CTL_OK ? shard_list(ctl, NULL, 0) : rc;
 }
 
