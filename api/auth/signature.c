@@ -40,21 +40,8 @@ void signature_compute(struct slice secret, const struct signed_request *r,
 
 int signature_time(struct slice text, uint64_t *unix_ms)
 {
-    uint64_t v = 0;
-    size_t i;
-
     /* 15 digits fit with room to spare, and last for 29,000 years. */
-    if (text.len == 0 || text.len > 15) {
-        return -1;
-    }
-    for (i = 0; i < text.len; i++) {
-        if (text.base[i] < '0' || text.base[i] > '9') {
-            return -1;
-        }
-        v = v * 10 + (uint64_t)(text.base[i] - '0');
-    }
-    *unix_ms = v;
-    return 0;
+    return text.len > 15 ? -1 : slice_number(text, unix_ms);
 }
 
 bool signature_is_fresh(uint64_t unix_ms, uint64_t now_ms)

@@ -81,18 +81,12 @@ void address_owner(const char *address, char owner[static NETWORK_TEXT_MAX])
 /* The number after the slash, at most three digits. */
 static int parse_bits(struct slice text, unsigned *bits)
 {
-    size_t i;
+    uint64_t number;
 
-    if (text.len == 0 || text.len > 3) {
+    if (text.len > 3 || slice_number(text, &number) != 0) {
         return -1;
     }
-    *bits = 0;
-    for (i = 0; i < text.len; i++) {
-        if (text.base[i] < '0' || text.base[i] > '9') {
-            return -1;
-        }
-        *bits = *bits * 10 + (unsigned)(text.base[i] - '0');
-    }
+    *bits = (unsigned)number;
     return 0;
 }
 
