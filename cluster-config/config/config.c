@@ -5,6 +5,7 @@
 
 #include "cluster-config/config/value.h"
 #include "statemachine/base/feature_level.h"
+#include "statemachine/base/split.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -147,9 +148,7 @@ static int parse_line(struct config_parser *p, struct slice line)
 static int parse_lines(struct config_parser *p, struct slice text)
 {
     while (text.len > 0) {
-        const char *end = memchr(text.base, '\n', text.len);
-        struct slice line = {text.base, end == NULL ? text.len : (size_t)(end - text.base)};
-        size_t used = line.len + (end != NULL);
+        struct slice line = slice_cut(&text, '\n');
 
         p->line++;
         if (line.len > CONFIG_LINE_MAX) {
@@ -162,8 +161,6 @@ static int parse_lines(struct config_parser *p, struct slice text)
         if (parse_line(p, line) != 0) {
             return -1;
         }
-        text.base += used;
-        text.len -= used;
     }
     return 0;
 }

@@ -1,26 +1,14 @@
+#define _GNU_SOURCE 1 /* memmem */
 #include "cluster-config/ctl/base/prom.h"
 
 #include "cluster-config/config/value.h"
+#include "statemachine/base/split.h"
 
 #include <stdio.h>
 
 struct sample {
     struct slice name, labels, value; /* labels without the braces */
 };
-
-static bool next_line(struct slice *text, struct slice *line)
-{
-    const char *end;
-
-    if (text->len == 0) {
-        return false;
-    }
-    end = memchr(text->base, '\n', text->len);
-    *line = (struct slice){text->base, end == NULL ? text->len : (size_t)(end - text->base)};
-    text->base += line->len + (end != NULL);
-    text->len -= line->len + (end != NULL);
-    return true;
-}
 
 /* `name value` or `name{labels} value`. A label's value with a brace in it is none of ours. */
 static bool parse_sample(struct slice line, struct sample *s)
@@ -56,10 +44,8 @@ static bool parse_sample(struct slice line, struct sample *s)
 
 static bool next_sample(struct slice *text, const char *name, struct sample *s)
 {
-    struct slice line;
-
-    while (next_line(text, &line)) {
-        if (parse_sample(line, s) && slice_is(s->name, name)) {
+    while (text->len > 0) {
+        if (parse_sample(slice_cut(text, '\n'), s) && slice_is(s->name, name)) {
             return true;
         }
     }
@@ -68,33 +54,22 @@ static bool next_sample(struct slice *text, const char *name, struct sample *s)
 
 static bool holds(struct slice text, const char *needle)
 {
-    size_t len = strlen(needle);
-
-    for (size_t i = 0; i + len <= text.len; i++) {
-        if (memcmp(text.base + i, needle, len) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return memmem(text.base, text.len, needle, strlen(needle)) != NULL;
 }
 
 /* "12", "12.5": the digits before the point, and six behind it as millionths. */
 static bool parse_number(struct slice text, uint64_t *whole, uint64_t *millionths)
 {
-    const char *point = text.len == 0 ? NULL : memchr(text.base, '.', text.len);
-    struct slice left = text;
+    struct slice left = slice_cut(&text, '.');
     uint64_t scale = 100000;
 
     *millionths = 0;
-    if (point != NULL) {
-        left.len = (size_t)(point - text.base);
-        for (const char *c = point + 1; c < text.base + text.len; c++) {
-            if (*c < '0' || *c > '9') {
-                return false;
-            }
-            *millionths += scale * (uint64_t)(*c - '0');
-            scale /= 10;
+    for (const char *c = text.base; c < text.base + text.len; c++) {
+        if (*c < '0' || *c > '9') {
+            return false;
         }
+        *millionths += scale * (uint64_t)(*c - '0');
+        scale /= 10;
     }
     return slice_number(left, whole) == 0;
 }
