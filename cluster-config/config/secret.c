@@ -132,20 +132,9 @@ const char *config_secret_stray_characters(const char *path)
     return found;
 }
 
-static struct slice without_whitespace(struct slice text)
-{
-    while (text.len > 0 && isspace((unsigned char)text.base[0])) {
-        text = (struct slice){text.base + 1, text.len - 1};
-    }
-    while (text.len > 0 && isspace((unsigned char)text.base[text.len - 1])) {
-        text.len--;
-    }
-    return text;
-}
-
 int credential_parse(struct slice text, struct credential_text *credential)
 {
-    text = value_unquoted(without_whitespace(value_without_bom(text)));
+    text = value_unquoted(value_content(text));
     const char *point = text.len == 0 ? NULL : memchr(text.base, '.', text.len);
 
     if (point == NULL) {

@@ -2,6 +2,7 @@
 #include "cluster-config/config/value.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -178,6 +179,18 @@ struct slice value_without_bom(struct slice text)
     bool marked = text.len >= 3 && memcmp(text.base, "\xef\xbb\xbf", 3) == 0;
 
     return marked ? (struct slice){text.base + 3, text.len - 3} : text;
+}
+
+struct slice value_content(struct slice text)
+{
+    text = value_without_bom(text);
+    while (text.len > 0 && isspace((unsigned char)text.base[0])) {
+        text = (struct slice){text.base + 1, text.len - 1};
+    }
+    while (text.len > 0 && isspace((unsigned char)text.base[text.len - 1])) {
+        text.len--;
+    }
+    return text;
 }
 
 bool value_is_utf16(struct slice text)

@@ -34,6 +34,9 @@ const char *value_duration_text(uint64_t ms, char text[static 32]);
 /* Removes a leading UTF-8 byte order mark. */
 struct slice value_without_bom(struct slice text);
 
+/* Without what editors add: a byte order mark, blank lines and spaces. */
+struct slice value_content(struct slice text);
+
 /* Whether the text starts with a UTF-16 byte order mark. */
 bool value_is_utf16(struct slice text);
 

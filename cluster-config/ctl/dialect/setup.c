@@ -1,6 +1,5 @@
 #include "cluster-config/ctl/dialect/setup.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <sodium.h>
 
@@ -17,19 +16,6 @@ static int put_text(json_t *dialect, const char *member, struct slice text, cons
     return CTL_OK;
 }
 
-/* Without what editors add: a byte order mark, blank lines and spaces. */
-static struct slice content_of(struct slice text)
-{
-    text = value_without_bom(text);
-    while (text.len > 0 && isspace((unsigned char)text.base[0])) {
-        text = (struct slice){text.base + 1, text.len - 1};
-    }
-    while (text.len > 0 && isspace((unsigned char)text.base[text.len - 1])) {
-        text.len--;
-    }
-    return text;
-}
-
 static int put_file(json_t *dialect, const char *member, const char *path)
 {
     FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "rbe");
@@ -42,7 +28,7 @@ static int put_file(json_t *dialect, const char *member, const char *path)
     } else if (len > DIALECT_KEY_MAX) {
         rc = ctl_fail(CTL_USAGE, "%s: a key file has at most %d bytes", path, DIALECT_KEY_MAX);
     } else {
-        rc = put_text(dialect, member, content_of((struct slice){text, len}), path);
+        rc = put_text(dialect, member, value_content((struct slice){text, len}), path);
     }
     if (file != NULL && file != stdin) {
         fclose(file);
