@@ -25,18 +25,11 @@ struct grant_request {
 #member, FIELD_##kind, offsetof(struct grant_request, terms.member), false                 \
     }
 
-static const struct value *given(const struct value *object, const char *name)
-{
-    const struct value *value = value_get(object, name);
-
-    return value_is(value, VALUE_NULL) ? NULL : value;
-}
-
 /* Sets *is_other unless the field is absent or has its default. */
 static int read_choice(struct exchange *x, const struct value *object, const char *name,
                        const char *by_default, const char *other, bool *is_other)
 {
-    const struct value *value = given(object, name);
+    const struct value *value = value_get(object, name);
 
     *is_other = slice_is(value_text(value), other);
     return value == NULL || *is_other || slice_is(value_text(value), by_default)
@@ -48,7 +41,7 @@ static int read_choice(struct exchange *x, const struct value *object, const cha
 int bonus_read_number(struct exchange *x, const struct value *object, const char *name,
                       uint32_t least, uint32_t most, uint32_t *number)
 {
-    const struct value *value = given(object, name);
+    const struct value *value = value_get(object, name);
 
     if (!value_is(value, VALUE_INTEGER) || value->integer < least || value->integer > most) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
@@ -62,7 +55,7 @@ int bonus_read_number(struct exchange *x, const struct value *object, const char
 static int read_foreign_id(struct exchange *x, const struct value *object, const char *name,
                            char storage[static ID_MAX + 1], struct slice *id)
 {
-    const struct value *value = given(object, name);
+    const struct value *value = value_get(object, name);
     struct slice text = value_text(value);
 
     if (value != NULL && (text.len == 0 || text.len > FOREIGN_ID_BYTES_MAX)) {
@@ -80,7 +73,7 @@ static int read_free_spins(struct exchange *x, struct grant_request *g)
         {"game", FIELD_LONG_ID, offsetof(struct bonus_terms, spins_game), false},
         {"reference", FIELD_SKIP, .required = false},
     };
-    const struct value *spins = given(x->tree.root, "free_spins");
+    const struct value *spins = value_get(x->tree.root, "free_spins");
 
     if (spins != NULL && !value_is(spins, VALUE_MAP)) {
         return problem_set(
@@ -100,12 +93,12 @@ static int read_deposit(struct exchange *x, const struct value *object, struct b
         {"gateway", FIELD_ID, offsetof(struct bonus_terms, deposit_gateway), true},
         {"id", FIELD_SKIP, .required = true},
     };
-    const struct value *deposit = given(object, "deposit");
+    const struct value *deposit = value_get(object, "deposit");
 
     if (deposit == NULL) {
         return 0;
     }
-    if (given(deposit, "id") == NULL) {
+    if (value_get(deposit, "id") == NULL) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "deposit: expected an object with gateway and id");
     }
@@ -119,7 +112,7 @@ static int read_deposit(struct exchange *x, const struct value *object, struct b
 static int read_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
                       char deposit[static ID_MAX + 1])
 {
-    bool has_default = t->expires_s != 0 && given(object, "expires_s") == NULL;
+    bool has_default = t->expires_s != 0 && value_get(object, "expires_s") == NULL;
     uint32_t wagering = 0;
 
     if (bonus_read_number(x, object, "wagering", 0, WAGERING_MAX, &wagering) != 0 ||
