@@ -200,15 +200,7 @@ void sso_settings_release(struct sso_settings *s)
 
 static bool is_greater(struct decimal a, struct decimal b)
 {
-    wide_sum left = a.digits, right = b.digits;
-
-    for (unsigned i = a.after_point; i < b.after_point; i++) {
-        left *= 10;
-    }
-    for (unsigned i = b.after_point; i < a.after_point; i++) {
-        right *= 10;
-    }
-    return left > right;
+    return decimal_at_largest_scale(a) > decimal_at_largest_scale(b);
 }
 
 static int raise_allowance(struct rights *r, const struct allowance *to)
