@@ -7,6 +7,7 @@
  * ever a double. */
 #include "api/codec/body.h"
 
+#include <sodium.h>
 #include <strings.h>
 #include <yajl/yajl_parse.h>
 
@@ -145,25 +146,12 @@ static const yajl_callbacks events = {
 /* The number of four hexadecimal digits; -1 when they are none, or too few. */
 static int hex4(const char *at, const char *end)
 {
-    int v = 0;
-    int i;
+    uint8_t code[2];
 
-    if (end - at < 4) {
+    if (end - at < 4 || sodium_hex2bin(code, sizeof code, at, 4, NULL, NULL, NULL) != 0) {
         return -1;
     }
-    for (i = 0; i < 4; i++) {
-        char c = at[i];
-        int digit = c >= '0' && c <= '9'   ? c - '0'
-                    : c >= 'a' && c <= 'f' ? c - 'a' + 10
-                    : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                           : -1;
-
-        if (digit < 0) {
-            return -1;
-        }
-        v = v << 4 | digit;
-    }
-    return v;
+    return code[0] << 8 | code[1];
 }
 
 /* Where an escaped half of a surrogate pair stands without the other; NULL: nowhere. Outside of

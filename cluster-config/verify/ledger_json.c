@@ -1,6 +1,7 @@
 #define _GNU_SOURCE 1 /* strptime, timegm */
 #include "cluster-config/verify/ledger_json.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <time.h>
 
@@ -117,14 +118,6 @@ static int read_time(const struct reader *in, const char *field, uint64_t *unix_
     return 0;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 static int read_hash(const struct reader *in, const char *field, uint8_t out[HASH_BYTES])
 {
     struct slice text;
@@ -132,17 +125,9 @@ static int read_hash(const struct reader *in, const char *field, uint8_t out[HAS
     if (read_text(in, field, &text) != 0) {
         return -1;
     }
-    if (text.len != (size_t)2 * HASH_BYTES) {
+    if (text.len != (size_t)2 * HASH_BYTES || strspn(text.base, "0123456789abcdef") != text.len ||
+        sodium_hex2bin(out, HASH_BYTES, text.base, text.len, NULL, NULL, NULL) != 0) {
         return wrong(in, field, "is not 64 lower-case hex digits");
-    }
-    for (size_t i = 0; i < HASH_BYTES; i++) {
-        int high = hex_digit(text.base[2 * i]);
-        int low = hex_digit(text.base[2 * i + 1]);
-
-        if (high < 0 || low < 0) {
-            return wrong(in, field, "is not 64 lower-case hex digits");
-        }
-        out[i] = (uint8_t)(high << 4 | low);
     }
     return 0;
 }
