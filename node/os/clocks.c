@@ -1,7 +1,8 @@
 #include "node/os/clocks.h"
 
-#include <time.h>
 #include <uv.h>
+
+#include "api/codec/time.h"
 
 uint64_t node_now_ms(void *node)
 {
@@ -11,9 +12,6 @@ uint64_t node_now_ms(void *node)
 
 uint64_t node_wall_ms(void *node)
 {
-    struct timespec now;
-
     (void)node;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+    return time_now_ms();
 }

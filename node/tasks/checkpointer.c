@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
+#include "api/codec/time.h"
 #include "consensus/os/background.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
@@ -39,13 +40,10 @@ struct checkpointer {
 /* For `rest_ms`, and then until this node's next place in the cycle. */
 static void pause_fold(struct checkpointer *c, uint64_t rest_ms)
 {
-    struct timespec now, until;
+    struct timespec until;
     uint64_t wait_ms;
 
-    clock_gettime(CLOCK_REALTIME, &now);
-    wait_ms = rest_ms + checkpointer_turn_ms(c->node_id, FOLD_CYCLE_MS,
-                                             rest_ms + (uint64_t)now.tv_sec * 1000 +
-                                                 (uint64_t)now.tv_nsec / 1000000);
+    wait_ms = rest_ms + checkpointer_turn_ms(c->node_id, FOLD_CYCLE_MS, rest_ms + time_now_ms());
     until = monotonic_in_ms(wait_ms + 1); /* the real time above is cut to milliseconds */
     pthread_mutex_lock(&c->lock);
     while (!c->hurried && monotonic_wait(&c->changed, &c->lock, until)) {

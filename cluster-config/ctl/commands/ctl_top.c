@@ -273,13 +273,12 @@ static int live(struct top *t)
 /* Two looks, a second apart: there are rates between them. */
 static int once(struct top *t)
 {
-    const struct timespec pause = {LOOK_MS / 1000, 0};
     struct ctl_view view;
     int rc;
 
     look(t, &view);
     ctl_view_release(&view);
-    nanosleep(&pause, NULL);
+    ctl_pause_ms(LOOK_MS);
     look(t, &view);
     rc = t->ctl->options.json ? ctl_show_json(view.rows) : show(&view);
     if (rc == CTL_OK && view.best == NULL) {
