@@ -143,6 +143,17 @@ check_moved_secrets() {
     operator 'mv "../off site" secrets'
 }
 
+# The operator gives a restore up and then repeats it, on a host whose node was still joining.
+check_setting_aside() {
+    local step='{"step": "clear", "data_dir": "/srv/data", "record": {"generation": 1}}' host=${drift_hosts[0]}
+    on "$host" 'mkdir -p /srv/data/{raft,state}; echo {} >/etc/florin/newcomer.json'
+    for _ in 1 2; do
+        operator "ansible -b -i inventory $host -m florin.cluster.restore -a '$step'" &>>"$work/ansible.log" </dev/null
+        on "$host" 'cd /srv/data; mv before-restore.1/{raft,state} .' || fail "the old data was not set aside"
+    done
+    on "$host" 'test ! -e /etc/florin/newcomer.json' || fail "install would give the new node the old one's id"
+}
+
 # Two hosts join and get votes. One returns as after a failover, on a mount of its own. Both retire.
 grow_and_retire() {
     local host
@@ -176,7 +187,7 @@ drift() {
     say "release 0.7.0, installed by its playbook"
     install_previous_release
     start_bets
-    for step in move_to_this_version check_needrestart check_each_variable check_ignored_variables check_password_files grow_and_retire; do
+    for step in move_to_this_version check_needrestart check_each_variable check_ignored_variables check_password_files check_setting_aside grow_and_retire; do
         bets_flow
         say "${step//_/ }"
         "$step"

@@ -126,6 +126,9 @@ class Host(AnsibleModule):  # type: ignore[misc]
         """The log goes first: without it the node does not start."""
         aside = self.data / f"before-restore.{self.given['generation']}"
         done = self.work / aside.name
+        if (self.data / "raft").exists():  # the operator may have put the old data back
+            done.unlink(missing_ok=True)
+        CONFIG.with_name("newcomer.json").unlink(missing_ok=True)  # or install reuses the old id
         for entry in sorted(self.data.iterdir(), key=lambda entry: entry.name != "raft"):
             if CONFIG.exists() and not done.exists() and not BESIDE.match(entry.name):
                 save(make(aside) / CONFIG.name, CONFIG.read_text())
