@@ -153,7 +153,7 @@ int choice_check_opened(struct replay *r, struct fault *fault)
         rc =
             fault_set(fault,
                       "history %s is of a restore or recovery that had not opened by seq %" PRIu64
-                      ". Add --history NAME (with shards, also --shard ID): this history keeps its "
+                      ". Add --history NAME (ID=NAME in a plan of shards): this history keeps its "
                       "point and what was resent, and an earlier one can have another point",
                       r->base.history, r->seal.seq);
     }

@@ -356,9 +356,10 @@ static int conclude(struct planner *p, const char *out)
                  ? write_plan(p->ctl, plan, out)
                  : ctl_fail(CTL_USAGE, "a backup's file name is not UTF-8; rename it");
 
-    if (rc == CTL_OK) {
-        rc = p->ctl->options.json ? ctl_show_json(plan)
-                                  : ctl_show_rows(json_object_get(plan, "shards"), columns);
+    if (rc == CTL_OK && p->ctl->options.json) {
+        rc = ctl_show_json(plan);
+    } else if (rc == CTL_OK) {
+        rc = ctl_show_rows(json_object_get(plan, "shards"), columns);
         ctl_say(p->ctl,
                 "Everything after these points is lost. Copy %s%s%s to each node, and "
                 "run `florinctl restore` there with --plan%s%s.",

@@ -60,6 +60,11 @@ test('a plan has the same point as from a whole copy, and fetches one base', asy
   }
 });
 
+test('with --json, a plan gives no manual steps, which the playbook would show as a warning', async () => {
+  const { code, stderr } = await cluster.ctl('--json', 'restore-plan', fresh(), '--out', fresh(), ...from(archive));
+  assert.deepEqual({ code, stderr }, { code: 0, stderr: '' });
+});
+
 test('a wrong identity is refused before any base is fetched', async () => {
   const [dir, other] = [fresh(), await newKey(cluster, 'other.key')];
   await planFails(dir, ['--remote', archive, '--identity', other.identity], /no identity matched/);
