@@ -160,8 +160,7 @@ static bool is_silence(const struct remotes *remotes, int status, const char *er
     for (size_t i = 0; failure != NULL && i < sizeof causes / sizeof *causes; i++) {
         found |= strstr(failure, causes[i]) != NULL && strstr(error, "Connection refused") == NULL;
     }
-    /* These follow the failure of a jump host or proxy, which says nothing of the host behind it.
-     */
+    /* A jump host or proxy has failed, which says nothing of the host behind it. */
     if (strstr(error, "_exchange_identification") != NULL ||
         strstr(error, "UNKNOWN port") != NULL) {
         return false;

@@ -16,8 +16,7 @@
  *
  *   restore       {step: as asked or, under a record, place or finish; closed: bool;
  *                  old: [each HOST that does not have this restore's node yet];
- *                  record: {request, after: generation, clock, generation, point, voters: {HOST:
- * id}}}
+ *                  record: {request, after, clock, generation, point, voters: {HOST: id}}}
  *
  * A pure function, for any thread. */
 #ifndef FLORIN_CTL_DEPLOYMENT_RESTORE_H

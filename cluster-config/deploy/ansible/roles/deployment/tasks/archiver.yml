@@ -56,6 +56,4 @@
     name: florin-archive
     state: restarted
   register: archiver_started
-  vars:
-    outdated: "{{ archiver_files.changed or found.facts.archiver.stale }}"
-  when: outdated or not found.facts.archiver.active
+  when: archiver_files.changed or found.facts.archiver.stale or not found.facts.archiver.active
