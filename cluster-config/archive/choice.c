@@ -150,12 +150,11 @@ int choice_check_opened(struct replay *r, struct fault *fault)
     if (rc == 0 && bases.n > 0 &&
         strcmp(archive_history_cluster(bases.files[0].history), r->seal.cluster_id) != 0) {
         list_histories(r, &bases);
-        rc =
-            fault_set(fault,
-                      "history %s is of a restore or recovery that had not opened by seq %" PRIu64
-                      ". Add --history NAME (ID=NAME in a plan of shards): this history keeps its "
-                      "point and what was resent, and an earlier one can have another point",
-                      r->base.history, r->seal.seq);
+        rc = fault_set(fault,
+                       "history %s is of a restore or recovery that had not opened by seq %" PRIu64
+                       ". Add --history NAME (ID=NAME in a plan of shards): this history keeps its "
+                       "point and what was resent, and an earlier one can have another point",
+                       r->base.history, r->seal.seq);
     }
     free(bases.files);
     return rc;
