@@ -163,7 +163,7 @@ int commands_run(struct exchange *x, struct command *c, struct ticket **held,
 
 int commands_apply(struct exchange *x, struct command *c)
 {
-    struct outcome outcome;
+    struct outcome outcome = {0};
     struct ticket *held;
 
     if (commands_run(x, c, &held, &outcome) != 0) {

@@ -56,4 +56,6 @@
     name: florin-archive
     state: restarted
   register: archiver_started
-  when: archiver_files.changed or found.facts.archiver.stale or not found.facts.archiver.active
+  vars:
+    outdated: "{{ archiver_files.changed or found.facts.archiver.stale }}"
+  when: outdated or not found.facts.archiver.active
