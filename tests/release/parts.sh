@@ -49,8 +49,10 @@ while read -r targets; do
 done < <(basename -s .c tests/fuzz/fuzz_*.c | sed 's/^fuzz_//' | xargs -n 4)
 
 piece deb-test 60m 'root namespaces' "${make[@]}" deb-test
-for seed in 1 2 3; do
-    piece "deployment-test/$seed" 120m 'root namespaces git_history' "${make[@]}" deployment-test "SEED=$seed"
+# An even seed runs trixie's Ansible. The drift cases depend on the seed in no other way.
+for run in playbooks-{1,2,3} door-{1,2,3} drift-{1,2}; do
+    piece "deployment-test/$run" 120m 'root namespaces git_history' \
+        "${make[@]}" deployment-test "ONLY=${run%-*}" "SEED=${run#*-}"
 done
 piece container-test 60m 'root namespaces' "${make[@]}" container-test
 piece kubernetes-test 90m 'root namespaces micromamba' "${parallel[@]}" kubernetes-test
