@@ -3,7 +3,7 @@
 # shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
-# For ONLY=restore, which skips the site's past under release 0.6.0.
+# For ONLY=restore and ONLY=recover, which skip the site's past under release 0.6.0.
 set_up_by_playbook() {
     florin_package=../florin.deb remote=offsite:florin
     bare_hosts $(all_hosts)
@@ -97,15 +97,19 @@ check_downloads() {
     done | sort -u | diff - "$work/fetched" || fail "the hosts have not fetched one base of each shard that they need"
 }
 
-reopen() {
-    local host
-    check_point
-    ! (check_bets 2>/dev/null) || fail "the restore has no lost tail"
+resend_and_open() {
+    ! (check_bets 2>/dev/null) || fail "there is no lost tail"
     publish_hosts
     operator 'florinctl cluster open --resend' >/dev/null
     node tests/deployment/bets.js "$bets" resend "$(of_all_nodes lost_tail_from | head -n 1)"
     operator 'florinctl cluster open' >/dev/null
     start_bets
+}
+
+reopen() {
+    local host
+    check_point
+    resend_and_open
     fingerprint $(all_hosts) >"$work/before"
     play restore "${options[@]}"
     fingerprint $(all_hosts) | diff "$work/before" - || fail "a repeated restore changed these"

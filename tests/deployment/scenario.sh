@@ -10,6 +10,7 @@ set -euo pipefail
 . tests/deployment/front_door.sh
 . tests/deployment/drift.sh
 . tests/deployment/restore.sh
+. tests/deployment/recover.sh
 
 finish() {
     local code=$?
@@ -32,8 +33,9 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
+[ "${ONLY:-}" != recover ] || : "${STEPS:=recover shard recover}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -50,7 +52,7 @@ playbooks)
     check_foreign_host
     steps=(adopt upgrade "${steps[@]}")
     ;;
-restore)
+restore | recover)
     set_up_by_playbook
     start_bets
     ;;

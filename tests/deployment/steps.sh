@@ -296,13 +296,16 @@ fail_over() {
 }
 
 # Runs the block of docs/operating/returning.md that prepares a host for the playbook.
+move_data_aside() { # HOST
+    on "$1" "$(awk '/^```/ { on = $0 == "```sh" && !seen++; next } on' docs/operating/returning.md)"
+}
+
 return_to_first_site() { # ARCHIVER
-    local host prepare
-    prepare=$(awk '/^```/ { on = $0 == "```sh" && !seen++; next } on' docs/operating/returning.md)
+    local host
     for host in "${dead[@]}"; do ip link set "$(link_of "$host")" down; done
     power_on "${dead[@]}"
     for host in "${old[@]}"; do
-        if [ "$host" = 10.0.0.4 ]; then on "$host" 'systemctl disable --now florin-archive'; else on "$host" "$prepare"; fi
+        if [ "$host" = 10.0.0.4 ]; then on "$host" 'systemctl disable --now florin-archive'; else move_data_aside "$host"; fi
         ip link set "$(link_of "$host")" up
     done 2>>"$work/guide.log"
     play install
