@@ -56,7 +56,11 @@ static void redo(const struct change *c, uint32_t *seed)
         return;
     }
     if (draw(seed, 2) == 0) {
-        len = draw(seed, (uint32_t)(len / SECTOR) + 1) * SECTOR;
+        /* A write tears between two sectors of the file, wherever the write starts. */
+        size_t before = (size_t)(c->offset % SECTOR);
+        size_t sectors = draw(seed, (uint32_t)((before + len) / SECTOR) + 1);
+
+        len = sectors == 0 ? 0 : sectors * SECTOR - before;
     }
     if (len > 0 && power.pwrite(c->fd, c->is, len, c->offset) != (ssize_t)len) {
         power_broken("can't do again");

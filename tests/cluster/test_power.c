@@ -20,6 +20,7 @@
 #include "jepsen/power/power.h"
 
 enum { LIMIT_S = 60, INTERRUPTED_WRITES = 20000 };
+enum { SECTOR = 512, BLOCK = 8 * SECTOR, BLOCKS = 64, WRITE_AT = 368, WRITE_LEN = 2000 };
 
 #define CHECK(condition)                                                                           \
     do {                                                                                           \
@@ -59,6 +60,24 @@ static int victim(void)
     CHECK(unlink("removed") == 0);
     CHECK(rename("renamed", "replaced") == 0);
     make("created", 0, "created");
+    CHECK(write(STDOUT_FILENO, "r", 1) == 1);
+    for (;;) {
+        pause();
+    }
+}
+
+/* Leaves an unsynced write in each block of a file. No write starts or ends with a sector. */
+static int unaligned(void)
+{
+    int file = make("blocks", 0, "");
+    char text[WRITE_LEN];
+
+    memset(text, 'w', sizeof text);
+    CHECK(ftruncate(file, (off_t)BLOCKS * BLOCK) == 0 && fsync(file) == 0);
+    CHECK(fsync(open(".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) == 0);
+    for (off_t i = 0; i < BLOCKS; i++) {
+        CHECK(pwrite(file, text, sizeof text, i * BLOCK + WRITE_AT) == sizeof text);
+    }
     CHECK(write(STDOUT_FILENO, "r", 1) == 1);
     for (;;) {
         pause();
@@ -110,6 +129,26 @@ static void expect(const char *folder, const char *name, const char *text)
     close(fd);
 }
 
+static void expect_whole_sectors(const char *folder)
+{
+    char path[PATH_MAX], block[BLOCK];
+    int fd, torn = 0;
+
+    snprintf(path, sizeof path, "%s/blocks", folder);
+    fd = open(path, O_RDONLY | O_CLOEXEC);
+    for (int i = 0; i < BLOCKS; i++) {
+        CHECK(read(fd, block, sizeof block) == sizeof block);
+        size_t kept = strnlen(block + WRITE_AT, WRITE_LEN);
+
+        if (kept > 0 && kept < WRITE_LEN) {
+            CHECK((WRITE_AT + kept) % SECTOR == 0);
+            torn++;
+        }
+    }
+    CHECK(torn > 0);
+    close(fd);
+}
+
 static pid_t start(const char *self, const char *what, const char *library, const char *folder,
                    const char *fifo, int *said)
 {
@@ -132,9 +171,9 @@ static pid_t start(const char *self, const char *what, const char *library, cons
     return pid;
 }
 
-static void cut(const char *fifo, pid_t pid)
+static void cut(const char *fifo, pid_t pid, uint32_t seed)
 {
-    struct power_message m = {POWER_CUT, 0};
+    struct power_message m = {POWER_CUT, seed};
     int status;
     int fd = open(fifo, O_WRONLY | O_CLOEXEC);
 
@@ -181,6 +220,9 @@ int main(int argc, char **argv)
     if (argc == 2 && strcmp(argv[1], "interrupted") == 0) {
         return interrupted();
     }
+    if (argc == 2 && strcmp(argv[1], "unaligned") == 0) {
+        return unaligned();
+    }
     CHECK(argc >= 2 && realpath(argv[1], florind) != NULL && realpath(argv[0], self) != NULL);
     alarm(LIMIT_S);
     snprintf(library, sizeof library, "%.4000s/jepsen/power.so", dirname(florind));
@@ -191,13 +233,18 @@ int main(int argc, char **argv)
 
     pid = start(self, "victim", library, folder, fifo, &said);
     CHECK(read(said, &ready, 1) == 1);
-    cut(fifo, pid);
+    cut(fifo, pid, 0);
     expect(folder, "file", "synced");
     expect(folder, "direct", "Direct");
     expect(folder, "removed", "removed");
     expect(folder, "renamed", "renamed");
     expect(folder, "replaced", "replaced");
     expect(folder, "created", NULL);
+
+    pid = start(self, "unaligned", library, folder, fifo, &said);
+    CHECK(read(said, &ready, 1) == 1);
+    cut(fifo, pid, 1);
+    expect_whole_sectors(folder);
 
     survive_signals(self, library, folder, fifo);
     snprintf(command, sizeof command, "rm -rf '%.4000s'", folder);
