@@ -111,7 +111,9 @@ kill_playbook() { # 'NAME [OPTION...]' CONDITION N
         >/dev/null 2>&1 || true
     wait "$job" || code=$?
     cat "$work/last.log" >>"$work/ansible.log"
-    ! grep -EA3 '^fatal.*FAILED|^.?ERROR|(unreachable|failed)=[1-9]' "$work/last.log" || fail "${1%% *} ended with $code after it had been killed"
+    # Trixie's Ansible prints an error also for an unreachable host that the playbook ignores.
+    ! grep -v '^.ERROR.*Data could not be sent to remote host' "$work/last.log" |
+        grep -EA3 '^fatal.*FAILED|^.?ERROR|(unreachable|failed)=[1-9]' || fail "${1%% *} ended with $code after it had been killed"
     ! grep -q '^PLAY RECAP' "$work/last.log"
 }
 
