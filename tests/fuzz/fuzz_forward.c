@@ -61,6 +61,7 @@ static void take_news(const uint8_t *data, size_t size)
  * after a probe: it may be missing, and a later release may set more than its two low bits. */
 static void take_advertisement(const uint8_t *data, size_t size)
 {
+    enum { POSITION_BYTES = 7 * 8 }; /* they follow the flags */
     struct advertisement a;
     struct bytes again;
 
@@ -69,10 +70,13 @@ static void take_advertisement(const uint8_t *data, size_t size)
     }
     bytes_init(&again);
     advertisement_encode(&a, &again);
-    size_t exact = a.probe.sent_us != 0 ? again.len - 1 : again.len;
+    const size_t position = a.probe.sent_us != 0 && a.health.position.known ? POSITION_BYTES : 0;
+    const size_t exact = a.probe.sent_us != 0 ? again.len - position - 1 : again.len;
 
     must(exact <= size && memcmp(again.base, data, exact) == 0);
     must(exact == again.len || again.base[exact] == (exact < size ? data[exact] & 3 : 0));
+    must(position == 0 ||
+         (again.len <= size && memcmp(again.base + exact + 1, data + exact + 1, position) == 0));
     bytes_release(&again);
 }
 
