@@ -186,6 +186,49 @@ static void test_a_snapshot_is_not_offered_when_its_log_goes(void **state)
     rig_release(&rig);
 }
 
+static void receive_offer(struct rig *rig, uint64_t leader, uint64_t term, uint64_t index)
+{
+    static const char *const addresses[] = {"h:1", "h:2", "h:3", "h:4", "h:5"};
+    char data[] = "manifest";
+    struct raft_message m = {
+        .type = RAFT_INSTALL_SNAPSHOT,
+        .install_snapshot = {
+            .term = term, .last_index = index, .last_term = 2, .conf_index = 9, .data = {data, 8}}};
+    struct raft_configuration *members = &m.install_snapshot.conf;
+
+    raft_configuration_init(members);
+    for (unsigned id = 1; id <= 5; id++) {
+        assert_int_equal(raft_configuration_add(members, id, addresses[id - 1], RAFT_VOTER), 0);
+    }
+    assert_int_equal(rig_receive(rig, leader, &m), 0);
+    raft_configuration_close(members);
+    rig_write_all(rig);
+}
+
+/* Only the copy tells this node that nodes 4 and 5 are members. Either may lead by then. */
+static void test_a_member_that_the_copy_names_causes_no_second_copy(void **state)
+{
+    const struct member_position holds_the_log = {.known = true, .first = 50};
+
+    (void)state;
+    for (uint64_t leader = 4; leader <= 5; leader++) {
+        struct rig rig;
+
+        rig_init(&rig, 1, 3, MUTANT_NONE);
+        rig_term(&rig, 2);
+        assert_int_equal(rig_open(&rig), 0);
+        receive_offer(&rig, 2, 2, 50);
+        driver_take_position(rig.driver, rig.now_ms, 4, &holds_the_log);
+        driver_take_position(rig.driver, rig.now_ms, 5, &holds_the_log);
+        assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
+        rig_write_all(&rig);
+        assert_int_equal(driver_snapshot_index(rig.driver), 50);
+        receive_offer(&rig, leader, 3, 90);
+        assert_int_equal(rig.fetch_index, 50);
+        rig_release(&rig);
+    }
+}
+
 static void test_the_driver_hears_of_room(void **state)
 {
     struct host *h = host_new(1);
@@ -230,6 +273,7 @@ int main(void)
         cmocka_unit_test(test_a_restart_keeps_the_hold),
         cmocka_unit_test(test_an_older_release_is_held_the_log_of_its_copy),
         cmocka_unit_test(test_a_snapshot_is_not_offered_when_its_log_goes),
+        cmocka_unit_test(test_a_member_that_the_copy_names_causes_no_second_copy),
         cmocka_unit_test(test_the_driver_hears_of_room),
         cmocka_unit_test(test_only_members_get_the_state),
     };
