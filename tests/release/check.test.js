@@ -145,5 +145,5 @@ test('the real parts name make targets, and cover 3,000 seeds and every fuzz tar
   for (const [target] of stdout.matchAll(/^(?!release-check:)\S+/gm)) assert.ok(help.includes(`make ${target} `), target);
   const ranges = [...stdout.matchAll(/SEEDS=(\d+)\.\.(\d+)/g)];
   assert.equal(ranges.reduce((last, [, from, to]) => (Number(from) === last + 1 ? Number(to) : NaN), before), before + 3000);
-  assert.deepEqual([...stdout.matchAll(/ONLY=(.*)/g)].flatMap((match) => match[1].split(' ')), stderr.match(/(?<=fuzz_)\w+/g));
+  assert.deepEqual([...stdout.matchAll(/^fuzz .*ONLY=(.*)/gm)].flatMap((match) => match[1].split(' ')), stderr.match(/(?<=fuzz_)\w+/g));
 });
