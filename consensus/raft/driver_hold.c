@@ -30,22 +30,19 @@ static bool is_other_member(const struct driver *d, uint64_t id)
     return false;
 }
 
-/* NULL unless the peer is another member, or may be one in the snapshot that this node installs.
- * A member that has not spoken yet may need the whole log. */
+/* NULL unless the peer is another member. One that has not spoken yet may need the whole log. */
 static struct hold *hold_of(struct driver *d, uint64_t peer)
 {
     struct hold *unused = NULL;
 
-    if (!is_other_member(d, peer) && d->install == INSTALL_NONE) {
+    if (!is_other_member(d, peer)) {
         return NULL;
     }
     for (struct hold *h = d->holds; h < d->holds + STATUS_MEMBERS_MAX; h++) {
         if (h->peer == peer) {
             return h;
         }
-        if (h->peer == 0 || (unused == NULL && !is_other_member(d, h->peer))) {
-            unused = h;
-        }
+        unused = is_other_member(d, h->peer) ? unused : h;
     }
     if (unused != NULL) {
         *unused = (struct hold){peer, .recovers = d->options.hold_bytes > 0,

@@ -11,6 +11,8 @@
  * member had up to there. A manifest of before has only the state machine's part. */
 static const char manifest_magic[6] = {'F', 'L', 'O', 'R', 'I', 'N'};
 enum { MANIFEST_FORMAT = DRIVER_SNAPSHOT_FORMAT, MANIFEST_HEADER = 16 };
+/* Peers report their positions every second. A new node takes them only after its install. */
+enum { POSITIONS_ARRIVE_MS = 3000 };
 
 static void manifest_write_header(const struct driver *d, struct bytes *out)
 {
@@ -302,8 +304,9 @@ int driver_install_written(struct driver *d, struct storage_write *w, struct fau
     /* The leader sends an offer for each rejected heartbeat until it learns of this install, so any
      * number may still arrive. Taking one would copy the whole state again. The pause is no longer
      * than the copy that it may save. */
-    d->next_install_ms =
-        d->now_ms + MIN(d->now_ms - d->install_began_ms, d->options.install_timeout_ms);
+    const uint64_t pause_ms = MAX(d->options.install_timeout_ms, POSITIONS_ARRIVE_MS);
+
+    d->next_install_ms = d->now_ms + MIN(d->now_ms - d->install_began_ms, pause_ms);
     log_snapshot_copy(&d->snapshot, &w->snapshot);
     if (driver_manifest_read(&d->snapshot.manifest, &highest_id, &state, fault) != 0) {
         return -1;

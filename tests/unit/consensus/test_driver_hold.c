@@ -205,28 +205,31 @@ static void receive_offer(struct rig *rig, uint64_t leader, uint64_t term, uint6
     rig_write_all(rig);
 }
 
-/* Only the copy tells this node that nodes 4 and 5 are members. Either may lead by then. */
+/* Only the copy tells this node that node 4 is a member, so node 4's position comes later. */
 static void test_a_member_that_the_copy_names_causes_no_second_copy(void **state)
 {
-    const struct member_position holds_the_log = {.known = true, .first = 50};
+    struct rig rig;
 
     (void)state;
-    for (uint64_t leader = 4; leader <= 5; leader++) {
-        struct rig rig;
+    rig_init(&rig, 1, 3, MUTANT_NONE);
+    rig_term(&rig, 2);
+    assert_int_equal(rig_open(&rig), 0);
+    rig.driver->options.install_timeout_ms = 500;
+    receive_offer(&rig, 2, 2, 50);
+    rig.now_ms += 60000;
+    assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
+    rig_write_all(&rig);
+    assert_int_equal(driver_snapshot_index(rig.driver), 50);
 
-        rig_init(&rig, 1, 3, MUTANT_NONE);
-        rig_term(&rig, 2);
-        assert_int_equal(rig_open(&rig), 0);
-        receive_offer(&rig, 2, 2, 50);
-        driver_take_position(rig.driver, rig.now_ms, 4, &holds_the_log);
-        driver_take_position(rig.driver, rig.now_ms, 5, &holds_the_log);
-        assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
-        rig_write_all(&rig);
-        assert_int_equal(driver_snapshot_index(rig.driver), 50);
-        receive_offer(&rig, leader, 3, 90);
-        assert_int_equal(rig.fetch_index, 50);
-        rig_release(&rig);
-    }
+    rig.now_ms += 1000;
+    receive_offer(&rig, 4, 3, 90);
+    assert_int_equal(rig.fetch_index, 50);
+    driver_take_position(rig.driver, rig.now_ms, 4,
+                         &(struct member_position){.known = true, .first = 50});
+    rig.now_ms += 60000;
+    receive_offer(&rig, 4, 3, 90);
+    assert_int_equal(rig.fetch_index, 50);
+    rig_release(&rig);
 }
 
 static void test_the_driver_hears_of_room(void **state)
