@@ -68,7 +68,7 @@ static void a_session_is_opened_used_and_closed(void **state)
     assert_string_equal(rig_text(r, "session"), l.id);
 
     r->key = "platform";
-    char path[100];
+    char path[200];
     snprintf(path, sizeof path, "/v1/sessions/%s", l.id);
     rig_get(r, path);
     assert_status(r, 200);
@@ -94,7 +94,7 @@ static void a_token_is_for_one_provider_and_can_be_rotated(void **state)
 {
     struct rig *r = rig_of(state);
     struct launched l = launch(r, "");
-    char path[100];
+    char path[200];
     char fresh[64];
 
     authenticate(r, "other", l.token);
