@@ -192,7 +192,14 @@ operator() { # PATH BODY
     [ "$(https 2 "$(api_port 1)" "$1" -X PATCH -H "$(bearer "$FLORIN_OPERATOR_KEY")" -H 'Content-Type: application/json' -d "$2")" = 200 ] ||
         fail "PATCH $1: $(cat "$answer")"
 }
+each_node_gives() { # STATUS to the client at 127.0.0.6, once that node has applied the list
+    local n
+    for n in 1 2 3; do
+        wait_for "node $n responds with $1" eval "[ \"\$(https_bet 6 $(node_port $n) probe-$1-$n)\" = $1 ]"
+    done
+}
 operator /v1/providers/demo '{"ip_allow":["127.0.0.5"]}'
+each_node_gives 403
 for n in 1 2 3; do
     wait_for "the client in the list is let in" eval "[ \"\$(https_bet 5 $(api_port $n) from-5-$n)\" = 200 ]"
     expect "another client" 403 "$(https_bet 6 "$(api_port $n)" from-6-$n)"
@@ -204,7 +211,7 @@ wait_for "a proxy leaves its frozen node" eval "[ \"\$(https_bet 5 $(api_port 3)
 expect "a client that lies, through two proxies" 403 "$(https_bet 6 "$(api_port 3)" around-6 -H 'X-Forwarded-For: 127.0.0.5')"
 kill -CONT "$(node_pid 3)"
 operator /v1/providers/demo '{"ip_allow":[]}'
-wait_for "the list is gone" eval "[ \"\$(https_bet 6 $(api_port 2) from-6-again)\" = 200 ]"
+each_node_gives 200
 
 expect "a bet with an id" 200 "$(https_bet 2 "$(api_port 1)" named -H 'Florin-Request-Id: my-request-7')"
 grep -qi '^florin-request-id: my-request-7' "$head" || fail "the request's id is lost: $(cat "$head")"
@@ -326,12 +333,16 @@ expect "each bet once" $((4 * per_client)) "$found"
 
 # --- a 503 is not repeated at the same node ----------------------------------------------------
 
+metrics_of_1() { curl -fsS --noproxy '*' "http://127.0.0.1:$(florind_port 1)/metrics"; }
 refusals() {
-    curl -fsS --noproxy '*' "http://127.0.0.1:$(florind_port 1)/metrics" |
-        awk '/^florin_http_requests_total.*"\/v1\/bets".*"503"/ { n = $2 } END { print n + 0 }'
+    metrics_of_1 | awk '/^florin_http_requests_total.*"\/v1\/bets".*"503"/ { n = $2 } END { print n + 0 }'
 }
+leaderless() { grep -qx 'florin_leader_known 0' <<<"$(metrics_of_1)"; }
+wait_for "node 1 leads" "$florinctl" cluster transfer 1 >/dev/null
 kill -9 "$(node_pid 2)" "$(node_pid 3)"
-wait_for "node 1 has no leader" answers "$(node_port 1)" /readyz 503
+wait_for "node 1 is not ready" answers "$(node_port 1)" /readyz 503
+# Until it steps down, an unready leader still logs a bet, and responds with 504.
+wait_for "node 1 has no leader" leaderless
 before=$(refusals)
 expect "a bet without a leader" 503 "$(https_bet 2 "$(node_port 1)" refused -H 'Florin-Timeout-Ms: 200')"
 wait_for "node 1 has counted it" eval "[ \$(refusals) -gt $before ]"
