@@ -8,6 +8,7 @@ cd "$(dirname "$0")/../.."
 bet() { # NODE ID AMOUNT
     "$florinctl" --endpoints "$(endpoint "$1")" --json bet "$2" alice EUR "$3"
 }
+runs() { grep -qsa . "/proc/$1/cmdline"; } # PID; a zombie has no command line
 
 up_or_die
 . "$FLORIN_RUN/demo.env"
@@ -70,7 +71,7 @@ expect "alice's balance" "$balance" "$("$florinctl" balance alice)"
 # With one dead: just that one, and make status had said so.
 one=$(node_pid 1) two=$(node_pid 2)
 kill -9 "$two"
-while kill -0 "$two" 2>/dev/null && [ -s "/proc/$two/cmdline" ]; do sleep 0.05; done
+while runs "$two"; do sleep 0.05; done
 ! cluster-config/status.sh >"$FLORIN_RUN/status.out" 2>&1 || fail "status is 0 with a dead node"
 grep -q 'node 2: stopped' "$FLORIN_RUN/status.out" || fail "status does not name node 2"
 up_or_die
@@ -80,7 +81,7 @@ cluster-config/status.sh >"$FLORIN_RUN/status.out" || fail "status is not 0: $(c
 
 # Down and up: the data is there, on every node.
 down_or_die
-! kill -0 "$one" 2>/dev/null || [ ! -s "/proc/$one/cmdline" ] || fail "node 1 still runs"
+! runs "$one" || fail "node 1 still runs"
 
 # Other ports than those that the members know are refused, not half taken.
 ! FLORIN_BASE_PORT=9 up || fail "another base port was accepted"
@@ -143,7 +144,7 @@ tasks=$(for i in 1 2 3; do ls "/proc/$(node_pid "$i")/task"; done | wc -l)
 up_or_die
 three=$(node_pid 3)
 kill -9 "$three"
-while kill -0 "$three" 2>/dev/null && [ -s "/proc/$three/cmdline" ]; do sleep 0.05; done
+while runs "$three"; do sleep 0.05; done
 "$florinctl" cluster remove 3 >"$FLORIN_RUN/out"
 for i in 1 2; do
     up_or_die
