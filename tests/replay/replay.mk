@@ -3,8 +3,9 @@ CHECK_UNTIMED += replay replay-faults
 
 REPLAY      := $(BUILD)/tests/replay/replay
 REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))
-# Each release has added one feature level.
-REPLAY_COMPLETE := $(if $(filter file,$(origin REPLAY_LOGS)),-c $(words $(RELEASES)))
+# The saved logs must apply every type of command up to the highest released feature level.
+RELEASED_LEVEL  := 8
+REPLAY_COMPLETE := $(if $(filter file,$(origin REPLAY_LOGS)),-c $(RELEASED_LEVEL))
 
 tests: $(REPLAY)
 

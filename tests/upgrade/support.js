@@ -15,6 +15,7 @@ export const V4 = join(treeOf('0.4.0'), 'build/florind');
 export const V5 = join(treeOf('0.5.0'), 'build/florind');
 export const V6 = join(treeOf('0.6.0'), 'build/florind');
 export const V7 = join(treeOf('0.7.0'), 'build/florind');
+export const V8 = join(treeOf('0.8.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
 // `everyKey` is the sample config that names every setting.
