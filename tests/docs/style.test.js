@@ -36,3 +36,11 @@ test('the changelog fits 80 columns, or lintian fails `make deb`', () => {
   const lines = read('debian/changelog').match(/^ {2}.*/gm);
   assert.deepEqual(lines.filter((line) => line.length > 80), []);
 });
+
+// `ledger --verify` takes days on an old ledger, and bets are stopped until the cluster reopens.
+test('no procedure that leads to reopening downloads the whole ledger', () => {
+  const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
+  const whileClosed = procedures.filter((page) => /\]\(reopening\.md|florinctl cluster open/.test(read(page)));
+  assert.ok(whileClosed.includes('docs/operating/backup-restore.md'));
+  assert.deepEqual(whileClosed.filter((page) => /ledger --verify/.test(read(page))), []);
+});
