@@ -163,8 +163,8 @@ static int read_verdict(const struct reader *in, enum verdict *out)
     if (read_text(in, "outcome", &text) != 0) {
         return -1;
     }
-    /* No two recorded verdicts share a code. */
-    for (unsigned v = UINT8_MAX + 1; v-- > 0;) {
+    /* No two recorded verdicts share a code. Most entries are applied, which is verdict 0. */
+    for (unsigned v = 0; v <= UINT8_MAX; v++) {
         if (verdict_known(v) && verdict_is_recorded((enum verdict)v) &&
             slice_is(text, verdict_code((enum verdict)v))) {
             *out = (enum verdict)v;
