@@ -197,6 +197,30 @@ int feed_source_history(struct feed_source *source, struct feed_history *history
     return rc;
 }
 
+int feed_source_history_ahead(struct feed_source *source, const struct feed_history *history,
+                              uint32_t n_entries, uint64_t *at_ms, struct fault *fault)
+{
+    const struct query query = {
+        .type = QUERY_LIST,
+        .player = history->player,
+        .limit = n_entries,
+        .list = {LIST_HISTORY_AHEAD, .from_ms = history->from_ms, .local = true},
+    };
+    struct problem problem;
+    struct answer answer;
+    struct ticket *held;
+
+    if (ask_query(source->gate, TICKET_STALE_QUERY, &query, &asker, &held, &answer, &problem) !=
+        0) {
+        return fault_set(fault, "cannot read the player's history: %s", problem.code);
+    }
+    const struct slice time = list_step_of(answer.payload).cursor;
+
+    *at_ms = time.len == sizeof *at_ms ? load_le64((const uint8_t *)time.base) : UINT64_MAX;
+    ticket_release(held);
+    return 0;
+}
+
 int feed_source_silent_providers(struct feed_source *source, bool stale, struct bytes *list,
                                  struct fault *fault)
 {

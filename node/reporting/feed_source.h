@@ -71,6 +71,11 @@ struct feed_history {
 int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
                         struct bytes *seqs, struct fault *fault);
 
+/* Estimates the time by which the player has `n_entries` entries in any currency, counted from
+ * history->from_ms. It is UINT64_MAX if the player has fewer. 0 or -1. */
+int feed_source_history_ahead(struct feed_source *source, const struct feed_history *history,
+                              uint32_t n_entries, uint64_t *at_ms, struct fault *fault);
+
 /* Appends the providers that have the policy silent_losses, each with a comma. 0 or -1. */
 int feed_source_silent_providers(struct feed_source *source, bool stale, struct bytes *list,
                                  struct fault *fault);

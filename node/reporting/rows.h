@@ -25,6 +25,13 @@ int rows_of_totals(struct database *db, struct feed_source *source,
                    const struct report_query *query, struct report_table *table,
                    struct fault *fault);
 
+/* The opening and closing rows of a statement whose period is cut off at `end_ms`, the end of a
+ * bucket within that period. Only their figures differ from the whole period's. Returns as above.
+ */
+int rows_of_statement_until(struct database *db, struct feed_source *source,
+                            const struct report_query *query, int64_t end_ms,
+                            struct report_table *table, struct fault *fault);
+
 /* Returns as above. */
 int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,

@@ -1,6 +1,10 @@
 /* A player's statement. The state machine indexes a player's history, newest first, so the database
- * has no row for its entries. No entry states what is held, so the walk starts from the closing
- * figures and undoes each entry. */
+ * has no row for its entries. No entry states what is held, so a walk starts from figures that the
+ * database knows, and undoes each entry.
+ *
+ * The database knows the figures at the end of each bucket. A page is therefore read in stretches,
+ * oldest first, each of which ends with a bucket. It reads beyond its last row only to the end of
+ * that quarter of an hour, however long the period is. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +17,7 @@
 #include "statemachine/types/query.h"
 
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
+enum { END_ROWS_MAX = 2 * BALANCES_MAX };
 
 /* One currency of the player. */
 struct wallet {
@@ -32,6 +37,7 @@ struct statement {
     size_t n_wallets;
     feed_visitor *visit; /* of the current batch */
     size_t n_read;       /* of that batch */
+    size_t n_rows;       /* that the walks have added after the page's cursor */
 };
 
 /* ---- Rows ---- */
@@ -89,13 +95,13 @@ static void add_rows(struct statement *s, struct sums *figures, const struct fee
             keys[BY_LINE_ORDER] = (struct slice){&order, 1};
             keys[DETAIL_LINE] = slice_of(line->code);
             keys[DETAIL_DESCRIPTION] = slice_of(line->description);
-            report_table_add(s->table, keys, r->scale, &row);
+            s->n_rows += report_table_add(s->table, keys, r->scale, &row);
         }
     }
     if (!s->query->lines && !is_expiry) {
         /* An entry states the bonus funds only if it changes them. */
         whole.of[SUM_BONUS_BALANCE] *= whole.of[SUM_BONUS_CHANGE] != 0;
-        report_table_add(s->table, keys, r->scale, &whole);
+        s->n_rows += report_table_add(s->table, keys, r->scale, &whole);
     }
 }
 
@@ -223,52 +229,105 @@ static int walk(struct statement *s, struct database *db)
     return rc;
 }
 
-/* Returns false if no entry can be on the page. */
-static bool choose_range(const struct report_query *query, struct slice after,
-                         struct feed_history *history)
+/* Adds the rows of the stretch in s->history. The closing rows in `ends` have its last figures. */
+static int add_stretch(struct statement *s, struct database *db, const struct report_table *ends)
+{
+    s->wallets = xcalloc(ends->n_rows + 1, sizeof *s->wallets);
+    s->n_wallets = 0;
+    for (size_t i = 0; i < ends->n_rows; i++) {
+        const struct report_row *row = ends->rows[i];
+
+        if (slice_is(report_row_key(row, BY_KIND), "closing")) {
+            s->wallets[s->n_wallets++] =
+                (struct wallet){report_row_key(row, BY_CURRENCY), .figures = row->sums};
+        }
+    }
+    s->history.before = database_position(db)->seq + 1;
+    int rc = walk(s, db);
+
+    for (size_t i = 0; i < s->n_wallets; i++) {
+        bytes_release(&s->wallets[i].expired);
+    }
+    free(s->wallets);
+    return rc;
+}
+
+/* The same for a stretch that ends before the period does. */
+static int add_inner_stretch(struct statement *s, struct database *db)
+{
+    struct report_table ends;
+
+    report_table_init(&ends, slice_of(""), END_ROWS_MAX);
+    int rc = rows_of_statement_until(db, s->source, s->query, (int64_t)s->history.to_ms + 1, &ends,
+                                     s->fault);
+
+    report_table_finish(&ends);
+    if (rc == 0) {
+        rc = add_stretch(s, db, &ends);
+    }
+    report_table_release(&ends);
+    return rc;
+}
+
+/* Ends the stretch with the bucket in which the page will probably be full, or at `last_ms`. */
+static int choose_stretch_end(struct statement *s, uint64_t last_ms)
+{
+    const size_t missing = MIN(s->table->limit - s->n_rows, QUERY_RECORDS_MAX - 1) + 1;
+    uint64_t at_ms = last_ms;
+
+    /* A spilling table takes the whole period. */
+    if (s->table->spill == NULL &&
+        feed_source_history_ahead(s->source, &s->history, (uint32_t)missing, &at_ms, s->fault) !=
+            0) {
+        return -1;
+    }
+    at_ms = MIN(MAX(at_ms, s->history.from_ms), last_ms);
+    s->history.to_ms = MIN((at_ms / BUCKET_MS + 1) * BUCKET_MS - 1, last_ms);
+    return 0;
+}
+
+/* The first time that the page can have. */
+static uint64_t page_start_ms(const struct report_query *query, struct slice after)
 {
     int64_t from_ms = MAX(zone_day_start_ms(query->zone, query->from_day), 0);
-    int64_t end_ms = zone_day_start_ms(query->zone, query->to_day + 1);
     uint64_t after_ms = 0;
 
     if (time_parse(report_cursor_key(after, BY_AT), &after_ms) != 0) {
         after_ms = 0;
     }
-    history->from_ms = MAX((uint64_t)from_ms, after_ms);
-    history->to_ms = (uint64_t)end_ms - 1;
-    return history->from_ms <= history->to_ms;
+    return MAX((uint64_t)from_ms, after_ms);
 }
 
 int rows_of_statement(struct database *db, struct feed_source *source,
                       const struct report_query *query, struct report_table *table,
                       struct fault *fault)
 {
+    const uint64_t last_ms = (uint64_t)zone_day_start_ms(query->zone, query->to_day + 1) - 1;
     struct statement s = {query, table, source, fault,
                           .history = {query->filters[BY_PLAYER], query->filters[BY_CURRENCY],
-                                      .before = database_position(db)->seq + 1}};
+                                      .from_ms = page_start_ms(query, table->after)}};
     struct report_table ends; /* the opening and closing rows, whichever page they are on */
 
-    report_table_init(&ends, slice_of(""), 2 * (size_t)BALANCES_MAX);
+    report_table_init(&ends, slice_of(""), END_ROWS_MAX);
     int rc = rows_of_totals(db, source, query, &ends, fault);
 
     report_table_finish(&ends);
-    s.wallets = xcalloc(ends.n_rows + 1, sizeof *s.wallets);
     for (size_t i = 0; i < ends.n_rows; i++) {
-        const struct report_row *row = ends.rows[i];
-
-        report_table_add_row(table, row);
-        if (slice_is(report_row_key(row, BY_KIND), "closing")) {
-            s.wallets[s.n_wallets++] =
-                (struct wallet){report_row_key(row, BY_CURRENCY), .figures = row->sums};
+        report_table_add_row(table, ends.rows[i]);
+    }
+    /* One row beyond the limit tells the table that another page follows. */
+    while (rc == 0 && s.history.from_ms <= last_ms && s.n_rows <= table->limit &&
+           database_proceeds(db)) {
+        rc = choose_stretch_end(&s, last_ms);
+        if (rc != 0) {
+            break;
         }
+        rc = s.history.to_ms == last_ms ? add_stretch(&s, db, &ends) : add_inner_stretch(&s, db);
+        if (s.history.to_ms == last_ms) {
+            break;
+        }
+        s.history.from_ms = s.history.to_ms + 1;
     }
-    if (rc == 0 && choose_range(query, table->after, &s.history)) {
-        rc = walk(&s, db);
-    }
-    for (size_t i = 0; i < s.n_wallets; i++) {
-        bytes_release(&s.wallets[i].expired);
-    }
-    free(s.wallets);
     report_table_release(&ends);
     return rc;
 }

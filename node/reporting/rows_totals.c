@@ -400,3 +400,18 @@ int rows_of_totals(struct database *db, struct feed_source *source,
     bytes_release(&periods);
     return scan.failed ? -1 : 0;
 }
+
+int rows_of_statement_until(struct database *db, struct feed_source *source,
+                            const struct report_query *query, int64_t end_ms,
+                            struct report_table *table, struct fault *fault)
+{
+    const struct period period = {query->from_day, query->to_day,
+                                  zone_day_start_ms(query->zone, query->from_day),
+                                  .end_ms = end_ms};
+    struct scan scan = {db, source, fault, .query = query, table, .periods = &period, 1};
+
+    choose_series(&scan);
+    scan_series(&scan);
+    bytes_release(&scan.expired);
+    return scan.failed ? -1 : 0;
+}

@@ -4,8 +4,6 @@
 #include "statemachine/base/crc64.h"
 #include "statemachine/state/state_private.h"
 
-enum { SAMPLE_EVERY = 64 };
-
 static const struct slice NONE = {"", 0};
 static const char PROGRESS_KEY[] = {INDEX_PROGRESS};
 
@@ -70,7 +68,7 @@ void index_record_keys(const struct record *r, struct id_space ids, struct index
         add(sink, INDEX_SCOPED_ID, r->id, r->player, r->seq);
     }
     /* Sampling by hash, unlike by seq, cannot fall into step with the traffic. */
-    if (r->hash[0] % SAMPLE_EVERY == 0) {
+    if (r->hash[0] % INDEX_SAMPLE_EVERY == 0) {
         add(sink, INDEX_SAMPLE, r->player, NONE, r->seq);
     }
     if (begins_hold(r)) {

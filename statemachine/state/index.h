@@ -35,6 +35,7 @@ enum {
     INDEX_NAME_BYTES = 9,   /* the prefix that selects a kind and a name */
     INDEX_NAMES_BYTES = 13, /* ... and a second name */
     INDEX_KEY_BYTES = 21,
+    INDEX_SAMPLE_EVERY = 64,
     BACKFILL_PER_ENTRY = 64,     /* rows with each log entry */
     BACKFILL_PER_COMMAND = 2048, /* rows with an upgrade or a COMMAND_REINDEX */
 };

@@ -42,6 +42,9 @@ enum list_kind {
     LIST_ACTIVITY = 17,  /* principal: its actions, and the records that it caused */
     LIST_RULE_SETS = 18, /* level 3, like LIST_CURRENCIES */
     LIST_WEIGHTS = 19,   /* level 4, likewise */
+    /* player; local only. It has no items. The cursor is the u64 time by which the player has about
+     * `limit` records from from_ms on, or is empty if the history ends sooner. */
+    LIST_HISTORY_AHEAD = 20,
     LIST_KINDS
 };
 

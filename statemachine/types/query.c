@@ -139,6 +139,7 @@ static bool list_complete(const struct query *q)
 {
     switch (q->list.kind) {
     case LIST_HISTORY:
+    case LIST_HISTORY_AHEAD:
     case LIST_BALANCE_AT:
         return q->player.len > 0;
     case LIST_ROUND:

@@ -140,6 +140,31 @@ int list_history(struct step *step)
     return walk_chain(step, &w);
 }
 
+int list_history_ahead(struct step *step)
+{
+    const int wanted = (int)(step->query->limit / INDEX_SAMPLE_EVERY) + 1;
+    uint64_t first, last;
+    struct record r;
+    struct walk w;
+
+    if (begin(step, &w) != 0) {
+        return -1;
+    }
+    struct index_key key =
+        index_key(INDEX_SAMPLE, step->query->player, slice_of(NULL), w.oldest - 1);
+    int n = index_range(step, key, wanted, &first, &last);
+
+    if (n < wanted) {
+        return n < 0 ? -1 : 0;
+    }
+    if (state_record(step->state, last, &r, step->fault) != 0) {
+        return -1;
+    }
+    store_le64((uint8_t *)step->cursor, state_effective_ms(step->state, last, r.at_ms));
+    step->cursor_len = sizeof(uint64_t);
+    return 0;
+}
+
 int list_balance_at(struct step *step)
 {
     struct slice player = step->query->player, currency = step->query->name;

@@ -157,3 +157,39 @@ test(`the lines of any period lead from the balances at its start to those at it
     'repayment', 'conversion', 'cap', 'forfeit', 'bonus_expiry', 'cover', 'held at the start'];
   if (!process.env.SEED) assert.deepEqual(wanted.filter((what) => !seen.has(what)), [], 'the traffic misses cases');
 });
+
+async function countReads(work) {
+  const read = async () => Number((await cluster.request(null, 'GET', '/metrics')).text.match(/^florin_reads_total (.*)$/m)[1]);
+  const before = await read();
+  await work();
+  return await read() - before;
+}
+
+test('small pages have the lines of one large page', async () => {
+  for (const player of ['al', 'bo', 'debtor', 'bonny', 'whale']) {
+    for (const more of [{ lines: true }, { currency: 'JPY' }]) {
+      const read = (limit) => allRows(cluster, 'statement', { player, ...more, limit });
+      assert.deepEqual(await read(7), await read(10_000), player);
+    }
+  }
+});
+
+test('a page reads as much of a long statement as of a short one', async () => {
+  await cluster.addPlayer('regular', '10000');
+  const playHours = async (first, end) => {
+    for (let hour = first; hour < end; hour++) {
+      await clock.advance(3600);
+      const transactions = Array.from({ length: 200 }, (_, i) => (
+        { type: 'bet', id: `regular-${hour}-${i}`, player: 'regular', currency: 'EUR', amount: '1', round: `regular-${hour}-${i}`, game: 'slots' }));
+      await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
+    }
+  };
+  const readsOfAllPages = (entries) => countReads(async () => {
+    assert.equal((await allRows(cluster, 'statement', { player: 'regular', limit: 200 })).length, entries + 3);
+  });
+  await playHours(0, 5);
+  const short = await readsOfAllPages(1000);
+  await playHours(5, 50);
+  const long = await readsOfAllPages(10_000);
+  assert.ok(long <= 20 * short, `${short} reads for 1,000 entries, and ${long} for 10,000`);
+});
