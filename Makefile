@@ -127,7 +127,7 @@ MODEL           := $(BUILD)/tests/model/model
         cluster-test security-test failpoints \
         fuzz fuzz-programs fuzz-regress bench bench-state bench-size count count-apply count-node count-renew chroot-test \
         jepsen jepsen-short check-timed check-untimed check-slow check-slow-timed check-slow-untimed \
-        asan-programs asan-untimed
+        asan-programs asan-untimed unit-programs
 .SECONDARY:
 
 all: $(BINARIES) $(SITE) ## build florind, florinctl and florin-site
@@ -390,7 +390,7 @@ check-untimed:
 	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count-apply $(CHECK_UNTIMED)
 
 check-slow-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint site
+	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint site unit-programs
 
 check-timed:
 	@$(MAKE) --no-print-directory $(ASAN) unit
@@ -435,6 +435,9 @@ unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
 	@TEST_LIMIT=$(if $(EMULATOR),1800,420) TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
 	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
+
+# The checks run the unit tests with sanitizers. The optimizer has warnings of its own.
+unit-programs: $(UNIT_TESTS)
 
 CHOSEN_SCENARIOS = $(sort $(wildcard tests/scenarios/*$(basename $(notdir $(ONLY)))*.txt))
 

@@ -54,8 +54,7 @@ int members_change(struct run *run, enum member_change change, int node)
         place = m->places[node];
         m->places[node] = PLACE_GONE;
         run_node_out(run, node);
-        cluster_signal(&run->cluster, node, SIGKILL);
-        cluster_reap(&run->cluster, node);
+        run_kill(run, node);
     }
     if (change == CHANGE_ADD || change == CHANGE_ADD_VOTER || change == CHANGE_REPLACE) {
         node = run_new_node(run);

@@ -217,7 +217,7 @@ static void must_refuse(struct run *run, int i, const struct damage *d)
                  "node %d has a damaged %s (byte %ld) and did not refuse to start", i + 1, d->name,
                  (long)d->offsets[0]);
         cluster_signal(&run->cluster, i, SIGKILL);
-        cluster_reap(&run->cluster, i);
+        cluster_collect(&run->cluster, i);
     }
 }
 
@@ -230,8 +230,7 @@ static void corrupt_start(struct attack *a)
 
     a->nodes = 1u << i;
     run->away[i] = true;
-    cluster_signal(&run->cluster, i, SIGKILL);
-    cluster_reap(&run->cluster, i);
+    run_kill(run, i);
     do_damage(run, i, &d);
     if (!d.seen_later) {
         must_refuse(run, i, &d);
@@ -289,8 +288,7 @@ static void corrupt_leader_start(struct attack *a)
     }
     a->nodes = 1u << i;
     run->away[i] = true;
-    cluster_signal(&run->cluster, i, SIGKILL);
-    cluster_reap(&run->cluster, i);
+    run_kill(run, i);
     path_of(run, i, LEDGER_FILE, path);
     const struct flip flip = choose_flip(run, path);
 
@@ -325,7 +323,10 @@ static void corrupt_stop(struct attack *a)
         return;
     }
     cluster_signal(&run->cluster, i, SIGKILL);
-    cluster_reap(&run->cluster, i);
+    status = cluster_collect(&run->cluster, i);
+    if (!cluster_end_was_asked(status)) {
+        judge_end(run, i, status, LEDGER_FILE);
+    }
     run_node_out(run, i);
     members_take_up(run);
     members_settle(run, REPLACE_LIMIT_S);

@@ -33,8 +33,7 @@ static void restart_chosen(struct attack *a)
 
     for (int i = 0; i < run->cluster.n; i++) {
         if (attack_has(a, i) && !run->away[i] && run->cluster.nodes[i].pid > 0) {
-            cluster_signal(&run->cluster, i, SIGKILL);
-            cluster_reap(&run->cluster, i);
+            run_kill(run, i);
             cluster_start(&run->cluster, i);
         }
     }

@@ -26,8 +26,7 @@ static void kill_start(struct attack *a)
     for (i = 0; i < a->run->cluster.n; i++) {
         if (attack_has(a, i)) {
             a->run->away[i] = true;
-            cluster_signal(&a->run->cluster, i, SIGKILL);
-            cluster_reap(&a->run->cluster, i);
+            run_kill(a->run, i);
         }
     }
 }

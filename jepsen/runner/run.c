@@ -389,6 +389,27 @@ int run_new_node(struct run *run)
     return i;
 }
 
+static void note_own_end(struct run *run, int i, int status)
+{
+    if (members_left(run, i, status)) {
+        return;
+    }
+    snprintf(run->surprise, sizeof run->surprise, "node %d ended by itself: %s %d; see its log",
+             i + 1, WIFEXITED(status) ? "exit code" : "signal",
+             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+    printf("          %s\n", run->surprise);
+}
+
+void run_kill(struct run *run, int i)
+{
+    cluster_signal(&run->cluster, i, SIGKILL);
+    int status = cluster_collect(&run->cluster, i);
+
+    if (!cluster_end_was_asked(status)) {
+        note_own_end(run, i, status);
+    }
+}
+
 void run_look_after(struct run *run)
 {
     int i;
@@ -398,14 +419,7 @@ void run_look_after(struct run *run)
         int status;
         if (node->pid > 0 && !run->away[i] && waitpid(node->pid, &status, WNOHANG) == node->pid) {
             node->pid = 0;
-            if (members_left(run, i, status)) {
-                continue;
-            }
-            snprintf(run->surprise, sizeof run->surprise,
-                     "node %d ended by itself: %s %d; see its log", i + 1,
-                     WIFEXITED(status) ? "exit code" : "signal",
-                     WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-            printf("          %s\n", run->surprise);
+            note_own_end(run, i, status);
         }
     }
 }
@@ -480,7 +494,7 @@ void run_stopped(struct run *run, int i)
         snprintf(run->surprise, sizeof run->surprise, "node %d did not stop in order at SIGTERM",
                  i + 1);
         cluster_signal(&run->cluster, i, SIGKILL);
-        cluster_reap(&run->cluster, i);
+        cluster_collect(&run->cluster, i);
     }
     node->pid = 0;
 }

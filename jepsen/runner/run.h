@@ -84,6 +84,9 @@ int run_any_node(const struct run *run, struct chance *chance);
 /* One node more, on ground of its own, formatted to join, started; its index. */
 int run_new_node(struct run *run);
 
+/* Kills a node, and notes if it had already ended by itself. */
+void run_kill(struct run *run, int i);
+
 /* Notes nodes that ended by themselves. */
 void run_look_after(struct run *run);
 

@@ -233,13 +233,31 @@ void cluster_signal(struct cluster *c, int i, int signal)
     }
 }
 
-int cluster_reap(struct cluster *c, int i)
+int cluster_collect(struct cluster *c, int i)
 {
     int status = 0;
 
     if (c->nodes[i].pid > 0) {
         waitpid(c->nodes[i].pid, &status, 0);
         c->nodes[i].pid = 0;
+    }
+    return status;
+}
+
+bool cluster_end_was_asked(int status)
+{
+    return status == 0 ||
+           (WIFSIGNALED(status) && (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGTERM));
+}
+
+int cluster_reap(struct cluster *c, int i)
+{
+    int status = cluster_collect(c, i);
+
+    if (!cluster_end_was_asked(status)) {
+        cluster_die(c, "node %d ended unasked, with %s %d", i + 1,
+                    WIFEXITED(status) ? "exit code" : "signal",
+                    WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
     }
     return status;
 }
@@ -456,7 +474,11 @@ void cluster_destroy(struct cluster *c, bool keep)
 
     for (i = 0; i < c->n; i++) {
         cluster_signal(c, i, SIGKILL);
-        cluster_reap(c, i);
+        if (keep) {
+            cluster_collect(c, i);
+        } else {
+            cluster_reap(c, i);
+        }
     }
     while (c->n_held > 0) {
         close(c->held[--c->n_held]);

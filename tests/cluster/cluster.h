@@ -55,8 +55,13 @@ int cluster_add_node(struct cluster *c, const char *cluster_id);
 void cluster_start(struct cluster *c, int i);
 void cluster_start_all(struct cluster *c);
 void cluster_signal(struct cluster *c, int i, int signal);
-/* Waits for the end of a node that was signalled; its wait status. */
+/* Waits for the end of a node that was signalled; its wait status. Dies unless the node stopped in
+ * order or was killed: any other end came before the signal, or is a crash of the shutdown. */
 int cluster_reap(struct cluster *c, int i);
+/* The same wait, for a caller that judges the status itself. 0 if the node did not run. */
+int cluster_collect(struct cluster *c, int i);
+/* Whether a wait status is one that SIGTERM or SIGKILL gives. */
+bool cluster_end_was_asked(int status);
 /* Waits until a node has ended by itself; its wait status. Dies after a minute. */
 int cluster_wait_end(struct cluster *c, int i);
 
@@ -92,7 +97,8 @@ void cluster_import_players(struct cluster *c, int players, const char *amount);
 void cluster_url(const struct cluster *c, int i, char url[static URL_MAX], const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-/* Stops what runs (SIGKILL) and removes the folder, or keeps it when `keep`. */
+/* Stops what runs (SIGKILL) and removes the folder, or keeps it when `keep`. Without `keep`,
+ * it dies if a node had ended by itself. */
 void cluster_destroy(struct cluster *c, bool keep);
 
 /* Ends the test: says what, kills the nodes, keeps the folder. */

@@ -2,6 +2,10 @@
 # For cluster tests in bash: a demo cluster of their own, in a folder of its own, removed at the end.
 # Sourced from the repository's root with $1 = florind's path, $2 = florinctl's.
 
+# The test starts again under a program that fails it if a node ends unasked.
+[ -n "${EXPECTED_EXITS:-}" ] || exec tests/watch_nodes.py "$0" "$@"
+may_exit() { echo "$1" >>"$EXPECTED_EXITS"; } # CODE
+
 florind=${1:?usage: TEST FLORIND FLORINCTL}
 florinctl=${2:?usage: TEST FLORIND FLORINCTL}
 BUILD=$(cd "$(dirname "$florind")" && pwd)

@@ -197,7 +197,7 @@ if command -v openssl >/dev/null; then
     call signed GET "$path?consistency=stale"
     refused 401 bad_signature
 else
-    echo "(no openssl on this machine to sign with)"
+    echo "skipped: openssl is not installed, so no request was signed"
 fi
 call operator PATCH "/v1/keys/$key" '{"disabled":true}'
 ok

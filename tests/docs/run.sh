@@ -12,6 +12,7 @@
 # docs/reference/older-levels, or among the preparations in tests/docs/scenes. SHOW=1 prints the commands' output.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+[ -n "${EXPECTED_EXITS:-}" ] || exec tests/watch_nodes.py tests/docs/run.sh "$@"
 tests=$PWD/tests/docs
 new=$(realpath "${1:?usage: run.sh NEW FIRST PAGE...}")
 first=$(realpath "$2")

@@ -2,6 +2,10 @@
 # The unit file, read by systemd itself: it has no key that systemd does not know where it stands,
 # and no value that it can't take. Either is only a warning when a unit starts.
 set -e
+if ! command -v systemd-analyze >/dev/null; then
+    echo "skipped: systemd-analyze is not installed"
+    exit 0
+fi
 folder=$(mktemp -d "${TMPDIR:-/tmp}/florin-unit-XXXXXX")
 trap 'rm -rf "$folder"' EXIT
 # The program itself is not installed here.

@@ -48,8 +48,7 @@ for (const [kind, open] of Object.entries(FULL)) {
     assert.equal(await waitFor('the second process to exit', () => second.exitCode), 70);
 
     await node.stop();
-    node.process = start();
-    node.exited = once(node.process, 'exit');
+    node.adopt(start());
     await cluster.addPlayer('ann', '1');
     await cluster.ok('provider', 'POST', '/v1/bets', { id: 'b1', player: 'ann', currency: 'EUR', amount: '1' });
     assert.ok((await metric(node, 'florin_log_lines_dropped_total')) > 0);

@@ -34,10 +34,10 @@ const workersOf = (node) => Number(/florind is up.* http_threads=(\d+)/.exec(nod
 
 /** The log of a start that must fail. */
 async function failedStart(node) {
-  const { exited } = node.start();
+  node.start();
   await waitFor('the start to end', () => !node.process || /florind is up/.test(node.log()));
   assert.doesNotMatch(node.log(), /florind is up/);
-  assert.equal(await exited, 70, node.log());
+  await node.exits(70);
   return node.log();
 }
 
@@ -130,6 +130,7 @@ test('a node that runs out of memory says so before it stops', async (t) => {
     await node.request('operator', 'POST', '/v1/imports/players', body).catch(() => {});
     return !node.process;
   });
+  await node.exits('SIGABRT');
   assert.match(node.log(), /level=fatal msg="out of memory"/);
   await node.start().ready();
 });

@@ -53,7 +53,7 @@ test('a node exits with code 1 when a sync outlasts disk_stall_timeout', async (
   await node.start().ready();
   disks.hang(node);
   const lost = assert.rejects(node.request('provider', 'POST', '/v1/bets', bet('b1'), { 'Florin-Timeout-Ms': '30000' }));
-  assert.equal(await node.exited, 1);
+  await node.exits(1);
   await lost;
   assert.match(node.log(), /level=error .*disk_stall_timeout.*node=1 /);
   disks.recover(node);

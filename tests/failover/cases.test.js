@@ -83,7 +83,7 @@ describe('a failover', { concurrency: 2 }, () => {
       const [old] = sites.old;
       const { stopped, successor } = await sites.run.facts(old);
       assert.deepEqual([stopped, successor], [true, (await sites.run.facts(sites.standbys[0])).generation]);
-      assert.equal(await old.start().exited, 3);
+      await old.start().exits(3);
       await sites.cluster.ctlOk('recover', '--config', old.writeConfig(), '--closed', '--yes');
       await old.start().ready();
     });

@@ -109,7 +109,7 @@ static void wait_until_shown(struct scene *s, const char *path, const char *text
 static void restart(struct scene *s)
 {
     cluster_signal(&s->cluster, DAMAGED, SIGKILL);
-    cluster_reap(&s->cluster, DAMAGED);
+    cluster_collect(&s->cluster, DAMAGED);
     cluster_start(&s->cluster, DAMAGED);
 }
 

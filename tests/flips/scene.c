@@ -259,12 +259,22 @@ enum ending scene_try(struct scene *s, const struct flip *flip)
 
 /* ---- the saved files ---- */
 
-void scene_reset(struct scene *s)
+/* The damaged node may meet its damage at any time, also after its trial has been judged. */
+static void kill_nodes(struct scene *s)
 {
     for (int i = 0; i < SCENE_NODES; i++) {
         cluster_signal(&s->cluster, i, SIGKILL);
-        cluster_reap(&s->cluster, i);
+        if (i == DAMAGED) {
+            cluster_collect(&s->cluster, i);
+        } else {
+            cluster_reap(&s->cluster, i);
+        }
     }
+}
+
+void scene_reset(struct scene *s)
+{
+    kill_nodes(s);
     http_reset(&s->http);
     shell(s, "rm -rf node? node?.log && cp -a saved/node? .");
 }
@@ -334,5 +344,6 @@ void scene_destroy(struct scene *s)
     }
     flip_map_release(&s->map);
     http_release(&s->http);
+    kill_nodes(s);
     cluster_destroy(&s->cluster, false);
 }

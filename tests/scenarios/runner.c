@@ -97,8 +97,9 @@ static bool raise_level(struct run *r, unsigned level)
     return true;
 }
 
-/* Removes a leading `before N` or `since N`. False if it excludes the current level. */
-static bool applies_at_level(const struct run *r, struct words *w)
+/* Removes a leading `before N` or `since N`. False if it excludes the current level. An N that
+ * makes no difference at any level is a mistake, which would hide the line from every run. */
+static bool applies_at_level(struct run *r, struct words *w)
 {
     bool before = w->n_command > 2 && strcmp(w->word[0], "before") == 0;
     bool since = w->n_command > 2 && strcmp(w->word[0], "since") == 0;
@@ -106,6 +107,11 @@ static bool applies_at_level(const struct run *r, struct words *w)
 
     if (!before && !since) {
         return true;
+    }
+    if (level_of(w) <= FEATURE_LEVEL_1 || level_of(w) > FEATURE_LEVEL_MAX) {
+        r->failed++;
+        return run_fail(r, "'%s %s' needs a level from 2 to %d", w->word[0], w->word[1],
+                        FEATURE_LEVEL_MAX);
     }
     reached = r->level >= level_of(w);
     w->n_command -= 2;

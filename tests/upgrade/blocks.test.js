@@ -128,7 +128,7 @@ test('it survives a crash under load, and 0.3.0 says that it is newer', async (t
   await playRounds();
   await first.kill();
   first.binary = V3;
-  assert.equal(await first.start().exited, 70);
+  await first.start().exits(70);
   assert.match(first.log().trim().split('\n').at(-1), /newer/);
   await restartAs(first, NEW);
   const bets = await stop();

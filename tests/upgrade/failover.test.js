@@ -28,7 +28,7 @@ test('an old voter stops only once the lead has committed with an old follower',
 
   await recover(follower, '--follow', join(lead.dataDir, 'before-recovery/lead'));
   await follower.start().ready();
-  assert.equal(await voter.exited, 3);
+  await voter.exits(3);
 });
 
 test('a host with the package of 0.6.0 never passes for a lost one', async (t) => {
@@ -51,6 +51,6 @@ test('a host with the package of 0.6.0 never passes for a lost one', async (t) =
   voter.binary = NEW;
   const { code, stderr } = await failover();
   assert.equal(code, 0, stderr);
-  assert.equal(await voter.start().exited, 3);
+  await voter.start().exits(3);
   await cluster.ok('platform', 'GET', '/v1/players/ann');
 });

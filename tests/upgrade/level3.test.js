@@ -178,7 +178,7 @@ test('0.2.0 refuses a level 8 data directory and leaves it intact', async () => 
   const node = s2.nodes[2];
   await node.stop();
   node.binary = V2;
-  assert.equal(await node.start().exited, 70);
+  await node.start().exits(70);
   assert.match(node.log().trim().split('\n').at(-1), /newer/);
   await restartAs(node, NEW);
   await s2.ctlOk('verify', '--shard', 's2', '--endpoints', node.url);

@@ -167,7 +167,7 @@ const steps = {
     await until(three, 'checkpointed', (s) => s.checkpoint_index >= applied_index);
     await three.stop();
     three.binary = V1;
-    assert.equal(await three.start().exited, 70);
+    await three.start().exits(70);
     assert.match(three.log().trim().split('\n').at(-1), /newer/);
     await restartAs(three, NEW);
   },

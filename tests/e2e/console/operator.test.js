@@ -73,7 +73,7 @@ test('an operator adds, promotes and removes a member, and transfers leadership'
   await tab.see('Node 4', tab.stat('Leader'));
   await tab.perform('Remove: node 4');
   await tab.see('3 of 3', tab.stat('Voters connected'));
-  await added.exited;
+  await added.exits(3);
 });
 
 test('an operator adds a provider with game-wise settlement', async (t) => {

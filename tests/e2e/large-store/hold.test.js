@@ -108,7 +108,7 @@ for (const [name, config, passed, proof] of [
       const logged = three.log().length;
       resume();
       await waitFor('node 3 to stop', () => !three.process);
-      assert.equal(await three.exited, 4);
+      await three.exits(4);
       const log = three.log().slice(logged);
       assert.match(log, /the leader lacks committed entries.*Keep every data directory.*lost-entries.md/);
       assert.match(log, proof);

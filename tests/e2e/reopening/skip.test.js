@@ -70,7 +70,7 @@ test('recover leaves out the commands that stop every node, and no other', async
   const [index] = cluster.nodes.flatMap((node) => ['one-poison', 'two-poison'].map((id) => patchLog(node, id, ' ')));
 
   const [node] = cluster.nodes;
-  const ends = cluster.nodes.map((each) => each.start().exited.then((code) => [each, code]));
+  const ends = cluster.nodes.map((each) => each.mayExit(70).start().exited.then((code) => [each, code]));
   const [stopped, code] = await Promise.race(ends);
   assert.equal(code, 70);
   assert.match(stopped.log(), new RegExp(`level=fatal .*stopped at command ${index}:2 \\(bet\\).*skipping-a-command`));

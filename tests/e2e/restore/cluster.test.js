@@ -34,10 +34,10 @@ test('the old majority stops when it meets the recovered node, and the archiver 
   const payout = { id: 'out', player: 'ann', currency: 'EUR', amount: '1000', gateway: 'bank' };
   await cluster.ok('gateway', 'POST', '/v1/withdrawals', payout);
   await cluster.ctlOk('archive', archive);
-  assert.deepEqual(await Promise.all(old.map((node) => node.start().exited)), [REPLACED, REPLACED]);
+  await Promise.all(old.map((node) => node.start().exits(REPLACED)));
 
   await survivor.stop();
-  assert.equal(await old[0].start().exited, REPLACED, 'it remembers');
+  await old[0].start().exits(REPLACED); // it remembers
   assert.match(old[0].log(), /has replaced this node's cluster/);
 
   await Promise.all(unaware.map((putBack) => putBack()));
@@ -88,11 +88,11 @@ test('a survivor whose log the archive cannot continue is not recovered, and a p
   assert.deepEqual(readdirSync(`${second.dataDir}/${aside}`).sort(), ['raft', 'reports', 'state']);
   await assertFails(restoreNode(second, thePlan), /already restored from this plan/);
   await second.start().ready();
-  assert.equal(await third.exited, REPLACED);
+  await third.exits(REPLACED);
 
   rmSync(third.dataDir, { recursive: true });
   await third.format();
-  assert.equal(await third.start().exited, REPLACED, 'an empty founder is an earlier generation');
+  await third.start().exits(REPLACED); // an empty founder is an earlier generation
   rmSync(third.dataDir, { recursive: true });
   await third.format('--join');
   await third.start().ready();

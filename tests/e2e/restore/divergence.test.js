@@ -64,7 +64,7 @@ test('the intact nodes stop, and log the same numbers', async () => {
   await third.stop(); // its checkpoint is past the agreed seq; node 2 has none, not even of the feature level
   await third.start().ready();
   assert.equal((await bet(wrong, 'small', '10')).status, 200);
-  assert.deepEqual(await Promise.all([second.exited, third.exited]), [70, 70]);
+  await Promise.all([second.exits(70), third.exits(70)]);
 
   const [a, b] = [second, third].map((node) =>
     /differs from its leader before entry (\d+): its chain ends at seq (\d+) with hash (\w{16}).*differing-replicas.md/

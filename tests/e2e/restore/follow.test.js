@@ -131,7 +131,7 @@ test('the lead needs a majority, and a survivor that was started too early still
   best.start();
   for (const node of [killed, behind]) {
     if (node === behind) {
-      assert.equal(await behind.start().exited, 3);
+      await behind.start().exits(3);
       await assertRefused(behind, eu.path('given-up'), /has replaced that lead/);
     }
     await succeeds(follow(node));
@@ -155,14 +155,14 @@ test('the shard is admitted, has every bet, and outlives its lead', async () => 
   assert.equal(await balance(home, 'alice'), 95);
   await home.ctlOk('verify', ...PATIENT);
   for (const node of standbys) assert.doesNotMatch(node.log(), /fetching the state/);
-  assert.equal(await eu.founders[0].start().exited, 3);
+  await eu.founders[0].start().exits(3);
 });
 
 test('a node whose recovery is undone after a start does not run', async () => {
   await killed.stop();
   const redo = keepData(killed);
   undoRecovery(killed);
-  await killed.start().exited;
+  await killed.start().exits(70);
   assert.match(killed.log(), /cannot be undone after a start/);
   await redo();
   await killed.start().ready();
@@ -179,6 +179,6 @@ test('after a second failover, the first lead cannot be followed', async () => {
   await succeeds(follow(pair[1], leadLog(pair[0])));
   await Promise.all(pair.map((node) => node.start().ready()));
   assert.deepEqual(await voters(behind), [6, 7]);
-  assert.equal(await best.start().exited, 3);
+  await best.start().exits(3);
   await assertFails(follow(best), /earlier recovery/);
 });

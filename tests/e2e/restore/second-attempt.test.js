@@ -92,14 +92,14 @@ test('one restored node stops nobody, and a node that a restored majority has st
   }
   assert.equal((await restoreNode(third, stale, '--force')).code, 0);
   await third.start().ready();
-  assert.equal(await second.start().exited, 3);
+  await second.start().exits(3);
   assert.match(second.log(), /has replaced this node's cluster.*florinctl recover.*giving-up-a-restore/);
   await Promise.all([forgotten.stop(), third.stop()]);
 
   assert.equal((await recover(second)).code, 0);
   await second.start().ready();
   assert.equal(await balance(cluster, 'ann'), 1500);
-  assert.equal(await forgotten.start().exited, 3);
+  await forgotten.start().exits(3);
 });
 
 test('a plan is refused for a transaction in the store, but not for damage or other changes', async (t) => {

@@ -147,5 +147,5 @@ test('a failover that is repeated after every step appends the archive, and fenc
   await assertFails(site('undo', ...hosts), /has committed, or may have/);
   await assertFails(recover(standbys[0], '--undo', '--yes'), /nothing was done/);
   standbys[0].start(); // alone, and without a checkpoint
-  assert.equal(await old.start().exited, 3);
+  await old.start().exits(3);
 });

@@ -16,7 +16,7 @@ test('a node with wrong books exits beside intact voters, also after a restart',
   execFileSync(join(BUILD, 'tests/e2e/support/copy_balance'), [join(node.dataDir, 'state'), 'rich', 'alice']);
   cluster.write(`node${node.id}/unverified`, ''); // as --verify-later leaves it
   for (const start of [1, 2]) {
-    assert.equal(await node.start().exited, 3);
+    await node.start().exits(3);
     assert.equal(node.log().match(/books are wrong, and another voter's are in order/g).length, start);
   }
   const bet = { id: 'b1', player: 'alice', currency: 'EUR', amount: '500' };

@@ -5,6 +5,9 @@
 //   await cluster.addPlayer('alice', '100');
 //   const bet = await cluster.ok('provider', 'POST', '/v1/bets', { id: 'b1', ... });
 //
+// A node that ends unasked fails the test in `cluster.stop()`. A test that expects such an end names
+// its code, with `node.exits(code)` or `node.mayExit(code)`.
+//
 // BUILD names the directory of the binaries, and FLORIND another florind, such as one with
 // sanitizers. KEEP=1 keeps the data and logs.
 import assert from 'node:assert/strict';
@@ -35,6 +38,10 @@ const secret = () => randomBytes(32).toString('hex');
 
 /** One florind. Changes to `config`, `env` and `binary` take effect at the next start. */
 class Node {
+  /** Each process that the node has had: the ends that are expected of it, and its `end`. */
+  #runs = [];
+  #possibleExits = new Set();
+
   constructor(cluster, id) {
     this.cluster = cluster;
     this.id = id;
@@ -46,6 +53,7 @@ class Node {
     this.config = { ...cluster.options.config };
     this.env = { ...cluster.options.env };
     this.process = null;
+    cluster.everyNode.push(this);
   }
 
   /** Writes the config file and returns its path. */
@@ -83,15 +91,42 @@ class Node {
     const { LD_PRELOAD: libraries, ...env } = { ...process.env, ...this.env };
     const preload = libraries ? ['env', `LD_PRELOAD=${sanitizerOf(this.binary)} ${libraries}`] : [];
     const args = ['--pdeathsig', 'KILL', ...preload, this.binary, '--config', this.writeConfig()];
-    this.process = spawn('setpriv', args, { stdio: ['ignore', log, log], env });
+    this.adopt(spawn('setpriv', args, { stdio: ['ignore', log, log], env }));
     closeSync(log);
+    return this;
+  }
+
+  /** Takes a child process as this node's florind. `exited` resolves to its code or signal. */
+  adopt(child) {
+    const run = { expected: new Set() };
+    this.#runs.push(run);
+    this.process = child;
     if (this.binary.startsWith(join(BUILD, 'release-'))) earlierNodes.add(this);
-    this.exited = once(this.process, 'exit').then(([code, signal]) => {
+    this.exited = once(child, 'exit').then(([code, signal]) => {
       this.process = null;
       earlierNodes.delete(this);
-      return code ?? signal;
+      return (run.end = code ?? signal);
     });
+  }
+
+  /** Waits until the latest process has ended by itself, and asserts its code or signal. */
+  async exits(code) {
+    this.#runs.at(-1).expected.add(code);
+    const end = await this.exited;
+    assert.equal(end, code, `node ${this.id} ended with ${end}, not ${code}:\n${this.log().slice(-2000)}`);
+  }
+
+  /** Allows this exit code in the whole test, where a race decides whether the node gets that far. */
+  mayExit(code) {
+    this.#possibleExits.add(code);
     return this;
+  }
+
+  /** The codes and signals of the processes that ended although the test did not expect it. */
+  get unaskedEnds() {
+    return this.#runs
+      .filter(({ end, expected }) => end !== undefined && !expected.has(end) && !this.#possibleExits.has(end))
+      .map(({ end }) => end);
   }
 
   async ready() {
@@ -106,7 +141,13 @@ class Node {
 
   /** Resolves to the exit code or the signal. */
   stop(signal = 'SIGTERM') {
-    this.process?.kill(signal);
+    if (this.process) {
+      // A node that is still starting has no handler yet, so the signal itself may end it.
+      const { expected } = this.#runs.at(-1);
+      expected.add(signal);
+      if (signal !== 'SIGKILL') expected.add(0);
+      this.process.kill(signal);
+    }
     return this.exited;
   }
 
@@ -126,6 +167,8 @@ class Node {
 
 class Cluster {
   #turn = 0;
+  /** Also the nodes that a test has taken out of `nodes`. */
+  everyNode = [];
 
   /** Ports basePort + 20 to basePort + 39 are left to the test. */
   constructor(basePort, options) {
@@ -253,15 +296,18 @@ class Cluster {
     return stdout;
   }
 
-  /** Ends the nodes and removes their data. Fails if a node crashed or a sanitizer reported. */
+  /** Ends the nodes and removes their data. Fails if a node ended unasked or a sanitizer reported. */
   async stop() {
-    const ends = await Promise.all(this.nodes.map((node) => node.kill()));
-    for (const node of this.nodes.filter(({ exited }) => exited)) {
+    const started = [...new Set([...this.everyNode, ...this.nodes])].filter(({ exited }) => exited);
+    await Promise.all(started.map((node) => node.kill()));
+    for (const node of started) {
       const report = SANITIZER_REPORT.exec(node.log());
       assert.ok(!report, `sanitizer report of node ${node.id} in ${this.dir}:\n${report?.[0]}`);
     }
-    const crashed = this.nodes.find((_, i) => /^(1|SIGSEGV|SIGABRT|SIGBUS)$/.test(ends[i]));
-    assert.ok(!crashed, `a node in ${this.dir} crashed:\n${crashed?.log().slice(-4000)}`);
+    for (const node of started.filter(({ unaskedEnds }) => unaskedEnds.length > 0)) {
+      const fatal = node.log().match(/^.*level=fatal.*$/gm)?.join('\n') ?? node.log().slice(-4000);
+      assert.fail(`node ${node.id} in ${this.dir} ended unasked, with ${node.unaskedEnds.join(', ')}:\n${fatal}`);
+    }
     if (process.env.KEEP) console.log(`kept ${this.dir}`);
     else rmSync(this.dir, { recursive: true, force: true });
   }
