@@ -143,6 +143,7 @@ for i in 1 2; do
     "$florinctl" cluster promote $((3 + i)) >"$run/out" || fail "promote: $(cat "$run/out")"
 done
 export FLORIN_ENDPOINTS=$all
+may_exit 3
 "$florinctl" cluster remove 3 >"$run/out" || fail "remove: $(cat "$run/out")"
 export FLORIN_ENDPOINTS=${all%,*}
 "$florinctl" bet "bet-after" bob EUR 1 --json >"$run/answer"

@@ -124,6 +124,8 @@ grep -q 'can.t be used again' "$FLORIN_RUN/up.out" || fail "the refusal does not
 mv "$FLORIN_RUN/lost" "$FLORIN_RUN/node3"
 
 # All files of a node, while it runs: the others go on, and the way out works as it is named.
+may_exit 3  # a node that is replaced or removed
+may_exit 70 # a node that has lost its files
 up_or_die
 rm -rf "$FLORIN_RUN"/node2*
 ! up || fail "a node without its files was made anew"

@@ -149,6 +149,7 @@ test('a new node gets it as a snapshot', async () => {
   await checkpointed(joiner);
   assert.match(joiner.log(), /install/);
   await assertIntact(before);
+  joiner.mayExit(3);
   await cluster.ctlOk('cluster', 'remove', joiner.id);
   await cluster.nodes.pop().kill();
 });

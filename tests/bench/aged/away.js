@@ -91,6 +91,7 @@ await moveLeader(inMemory);
 await leader.start().ready();
 await send(DAY_MS / 1000, bets / 4);
 await catchUp(brief, briefFrom, 'small');
+brief.mayExit(3);
 await cluster.ctlOk('cluster', 'remove', brief.id);
 await send(DAY_MS / 1000, bets - bets / 4);
 await moveLeader(onDisk);

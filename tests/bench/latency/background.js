@@ -43,7 +43,7 @@ try {
     const node = cluster.newNode();
     rows['a new node'].push(await besideBets(() => addStandbys(cluster, [node])));
     await cluster.ctlOk('cluster', 'remove', node.id);
-    await node.kill();
+    await node.mayExit(3).kill();
     for (const row of [rows.backup, rows['a new node']]) row[i].speed = megabytes / row[i].seconds;
   }
   printTable(['Work', 'MB/s', 'p99 of bets (ms)'], Object.entries(rows).map(([name, row]) =>

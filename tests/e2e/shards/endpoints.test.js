@@ -31,7 +31,7 @@ async function startJoiner(cluster, configure) {
 async function replace(cluster, shard, old, configure) {
   const node = await startJoiner(cluster, configure);
   await cluster.ctlOk('cluster', 'replace', old.id, node.id, node.peerAddress, '--shard', shard, '--timeout', '90s');
-  await old.kill();
+  await old.mayExit(3).kill();
   return node;
 }
 
