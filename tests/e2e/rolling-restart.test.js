@@ -50,3 +50,19 @@ test('a rolling restart skips a standby that is down, and stops for a command th
   assert.equal(refused.code, 3, refused.stderr);
   assert.deepEqual(refused.restarted, []);
 });
+
+test('a rolling restart says at once that it cannot restart a sole voter, and restarts the standbys', async (t) => {
+  const cluster = await startCluster({ nodes: 1, seed: false });
+  t.after(() => cluster.stop());
+  const alone = await roll(cluster);
+  assert.deepEqual([alone.code, alone.restarted], [1, []]);
+  assert.match(alone.stderr, /node 1 is the only voter.*Restart it yourself/);
+
+  const standby = cluster.newNode();
+  await standby.format('--join');
+  standby.start();
+  await cluster.ctlOk('cluster', 'add', standby.id, standby.peerAddress);
+  const beside = await roll(cluster, '--timeout', '30s');
+  assert.deepEqual([beside.code, beside.restarted], [1, [2]]);
+  assert.match(beside.stderr, /node 1 is the only voter/);
+});

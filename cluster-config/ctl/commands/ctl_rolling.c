@@ -128,6 +128,18 @@ static size_t order(const struct ctl_view *v, json_int_t ids[static CONFIG_MEMBE
     return n;
 }
 
+static size_t count_voters(const struct ctl_view *v)
+{
+    size_t n = 0, i;
+    json_t *member;
+
+    json_array_foreach(json_object_get(v->best, "members"), i, member)
+    {
+        n += ctl_text_is(member, "role", "voter");
+    }
+    return n;
+}
+
 /* Leadership goes elsewhere, if it is here; several may stand by, whoever takes it is fine. */
 static int hand_over(struct ctl *ctl, json_int_t id)
 {
@@ -418,7 +430,7 @@ static int restart_one(struct ctl *ctl, json_int_t id, size_t *n_restarted)
 
 static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
 {
-    json_int_t ids[CONFIG_MEMBERS_MAX];
+    json_int_t ids[CONFIG_MEMBERS_MAX], sole_voter = 0;
     struct ctl_view v;
     size_t n = 0, n_restarted = 0, i;
     int rc;
@@ -433,10 +445,21 @@ static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
     rc = wait_whole(ctl, &v);
     if (rc == CTL_OK) {
         n = order(&v, ids);
+        /* A sole voter is the leader, and so the last. No node could take over from it. */
+        if (count_voters(&v) == 1) {
+            sole_voter = ids[--n];
+        }
         ctl_view_release(&v);
     }
     for (i = 0; rc == CTL_OK && i < n; i++) {
         rc = restart_one(ctl, ids[i], &n_restarted);
+    }
+    if (rc == CTL_OK && sole_voter != 0) {
+        return ctl_fail(CTL_REFUSED,
+                        "node %lld is the only voter, so no node can take over, and it was not "
+                        "restarted. Restart it yourself, which pauses bets meanwhile. Or give two "
+                        "standbys a vote with `florinctl cluster promote`, and repeat this",
+                        sole_voter);
     }
     if (rc != CTL_OK) {
         return rc;
