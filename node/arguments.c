@@ -32,11 +32,12 @@ void arguments_print_usage(void)
           "  florind --config FILE --format --join\n"
           "      Create the data directory of a node that will join an existing cluster.\n"
           "  florind --restore SOURCE --plan PLAN --config FILE [--identity FILE] [--drill]\n"
-          "          [--force] [--remote REMOTE] [--strict]\n"
+          "          [--force] [--remote REMOTE] [--strict] [--check-key FILE]\n"
           "      Restore this node to its point in a plan of `florinctl restore-plan`.\n"
           "      --force does so even if the node has transactions that are newer than the plan.\n"
           "      --remote fetches what the point needs from that rclone remote into SOURCE.\n"
           "      --strict refuses if the node would lack a secret box key or its disk_reserve.\n"
+          "      --check-key refuses unless the point accepts the operator's key in FILE.\n"
           "  florind --restore BACKUP --config FILE [--config FILE]... [--closed] [--drill]\n"
           "      Create the data directories of a new cluster from a backup. With --closed it\n"
           "      refuses providers, gateways and players until `florinctl cluster open`.\n"
@@ -148,6 +149,9 @@ static const char *source_misfit(const struct arguments *a)
     }
     if (a->plan == NULL && (a->remote != NULL || a->strict)) {
         return "--remote and --strict go with --plan";
+    }
+    if (a->plan == NULL && a->operator_key != NULL) {
+        return "--check-key goes with --plan";
     }
     if (a->recovery.force && a->plan == NULL && !a->recovery.lead) {
         return "--force goes with --plan or --lead";
@@ -280,6 +284,7 @@ int arguments_parse(int argc, char **argv, struct arguments *a)
         {"restore", .text = &a->restore},
         {"plan", .text = &a->plan},
         {"remote", .text = &a->remote},
+        {"check-key", .text = &a->operator_key},
         {"strict", .flag = &a->strict},
         {"archive", .text = &a->recovery.archive},
         {"shard", .text = &a->archive.shard},

@@ -12,7 +12,7 @@ struct arguments {
     bool format, join, check, facts;
     bool help, version;  /* the words after either are not read */
     const char *restore; /* the backup */
-    const char *plan, *remote;
+    const char *plan, *remote, *operator_key;
     bool strict;
     struct restore_options restoring;
     struct archive_options archive;

@@ -132,6 +132,7 @@ static int restore_by_plan(const struct arguments *a, const struct florin_config
                                           .plan = a->plan,
                                           .remote = a->remote,
                                           .keyring = a->strict ? &ring : NULL,
+                                          .operator_key = a->operator_key,
                                           .identity = a->archive.identity,
                                           .drill = a->restoring.drill,
                                           .verify_later = a->restoring.verify_later,

@@ -7,13 +7,21 @@
 #include <spawn.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { MESSAGE_BYTES = 340 }; /* age ends with 90 bytes of advice, which is dropped */
+enum { LOOK_EVERY_MS = 10 };
 
 int child_start(struct child *c, const char *name, const char *const *argv, int in, int out,
                 struct fault *fault)
+{
+    return child_start_with(c, name, argv, environ, in, out, fault);
+}
+
+int child_start_with(struct child *c, const char *name, const char *const *argv,
+                     char *const *environment, int in, int out, struct fault *fault)
 {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
@@ -37,7 +45,8 @@ int child_start(struct child *c, const char *name, const char *const *argv, int 
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setsigdefault(&attributes, &defaults);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
-    int error = posix_spawnp(&c->pid, argv[0], &actions, &attributes, (char *const *)argv, environ);
+    int error =
+        posix_spawnp(&c->pid, argv[0], &actions, &attributes, (char *const *)argv, environment);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
     if (error != 0) {
@@ -48,11 +57,28 @@ int child_start(struct child *c, const char *name, const char *const *argv, int 
     return 0;
 }
 
-/* The end of what it wrote, on one line. */
-static void read_messages(int fd, char text[static MESSAGE_BYTES + 1])
+bool child_ends_within(const struct child *c, unsigned ms)
 {
-    off_t size = lseek(fd, 0, SEEK_END);
-    ssize_t len = pread(fd, text, MESSAGE_BYTES, size > MESSAGE_BYTES ? size - MESSAGE_BYTES : 0);
+    for (unsigned waited_ms = 0; waited_ms < ms; waited_ms += LOOK_EVERY_MS) {
+        siginfo_t ended = {0};
+
+        if (waitid(P_PID, (id_t)c->pid, &ended, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+            ended.si_pid != 0) {
+            return true;
+        }
+        usleep(LOOK_EVERY_MS * 1000);
+    }
+    return false;
+}
+
+/* The child shares the file's offset, so the size comes from fstat. */
+void child_last_messages(const struct child *c, char text[static CHILD_MESSAGE_BYTES + 1])
+{
+    struct stat status = {0};
+
+    fstat(c->messages, &status);
+    ssize_t len =
+        pread(c->messages, text, CHILD_MESSAGE_BYTES, MAX(status.st_size - CHILD_MESSAGE_BYTES, 0));
 
     text[len > 0 ? len : 0] = '\0';
     char *advice = strstr(text, "age: report unexpected");
@@ -61,21 +87,21 @@ static void read_messages(int fd, char text[static MESSAGE_BYTES + 1])
         len--;
     }
     text[len] = '\0';
-    for (char *c = text; *c != '\0'; c++) {
-        if (*c < ' ' || *c > '~') {
-            *c = ' ';
+    for (char *at = text; *at != '\0'; at++) {
+        if (*at < ' ' || *at > '~') {
+            *at = ' ';
         }
     }
 }
 
 int child_wait(struct child *c, struct fault *fault)
 {
-    char text[MESSAGE_BYTES + 1];
+    char text[CHILD_MESSAGE_BYTES + 1];
     int status = -1;
 
     while (waitpid(c->pid, &status, 0) < 0 && errno == EINTR) {
     }
-    read_messages(c->messages, text);
+    child_last_messages(c, text);
     close(c->messages);
     if (status == 0) {
         return 0;

@@ -5,13 +5,14 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "cluster-config/archive/history.h"
+#include "statemachine/base/alloc.h"
+#include "statemachine/base/generation.h"
 #include "statemachine/base/ledger_time.h"
 
-static bool is_before_target(const struct archive_file *base, const struct archive_target *t)
-{
-    return base->seq <= t->seq && base->clock_ms <= t->time_ms && base->last <= t->index &&
-           base->last <= t->base_index;
-}
+/* A history's last seq is known only by replaying it. A refusal waits for that only if the base
+ * backup has at most this many ledger entries, which is about a gigabyte. */
+enum { LISTING_REPLAY_SEQ_MAX = 4000000 };
 
 static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
                            struct fault *fault)
@@ -27,33 +28,29 @@ static int explain_no_base(const struct archive_target *t, const struct archive_
 }
 
 /* An earlier base of the same history leads to the same state. One of another history does not. */
-static int open_newest(struct replay *r, const struct archive_target *t,
-                       const struct archive_bases *bases, struct fault *fault)
+static int open_base(struct replay *r, const struct archive_target *t,
+                     const struct archive_bases *bases, const struct archive_file *base,
+                     struct fault *fault)
 {
-    size_t i = bases->n;
     struct fault later;
 
-    while (i > 0 && !is_before_target(&bases->files[i - 1], t)) {
-        i--;
-    }
-    if (i-- == 0) {
-        return explain_no_base(t, bases, fault);
-    }
-    if (t->remote != NULL && replay_try_identity(t, &bases->files[i], fault) != 0) {
+    if (t->remote != NULL && replay_try_identity(t, base, fault) != 0) {
         return -1;
     }
-    if (replay_open(r, t, &bases->files[i], fault) == 0) {
+    if (replay_open(r, t, base, fault) == 0) {
         return 0;
     }
-    while (i > 0 && strcmp(bases->files[i - 1].history, bases->files[i].history) == 0) {
+    while (base > bases->files && strcmp(base[-1].history, base->history) == 0) {
         replay_close(r);
-        if (replay_open(r, t, &bases->files[--i], &later) == 0) {
+        if (replay_open(r, t, --base, &later) == 0) {
             fault_set(&r->warning, "used an earlier base backup: %s", fault->text);
             return 0;
         }
     }
     return -1;
 }
+
+/* --- the histories --- */
 
 /* A time in the future comes from a wrong clock, and says nothing about the order. */
 static int note_time(void *context, uint64_t index, uint64_t time_ms)
@@ -68,72 +65,168 @@ static int note_time(void *context, uint64_t index, uint64_t time_ms)
 }
 
 /* It reads two segments, because a disaster may have cut the last one short. */
-static uint64_t end_ms(struct replay *r, const struct archive_file *last_base)
+static uint64_t end_ms(const struct archive_target *t, const struct archive_file *last_base)
 {
+    struct replay reader = {.target = t};
     struct archive_file last = {0};
     uint64_t latest_ms = 0;
     struct fault ignored;
     size_t n;
 
     note_time(&latest_ms, last_base->last, last_base->clock_ms);
-    archive_last_segment(r->target->remote, r->target->shard_dir, last_base->history, &last, &n,
-                         &ignored);
-    replay_each_time(r, last_base->history, last.first > 2 ? last.first - 2 : 0, note_time,
+    archive_last_segment(t->remote, t->shard_dir, last_base->history, &last, &n, &ignored);
+    replay_each_time(&reader, last_base->history, last.first > 2 ? last.first - 2 : 0, note_time,
                      &latest_ms);
+    replay_close(&reader);
     return latest_ms;
 }
 
-/* Histories overlap if a second archiver has uploaded to the same place. */
-static int check_older_histories(struct replay *r, struct fault *fault)
+static bool wants_latest(const struct archive_target *t)
 {
-    char ours[ARCHIVE_TIME_BYTES], theirs[ARCHIVE_TIME_BYTES];
-    struct archive_bases bases;
-    int rc = archive_list_bases(r->target->shard_dir, NULL, &bases, fault);
+    return t->seq == UINT64_MAX && t->time_ms == UINT64_MAX;
+}
 
-    for (size_t i = bases.n; rc == 0 && i-- > 1;) {
-        const struct archive_file *base = &bases.files[i - 1];
-        bool ends_history = strcmp(base->history, bases.files[i].history) != 0;
-        uint64_t time_ms = ends_history ? end_ms(r, base) : 0;
+/* The result borrows `bases`, and the caller frees its `all`. */
+static struct histories read_histories(const struct archive_target *t,
+                                       const struct archive_bases *bases, const char *chosen)
+{
+    struct histories list = {.all = xcalloc(bases->n + 1, sizeof *list.all)};
 
-        if (time_ms > r->seal.clock_ms) {
-            rc = fault_set(fault,
-                           "the newest history, %s, ends at %s, but %s continued until %s. Choose "
-                           "one with --history NAME",
-                           r->base.history, archive_time(r->seal.clock_ms, ours), base->history,
-                           archive_time(time_ms, theirs));
+    for (const struct archive_file *b = bases->files; b < bases->files + bases->n; b++) {
+        if (b + 1 < bases->files + bases->n && strcmp(b->history, b[1].history) == 0) {
+            continue;
         }
+        if (strcmp(b->history, chosen) == 0) {
+            list.chosen = &list.all[list.n];
+        }
+        list.all[list.n++] = (struct history){b, archive_history_began_ms(b->history), 0};
+    }
+    for (struct history *h = list.all; list.chosen != NULL && h < list.all + list.n; h++) {
+        if (history_needs_end(&list, h, wants_latest(t))) {
+            h->ended_ms = end_ms(t, h->last_base);
+        }
+    }
+    return list;
+}
+
+/* Returns false if *seq is only that of the last base backup. */
+static bool find_last_seq(const struct archive_target *t, const struct archive_file *last_base,
+                          uint64_t *seq)
+{
+    struct archive_target whole = *t;
+    struct replay r = {0};
+    struct fault ignored;
+
+    whole.seq = whole.time_ms = UINT64_MAX;
+    bool found = last_base->seq <= LISTING_REPLAY_SEQ_MAX &&
+                 replay_open(&r, &whole, last_base, &ignored) == 0 && replay_run(&r, &ignored) == 0;
+
+    *seq = found ? r.seal.seq : last_base->seq;
+    replay_close(&r);
+    return found;
+}
+
+static void describe_history(const struct archive_target *t, const struct history *h)
+{
+    const char *name = h->last_base->history;
+    char began[ARCHIVE_TIME_BYTES], ended[ARCHIVE_TIME_BYTES];
+    uint64_t ended_ms = h->ended_ms != 0 ? h->ended_ms : end_ms(t, h->last_base), seq;
+    bool is_exact = find_last_seq(t, h->last_base, &seq);
+
+    fprintf(stderr, "history %s: generation %" PRIu64 ", from %s to %s, last seq %" PRIu64 "%s\n",
+            name, generation_of(slice_of(archive_history_cluster(name))),
+            archive_time(h->began_ms, began), archive_time(ended_ms, ended), seq,
+            is_exact ? "" : " or higher");
+}
+
+static int check_overlap(const struct archive_target *t, const struct histories *list,
+                         uint64_t point_ms, struct fault *fault)
+{
+    const struct history *other = history_overlapping(list, point_ms);
+
+    if (other == NULL) {
+        return 0;
+    }
+    const struct history *older = other < list->chosen ? other : list->chosen;
+    const struct history *newer = other < list->chosen ? list->chosen : other;
+
+    describe_history(t, older);
+    describe_history(t, newer);
+    return fault_set(fault,
+                     "the histories %s and %s overlap: two generations were live at the same time. "
+                     "A rehearsal has the later generation, so the newer history may not be "
+                     "production's. Choose one with --history NAME (ID=NAME in a plan of shards)",
+                     older->last_base->history, newer->last_base->history);
+}
+
+/* The newest history is the archive's latest point only if no older one has later entries. */
+static int check_latest(struct replay *r, const struct histories *list, struct fault *fault)
+{
+    const struct history *twin = history_outlasting(list, r->seal.clock_ms, true);
+    const struct history *predecessor = history_outlasting(list, r->seal.clock_ms, false);
+    char ours[ARCHIVE_TIME_BYTES], theirs[ARCHIVE_TIME_BYTES];
+    struct archive_listing names;
+
+    archive_time(r->seal.clock_ms, ours);
+    if (twin != NULL) {
+        return fault_set(fault,
+                         "the newest history, %s, ends at %s, but %s continued until %s. Choose "
+                         "one with --history NAME",
+                         r->base.history, ours, twin->last_base->history,
+                         archive_time(twin->ended_ms, theirs));
+    }
+    if (predecessor != NULL) {
+        fault_set(&r->warning,
+                  "the newest history, %s, ends at %s, and %s at %s. That is taken for clock skew. "
+                  "If the newest one is a rehearsal, choose the other with --history NAME",
+                  r->base.history, ours, predecessor->last_base->history,
+                  archive_time(predecessor->ended_ms, theirs));
+    }
+    int rc = archive_list_histories(r->target->shard_dir, &names, fault);
+
+    if (names.n > 0 && strcmp(names.entries[names.n - 1]->d_name, r->base.history) != 0) {
+        fault_set(&r->warning,
+                  "the newer history %s has no base backup, so its transactions are lost",
+                  names.entries[names.n - 1]->d_name);
+    }
+    archive_listing_release(&names);
+    return rc;
+}
+
+static int check_reached(struct replay *r, const struct histories *list, struct fault *fault)
+{
+    if (r->target->history != NULL || list->chosen == NULL) {
+        return 0;
+    }
+    if (check_overlap(r->target, list, r->seal.clock_ms, fault) != 0) {
+        return -1;
+    }
+    return wants_latest(r->target) ? check_latest(r, list, fault) : 0;
+}
+
+int choice_check_point(struct replay *r, struct fault *fault)
+{
+    struct archive_bases bases;
+    int rc = archive_list_bases(r->target->shard_dir, r->target->history, &bases, fault);
+
+    if (rc == 0) {
+        struct histories list = read_histories(r->target, &bases, r->base.history);
+
+        rc = check_reached(r, &list, fault);
+        free(list.all);
     }
     free(bases.files);
     return rc;
 }
 
-int choice_check_end(struct replay *r, struct fault *fault)
-{
-    const struct archive_target *t = r->target;
-    struct archive_listing histories;
-
-    if (t->history != NULL || t->seq != UINT64_MAX || t->time_ms != UINT64_MAX) {
-        return 0;
-    }
-    int rc = archive_list_histories(t->shard_dir, &histories, fault);
-    if (histories.n > 0 &&
-        strcmp(histories.entries[histories.n - 1]->d_name, r->base.history) != 0) {
-        fault_set(&r->warning,
-                  "the newer history %s has no base backup, so its transactions are lost",
-                  histories.entries[histories.n - 1]->d_name);
-    }
-    archive_listing_release(&histories);
-    return rc != 0 ? -1 : check_older_histories(r, fault);
-}
-
-static void list_histories(struct replay *r, const struct archive_bases *bases)
+static void list_histories(const struct archive_target *t, const struct archive_bases *bases)
 {
     char time[ARCHIVE_TIME_BYTES];
 
     for (const struct archive_file *b = bases->files; b < bases->files + bases->n; b++) {
         if (b + 1 == bases->files + bases->n || strcmp(b->history, b[1].history) != 0) {
             fprintf(stderr, "history %s ends at %s\n", b->history,
-                    archive_time(end_ms(r, b), time));
+                    archive_time(end_ms(t, b), time));
         }
     }
 }
@@ -149,7 +242,7 @@ int choice_check_opened(struct replay *r, struct fault *fault)
 
     if (rc == 0 && bases.n > 0 &&
         strcmp(archive_history_cluster(bases.files[0].history), r->seal.cluster_id) != 0) {
-        list_histories(r, &bases);
+        list_histories(r->target, &bases);
         rc = fault_set(fault,
                        "history %s is of a restore or recovery that had not opened by seq %" PRIu64
                        ". Add --history NAME (ID=NAME in a plan of shards): this history keeps its "
@@ -160,11 +253,12 @@ int choice_check_opened(struct replay *r, struct fault *fault)
     return rc;
 }
 
+/* --- the replay --- */
+
 /* Whether some history of another shard reaches the target's time. */
 static bool sibling_reaches(const struct archive_target *t, const char *directory)
 {
     struct archive_target other = *t;
-    struct replay reader = {.target = &other};
     struct archive_bases bases = {0};
     struct fault ignored;
     bool reaches = false;
@@ -173,10 +267,9 @@ static bool sibling_reaches(const struct archive_target *t, const char *director
         archive_list_bases(other.shard_dir, NULL, &bases, &ignored);
     }
     for (size_t i = bases.n; !reaches && i-- > 0;) {
-        reaches = end_ms(&reader, &bases.files[i]) >= t->time_ms;
+        reaches = end_ms(&other, &bases.files[i]) >= t->time_ms;
     }
     free(bases.files);
-    replay_close(&reader);
     return reaches;
 }
 
@@ -206,23 +299,49 @@ static bool may_be_idle(const struct replay *r, const struct archive_bases *base
     return found;
 }
 
-int choice_replay(struct replay *r, const struct archive_target *target, struct fault *fault)
+static int replay_from(struct replay *r, const struct archive_target *t,
+                       const struct archive_bases *bases, const struct archive_file *base,
+                       struct fault *fault)
 {
-    struct archive_bases bases;
+    int rc = base == NULL ? explain_no_base(t, bases, fault) : open_base(r, t, bases, base, fault);
 
-    *r = (struct replay){0};
-    int rc = archive_list_bases(target->shard_dir, target->history, &bases, fault);
-    if (rc == 0 && (rc = open_newest(r, target, &bases, fault)) == 0) {
-        r->idle_until_target = may_be_idle(r, &bases);
+    if (rc == 0) {
+        r->idle_until_target = may_be_idle(r, bases);
         rc = replay_run(r, fault);
     }
-    if (rc != 0 && bases.n > 0 &&
-        strcmp(bases.files[0].history, bases.files[bases.n - 1].history) != 0) {
+    if (rc != 0 && bases->n > 0 &&
+        strcmp(bases->files[0].history, bases->files[bases->n - 1].history) != 0) {
         struct fault cause = *fault;
 
         fault_set(fault, "%s. `florinctl verify` lists the other histories, for --history",
                   cause.text);
     }
+    return rc;
+}
+
+int choice_replay(struct replay *r, const struct archive_target *target, struct fault *fault)
+{
+    struct archive_bases bases;
+
+    *r = (struct replay){0};
+    if (archive_list_bases(target->shard_dir, target->history, &bases, fault) != 0) {
+        free(bases.files);
+        return -1;
+    }
+    const struct archive_file *base = history_base(&bases, target);
+    struct histories list = read_histories(target, &bases, base != NULL ? base->history : "");
+    /* A replay can take hours, so an overlap is looked for before it too. The time of a seq is not
+     * known yet; it is no earlier than that of its base. */
+    int rc =
+        base == NULL
+            ? 0
+            : check_overlap(target, &list,
+                            target->seq == UINT64_MAX ? target->time_ms : base->clock_ms, fault);
+
+    if (rc == 0) {
+        rc = replay_from(r, target, &bases, base, fault) != 0 ? -1 : check_reached(r, &list, fault);
+    }
+    free(list.all);
     free(bases.files);
-    return rc != 0 ? -1 : choice_check_end(r, fault);
+    return rc;
 }

@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* versionsort, nftw */
+#define _GNU_SOURCE /* versionsort, nftw, strptime, timegm */
 #include "cluster-config/archive/layout.h"
 
 #include <errno.h>
@@ -55,6 +55,17 @@ const char *archive_history_cluster(const char *history)
         }
     }
     return id_valid(slice_of(history)) ? history : NULL;
+}
+
+uint64_t archive_history_began_ms(const char *history)
+{
+    struct tm utc = {0};
+    const char *milliseconds = strptime(history, "%Y%m%dT%H%M%S.", &utc);
+
+    if (milliseconds == NULL || utc.tm_year < 70) {
+        return 0;
+    }
+    return (uint64_t)timegm(&utc) * 1000 + strtoull(milliseconds, NULL, 10);
 }
 
 char *archive_file_name(const struct archive_file *f, char out[static ARCHIVE_NAME_BYTES])

@@ -48,6 +48,9 @@ void archive_history_name(uint64_t unix_ms, const char *cluster_id,
 /* The cluster id within a history's name, or NULL if it is no such name. */
 const char *archive_history_cluster(const char *history);
 
+/* The Unix time in such a name. */
+uint64_t archive_history_began_ms(const char *history);
+
 /* The file's path below its shard's directory. Returns `out`. */
 char *archive_file_name(const struct archive_file *file, char out[static ARCHIVE_NAME_BYTES]);
 

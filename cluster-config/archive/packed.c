@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <zstd.h>
 
@@ -122,14 +123,25 @@ static int deliver(struct packed_content to, const uint8_t *data, size_t len, st
     return 0;
 }
 
+/* A packed file that is being read. Its offset tells the progress, also while age reads it. */
+struct source {
+    int fd;
+    uint64_t bytes;
+    struct stage_meter *meter; /* or NULL */
+};
+
 /* Returns 0, -1, or 1 with a fault if the input ends within the frame. */
-static int decompress(ZSTD_DCtx *zstd, int from, struct packed_content to, struct fault *fault)
+static int decompress(ZSTD_DCtx *zstd, const struct source *file, int from,
+                      struct packed_content to, struct fault *fault)
 {
     uint8_t packed[CHUNK_BYTES], plain[CHUNK_BYTES];
     size_t wanted = 1;
     ssize_t n;
 
     while ((n = read(from, packed, sizeof packed)) > 0) {
+        if (file->meter != NULL && file->meter->is_shown) {
+            stage_meter_show(file->meter, (uint64_t)lseek(file->fd, 0, SEEK_CUR), file->bytes);
+        }
         /* zstd takes a frame's last byte only after it has delivered everything. */
         for (ZSTD_inBuffer in = {packed, (size_t)n, 0}; in.pos < in.size;) {
             ZSTD_outBuffer out = {plain, sizeof plain, 0};
@@ -150,8 +162,8 @@ static int decompress(ZSTD_DCtx *zstd, int from, struct packed_content to, struc
     return wanted > 0;
 }
 
-static int decrypt(ZSTD_DCtx *zstd, int from, const char *identity, struct packed_content to,
-                   struct fault *fault)
+static int decrypt(ZSTD_DCtx *zstd, const struct source *file, const char *identity,
+                   struct packed_content to, struct fault *fault)
 {
     const char *const argv[] = {"age", "--decrypt", "--identity", identity, NULL};
     struct fault secondary;
@@ -161,27 +173,35 @@ static int decrypt(ZSTD_DCtx *zstd, int from, const char *identity, struct packe
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return fault_set(fault, "cannot run age: %s", strerror(errno));
     }
-    int started = child_start(&age, "age", argv, from, ends[1], fault);
+    int started = child_start(&age, "age", argv, file->fd, ends[1], fault);
     close(ends[1]);
-    int rc = started == 0 ? decompress(zstd, ends[0], to, fault) : -1;
+    int rc = started == 0 ? decompress(zstd, file, ends[0], to, fault) : -1;
     close(ends[0]);
     /* After an error of ours, age only reports the closed pipe. */
     return started != 0 || child_wait(&age, rc < 0 ? &secondary : fault) != 0 ? -1 : rc;
 }
 
+int packed_read_watched(const char *path, const char *identity, struct packed_content to,
+                        struct stage_meter *meter, struct fault *fault)
+{
+    struct source file = {.fd = open(path, O_RDONLY | O_CLOEXEC), .meter = meter};
+    struct stat status;
+
+    if (file.fd < 0) {
+        return fault_set(fault, "cannot open it: %s", strerror(errno));
+    }
+    file.bytes = fstat(file.fd, &status) == 0 ? (uint64_t)status.st_size : 0;
+    ZSTD_DCtx *zstd = ZSTD_createDCtx();
+    int rc = zstd == NULL       ? fault_set(fault, "out of memory")
+             : identity == NULL ? decompress(zstd, &file, file.fd, to, fault)
+                                : decrypt(zstd, &file, identity, to, fault);
+    ZSTD_freeDCtx(zstd);
+    close(file.fd);
+    return rc == 0 ? 0 : -1;
+}
+
 int packed_read(const char *path, const char *identity, struct packed_content to,
                 struct fault *fault)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-
-    if (fd < 0) {
-        return fault_set(fault, "cannot open it: %s", strerror(errno));
-    }
-    ZSTD_DCtx *zstd = ZSTD_createDCtx();
-    int rc = zstd == NULL       ? fault_set(fault, "out of memory")
-             : identity == NULL ? decompress(zstd, fd, to, fault)
-                                : decrypt(zstd, fd, identity, to, fault);
-    ZSTD_freeDCtx(zstd);
-    close(fd);
-    return rc == 0 ? 0 : -1;
+    return packed_read_watched(path, identity, to, NULL, fault);
 }

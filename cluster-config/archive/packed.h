@@ -6,6 +6,7 @@
 #ifndef FLORIN_ARCHIVE_PACKED_H
 #define FLORIN_ARCHIVE_PACKED_H
 
+#include "cluster-config/archive/meter.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
@@ -32,5 +33,9 @@ int packed_write(struct packed_content from, const struct packed_recipients *rec
  * for a file that is not encrypted. After -1, `to` may hold a part. */
 int packed_read(const char *path, const char *identity, struct packed_content to,
                 struct fault *fault);
+
+/* The same, and it shows its progress on the meter. */
+int packed_read_watched(const char *path, const char *identity, struct packed_content to,
+                        struct stage_meter *meter, struct fault *fault);
 
 #endif

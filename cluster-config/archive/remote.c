@@ -5,39 +5,90 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cluster-config/archive/child.h"
 #include "cluster-config/archive/layout.h"
+#include "cluster-config/archive/rclone.h"
 
-static int rclone(const char *const *argv, int out, struct fault *fault)
-{
-    struct child child;
+/* A listing to this depth has each base backup and each bucket: shard-ID/HISTORY/base/FILE and
+ * shard-ID/HISTORY/log/BUCKET. A month's segments, one level deeper, are over a million files. */
+enum { PLACEHOLDER_DEPTH = 4 };
 
-    return child_start(&child, "rclone", argv, -1, out, fault) != 0 ? -1
-                                                                    : child_wait(&child, fault);
-}
-
-/* Creates the empty file `name` below `dir`, or the directory if `name` ends in a slash. */
-static int make_placeholder(const char *dir, const char *name, struct fault *fault)
+static int make_placeholder(const char *dir, const char *name, bool is_directory,
+                            struct fault *fault)
 {
     char path[ARCHIVE_PATH_MAX];
     bool made = true;
 
-    archive_path(path, "%s/%s", dir, name);
+    archive_path(path, "%s/%s%s", dir, name, is_directory ? "/" : "");
     for (char *slash = path + strlen(dir); made && slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
         made = mkdir(path, 0700) == 0 || errno == EEXIST;
         *slash = '/';
     }
-    return made && (mknod(path, S_IFREG | 0600, 0) == 0 || errno == EEXIST)
+    if (made && !is_directory) {
+        made = mknod(path, S_IFREG | 0600, 0) == 0 || errno == EEXIST;
+    }
+    return made ? 0 : fault_set(fault, "cannot create %s: %s", path, strerror(errno));
+}
+
+static int write_note(const char *dir, struct fault *fault)
+{
+    static const char text[] =
+        "florinctl has downloaded into this directory only what a point of the archive needed.\n"
+        "Empty files and directories stand for the rest. `rclone copy REMOTE DIRECTORY` fills "
+        "them.\n";
+    char path[ARCHIVE_PATH_MAX];
+
+    if (make_placeholder(dir, ARCHIVE_DOWNLOAD_NOTE, false, fault) != 0) {
+        return -1;
+    }
+    FILE *note = fopen(archive_path(path, "%s/" ARCHIVE_DOWNLOAD_NOTE, dir), "we");
+    bool written = note != NULL && fputs(text, note) >= 0;
+
+    if (note != NULL && fclose(note) != 0) {
+        written = false;
+    }
+    return written ? 0 : fault_set(fault, "cannot write %s: %s", path, strerror(errno));
+}
+
+/* A remote may hold other things beside the archive. */
+static bool belongs_to_archive(const char *name)
+{
+    return strncmp(name, ARCHIVE_SHARD_PREFIX, strlen(ARCHIVE_SHARD_PREFIX)) == 0 &&
+           strstr(name, "/..") == NULL && strlen(name) < ARCHIVE_PATH_MAX - ARCHIVE_DIR_MAX - 2;
+}
+
+static int make_placeholders(const struct archive_remote *remote, const json_t *entries,
+                             struct fault *fault)
+{
+    bool is_archive = false;
+    const json_t *entry;
+    size_t i;
+
+    json_array_foreach(entries, i, entry)
+    {
+        const char *name = json_string_value(json_object_get(entry, "Path"));
+
+        if (!belongs_to_archive(name)) {
+            continue;
+        }
+        /* The note comes first, so that no placeholder exists without it. */
+        if ((!is_archive && write_note(remote->dir, fault) != 0) ||
+            make_placeholder(remote->dir, name, json_is_true(json_object_get(entry, "IsDir")),
+                             fault) != 0) {
+            return -1;
+        }
+        is_archive = true;
+    }
+    return is_archive
                ? 0
-               : fault_set(fault, "cannot create %s: %s", path, strerror(errno));
+               : fault_set(fault, "%s is not an archive: it has no directory such as shard-home",
+                           remote->name);
 }
 
 int archive_remote_open(struct archive_remote *remote, const char *name, const char *dir,
                         struct fault *fault)
 {
-    const char *const argv[] = {"rclone", "lsf", "-R", "--max-depth=4", "--", name, NULL};
-    char line[ARCHIVE_PATH_MAX - ARCHIVE_DIR_MAX - 1];
+    json_t *entries;
 
     *remote = (struct archive_remote){.name = name, .dir = dir};
     /* rclone would take a path with a colon for a remote. */
@@ -46,50 +97,64 @@ int archive_remote_open(struct archive_remote *remote, const char *name, const c
             fault, "--remote needs a local directory whose path has no colon and at most %d bytes",
             ARCHIVE_DIR_MAX);
     }
-    FILE *listing = tmpfile();
-
-    if (listing == NULL) {
-        return fault_set(fault, "cannot create a temporary file: %s", strerror(errno));
+    if (rclone_list(name, PLACEHOLDER_DEPTH, &entries, fault) != 0) {
+        return -1;
     }
-    int rc = rclone(argv, fileno(listing), fault) != 0 ? -1 : fseek(listing, 0, SEEK_SET);
-    bool is_archive = false;
+    int rc = make_placeholders(remote, entries, fault);
 
-    while (rc == 0 && fgets(line, sizeof line, listing) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
-        if (strstr(line, ARCHIVE_SHARD_PREFIX) == line && strstr(line, "/..") == NULL) {
-            rc = make_placeholder(dir, line, fault);
-            is_archive = true;
-        }
+    json_decref(entries);
+    return rc;
+}
+
+struct archive_remote *archive_remote_of_download(struct archive_remote *storage, const char *dir)
+{
+    char path[ARCHIVE_PATH_MAX];
+
+    *storage = (struct archive_remote){.dir = dir};
+    return access(archive_path(path, "%s/" ARCHIVE_DOWNLOAD_NOTE, dir), F_OK) == 0 ? storage : NULL;
+}
+
+static bool is_placeholder(const char *path)
+{
+    DIR *bucket = opendir(path);
+    const struct dirent *entry;
+    struct stat status;
+
+    if (bucket == NULL) {
+        return stat(path, &status) == 0 && status.st_size == 0;
     }
-    fclose(listing);
-    return rc != 0 || is_archive
-               ? rc
-               : fault_set(fault, "%s is not an archive: it has no directory such as shard-home",
-                           name);
+    do {
+        entry = readdir(bucket);
+    } while (entry != NULL && entry->d_name[0] == '.');
+    closedir(bucket);
+    return entry == NULL;
+}
+
+static void download(struct archive_remote *remote, const char *path)
+{
+    const char *name = path + strlen(remote->dir);
+    const char *stage = strstr(name, "/base/") != NULL ? "downloading the base backup" : NULL;
+
+    /* A bucket that is empty on the remote too must not pass for a placeholder. */
+    if (rclone_copy(remote->name, name, remote->dir, stage, &remote->failure) == 0) {
+        (void)rmdir(path);
+    }
 }
 
 int archive_remote_fetch(struct archive_remote *remote, const char *path, struct fault *fault)
 {
-    char file[ARCHIVE_PATH_MAX], bucket[ARCHIVE_PATH_MAX];
-
     if (remote == NULL) {
         return 0;
     }
-    const char *name = path + strlen(remote->dir);
-    bool shows = isatty(STDERR_FILENO) == 1 && strstr(name, "/base/") != NULL;
-    const char *const argv[] = {"rclone",
-                                "copy",
-                                "--transfers=32",
-                                shows ? "--progress" : "--quiet",
-                                archive_path(file, "--include=%s", name),
-                                archive_path(bucket, "--include=%s/*", name),
-                                "--",
-                                remote->name,
-                                remote->dir,
-                                NULL};
-
-    if (remote->failure.text[0] == '\0' &&
-        rclone(argv, shows ? STDERR_FILENO : -1, &remote->failure) == 0) {
+    if (remote->failure.text[0] == '\0' && remote->name != NULL) {
+        download(remote, path);
+    } else if (remote->failure.text[0] == '\0' && is_placeholder(path)) {
+        fault_set(&remote->failure,
+                  "%s is a partial download, and lacks %s. Complete it with `rclone copy REMOTE "
+                  "%s`, or give restore-plan --remote again",
+                  remote->dir, path + strlen(remote->dir) + 1, remote->dir);
+    }
+    if (remote->failure.text[0] == '\0') {
         return 0;
     }
     *fault = remote->failure;

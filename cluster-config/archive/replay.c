@@ -33,8 +33,15 @@ static int unpack(const struct replay *r, const struct archive_file *file, struc
     if (archive_remote_fetch(remote, path, fault) != 0) {
         return -1;
     }
-    int rc = packed_read(path, file->encrypted ? r->target->identity : NULL, to, fault);
+    const char *identity = file->encrypted ? r->target->identity : NULL;
 
+    if (!file->is_base) {
+        return packed_read(path, identity, to, fault);
+    }
+    struct stage_meter meter = stage_meter_begin("unpacking the base backup");
+    int rc = packed_read_watched(path, identity, to, &meter, fault);
+
+    stage_meter_end(&meter);
     /* An earlier base would not fit either. */
     if (rc != 0 && remote != NULL && strstr(fault->text, strerror(ENOSPC)) != NULL) {
         fault_set(&remote->failure, "%s has no room for the base backup", r->directory);
@@ -306,6 +313,26 @@ void replay_each_time(struct replay *r, const char *history, uint64_t after, rep
                          &scan, &ignored);
 }
 
+/* Shows how far the replay is by the measure in which its end is known. */
+static void show_progress(struct replay *r)
+{
+    const struct archive_target *t = r->target;
+    const struct archive_file *base = &r->base;
+    struct backup_seal reached;
+
+    if (!r->meter.is_shown) {
+        return;
+    }
+    backup_seal_of(r->machine, &reached);
+    if (t->time_ms != UINT64_MAX) {
+        stage_meter_show(&r->meter, reached.clock_ms - base->clock_ms, t->time_ms - base->clock_ms);
+    } else if (t->seq != UINT64_MAX) {
+        stage_meter_show(&r->meter, reached.seq - base->seq, t->seq - base->seq);
+    } else {
+        stage_meter_show(&r->meter, reached.applied_index - base->last, r->last_index - base->last);
+    }
+}
+
 static int apply_segment(void *context, const struct archive_file *file, struct fault *fault)
 {
     struct replay *r = context;
@@ -315,6 +342,7 @@ static int apply_segment(void *context, const struct archive_file *file, struct 
     struct log_page_entry entry;
     int rc = 0;
 
+    show_progress(r);
     if (file->first > applied + 1) {
         r->unreadable = true;
         return fault_set(fault, "log entries %" PRIu64 " to %" PRIu64 " are missing before %s",
@@ -332,14 +360,27 @@ static int apply_segment(void *context, const struct archive_file *file, struct 
 
 static int apply_log(struct replay *r, struct fault *fault)
 {
-    if (machine_applied_index(r->machine) >= r->target->index) {
+    const struct archive_target *t = r->target;
+
+    if (machine_applied_index(r->machine) >= t->index) {
         return REACHED;
     }
     if (read_ids(r->machine, fault) != 0) {
         return -1;
     }
-    return archive_each_segment(r->target->remote, r->target->shard_dir, r->base.history,
-                                machine_applied_index(r->machine), apply_segment, r, fault);
+    r->meter = stage_meter_begin("replaying the log");
+    if (r->meter.is_shown && t->time_ms == UINT64_MAX && t->seq == UINT64_MAX) {
+        struct archive_file last = {0};
+        size_t n;
+
+        archive_last_segment(t->remote, t->shard_dir, r->base.history, &last, &n, fault);
+        r->last_index = last.last;
+    }
+    int rc = archive_each_segment(t->remote, t->shard_dir, r->base.history,
+                                  machine_applied_index(r->machine), apply_segment, r, fault);
+
+    stage_meter_end(&r->meter);
+    return rc;
 }
 
 static int find_return(void *context, uint64_t index, uint64_t time_ms)

@@ -7,6 +7,7 @@
 #ifndef FLORIN_ARCHIVE_REPLAY_H
 #define FLORIN_ARCHIVE_REPLAY_H
 
+#include "cluster-config/archive/meter.h"
 #include "cluster-config/archive/target.h"
 #include "statemachine/backup.h"
 #include "statemachine/divergence.h"
@@ -35,6 +36,8 @@ struct replay {
     bool idle_until_target; /* set by the caller: the history may end before the target's time */
     struct divergence divergence; /* from the chain heads in the log; it also sets `unreadable` */
     struct bytes segment;
+    struct stage_meter meter;
+    uint64_t last_index; /* of the history, if the meter needs it */
 };
 
 /* Unpacks and checks one base. Call replay_close after any result. */

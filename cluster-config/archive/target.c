@@ -77,6 +77,7 @@ int archive_target_read(struct archive_target *t, const char *dir, const struct 
                                  .time_ms = UINT64_MAX,
                                  .index = UINT64_MAX,
                                  .base_index = UINT64_MAX};
+    t->remote = archive_remote_of_download(&t->download, dir);
     if (o->to_seq != NULL && o->to_time != NULL) {
         return fault_set(fault, "--to-seq and --to-time exclude each other");
     }

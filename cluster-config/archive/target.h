@@ -11,7 +11,8 @@ struct archive_options {
 
 struct archive_target {
     const char *dir;
-    struct archive_remote *remote; /* where the files of `dir` come from, or NULL */
+    struct archive_remote *remote;  /* where the files of `dir` come from, or NULL */
+    struct archive_remote download; /* `remote` points here if `dir` is an earlier download */
     char shard_dir[ARCHIVE_PATH_MAX];
     const char *history;  /* NULL: any */
     const char *identity; /* the path of age's private keys, or NULL */
@@ -30,7 +31,7 @@ bool archive_options_given(const struct archive_options *options);
 bool archive_is_directory(const char *path);
 
 /* Returns 0, or -1 with a usage error. Without a shard, `dir` must have exactly one. The target
- * borrows `dir` and the options' strings. */
+ * borrows `dir` and the options' strings, and a copy of the target borrows the original. */
 int archive_target_read(struct archive_target *target, const char *dir,
                         const struct archive_options *options, struct fault *fault);
 

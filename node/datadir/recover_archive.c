@@ -12,6 +12,7 @@
 struct search {
     struct survivor *survivor;
     const char *identity, *folder, *shard_dir;
+    struct archive_remote *download; /* NULL unless the archive may be a partial download */
     struct disk *copy;
     struct log *longer; /* the copy; NULL until an entry is appended */
     uint64_t agreed;    /* up to this entry, the log is known to be the committed one */
@@ -109,8 +110,8 @@ static int read_history(struct search *s, const char *history, struct fault *fau
     }
     free(bases.files);
     return rc != 0 ? -1
-                   : archive_each_segment(NULL, s->shard_dir, history, s->agreed, read_segment, s,
-                                          fault);
+                   : archive_each_segment(s->download, s->shard_dir, history, s->agreed,
+                                          read_segment, s, fault);
 }
 
 static int read_shard(struct search *s, const char *shard_dir, struct fault *fault)
@@ -142,12 +143,15 @@ static int read_archive(struct search *s, const char *dir, struct fault *fault)
 {
     char path[ARCHIVE_PATH_MAX];
     struct archive_listing shards;
+    struct archive_remote download;
     int rc = archive_list_shards(dir, &shards, fault);
 
+    s->download = archive_remote_of_download(&download, dir);
     for (size_t i = 0; rc == 0 && i < shards.n; i++) {
         rc = read_shard(s, archive_path(path, "%s/%s", dir, shards.entries[i]->d_name), fault);
     }
     s->shard_dir = NULL;
+    s->download = NULL;
     archive_listing_release(&shards);
     if (rc == 0 && !s->is_related) {
         return fault_set(fault, "%s is no archive of cluster %s", dir, s->survivor->cluster_name);

@@ -14,6 +14,7 @@
 #include "node/datadir/format.h"
 #include "node/datadir/last_transaction.h"
 #include "node/datadir/lineage.h"
+#include "node/datadir/operator_key.h"
 #include "node/datadir/restored.h"
 #include "node/os/folders.h"
 
@@ -134,6 +135,8 @@ static int open_point(const struct planned_restore *given, const struct plan_poi
     origin->target.work_dir = origin->stage;
     origin->target.seq = wanted->seal.seq;
     origin->target.index = wanted->seal.applied_index;
+    /* A partial download needs no check here: the plan's digest proves that nothing was missed. */
+    origin->target.remote = NULL;
     if (given->remote != NULL) {
         origin->target.remote = &origin->remote;
         origin->target.base_index = wanted->base_index != 0 ? wanted->base_index : UINT64_MAX;
@@ -183,6 +186,9 @@ static int restore_point(const struct planned_restore *given, const struct flori
     if (rv == 0 && (rv = node_restore_stage(&point, config, 1, &options, fault)) == 0 &&
         given->keyring != NULL) {
         rv = check_fitness(config, point.machine, given->keyring, fault);
+    }
+    if (rv == 0 && given->operator_key != NULL) {
+        rv = operator_key_check(point.machine, given->operator_key, fault);
     }
     if (rv == 0) {
         rv = set_aside(config, fault) != 0 ? -1

@@ -17,6 +17,7 @@ struct planned_restore {
     const char *remote;   /* the rclone remote that fills `source`, or NULL */
     /* If set, these keys must decrypt the point's secrets, and disk_reserve must stay free. */
     const struct keyring *keyring;
+    const char *operator_key; /* if set, the path of a credential that the point must accept */
     bool drill, force, verify_later;
 };
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster-config/archive/meter.h"
 #include "cluster-config/ctl/client/ctl_view.h"
 
 enum { HEX_BYTES = 2 * HASH_BYTES + 1 };
@@ -179,21 +180,18 @@ int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what)
 
 static bool show_progress(void *context, unsigned percent)
 {
-    struct meter *m = context;
-
-    if (percent != m->wait.last.done) {
-        progress(m, percent, 100);
-    }
+    stage_meter_show(context, percent, 100);
     return true;
 }
 
 int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
                     struct fault *fault)
 {
-    struct meter meter = {0};
+    struct stage_meter meter = stage_meter_begin("verifying the books");
     struct audit_report report = {.go_on = show_progress, .context = &meter};
 
     randombytes_buf(report.key, sizeof report.key);
+    stage_meter_show(&meter, 0, 100);
     int rv = machine_audit_report(m, &report, fault);
 
     if (rv == 0) {

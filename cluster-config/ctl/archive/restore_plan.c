@@ -130,7 +130,9 @@ static int add_archived_shard(struct planner *p, const char *shard)
         p->is_usage_error = true;
         return -1;
     }
-    target.remote = p->remote;
+    if (p->remote != NULL) {
+        target.remote = p->remote;
+    }
     int rc = point_open_archive(&point, &target, &p->fault);
 
     if (point.replay.warning.text[0] != '\0') {

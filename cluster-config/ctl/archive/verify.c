@@ -35,6 +35,12 @@ static void add_error(struct check *c, const struct fault *fault)
     json_object_set_new(c->found, "breaks", text != NULL ? text : json_string("unreadable"));
 }
 
+/* In a partial download, a file that cannot be read says nothing about the archive. */
+static bool met_placeholder(const struct check *c)
+{
+    return c->target.remote != NULL && c->target.remote->failure.text[0] != '\0';
+}
+
 static void add_range(struct check *c)
 {
     const struct replay *r = &c->replay;
@@ -76,6 +82,10 @@ static void check_everything(struct check *c)
             rc = rc != 0 ? -1 : replay_run(r, &fault);
             c->at_point = rc == 0;
         }
+        if (met_placeholder(c)) {
+            replay_close(r);
+            break;
+        }
         if (rc != 0) {
             add_error(c, &fault);
         }
@@ -86,7 +96,7 @@ static void check_everything(struct check *c)
         }
     }
     free(bases.files);
-    if (c->at_point && choice_check_end(&c->replay, &fault) != 0) {
+    if (c->at_point && !met_placeholder(c) && choice_check_point(&c->replay, &fault) != 0) {
         c->at_point = false;
         add_error(c, &fault);
     }
@@ -97,6 +107,9 @@ static void check_point(struct check *c)
     struct fault fault;
 
     c->at_point = choice_replay(&c->replay, &c->target, &fault) == 0;
+    if (met_placeholder(c)) {
+        return;
+    }
     if (c->at_point) {
         add_range(c);
     } else {
@@ -165,7 +178,10 @@ static int verify_shard(struct ctl *ctl, const char *dir, const struct archive_o
     } else {
         check_point(&c);
     }
-    if (c.replay.warning.text[0] != '\0') {
+    if (met_placeholder(&c)) {
+        c.at_point = false;
+        add_error(&c, &c.target.remote->failure);
+    } else if (c.replay.warning.text[0] != '\0') {
         ctl_fail(CTL_OK, "warning: %s", c.replay.warning.text);
     }
     if (c.at_point) {

@@ -217,16 +217,16 @@ const struct ctl_command ctl_backup_commands[] = {
      "--remote fetches what the point needs from that rclone remote into the directory SOURCE. It "
      "calls no node."},
     {"restore",
-     "SOURCE --config NODE.conf [--plan PLAN [--force] [--remote REMOTE] [--strict]] [--closed] "
-     "[--drill] "
-     "[--verify-later] " ARCHIVE_POINT,
+     "SOURCE --config NODE.conf [--plan PLAN [--force] [--remote REMOTE] [--strict] "
+     "[--check-key FILE]] [--closed] [--drill] [--verify-later] " ARCHIVE_POINT,
      0, 0, CTL_NOBODY, NULL,
      "Restore a stopped node to its shard's point in PLAN, and set its old data aside. It refuses "
      "providers, gateways and players until `cluster open`. --drill makes a practice copy, which "
      "calls no other cluster. A node that has a transaction from after PLAN was made needs "
      "--force. It checks every byte, and verifies the books unless PLAN has. --verify-later leaves "
      "the books to the running node. --remote is as for `restore-plan`. --strict refuses if the "
-     "node would lack a secret box key or its disk_reserve.\n"
+     "node would lack a secret box key or its disk_reserve. --check-key refuses unless the point "
+     "accepts the operator's key in FILE.\n"
      "Without --plan, create the data directories of a cluster with a new cluster_id, from a "
      "backup or one shard of an archive. --config can then be repeated, and a backup starts "
      "closed only with --closed."},

@@ -23,6 +23,8 @@ const fetched = (dir, kind) => files(dir, kind).filter((file) => fs.statSync(fil
 const planFails = (dir, options, message) => assertFails(cluster.ctl('restore-plan', dir, '--out', fresh(), ...options), message);
 
 await addHmacKey(cluster, 'signing');
+const retiredKey = await cluster.addKey('leaver', 'operator');
+await cluster.ctlOk('key', 'disable', retiredKey.split('.')[0]);
 const bets = [];
 await waitFor('three base backups', async () => {
   bets.push(await bet(cluster, 'ann'));
@@ -93,6 +95,84 @@ test('an older history that ends later is noticed, and so is a failure to fetch 
   await assertFails(run(join(BUILD, 'florinctl'), ['restore-plan', fresh(), '--out', fresh(), ...from(remote)], { env }), /offline/);
 });
 
+test('a partial download is known as one, until a full copy makes it whole', async () => {
+  const remote = newRemote();
+  const early = await plan(cluster, fresh(), ...from(remote), '--to-seq', bets[0].seq);
+  const copy = [early.source, '--identity', identity];
+  await planFails(early.source, copy.slice(1), /is a partial download/);
+  const message = await assertFails(cluster.ctl('verify', ...copy), /is a partial download/);
+  assert.doesNotMatch(message, /truncated|unexpected EOF/);
+  await assertFails(cluster.ctl('restore', ...copy, '--config', node.writeConfig()), /is a partial download/);
+  assert.equal((await plan(cluster, ...copy, '--to-seq', bets[0].seq)).shards[0].seq, bets[0].seq);
+
+  const spare = cluster.newNode();
+  cluster.nodes.pop();
+  spare.config = { node_id: 1, peer_listen: node.peerAddress };
+  const restored = await restoreNode(spare, early, '--identity', identity);
+  assert.equal(restored.code, 0, restored.stderr);
+
+  assert.equal((await run('rclone', ['copy', remote, early.source])).code, 0);
+  assert.equal((await plan(cluster, ...copy)).shards[0].seq, bets.at(-1).seq);
+  await cluster.ctlOk('verify', ...copy);
+});
+
+test('a download that has every base backup but lacks the end of the log is partial too', async () => {
+  const remote = newRemote();
+  for (const file of files(remote, 'base').slice(1)) fs.rmSync(file);
+  const early = await plan(cluster, fresh(), ...from(remote), '--to-seq', bets[0].seq);
+  await planFails(early.source, ['--identity', identity], /is a partial download, and lacks .*\/log\//);
+});
+
+/** Plans with these variables. `script` runs in a shell before each rclone. */
+async function planWith(variables, remote, script = '') {
+  const bin = fresh();
+  fs.mkdirSync(bin);
+  fs.writeFileSync(join(bin, 'rclone'), `#!/bin/sh\n${script}\nPATH=\${PATH#*:} exec rclone "$@"\n`, { mode: 0o700 });
+  const env = { ...process.env, ...variables, PATH: `${bin}:${process.env.PATH}` };
+  return run(join(BUILD, 'florinctl'), ['--json', 'restore-plan', fresh(), '--out', fresh(), ...from(remote)], { env });
+}
+
+test("the operator's rclone settings apply, and none of them hides a file", async () => {
+  const calls = fresh();
+  const settings = [
+    { RCLONE_VERBOSE: '2', RCLONE_PROGRESS: 'true', RCLONE_TRANSFERS: '2' },
+    { RCLONE_LOG_LEVEL: 'DEBUG', RCLONE_UPDATE: 'true', RCLONE_MAX_AGE: '1ms', RCLONE_TRANSFERS: '2' },
+  ];
+  for (const [i, variables] of settings.entries()) {
+    const { code, stdout, stderr } = await planWith(variables, archive + '/'.repeat(i), `echo "$RCLONE_TRANSFERS $*" >>${calls}`);
+    assert.equal(code, 0, stderr);
+    assert.equal(JSON.parse(stdout).shards[0].seq, bets.at(-1).seq);
+  }
+  for (const call of fs.readFileSync(calls, 'utf8').trim().split('\n')) assert.match(call, /^2 (?!.*--transfers)/);
+});
+
+test('a line of a listing that cannot be read is an error', async () => {
+  await assertFails(planWith({}, archive, 'echo "Transferred: 0 B"'), /cannot read line 1 of rclone's listing/);
+});
+
+test('each stage shows its progress if FLORIN_PROGRESS is set', async () => {
+  const { code, stderr } = await planWith({ FLORIN_PROGRESS: 'yes' }, archive, 'case "$*" in *base*) sleep 1;; esac');
+  assert.equal(code, 0, stderr);
+  for (const stage of ['downloading the base backup', 'unpacking the base backup', 'replaying the log', 'verifying the books']) {
+    assert.match(stderr, new RegExp(`^progress: ${stage}, \\d+%`, 'm'));
+  }
+});
+
+test("--check-key refuses a key that the point does not take for an operator's, and sets nothing aside", async () => {
+  const made = await plan(cluster, fresh(), ...from(archive));
+  const keys = [
+    [retiredKey, /is disabled/],
+    [`later.${'0'.repeat(64)}`, /key later does not exist/],
+    [`root.${'0'.repeat(64)}`, /has another secret/],
+    [cluster.keys.platform, /is no operator's key/],
+  ];
+  for (const [key, cause] of keys) {
+    const message = await assertFails(restoreNode(node, made, ...from(archive), '--check-key', cluster.write('tried.key', key)), cause);
+    assert.match(message, /Put an operator's key that was valid/);
+  }
+  assert.doesNotMatch(fs.readdirSync(node.dataDir).join(), /before-restore/);
+});
+
 test('--strict refuses a wrong secret box key and a short disk, and sets nothing aside', async () => {
   const made = await plan(cluster, fresh(), ...from(archive));
   cluster.write('new-box.key', newBoxKey());
@@ -114,7 +194,7 @@ test('a node fetches only the earlier base on which the plan fell back', async (
   const made = await plan(cluster, fresh(), ...from(remote));
   assert.deepEqual(fetched(made.source, 'base'), bases.slice(1));
   const source = fresh();
-  const { code, stdout, stderr } = await restoreNode(node, { ...made, source }, ...from(remote), '--strict');
+  const { code, stdout, stderr } = await restoreNode(node, { ...made, source }, ...from(remote), '--strict', '--check-key', 'operator.key');
   assert.equal(code, 0, stderr);
   assert.match(stdout, /the plan has verified it/);
   assert.deepEqual(fetched(source, 'base'), [bases[1]]);

@@ -1,0 +1,22 @@
+/* Runs rclone to read a remote.
+ *
+ * The operator's settings apply, such as RCLONE_TRANSFERS and RCLONE_BWLIMIT. The exceptions are
+ * the variables that change what rclone prints, or which files it lists and copies: with those, a
+ * restore could silently lack a file. Functions give 0, or -1 with the fault. Any thread. */
+#ifndef FLORIN_ARCHIVE_RCLONE_H
+#define FLORIN_ARCHIVE_RCLONE_H
+
+#include <jansson.h>
+
+#include "statemachine/base/report.h"
+
+/* The remote's files and directories down to `depth`, as an array of {Path, IsDir}. The caller owns
+ * it. Output that is anything else is an error. */
+int rclone_list(const char *remote, unsigned depth, json_t **entries, struct fault *fault);
+
+/* Copies the file or directory `name`, which starts with a slash, to the same name below `dir`.
+ * If `stage` is not NULL, the progress is shown under that name. */
+int rclone_copy(const char *remote, const char *name, const char *dir, const char *stage,
+                struct fault *fault);
+
+#endif
