@@ -6436,6 +6436,7 @@ components:
       type: object
       properties:
         status: {type: string}
+        generation: {type: integer, format: int64, description: "Only from `/readyz`, and only after a restore or recovery: the cluster's generation."}
     RateValue:
       type: string
       pattern: '^(0|[1-9][0-9]{0,8})(\.[0-9]{1,9})?$'

@@ -214,6 +214,13 @@ static void write_formats(struct writer *w, const struct status_formats *f)
     writer_close_map(w);
 }
 
+static void put_generation(struct exchange *x)
+{
+    if (x->api->phase != NULL && generation_of(slice_of(x->api->phase->cluster_id)) != 0) {
+        writer_put_u64(&x->w, "generation", generation_of(slice_of(x->api->phase->cluster_id)));
+    }
+}
+
 int handle_cluster(struct exchange *x)
 {
     const struct reports *reports = x->api->reports;
@@ -235,9 +242,7 @@ int handle_cluster(struct exchange *x)
     if (x->api->restoration.drill) {
         writer_put_bool(w, "drill", true);
     }
-    if (x->api->phase != NULL && generation_of(slice_of(x->api->phase->cluster_id)) != 0) {
-        writer_put_u64(w, "generation", generation_of(slice_of(x->api->phase->cluster_id)));
-    }
+    put_generation(x);
     render_put_nonzero(w, "leader", s.leader_id);
     writer_put_u64(w, "term", s.term);
     writer_put_bool(w, "ready", view.ready);
@@ -358,6 +363,7 @@ int handle_ready(struct exchange *x)
     }
     writer_open_map(&x->w);
     writer_put_string(&x->w, "status", "ready");
+    put_generation(x);
     writer_close_map(&x->w);
     return 0;
 }

@@ -1,5 +1,8 @@
 #include "cluster-config/ctl/client/probe.h"
 
+#include <stdlib.h>
+#include <sys/param.h>
+
 #include "cluster-config/os/http.h"
 
 enum { HANDSHAKE_MS = 3000, CONNECT_MS = 1000 };
@@ -103,10 +106,33 @@ int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char
     return end_s;
 }
 
-static size_t discard(char *data, size_t size, size_t n, void *context)
+/* A node's answer is far shorter. The rest of a longer one is dropped. */
+struct ready_body {
+    char text[256];
+    size_t len;
+};
+
+static size_t keep_start(char *data, size_t size, size_t n, void *context)
 {
-    (void)data, (void)context;
+    struct ready_body *body = context;
+    size_t kept = MIN(size * n, sizeof body->text - body->len);
+
+    memcpy(body->text + body->len, data, kept);
+    body->len += kept;
     return size * n;
+}
+
+static struct ctl_responder responder_of(const struct probe *p, const struct ready_body *body)
+{
+    json_t *answer = json_loadb(body->text, body->len, 0, NULL);
+    struct ctl_responder responder = {.generation = ctl_number(answer, "generation")};
+    struct curl_header *node;
+
+    if (curl_easy_header(p->curl, "Florin-Node", 0, CURLH_HEADER, -1, &node) == CURLHE_OK) {
+        responder.node = strtoll(node->value, NULL, 10);
+    }
+    json_decref(answer);
+    return responder;
 }
 
 static enum ctl_probe ask_ready(const struct probe *p, const char *url, struct fault *fault)
@@ -128,18 +154,21 @@ static enum ctl_probe ask_ready(const struct probe *p, const char *url, struct f
 }
 
 enum ctl_probe ctl_probe_public(const struct ctl *ctl, const char *url, const char *name,
-                                struct fault *fault)
+                                struct ctl_responder *responder, struct fault *fault)
 {
+    struct ready_body body = {0};
     const char *system_authorities = curl_version_info(CURLVERSION_NOW)->capath;
     struct probe p;
     bool prepared =
         probe_open(&p, ctl, url, name, fault) &&
         curl_url_set(p.url, CURLUPART_PATH, "/readyz", 0) == CURLUE_OK &&
         curl_easy_setopt(p.curl, CURLOPT_CAPATH, system_authorities) == CURLE_OK &&
-        curl_easy_setopt(p.curl, CURLOPT_WRITEFUNCTION, discard) == CURLE_OK &&
+        curl_easy_setopt(p.curl, CURLOPT_WRITEFUNCTION, keep_start) == CURLE_OK &&
+        curl_easy_setopt(p.curl, CURLOPT_WRITEDATA, &body) == CURLE_OK &&
         curl_easy_setopt(p.curl, CURLOPT_TIMEOUT_MS, (long)ctl->options.timeout_ms) == CURLE_OK;
     enum ctl_probe result = prepared ? ask_ready(&p, url, fault) : PROBE_FAILED;
 
+    *responder = result == PROBE_READY ? responder_of(&p, &body) : (struct ctl_responder){0};
     probe_close(&p);
     return result;
 }

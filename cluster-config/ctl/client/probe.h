@@ -15,8 +15,13 @@ int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char
 
 enum ctl_probe { PROBE_READY, PROBE_UNTRUSTED, PROBE_FAILED };
 
+/* The node that has answered. What it did not say is 0. */
+struct ctl_responder {
+    json_int_t node, generation;
+};
+
 /* Asks for /readyz, trusting the system's authorities beside --ca. The fault explains a failure. */
 enum ctl_probe ctl_probe_public(const struct ctl *ctl, const char *url, const char *name,
-                                struct fault *fault);
+                                struct ctl_responder *responder, struct fault *fault);
 
 #endif

@@ -1,4 +1,4 @@
-// The doctor asks the public ports as a provider would.
+// The doctor asks the public ports as a provider would, and follows the public name.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
+import { plan, restoreAll } from '../restore/support.js';
 import { BUILD, startCluster } from '../support/cluster.js';
 import { run } from '../support/util.js';
 import { finds } from './support.js';
@@ -38,6 +39,8 @@ async function serve({ days = 90, intermediateDays = 90, host = 'florin.example'
 }
 
 await issue('root', 900);
+const pointNameAt = (address) => cluster.write('names', `florin.example ${address} 0\n127.0.0.1 127.0.0.1 0\n127.0.0.2 127.0.0.2 0\n`);
+Object.assign(process.env, { LD_PRELOAD: join(BUILD, 'jepsen/names.so'), FLORIN_TEST_NAMES: pointNameAt('127.0.0.1') });
 Object.assign(process.env, { FLORIN_PUBLIC_ENDPOINTS: ` ${url}, `, FLORIN_PUBLIC_NAME: 'florin.example', FLORIN_CA: 'root.crt' });
 
 test('a sound port gets the public name and no key, also if it is given as an endpoint', async () => {
@@ -71,6 +74,40 @@ test("the system's authorities count beside --ca", { skip: !canMount && 'needs a
   const script = 'openssl rehash system && mount --bind system /etc/ssl/certs && exec "$0" "$@"';
   const ctl = (...args) => run('unshare', ['--mount', 'sh', '-c', script, join(BUILD, 'florinctl'), ...args], { env: cluster.env, cwd: cluster.dir });
   await finds({ ctl }, [], options);
+});
+
+test('the public name may lead to a balancer, but not to another cluster', async (t) => {
+  await serve();
+  let answer;
+  const read = (name) => readFileSync(cluster.path(name), 'utf8');
+  const elsewhere = createServer({ key: read('api.key'), cert: read('api.crt') + read('middle.crt') }, (request, response) => {
+    assert.equal(request.headers.authorization, undefined);
+    response.writeHead(200, { 'florin-node': answer.node }).end(JSON.stringify({ status: 'ready', generation: answer.generation }));
+  });
+  await once(elsewhere.listen(proxy.address().port, '127.0.0.2'), 'listening');
+  t.after(() => (elsewhere.close(), pointNameAt('127.0.0.1')));
+  pointNameAt('127.0.0.2');
+  answer = { node: 1 };
+  await finds(cluster, [], { usual });
+  for (answer of [{ node: 7 }, { node: 1, generation: 1798361234567 }]) {
+    await finds(cluster, [/^problem name -: florin.example leads to 127.0.0.2, where a node of another cluster/], { usual });
+  }
+  pointNameAt('-');
+  await finds(cluster, [/^unchecked name -: .*cannot look it up/], { usual });
+});
+
+test('a silent address of the public name is a problem after a restore', async (t) => {
+  await serve();
+  t.after(() => pointNameAt('127.0.0.1'));
+  pointNameAt('127.0.0.2');
+  await finds(cluster, [/^unchecked name -: .*127.0.0.2, which is no host/], { usual });
+  await cluster.ctlOk('backup', 'before.bak');
+  const made = await plan(cluster, 'before.bak');
+  await restoreAll([cluster], made);
+  await cluster.ctlOk('cluster', 'open', '--resend');
+  await cluster.ctlOk('cluster', 'open');
+  await finds(cluster, [/^problem name -: .*127.0.0.2, which is no host/], { usual });
+  assert.equal((await cluster.ok(null, 'GET', '/readyz')).generation, made.generation);
 });
 
 test('a proxy that reaches no node, and a closed port', async () => {

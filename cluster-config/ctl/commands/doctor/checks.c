@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "cluster-config/ctl/base/prom.h"
+#include "cluster-config/ctl/commands/doctor/exam.h"
 #include "cluster-config/ctl/commands/money.h"
 #include "statemachine/base/ledger_time.h"
 
@@ -20,49 +21,9 @@ enum {
     VOTERS_MIN = 3,
 };
 
-#define PROBLEM   "problem"
-#define WARNING   "warning"
-#define UNCHECKED "unchecked"
-#define SEE(page) " See docs/operating/" page
-
-struct exam {
-    const json_t *facts;
-    json_t *findings;
-    const json_t *shard, *witness; /* NULL outside the checks of one shard */
-    bool member_unread;            /* a connected member did not answer */
-};
-
-__attribute__((format(printf, 5, 6))) static void find(struct exam *e, const char *severity,
-                                                       const char *check, const char *remedy,
-                                                       const char *format, ...)
-{
-    va_list args;
-
-    va_start(args, format);
-    json_array_append_new(e->findings,
-                          json_pack("{ss ss sO* so? ss}", "severity", severity, "check", check,
-                                    "shard", json_object_get(e->shard, "id"), "text",
-                                    json_vsprintf(format, args), "remedy", remedy));
-    va_end(args);
-}
-
 static bool metric(const json_t *node, const char *name, uint64_t *value)
 {
     return prom_sum(slice_of(ctl_text(node, "metrics")), name, "", value);
-}
-
-static const json_t *member_of(const json_t *node, json_int_t id)
-{
-    json_t *member;
-    size_t i;
-
-    json_array_foreach(json_object_get(node, "members"), i, member)
-    {
-        if (ctl_number(member, "id") == id) {
-            return member;
-        }
-    }
-    return NULL;
 }
 
 /* --- endpoints and certificates --- */
@@ -516,6 +477,9 @@ json_t *doctor_check(const json_t *facts)
         find(&e, UNCHECKED, "node", "Give the endpoint of a running node.",
              "everything else, because no node answered");
         return e.findings;
+    }
+    if (json_object_get(facts, "public_name") != NULL) {
+        doctor_check_public_name(&e, json_object_get(facts, "public_name"));
     }
     json_array_foreach(json_object_get(facts, "nodes"), i, item)
     {

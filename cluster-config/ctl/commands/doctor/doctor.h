@@ -10,7 +10,9 @@
  *                  or untrusted if a handshake succeeded only without verification, or hung if the
  *                  port is open and the node behind it does not answer
  *   public_endpoints      each URL that was asked as a provider would: url,
- *                  certificate_end_seconds, and perhaps error and untrusted
+ *                  certificate_end_seconds, and perhaps generation, or error and untrusted
+ *   public_name    name; resolves; and elsewhere, which has each of the name's addresses that is no
+ *                  public endpoint's: address, and ready, node and generation if a node answered
  *   nodes          each node's GET /v1/cluster, with endpoint, clock_offset_seconds and metrics
  *   shards         the rows of GET /v1/shards, with seq_a_day_ago
  *   providers, gateways, currencies      those lists
@@ -32,6 +34,9 @@ struct doctor_front {
 
 /* Sends only GET requests, each once, and prints nothing. The caller owns the result. */
 json_t *doctor_gather(const struct ctl *ctl, struct doctor_front front);
+
+/* The fact public_name, which the caller owns. */
+json_t *doctor_follow_name(const struct ctl *ctl, const char *name, const json_t *public_endpoints);
 
 /* A list of {severity, check, shard, text, remedy}, which the caller owns. Pure. */
 json_t *doctor_check(const json_t *facts);

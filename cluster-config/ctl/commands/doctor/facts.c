@@ -143,12 +143,18 @@ static json_t *add_endpoint(struct survey *s, json_t *list, const char *url, con
 static void visit_public(struct survey *s, const char *url)
 {
     json_t *endpoint = add_endpoint(s, s->public_endpoints, url, s->public_name);
-    enum ctl_probe result =
-        endpoint == NULL ? PROBE_READY : ctl_probe_public(&s->ctl, url, s->public_name, &s->fault);
+    struct ctl_responder responder;
+
+    if (endpoint == NULL) {
+        return;
+    }
+    enum ctl_probe result = ctl_probe_public(&s->ctl, url, s->public_name, &responder, &s->fault);
 
     if (result != PROBE_READY) {
         put_fault(s, endpoint, "error");
         json_object_set_new(endpoint, "untrusted", json_boolean(result == PROBE_UNTRUSTED));
+    } else if (responder.generation != 0) {
+        json_object_set_new(endpoint, "generation", json_integer(responder.generation));
     }
 }
 
@@ -188,7 +194,8 @@ static void visit(struct survey *s, const char *url, bool given)
         json_object_set_new(endpoint, "untrusted", json_true());
         /* The certificate may be sound for providers. The key is not sent to such a port. */
         if (s->public_name != NULL &&
-            ctl_probe_public(&s->ctl, url, s->public_name, &s->fault) != PROBE_UNTRUSTED) {
+            ctl_probe_public(&s->ctl, url, s->public_name, &(struct ctl_responder){0}, &s->fault) !=
+                PROBE_UNTRUSTED) {
             visit_public(s, url);
             json_array_remove(s->endpoints, json_array_size(s->endpoints) - 1);
         }
@@ -360,6 +367,10 @@ json_t *doctor_gather(const struct ctl *ctl, struct doctor_front front)
                         s.endpoints, "nodes", s.nodes, "errors", s.errors, "public_endpoints",
                         s.public_endpoints);
     visit_public_list(&s, front.urls);
+    if (front.name != NULL && json_array_size(s.public_endpoints) > 0) {
+        json_object_set_new(s.facts, "public_name",
+                            doctor_follow_name(ctl, front.name, s.public_endpoints));
+    }
     for (unsigned n = 0; n < ctl->n_endpoints; n++) {
         visit(&s, ctl->endpoints[n], true);
     }
