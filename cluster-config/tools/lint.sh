@@ -84,7 +84,9 @@ matching '^tests/.*ts$' | xargs -r "$npm_bin/eslint" -c tests/eslint-ts.config.j
     failed+=(typescript-eslint)
 check_types || failed+=(tsc)
 matching '\.py$' | xargs -r flake8 --max-line-length 100 || failed+=(flake8)
-matching '^(cluster-config|api|node|docs)/.*\.py$' | xargs -r mypy --strict --ignore-missing-imports \
+# The collection's plugins import each other, by paths that start at its directory.
+matching '^(cluster-config|api|node|docs)/.*\.py$' | MYPYPATH=cluster-config/deploy/ansible xargs -r \
+    mypy --strict --ignore-missing-imports --explicit-package-bases \
     --no-error-summary --cache-dir /dev/null || failed+=(mypy)
 lint_ansible || failed+=(ansible-lint)
 

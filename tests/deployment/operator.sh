@@ -117,10 +117,10 @@ kill_playbook() { # 'NAME [OPTION...]' CONDITION N
     ! grep -q '^PLAY RECAP' "$work/last.log"
 }
 
-# As in install.md, only secrets/env says what the doctor reads.
+# As in install.md, only secrets/env says what the doctor reads. Most sites' public name is in no DNS.
 doctor_is_content() {
     await 180 operator 'florinctl --json doctor |
-            jq -e ".findings, (.ok and all(.findings[]; .severity != \"unchecked\" and .check != \"archive\"))"'
+            jq -e ".findings, (.ok and all(.findings[]; (.severity != \"unchecked\" or .check == \"name\") and .check != \"archive\"))"'
 }
 
 start_prometheus() {

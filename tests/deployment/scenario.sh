@@ -11,6 +11,8 @@ set -euo pipefail
 . tests/deployment/drift.sh
 . tests/deployment/restore.sh
 . tests/deployment/recover.sh
+. tests/deployment/drill.sh
+. tests/deployment/mishaps.sh
 
 finish() {
     local code=$?
@@ -33,9 +35,11 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
 [ "${ONLY:-}" != recover ] || : "${STEPS:=recover shard recover}"
+[ "${ONLY:-}" != drill ] || : "${STEPS:=drill shard drill}"
+[ "${ONLY:-}" != mishaps ] || : "${STEPS:=mishaps}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -52,7 +56,8 @@ playbooks)
     check_foreign_host
     steps=(adopt upgrade "${steps[@]}")
     ;;
-restore | recover)
+restore | recover | drill | mishaps)
+    [ "$ONLY" != mishaps ] || old_addresses_must_be_silent
     set_up_by_playbook
     start_bets
     ;;

@@ -4,7 +4,7 @@
 
 # A host's address is 10.SITE.SHARD.N.
 site_names=(north south) shard_names=(home eu)
-n_sites=1 n_shards=1 voting=0 archiver=10.0.0.4 remote='' florin_package=../old.deb
+n_sites=1 n_shards=1 voting=0 archiver=10.0.0.4 remote='' drill_host='' florin_package=../old.deb
 declare -A slots=() # [SITE.SHARD]: the hosts there
 slots[0.0]='10.0.0.1 10.0.0.2 10.0.0.3'
 bets=$work/bets
@@ -29,6 +29,7 @@ write_inventory() {
             IFS=. read -ra place <<<"$host"
             echo "$host florin_site=${site_names[place[1]]} florin_shard=${shard_names[place[2]]}"
         done
+        [ -z "$drill_host" ] || printf '%s\n' '[florin_drill]' "$drill_host"
         printf '%s\n' '[florin_archiver]' "$archiver" '[all:vars]' ansible_user=admin ansible_become=true florin_cluster=my-florin \
             florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package"
         [ -z "$remote" ] || echo "florin_archive_remote=$remote"
@@ -331,27 +332,13 @@ await_archive() {
     done
 }
 
-# Restores each shard from the uploaded archive, as a single node on the workstation.
-step_drill() {
-    local shard name cluster
-    cp "$bets/acknowledged" "$work/expected"
-    await_archive
-    operator "rm -rf ../drill; mkdir -m 700 ../drill; rclone -q --config secrets/rclone.conf copy offsite:florin ../drill/copy
-        florinctl restore-plan ../drill/copy --identity secrets/archive-identity.txt --out ../drill/plan.json" >"$work/drill.log" 2>&1 ||
-        fail "$(cat "$work/drill.log")"
-    for ((shard = 0; shard < n_shards; shard++)); do
-        name=${shard_names[shard]} cluster=my-florin-${shard_names[shard]}
-        operator "cd ../drill
-            printf '%s\n' 'cluster_id = ${cluster%-home}' 'node_id = 1' 'member = 1 127.0.0.1:7001' 'data_dir = $name' \
-                'peer_listen = 127.0.0.1:7001' 'http_listen = 127.0.0.1:8081' 'http_threads = 32' \
-                'cluster_secret_file = ../$site/secrets/secret' 'secret_box_file = ../$site/secrets/box.key' >$name.conf
-            florinctl restore copy --plan plan.json --identity ../$site/secrets/archive-identity.txt --config $name.conf --drill >&2
-            florind --config $name.conf >&2 &
-            trap 'kill \$!; wait' EXIT
-            curl -fsS --retry 60 --retry-delay 1 --retry-all-errors 127.0.0.1:8081/readyz >&2
-            florinctl --endpoints http://127.0.0.1:8081 --key-file ../$site/secrets/backoffice.key export --format jsonl"
-    done 2>>"$work/drill.log" | jq -r .id >"$work/exported"
-    each_bet_once "$work/expected" "$work/exported"
+# systemd restarts a node that has crashed, so only its journal tells.
+no_node_has_crashed() {
+    local host
+    for host in $(node_hosts); do
+        ! on "$host" 'journalctl -u florind' | grep -E 'Main process exited, .*status=[0-9]+/(ABRT|BUS|FPE|ILL|SEGV)|differs from its leader' ||
+            fail "the node on $host ended unasked"
+    done
 }
 
 run_step() { # NAME
@@ -368,4 +355,5 @@ run_step() { # NAME
     await 60 check_roles
     doctor_is_content
     check_bets
+    no_node_has_crashed
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cluster-config/ctl/deployment/facts.h"
+#include "cluster-config/ctl/deployment/restore_facts.h"
 
 void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
                             json_t *refusals)
@@ -69,5 +70,30 @@ void deployment_check_restore(const json_t *host, json_t *refusals)
             "A restore on %s is unfinished. Repeat the playbook restore or, if you have given it "
             "up, delete /etc/florin/restore.json there.",
             ctl_text(host, "name"));
+    }
+}
+
+bool deployment_check_secrets(const char *id, const json_t *shard, json_t *refusals)
+{
+    if (!flag(shard, "authority") || ctl_text(shard, "secret")[0] == '\0') {
+        say(refusals, "The secrets lack the pki or the secret of the shard %s.", id);
+        return false;
+    }
+    return true;
+}
+
+void deployment_check_points(const json_t *shards, const json_t *plan, json_t *refusals)
+{
+    const size_t n_points = restore_point_count(plan);
+
+    for (size_t i = 0; i < n_points; i++) {
+        const char *id = restore_point_at(plan, i).shard;
+
+        if (json_object_get(shards, id) == NULL) {
+            say(refusals, "The inventory lacks the shard %s.", id);
+        }
+    }
+    if (n_points > 0 && n_points < json_object_size(shards)) {
+        say(refusals, "The inventory has a shard that the archive lacks at that point.");
     }
 }

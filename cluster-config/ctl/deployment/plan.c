@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "cluster-config/ctl/deployment/drill.h"
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/host.h"
 #include "cluster-config/ctl/deployment/restore.h"
@@ -511,6 +512,9 @@ json_t *deployment_plan(json_t *facts)
 {
     if (ctl_text_is(facts, "action", "restore")) {
         return deployment_plan_restore(facts);
+    }
+    if (ctl_text_is(facts, "action", "drill")) {
+        return deployment_plan_drill(facts);
     }
     struct planner p = {.facts = facts,
                         .refusals = json_array(),

@@ -6,7 +6,7 @@
  *
  * The facts, which the collection's modules gather:
  *
- *   action        install, renew, upgrade or replace; restore.h describes restore
+ *   action        install, renew, upgrade or replace; restore.h and drill.h have the others
  *   lost, new     for replace: the host of the lost node, and the host of its successor
  *   voting_site   where the first shard is founded
  *   workstation   {box, recipient: digests of box.key and archive.pub; operator_key: bool}

@@ -1,22 +1,34 @@
-/* Decides what the playbook `restore` may do.
+/* Decides what the playbook `restore` may do next. docs/internals/restore.md has the table of its
+ * steps. The playbook reads every host, and asks here, before each step that takes long.
  *
- * Guarantees: no old data is set aside until every voter has staged the same point. From then on, a
- * record on the hosts binds each repeat to that point and those voters, and no node is staged
- * again. Nothing is planned while an old node runs, or is silent and not fenced.
+ * Guarantees:
+ * - Nothing is planned while an old node runs, or an old host is unread and not fenced. The secrets
+ *   remember every old host until the restore has finished.
+ * - No old data is set aside until every voter has staged the same point, and the remote has stayed
+ *   as it was when that point was planned.
+ * - A record on the hosts never replaces a check. It only keeps a repeat from needing
+ *   florin_restore_over, and fixes the voters and their ids.
+ * - Until a restored node may have started, a repeat plans again. From then on nothing is staged
+ *   again, because a voter would forget what it has acknowledged. A repeat then only continues if
+ *   no other generation has uploaded since the plan.
  *
  * The facts are those of plan.h, and:
  *
  *   restore       {step: plan, stage or place; over: the generation that the operator has named;
  *                  request: {remote, site, time, history, options};
- *                  point: the output of `restore-plan`, after the step `plan`}
- *   each host     {fenced, listens: for a silent host; the latter if its peer port accepts,
+ *                  point, planned_remote: the output of `restore-plan`, and the listing before it;
+ *                  remote: the latest listing of this run}
+ *                 A listing is {"SHARD/HISTORY": the last log index that the remote has}.
+ *   each host     {remembered: the secrets list it; fenced; listens: a node answers at its ports;
+ *                  address_of: for an old address, the name that now leads elsewhere;
  *                  data: the facts of restore.py}
  *
  * The plan is that of plan.h, in which `format` puts a staged node in its place, and:
  *
- *   restore       {step: as asked or, under a record, place or finish; closed: bool;
- *                  old: [each HOST that does not have this restore's node yet];
- *                  record: {request, after, clock, generation, point, voters: {HOST: id}}}
+ *   restore       {step: as asked; or `list`, which only lists the remote; or `finish`;
+ *                  closed: bool; old: [each HOST that does not have this restore's node yet];
+ *                  remembered: [each HOST that the secrets must go on listing];
+ *                  record: struct restore_record of restore_facts.h}
  *
  * A pure function, for any thread. */
 #ifndef FLORIN_CTL_DEPLOYMENT_RESTORE_H

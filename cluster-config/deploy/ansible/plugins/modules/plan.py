@@ -3,15 +3,16 @@ import hashlib
 import json
 import re
 import socket
-import ssl
 from collections.abc import Iterator
-from contextlib import suppress
+from datetime import datetime, timedelta, timezone
 from fnmatch import fnmatch
-from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils import old_hosts
+from ..module_utils.live_site import DENIED, get, position_before
 
 DOCUMENTATION = """
 module: plan
@@ -26,7 +27,8 @@ options:
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 SECRET = re.compile(rb"[0-9a-fA-F]{64}\r?\n?")
-DENIED = {"denied": True}
+DURATION = re.compile(r"(\d{1,5}) ?(s|m|h|d)(ec|econd|in|inute|our|ay)?s?")
+UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 # The keys that florin.conf.j2 never takes from florin_settings, and the others that it handles.
 FIXED = ("cluster_id node_id data_dir peer_listen http_listen http_trusted_proxies advertise_url "
          "peer_certificate_file peer_key_file peer_authority_file").split()
@@ -36,25 +38,6 @@ HANDLED = re.compile(r"member|(cluster_secret|secret_box|operator_key)_file|http
 def digest(path: Path) -> str:
     content = path.read_bytes().strip() if path.is_file() else b""
     return hashlib.sha256(content).hexdigest() if content else ""
-
-
-def get(directory: Path, host: str, path: str) -> Any:
-    """Returns the node's answer, DENIED or None. A node without HAProxy has only port 8443."""
-    for port in (8444, 8443):
-        try:
-            key = (directory / "operator.key").read_text("utf-8-sig").strip()
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            for authority in directory.glob("**/pki/ca.crt"):
-                context.load_verify_locations(authority)
-            connection = HTTPSConnection(host, port, timeout=10, context=context)
-            connection.request("GET", path, headers={"Authorization": f"Bearer {key}"})
-            response = connection.getresponse()
-            if response.status in (401, 403):
-                return DENIED
-            return json.load(response) if response.status == 200 else None
-        except (OSError, HTTPException, ValueError):
-            continue
-    return None
 
 
 def shard_facts(directory: Path, cluster: str, shard: str, hosts: list[str]) -> dict[str, Any]:
@@ -151,29 +134,71 @@ def words(value: Any) -> list[str]:
     return re.findall(r"[^,\s]+", " ".join(value) if isinstance(value, list) else str(value))
 
 
-def prepare_restore(module: AnsibleModule, directory: Path, facts: Any) -> dict[str, str]:
-    """Completes the facts, and returns the path of each secret that a host needs, by its name."""
-    asked, request = facts["restore"], facts["restore"]["request"]
+def find_secrets(module: AnsibleModule, directory: Path, remote: str) -> dict[str, str]:
+    """Returns the path of each secret that a restoring host needs, by its name on that host."""
+    names = ("archive-identity.txt", "rclone.conf", "box.key", "operator.key")
+    files = {name: directory / name for name in names}
     retired = sorted(path for path in directory.glob("*box*") if path.name != "box.key"
                      and path.is_file() and SECRET.fullmatch(path.read_bytes()))
-    files = {name: directory / name for name in ("archive-identity.txt", "rclone.conf", "box.key")}
-    if not request["remote"]:
+    if not remote:
         module.fail_json(msg="Set florin_archive_remote, or follow docs/operating/archive.md.")
-    for path in (*files.values(), directory / "operator.key"):
+    for path in (*files.values(), directory / "env", directory / "prometheus.yml"):
         if not path.is_file():
             module.fail_json(msg=f"A restore needs {path}.")
     if len(retired) > 3:
         module.fail_json(msg=f"Keep at most three retired secret box keys in {directory}.")
+    files |= {f"retired-{n}.key": path for n, path in enumerate(retired, 1)}
+    return {name: str(path) for name, path in files.items()}
+
+
+def prepare_restore(module: AnsibleModule, directory: Path, facts: Any) -> dict[str, Any]:
+    """Completes the facts of restore.h, and returns what the playbook needs beside the plan."""
+    asked, request = facts["restore"], facts["restore"]["request"]
+    secrets = find_secrets(module, directory, request["remote"])
     sites = {host["site"] for host in facts["hosts"] if "shard" in host}
     request["site"] = request["site"] or (sites.pop() if len(sites) == 1 else "")
     request["history"] = words(request["history"])
     asked["over"] = int(asked["over"]) if str(asked["over"]).isdecimal() else 0
-    for host in (host for host in facts["hosts"] if "facts" not in host):
-        host["fenced"] = host["name"] in words(asked["fenced"])
-        with suppress(OSError), socket.create_connection((host["name"], 7001), timeout=1):
-            host["listens"] = True
-    files |= {f"retired-{n}.key": path for n, path in enumerate(retired, 1)}
-    return {name: str(path) for name, path in files.items()}
+    old_hosts.complete(facts["hosts"], directory, words(asked["fenced"]))
+    return {"secrets": secrets}
+
+
+def ask_site(module: AnsibleModule, directory: Path, facts: Any) -> dict[str, Any]:
+    """Finds the time up to which the archive must be complete, and each shard's seq by then."""
+    age = DURATION.fullmatch(facts["drill"]["max_age"].strip().lower())
+    if age is None:
+        module.fail_json(msg="florin_drill_max_age needs up to five digits and a unit, such as "
+                             "90s, 30m, 1h or 2d.")
+        return {}
+    due = datetime.now(timezone.utc) - timedelta(seconds=int(age[1]) * UNIT_SECONDS[age[2]])
+    time, site = due.strftime("%Y-%m-%dT%H:%M:%S.000Z"), {}
+    for shard in facts["shards"]:
+        hosts = [host["name"] for host in facts["hosts"] if host["shard"] == shard]
+        if (answer := position_before(directory, hosts, time)) is not None:
+            site[shard] = answer
+    return {"due": time, "site": site}
+
+
+def prepare_drill(module: AnsibleModule, directory: Path, facts: Any) -> dict[str, Any]:
+    """Completes the facts of drill.h, and returns what the playbook needs beside the plan.
+
+    The site is asked only before the drill. The playbook passes the answer back afterwards.
+    """
+    drill, request = facts["drill"], facts["drill"]["request"]
+    secrets = find_secrets(module, directory, request["remote"])
+    request["history"] = words(request["history"])
+    drill["host"]["in_site"] = drill["host"]["name"] in old_hosts.read_list(directory)
+    asked = drill["asked"] or ask_site(module, directory, facts)
+    drill.update(asked)
+    clusters = {id: shard["cluster_id"] for id, shard in facts["shards"].items()}
+    return {"secrets": secrets, "request": request, "asked": asked, "clusters": clusters}
+
+
+def list_node_hosts(directory: Path, action: str, plan: dict[str, Any]) -> str:
+    """The content of node-hosts. Only `install` has seen every member, and may drop a host."""
+    names = plan["restore"]["remembered"] if action == "restore" else list(plan["nodes"])
+    earlier = {} if action == "install" else old_hosts.read_list(directory)
+    return old_hosts.render_list(names, earlier)
 
 
 def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, Any]]) -> None:
@@ -191,7 +216,8 @@ def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, An
         if path.exists() and not SECRET.fullmatch(path.read_bytes()):
             module.fail_json(msg=f"The playbooks need {path} to be 64 hexadecimal digits.")
     # A florinctl can outlive the playbook that started it.
-    if directory.exists() and module.run_command(["flock", "-w10", str(directory), "true"])[0] != 0:
+    must_wait = directory.exists() and module.params["request"]["action"] != "drill"
+    if must_wait and module.run_command(["flock", "-w10", str(directory), "true"])[0] != 0:
         module.fail_json(msg="An earlier playbook's florinctl still runs. Wait for it, or end it.")
 
 
@@ -204,14 +230,20 @@ def main() -> None:
     directory, request = Path(module.params["directory"]), module.params["request"]
     check_input(module, directory, request["hosts"])
     facts = gather(directory, module.params["cluster"], request)
-    secrets = prepare_restore(module, directory, facts) if request["action"] == "restore" else {}
+    extras: dict[str, Any] = {"secrets": {}}
+    if request["action"] == "restore":
+        extras = prepare_restore(module, directory, facts)
+    elif request["action"] == "drill":
+        extras = prepare_drill(module, directory, facts)
     florinctl = module.get_bin_path("florinctl", required=True)
     code, out, error = module.run_command([florinctl, "deployment", "plan"], data=json.dumps(facts))
     if code not in (0, 1):
         module.fail_json(msg=f"The workstation needs the package of this collection: {error}")
     plan = json.loads(out)
     if plan["refusals"]:
-        module.fail_json(msg="Nothing was changed. " + " ".join(plan["refusals"]))
+        is_drill = request["action"] == "drill"
+        outcome = "The drill has failed." if is_drill else "Nothing was changed."
+        module.fail_json(msg=" ".join([outcome, *plan["refusals"]]))
     for id, shard in plan["shards"].items():
         known = facts["shards"][id]
         shard.update(directory=known["directory"], cluster_id=known["cluster_id"])
@@ -228,7 +260,9 @@ def main() -> None:
     plan["notes"] += [f"{', '.join(names)}: {note}" for note, names in places.items()]
     for note in plan["notes"]:
         module.warn(note)
-    module.exit_json(changed=False, plan=plan, listed=facts["listed"], secrets=secrets)
+    if request["action"] in ("install", "replace", "restore"):
+        extras["node_hosts"] = list_node_hosts(directory, request["action"], plan)
+    module.exit_json(changed=False, plan=plan, listed=facts["listed"], **extras)
 
 
 if __name__ == "__main__":

@@ -1,16 +1,23 @@
-"""A host's steps of a restore. florinctl has decided on each, and each can be repeated."""
-import fcntl
-import hashlib
+"""A host's steps of a restore. florinctl has decided on each, and each can be repeated.
+
+docs/internals/restore.md has the table of the steps, and says what is on a host after each.
+"""
 import json
 import os
 import re
 import shlex
 import shutil
 import subprocess
+import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.job import RUN, Job, Refusal, attend
+from ..module_utils.restorer import (SEGMENT, Restorer, fingerprint, load, make, matches, remove,
+                                     save)
 
 DOCUMENTATION = """
 module: restore
@@ -18,158 +25,175 @@ short_description: Do one step of a restore on a host
 description: The new node is staged in the data directory, beside the old node's data.
 author: The Florin maintainers
 options:
-  step: {description: "facts, plan, stage, record, clear, place or finish.", required: true}
+  step: {description: "facts, list, plan, stage, record, clear, place or finish.", required: true}
   data_dir: {description: The node's data directory., type: path, required: true}
   record: {description: That of `florinctl deployment plan`., type: dict}
   config: {description: The new node's florin.conf.}
-  secrets: {description: The content of each file that `plan` and `stage` need., type: dict}
+  secrets: {description: "The content of each file that list, plan and stage need.", type: dict}
+  rclone_settings: {description: Variables for rclone., type: dict}
+  job: {description: The action plugin sets it.}
 """
 
 CONFIG, RECORD = Path("/etc/florin/florin.conf"), Path("/etc/florin/restore.json")
-KEYS = Path("/run/florin-restore")  # in memory, so the archive's identity reaches no disk
+KEYS = RUN / "keys"  # in memory, so the archive's identity reaches no disk
 ARCHIVE = Path("/var/lib/florin-archive")
-BESIDE = re.compile(r"before-(?!recovery)|restore$|lost\+found$")  # not the old node's own
+# What a data directory holds beside the old node's own files.
+NOT_THE_NODES = re.compile(r"before-(?!recovery)|restore$|lost\+found$")
 
 
-def fingerprint(*values: Any) -> str:
-    return hashlib.sha256(json.dumps(values, sort_keys=True).encode()).hexdigest()[:16]
-
-
-def load(path: Path) -> Any:
-    return json.loads(path.read_text()) if path.exists() else {}
-
-
-def save(path: Path, text: str) -> None:
-    new = path.with_suffix(".new")
-    with new.open("w") as out:
-        print(text.rstrip(), file=out, flush=True)
-        os.fsync(out.fileno())
-    shutil.chown(new, "florin", "florin")
-    new.replace(path)
-
-
-def make(directory: Path) -> Path:
-    directory.mkdir(0o700, exist_ok=True)
-    shutil.chown(directory, "florin", "florin")
-    return directory
-
-
-def archived() -> dict[str, Any]:
+def own_archive_ends() -> dict[str, Any]:
     """Where this host's own archive of each shard ends."""
+    paths = [str(path.relative_to(ARCHIVE)) for path in ARCHIVE.glob("shard-*/*/log/*/*")]
     ends: dict[str, tuple[str, int]] = {}
-    for path in ARCHIVE.glob("shard-*/*/log/*/*"):
-        if found := re.search(r"shard-([^/]+)/([^/]+)/log/\d+/\d+-(\d+).zst(.age)?$", str(path)):
-            ends[found[1]] = max(ends.get(found[1], ("", 0)), (found[2], int(found[3])))
+    for found in matches(SEGMENT, paths):
+        ends[found[1]] = max(ends.get(found[1], ("", 0)), (found[2], int(found[3])))
     return {id: {"history": history, "index": index} for id, (history, index) in ends.items()}
 
 
-class Host(AnsibleModule):  # type: ignore[misc]
-    def __init__(self) -> None:
-        spec: Any = {"step": {}, "data_dir": {}, "config": {}, "record": {"type": "dict"}}
-        secrets = {"type": "dict", "no_log": True, "default": {}}
-        super().__init__({**spec, "secrets": secrets}, supports_check_mode=True)
-        self.data, self.given = Path(self.params["data_dir"]), self.params["record"]
+class Host:
+    def __init__(self, params: dict[str, Any]) -> None:
+        self.params, self.record = params, params["record"]
+        self.data = Path(params["data_dir"])
         self.work = self.data / "restore"
         self.staged = self.work / "node"
 
-    def run(self, *command: Any) -> str:
-        env = {**os.environ, "RCLONE_CONFIG": f"{KEYS}/rclone.conf", "TMPDIR": str(self.staged)}
-        done = subprocess.run(["runuser", "-u", "florin", "--", *command], env=env, cwd=self.work,
-                              capture_output=True, text=True, pass_fds=[self.lock], check=False)
-        if done.returncode != 0:
-            self.fail_json(msg=f"No old data was set aside. {done.stderr.strip()}")
-        self.said = done.stderr.splitlines()
-        return done.stdout
+    def restorer(self, job: Job) -> Restorer:
+        request, rclone_settings = self.record["request"], self.params["rclone_settings"]
+        return Restorer(job, self.work, KEYS, request, rclone_settings)
 
-    def florinctl(self, command: str, *options: Any) -> str:
-        remote = self.given["request"]["remote"]
+    def read_staged(self) -> Any:
+        """What staged.json says. The log is placed last, so the data is whole while it is here."""
+        return load(self.work / "staged.json") if (self.staged / "raft").exists() else {}
+
+    def drop_staged(self) -> None:
         (self.work / "staged.json").unlink(missing_ok=True)
-        shutil.rmtree(make(self.staged))
-        make(self.staged)
-        return self.run("florinctl", command, f"copy-{fingerprint(remote)}", "--remote", remote,
-                        "--identity", KEYS / "archive-identity.txt", *options)
+        remove(self.staged)
 
     def facts(self) -> dict[str, Any]:
-        _, out, _ = self.run_command(f"runuser -u florin -- florind --config {CONFIG} --facts")
-        staged = load(self.work / "staged.json") if (self.staged / "raft").exists() else {}
-        return {**json.loads(out or "{}"), "archived": archived(), "staged": staged.get("record")}
+        """Says what the node's data, the host's archive and the staged data hold."""
+        command = ["runuser", "-u", "florin", "--", "florind", "--config", str(CONFIG), "--facts"]
+        output = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+        return {**json.loads(output or "{}"), "archived": own_archive_ends(),
+                "staged": self.read_staged().get("record")}
 
-    def plan(self) -> Any:
-        """A plan takes hours, so it is kept while the remote and the hosts stay as they are."""
-        request, file = self.given["request"], self.work / "planned.json"
-        listing = self.run("rclone", "lsf", "-R", "--format=ps", "--", request["remote"])
-        key = fingerprint(self.given, sorted(listing.splitlines()))
+    def list_remote(self, job: Job) -> dict[str, Any]:
+        """Says how far each history on the remote reaches now."""
+        return {"remote": self.restorer(job).list_remote()[1]}
+
+    def plan(self, job: Job) -> dict[str, Any]:
+        """Lists the remote, and finds and verifies the point.
+
+        That takes hours, so the result is used again if the listing shows an unchanged remote.
+        """
+        restorer, file = self.restorer(job), self.work / "planned.json"
+        paths, ends = restorer.list_remote()
+        key = fingerprint(self.record["request"], self.record["after"], paths, ends)
         if load(file).get("key") != key:
-            options = [f"--history={each}" for each in request["history"]]
-            options += ["--to-time", request["time"]] if request["time"] else []
-            options += ["--json", "--force", "--out=plan.json", *shlex.split(request["options"])]
-            point = json.loads(self.florinctl("restore-plan", *options))
-            save(file, json.dumps({"key": key, "point": point, "warnings": self.said}))
-        for warning in load(file)["warnings"]:
-            self.warn(warning)
-        return load(file)["point"]
+            self.drop_staged()  # the replay needs the room
+            restorer.drop_stale_downloads(paths)
+            point, warnings = restorer.plan()
+            save(file, json.dumps({"key": key, "point": point, "warnings": warnings}))
+        job.warnings += load(file)["warnings"]
+        return {"point": load(file)["point"], "remote": ends}
 
-    def stage(self) -> None:
-        key = fingerprint(self.params)
-        if load(self.work / "staged.json").get("key") != key or not (self.staged / "raft").exists():
-            config = re.sub(r"(?m)^\s*data_dir\b.*", "", self.params["config"])
-            save(KEYS / "conf", f"data_dir = {self.staged}\n{config}")
-            save(self.work / "plan.json", json.dumps(self.given["point"]))
-            later = {"--verify-later"} & set(self.given["request"]["options"].split())
-            self.florinctl("restore", "--plan=plan.json", "--strict", f"-c{KEYS}/conf", *later)
-            save(self.work / "staged.json", json.dumps({"key": key, "record": self.given}))
+    def stage(self, job: Job) -> None:
+        """Restores the new node beside the old one, and checks the secrets against its ledger.
 
-    def record(self) -> None:
-        save(RECORD, json.dumps(self.given, indent=2))
+        Staged data is kept only for the same generation, voters, point and checked keys.
+        """
+        points = [(shard["from"], shard["digest"]) for shard in self.record["point"]["shards"]]
+        secrets = self.params["secrets"]
+        keys = {name: secrets[name] for name in secrets if name.endswith(".key")}
+        key = fingerprint(self.record["generation"], self.record["voters"], points, keys)
+        if self.read_staged().get("key") == key:
+            return
+        self.drop_staged()
+        config = re.sub(r"(?m)^\s*data_dir\b.*", "", self.params["config"])
+        save(KEYS / "conf", f"data_dir = {make(self.staged)}\n{config}")
+        options = {"--verify-later"} & set(shlex.split(self.record["request"]["options"]))
+        self.restorer(job).stage("staging", self.record["point"], KEYS / "conf", *options)
+        save(self.work / "staged.json", json.dumps({"key": key, "record": self.record}))
 
-    def clear(self) -> None:
-        """The log goes first: without it the node does not start."""
-        aside = self.data / f"before-restore.{self.given['generation']}"
-        done = self.work / aside.name
-        if (self.data / "raft").exists():  # the operator may have put the old data back
-            done.unlink(missing_ok=True)
+    def write_record(self, job: Job) -> None:
+        """From here on, `install` leaves the host alone, and a repeat keeps the same voters."""
+        save(RECORD, json.dumps(self.record, indent=2))
+
+    def clear(self, job: Job) -> None:
+        """Moves the old node's data, with a copy of florin.conf, to before-restore.GENERATION.
+
+        The log goes first: without it the node does not start. A mark in the work directory then
+        keeps a repeat from taking half-placed new data for the old node's.
+        """
+        aside = self.data / f"before-restore.{self.record['generation']}"
+        mark = self.work / aside.name
+        if (self.data / "raft").exists():  # the operator has put the old data back
+            mark.unlink(missing_ok=True)
         CONFIG.with_name("newcomer.json").unlink(missing_ok=True)  # or install reuses the old id
-        for entry in sorted(self.data.iterdir(), key=lambda entry: entry.name != "raft"):
-            if CONFIG.exists() and not done.exists() and not BESIDE.match(entry.name):
-                save(make(aside) / CONFIG.name, CONFIG.read_text())
-                entry.rename(aside / entry.name)
-        done.touch()
+        if CONFIG.exists() and not mark.exists():
+            for entry in sorted(self.data.iterdir(), key=lambda entry: entry.name != "raft"):
+                if not NOT_THE_NODES.match(entry.name):
+                    save(make(aside) / CONFIG.name, CONFIG.read_text())
+                    entry.rename(aside / entry.name)
+        mark.touch()
 
-    def place(self) -> None:
+    def place(self, job: Job) -> None:
+        """Moves the staged node into the data directory. The log goes last.
+
+        A file is in the way only if an interrupted run had placed it, before the node was staged
+        again. Even that file is set aside and not deleted.
+        """
         for entry in sorted(self.staged.glob("*"), key=lambda entry: entry.name == "raft"):
-            entry.rename(self.data / entry.name)
+            target = self.data / entry.name
+            if target.exists():
+                aside = tempfile.mkdtemp(prefix="before-place.", dir=self.data)
+                target.rename(Path(aside, entry.name))
+            entry.rename(target)
 
-    def finish(self) -> None:
+    def finish(self, job: Job) -> None:
+        """Removes the downloads and the retired keys, and shortens the record to a finished one."""
         config = CONFIG.read_text() if CONFIG.exists() else ""
         if "= retired-" in config:
             save(CONFIG, re.sub(r"secret_box_accept_file = retired-.*\n", "", config))
         for key in CONFIG.parent.glob("retired-?.key"):
             key.unlink()
         shutil.rmtree(self.work)
-        kept = {name: self.given[name] for name in ("generation", "request")}
+        kept = {name: self.record[name] for name in ("generation", "request")}
         save(RECORD, json.dumps({**kept, "finished": True}))
 
-    def change(self) -> Any:
-        """The step of a killed playbook may still run, and is waited for."""
-        self.lock = os.open(make(KEYS), os.O_RDONLY)
-        fcntl.flock(self.lock, fcntl.LOCK_EX)
+    def change(self, job: Job) -> Any:
+        """Runs the step with the secrets in memory, and makes what it has written durable."""
+        reading_steps: dict[str, Callable[[Job], Any]] = {
+            "list": self.list_remote, "plan": self.plan, "stage": self.stage}
+        moving_steps = {"record": self.write_record, "clear": self.clear, "place": self.place,
+                        "finish": self.finish}
         try:
             make(self.data)
             make(self.work)
             for name, content in self.params["secrets"].items():
-                save(KEYS / name, content)
-            return getattr(self, self.params["step"])()
+                save(make(KEYS) / name, content)
+            return (reading_steps | moving_steps)[self.params["step"]](job)
+        except Refusal as refusal:
+            raise Refusal(f"This run has moved no data. {refusal}") from refusal
         finally:
-            for key in KEYS.iterdir():
-                key.unlink()
-            self.run_command(["sync", "-f", str(self.data), str(CONFIG.parent)])
+            remove(KEYS)
+            subprocess.run(["sync", "-f", self.data, CONFIG.parent], check=False)
 
 
 def main() -> None:
-    host = Host()
-    os.umask(0o077)
-    changes = host.params["step"] != "facts"
-    host.exit_json(changed=changes, result=host.change() if changes else host.facts())
+    module = AnsibleModule(supports_check_mode=True, argument_spec={
+        "step": {"required": True},
+        "data_dir": {"required": True},
+        "record": {"type": "dict"},
+        "config": {},
+        "secrets": {"type": "dict", "no_log": True, "default": {}},
+        "rclone_settings": {"type": "dict", "default": {}},
+        "job": {},
+    })
+    os.chdir("/")  # the user florin may not read the login's directory
+    host = Host(module.params)
+    if module.params["step"] == "facts":
+        module.exit_json(changed=False, result=host.facts())
+    attend(module, host.change)
 
 
 if __name__ == "__main__":

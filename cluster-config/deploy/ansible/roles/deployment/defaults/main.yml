@@ -12,5 +12,7 @@ florin_listen: "{{ inventory_hostname if inventory_hostname is match('[0-9.]+$')
 florin_wait: ""
 florin_reboot: false
 florin_new: "{{ florin_lost }}"
+florin_drill_max_age: 1h
+florin_drill_keep: false
 ansible_pipelining: true
 ansible_python_interpreter: /usr/bin/python3

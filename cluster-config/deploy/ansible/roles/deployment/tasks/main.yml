@@ -1,14 +1,19 @@
 ---
+# In the plays of a restore, a host with a failed disk or login counts as one that does not answer.
 - name: Read each host's state
   florin.cluster.host_facts:
     names: "{{ groups.florin | default([]) }}"
   register: found
   ignore_unreachable: true
+  ignore_errors: "{{ florin_step is defined }}"
   any_errors_fatal: false
 
 - name: Read each host's data
   florin.cluster.restore: {step: facts, data_dir: "{{ found.facts.data_dir }}"}
   register: stored
+  ignore_unreachable: true
+  ignore_errors: true
+  any_errors_fatal: false
   when: florin_action == 'restore' and 'florin' in found.facts.packages | default([])
 
 - name: Describe each host
@@ -16,13 +21,16 @@
     described: >-
       {{ {'name': inventory_hostname, 'site': florin_site | string, 'reports': florin_reports | bool,
           'listen': florin_listen, 'archives': 'florin_archiver' in group_names,
+          'remembered': 'florin_former' in group_names, 'listens': found.facts.active | default(false),
           'names_sample': florin_haproxy_sample is defined, 'names_remote': florin_archive_remote is defined,
           'wanted': {'settings': florin_settings, 'names': florin_public_name | default(''),
                      'api_pem': florin_api_pem | default(''), 'package': florin_package | default('', true),
                      'sample': florin_haproxy_sample | default(''), 'trusted': florin_trusted_clients is truthy,
                      'archive_options': florin_archive_options | default('') is truthy} }
          | combine({'shard': florin_shard | string} if 'florin' in group_names else {},
-                   {'facts': found.facts, 'data': stored.result | default({})} if 'facts' in found else {}) }}
+                   {'facts': found.facts, 'data': stored.result | default({})} if is_read else {}) }}
+  vars:
+    is_read: "{{ 'facts' in found and (stored is skipped or 'result' in stored) }}"
 
 - name: Check the inventory
   ansible.builtin.assert:
@@ -57,15 +65,12 @@
       hosts: "{{ ansible_play_hosts_all | map('extract', hostvars, 'described') | list }}"
       restore:
         step: "{{ florin_step | default('') }}"
-        point: "{{ restore_point | default({}) }}"
+        point: "{{ restore_planned.point | default({}) }}"
+        planned_remote: "{{ restore_planned.remote | default({}) }}"
+        remote: "{{ restore_listed.remote | default({}) }}"
         over: "{{ florin_restore_over | default(0) }}"
         fenced: "{{ florin_fenced | default('') }}"
-        request:
-          remote: "{{ hostvars[groups.florin_archiver[0]].florin_archive_remote | default('') }}"
-          site: "{{ florin_restore_site | default('') | string }}"
-          time: "{{ florin_restore_time | default('') | string }}"
-          history: "{{ florin_restore_history | default('') }}"
-          options: "{{ florin_restore_options | default('') }}"
+        request: "{{ restore_request }}"
   register: planned
   run_once: true
   delegate_to: localhost

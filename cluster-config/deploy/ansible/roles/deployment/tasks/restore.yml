@@ -1,29 +1,48 @@
 ---
+# One play's part of a restore. docs/internals/restore.md has the table of the steps.
 - name: Install the packages, in the version that the playbook needs
   ansible.builtin.include_tasks: packages.yml
-  when: restore.step == 'plan' and is_old and 'florin' in group_names and (packages is not subset(found.facts.packages) or found.facts.version != version)
+  when:
+    - restore.step in ('plan', 'list') and 'florin' in group_names and (is_old or has_node)
+    - packages is not subset(found.facts.packages) or found.facts.version != package_version
   vars:
     packages: [florin, age, ca-certificates, curl, haproxy, openssl, rclone]
-    version: "{{ lookup('pipe', 'dpkg-deb -f ' ~ [base_dir, florin_package | expanduser] | path_join | quote ~ ' Version') }}"
 
 - name: Restore
   module_defaults:
     florin.cluster.restore:
       data_dir: "{{ found.facts.data_dir | default('') }}"
       record: "{{ restore.record }}"
+      rclone_settings: "{{ rclone_settings }}"
+  vars:
+    reader: "{{ plan.nodes | first }}"  # the host that reads the remote for all
   block:
-    - name: Read the archive, to {{ florin_step }}
-      florin.cluster.restore:
-        step: "{{ restore.step }}"
-        config: "{{ lookup('template', 'florin.conf.j2') }}"
-        secrets: "{{ dict(planned.secrets | zip(query('file', *planned.secrets.values()))) }}"
-      register: read
-      when: has_node and (restore.step == 'stage' or (restore.step == 'plan' and inventory_hostname == plan.nodes | first))
+    - name: Plan and verify the point
+      florin.cluster.restore: {step: plan, secrets: "{{ secret_contents }}"}
+      register: point_read
+      when: restore.step == 'plan' and inventory_hostname == reader
 
     - name: Keep the point for the next plays
       ansible.builtin.set_fact:
-        restore_point: "{{ hostvars[plan.nodes | first].read.result }}"
+        restore_planned: "{{ hostvars[reader].point_read.result }}"
       when: restore.step == 'plan'
+
+    - name: Stage the new node, and check the secrets against its ledger
+      florin.cluster.restore:
+        step: stage
+        config: "{{ lookup('template', 'florin.conf.j2') }}"
+        secrets: "{{ secret_contents }}"
+      when: restore.step == 'stage' and has_node
+
+    - name: List the remote, to see whether an old cluster has uploaded since the plan
+      florin.cluster.restore: {step: list, secrets: "{{ secret_contents }}"}
+      register: remote_read
+      when: restore.step in ('stage', 'list') and inventory_hostname == reader
+
+    - name: Keep the listing for the next play
+      ansible.builtin.set_fact:
+        restore_listed: "{{ hostvars[reader].remote_read.result }}"
+      when: restore.step in ('stage', 'list')
 
     - name: Replace the old nodes
       ansible.builtin.include_tasks: restore_place.yml
@@ -31,4 +50,4 @@
 
     - name: Record that the restore is finished
       florin.cluster.restore: {step: finish}
-      when: restore.step in ('place', 'finish') and (recorded is defined and recorded is changed or found.facts.restore.point is defined)
+      when: restore.step in ('place', 'finish') and (recorded is defined and recorded is changed or described.facts.restore.point is defined)

@@ -4,7 +4,7 @@
   loop: [florind, florin-archive]
   when: is_old and 'florin' in found.facts.packages
 
-- name: Bind every repeat to this point
+- name: Record the restore on each host
   florin.cluster.restore: {step: record}
   register: recorded
   when: is_old and 'florin' in group_names and 'florin' in found.facts.packages

@@ -4,9 +4,11 @@
   loop: "{{ plan.shards | dict2items | selectattr('value.founding') | list }}"
   loop_control: {label: "{{ item.key }}"}
 
+# node-hosts comes first: it keeps the old hosts that a restore takes out of env.
 - name: Write the workstation's files
   florin.cluster.files:
     files:
+      - {path: "{{ secrets_dir }}/node-hosts", mode: "0644", content: "{{ planned.node_hosts }}"}
       - {path: "{{ secrets_dir }}/ca.crt", mode: "0644", content: "{{ lookup('template', 'ca.crt.j2') }}"}
       - {path: "{{ secrets_dir }}/env", mode: "0644", content: "{{ lookup('template', 'env.j2') }}"}
       - {path: "{{ secrets_dir }}/prometheus.yml", mode: "0644", content: "{{ lookup('template', 'prometheus.yml.j2') }}"}

@@ -28,3 +28,16 @@ public_name: "{{ florin_public_name.split() | first | default('') | replace('*',
 restore: "{{ plan.restore }}"
 is_old: "{{ inventory_hostname in restore.old }}"
 retired_keys: "{{ planned.secrets | select('match', 'retired-') | list }}"
+restore_request:
+  remote: "{{ hostvars[groups.florin_archiver[0]].florin_archive_remote | default('') }}"
+  site: "{{ florin_restore_site | default('') | string }}"
+  time: "{{ florin_restore_time | default('') | string }}"
+  history: "{{ florin_restore_history | default('') }}"
+  options: "{{ florin_restore_options | default('') }}"
+secret_contents: "{{ dict(planned.secrets | zip(query('file', *planned.secrets.values()))) }}"
+package_version: "{{ lookup('pipe', 'dpkg-deb -f ' ~ [base_dir, florin_package | expanduser] | path_join | quote ~ ' Version') }}"
+# rclone has no place for these in rclone.conf, so the hosts get the workstation's.
+rclone_settings:
+  RCLONE_BWLIMIT: "{{ lookup('env', 'RCLONE_BWLIMIT') }}"
+  RCLONE_CHECKERS: "{{ lookup('env', 'RCLONE_CHECKERS') }}"
+  RCLONE_TRANSFERS: "{{ lookup('env', 'RCLONE_TRANSFERS') }}"

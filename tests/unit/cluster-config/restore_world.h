@@ -1,0 +1,112 @@
+/* A modelled site for test_restore_world.c: hosts, two copies of the secrets, a remote, and what
+ * happens to them besides a restore. A ledger is a set of bets, with one bit for each. One thread.
+ */
+#ifndef FLORIN_TEST_RESTORE_WORLD_H
+#define FLORIN_TEST_RESTORE_WORLD_H
+
+#include <jansson.h>
+
+#include "cluster-config/archive/history.h"
+
+enum { HOSTS = 7, VOTERS = 3, COPIES = 2, ROUNDS = 48, EVENTS_MAX = 4 * ROUNDS };
+enum { MINUTE_MS = 60000, WEEK_MS = 7 * 24 * 60 * MINUTE_MS, SKEW_MS = 25000 };
+
+struct node {
+    bool exists;
+    json_int_t id, generation;
+    uint64_t ledger, clock_ms;
+};
+
+struct host {
+    struct node node, aside;
+    json_int_t configured_id;
+    bool runs, is_off;
+    json_t *staged, *record;
+};
+
+/* A state of one cluster that has reached the remote. Its index is its place in the list, plus 1.
+ */
+struct upload {
+    int history;
+    uint64_t time_ms, ledger;
+    bool is_live;
+};
+
+struct remote_history {
+    struct archive_file base;
+    json_int_t generation;
+    uint64_t began_ms;
+    bool is_rehearsal;
+};
+
+struct secrets {
+    unsigned listed; /* the hosts in its files */
+    unsigned known;  /* the hosts that those files must not have forgotten */
+    json_int_t highest_issued;
+};
+
+struct restore_command {
+    unsigned inventory, fenced;
+    uint64_t time_ms; /* 0: the latest point */
+    json_int_t over;
+    int history; /* -1: none is named */
+};
+
+struct world {
+    struct host hosts[HOSTS];
+    struct secrets secrets[COPIES];
+    struct remote_history histories[EVENTS_MAX];
+    struct upload uploads[EVENTS_MAX];
+    struct restore_command commands[ROUNDS];
+    struct node placed[EVENTS_MAX];
+    int n_histories, n_uploads, n_commands, n_placed, n_bets;
+    json_int_t live, rehearsed; /* generations; rehearsed is -1 if there is none */
+    bool is_ordinary, has_failed_over;
+    uint64_t now_ms;
+    unsigned seed, random;
+    json_t *reached; /* how often each case has occurred, over all seeds */
+};
+
+#define each_host(w) for (struct host *h = (w)->hosts; h < (w)->hosts + HOSTS; h++)
+#define require(w, law, holds)                                                                     \
+    do {                                                                                           \
+        if (!(holds)) {                                                                            \
+            fail_msg("seed %u breaks law %s: %s", (w)->seed, law, #holds);                         \
+        }                                                                                          \
+    } while (0)
+
+/* A number below n. */
+int world_draw(struct world *w, int n);
+
+/* Replaces the slot by a deep copy of the value, which may be NULL. */
+void world_keep(json_t **slot, json_t *value);
+
+/* Counts a case. */
+void world_reach(struct world *w, const char *name, bool occurs);
+
+/* A node of that generation if a majority of its voters runs, or else NULL. */
+struct node *world_serving(struct world *w, json_int_t generation);
+
+/* The archiver's clock, which names the history, differs from the ledger's. */
+void world_begin_history(struct world *w, const struct node *node);
+
+/* Returns the cluster's node, or NULL if it takes no bet. */
+struct node *world_bet(struct world *w, json_int_t generation);
+
+/* The listing of restore.h. The caller owns it. */
+json_t *world_list_remote(const struct world *w);
+
+/* The last upload up to that time, of one history, or of the live cluster if `history` is -1. */
+const struct upload *world_last_upload(const struct world *w, int history, uint64_t time_ms);
+
+uint64_t world_target_ms(const struct restore_command *c);
+
+/* What `restore-plan` does, without the files. NULL if it refuses. */
+const struct upload *world_choose_point(struct world *w, const struct restore_command *c);
+
+void world_stop_cluster(struct world *w, json_int_t generation, bool loses_power);
+
+/* Lets one drawn thing happen to the site, and some time pass. */
+void world_disturb(struct world *w);
+
+#endif

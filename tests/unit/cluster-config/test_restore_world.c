@@ -1,0 +1,501 @@
+/* The playbook restore in a seeded world. The world carries out the real planner's plans, and takes
+ * each point from the real choice of histories.
+ *
+ * Each round draws one thing that happens to a site, and perhaps a restore command: a new one, or
+ * one from weeks ago, with either copy of the secrets. A run can be killed between any two things
+ * that it writes. The laws are:
+ *
+ * 1. No run starts a node while an old node that it can reach is running. A run can reach the hosts
+ *    that answer, and that its inventory or its copy of the secrets has known.
+ * 2. A restore has every bet that the live cluster uploaded up to its point, and nothing from a
+ *    rehearsal that overlapped it. Exception: if production uploads nothing after a rehearsal has
+ *    begun, the remote looks as it does after a real restore.
+ * 3. Restores, failovers and moved archivers alone never make the operator name a history.
+ * 4. A generation names one ledger, and each of its voters is put in place once. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <cmocka.h>
+
+#include "cluster-config/ctl/deployment/facts.h"
+#include "cluster-config/ctl/deployment/restore.h"
+#include "tests/unit/cluster-config/restore_world.h"
+
+enum { SEEDS = 700 };
+
+static const char *const names[HOSTS] = {"a", "b", "c", "d", "e", "f", "g"};
+
+/* The inventories, as sets of hosts: the first site, the spare hosts with a standby, and a mix. */
+static const unsigned inventories[] = {0x07, 0x78, 0x0e};
+
+/* What must occur at least once. The refusals are known by these words. */
+static const char *const cases[] = {"runs a node",
+                                    "florin_fenced",
+                                    "than the remote",
+                                    "than the unfinished",
+                                    "other options",
+                                    "earlier restore",
+                                    "lacks its restored",
+                                    "needs three hosts",
+                                    "already finished",
+                                    "since the unfinished",
+                                    "since this run",
+                                    "finished",
+                                    "resumed",
+                                    "planned again, same point",
+                                    "planned again, later point",
+                                    "restored over",
+                                    "overlap",
+                                    "named a history",
+                                    "gave up",
+                                    "rehearsed",
+                                    "restored after a failover",
+                                    "restored to an earlier time"};
+enum { CASES = sizeof cases / sizeof *cases, REFUSALS = 11 };
+
+/* One run of the playbook. */
+struct run {
+    struct restore_command command;
+    struct secrets *secrets;
+    unsigned hidden; /* the hosts that run, but that this workstation cannot reach */
+    int writes_left;
+    json_t *point, *planned_remote, *remote;
+};
+
+static unsigned bit_of(const struct world *w, const struct host *h)
+{
+    return 1U << (h - w->hosts);
+}
+
+static bool mentions(const json_t *list, const char *text)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (strstr(json_string_value(json_array_get(list, i)), text) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *time_text(uint64_t time_ms)
+{
+    char text[ARCHIVE_TIME_BYTES];
+
+    return json_string(archive_time(time_ms, text));
+}
+
+static bool answers(const struct world *w, const struct run *r, const struct host *h)
+{
+    return !h->is_off && !(r->hidden & bit_of(w, h));
+}
+
+static json_t *describe(const struct world *w, const struct run *r, const struct host *h)
+{
+    const struct node *node = &h->node;
+    json_t *host = json_pack("{ss ss* ss sb sb}", "name", names[h - w->hosts], "shard",
+                             r->command.inventory & bit_of(w, h) ? "home" : NULL, "site", "main",
+                             "fenced", (r->command.fenced & bit_of(w, h)) != 0, "remembered",
+                             (r->secrets->listed & bit_of(w, h)) != 0);
+
+    if (answers(w, r, h)) {
+        json_object_set_new(host, "facts",
+                            json_pack("{ss ss ss sI sb sb sO*}", "cluster_id", "c", "secret", "s",
+                                      "box", "b", "node_id", h->configured_id, "data", node->exists,
+                                      "active", h->runs, "restore", h->record));
+        json_object_set_new(host, "data",
+                            json_pack("{sI so* sO*}", "generation",
+                                      node->exists ? node->generation : 0, "clock",
+                                      node->exists && !h->runs ? time_text(node->clock_ms) : NULL,
+                                      "staged", h->staged));
+    }
+    return host;
+}
+
+static json_t *facts_for(struct world *w, const struct run *r, const char *step)
+{
+    const struct restore_command *c = &r->command;
+    json_t *hosts = json_array(), *views = json_array();
+
+    each_host(w)
+    {
+        if ((c->inventory | r->secrets->listed) & bit_of(w, h)) {
+            json_array_append_new(hosts, describe(w, r, h));
+        }
+        if ((c->inventory & bit_of(w, h)) && h->runs && answers(w, r, h)) {
+            const json_int_t generation = h->node.generation;
+            const bool is_open = generation == w->live || generation == w->rehearsed;
+
+            json_array_append_new(views, json_pack("{sI ss}", "generation", generation, "phase",
+                                                   is_open ? "open" : "closed"));
+        }
+    }
+    json_t *request =
+        json_pack("{ss so si}", "site", "main", "time",
+                  c->time_ms != 0 ? time_text(c->time_ms) : json_string(""), "history", c->history);
+
+    return json_pack("{so s{ss sb} s{s{ss ss sb sI so}} s{ss sI sO* sO* sO* so}}", "hosts", hosts,
+                     "workstation", "box", "b", "operator_key", true, "shards", "home",
+                     "cluster_id", "c", "secret", "s", "authority", true, "highest_issued",
+                     r->secrets->highest_issued, "views", views, "restore", "step", step, "over",
+                     c->over, "point", r->point, "planned_remote", r->planned_remote, "remote",
+                     r->remote, "request", request);
+}
+
+static bool survives(struct run *r)
+{
+    return r->writes_left-- > 0;
+}
+
+static const json_t *node_of(const struct world *w, const json_t *plan, const struct host *h)
+{
+    return json_object_get(json_object_get(plan, "nodes"), names[h - w->hosts]);
+}
+
+static const struct upload *point_of(const struct world *w, const json_t *record)
+{
+    const json_t *shards = json_object_get(json_object_get(record, "point"), "shards");
+
+    return &w->uploads[number(json_array_get(shards, 0), "index") - 1];
+}
+
+static void check_no_old_node_runs(struct world *w, const struct run *r, json_int_t generation)
+{
+    each_host(w)
+    {
+        const bool is_known = ((r->command.inventory | r->secrets->known) & bit_of(w, h)) != 0;
+
+        require(w, "1",
+                !(is_known && answers(w, r, h) && h->runs && h->node.generation != generation));
+    }
+}
+
+static void check_point(struct world *w, const struct run *r, const struct upload *point)
+{
+    const struct upload *expected = world_last_upload(w, -1, world_target_ms(&r->command));
+    const struct remote_history *history = &w->histories[point->history];
+    const bool is_undetectable =
+        history->is_rehearsal &&
+        world_last_upload(w, -1, UINT64_MAX)->time_ms < history->began_ms + HISTORY_SKEW_MS;
+
+    if (r->command.history < 0 && !is_undetectable) {
+        require(w, "2", !history->is_rehearsal);
+        require(w, "2", (expected->ledger & ~point->ledger) == 0);
+    }
+}
+
+static void place_node(struct world *w, struct host *h, const json_t *record)
+{
+    const struct upload *point = point_of(w, h->staged);
+
+    require(w, "4", !h->node.exists && point == point_of(w, record));
+    h->node = (struct node){true, h->configured_id, number(record, "generation"), point->ledger,
+                            point->time_ms};
+    for (const struct node *n = w->placed; n < w->placed + w->n_placed; n++) {
+        require(w, "4",
+                n->generation != h->node.generation ||
+                    (n->id != h->node.id && n->ledger == h->node.ledger));
+    }
+    w->placed[w->n_placed++] = h->node;
+    world_keep(&h->staged, NULL);
+}
+
+static void write_secrets(struct world *w, struct run *r, const json_t *plan)
+{
+    r->secrets->listed = 0;
+    each_host(w)
+    {
+        const json_t *node = node_of(w, plan, h);
+
+        if (node != NULL ||
+            mentions(json_object_get(json_object_get(plan, "restore"), "remembered"),
+                     names[h - w->hosts])) {
+            r->secrets->listed |= bit_of(w, h);
+        }
+        if (node != NULL) {
+            r->secrets->known |= bit_of(w, h);
+        }
+        if (number(node, "id") > r->secrets->highest_issued) {
+            r->secrets->highest_issued = number(node, "id");
+        }
+    }
+}
+
+static void set_old_data_aside(struct world *w, struct run *r, const json_t *restore)
+{
+    json_t *record = json_object_get(restore, "record");
+    unsigned old = 0;
+
+    each_host(w)
+    {
+        if ((r->command.inventory & bit_of(w, h)) &&
+            mentions(json_object_get(restore, "old"), names[h - w->hosts]) && survives(r)) {
+            world_keep(&h->record, record);
+            old |= bit_of(w, h);
+        }
+    }
+    each_host(w)
+    {
+        if ((old & bit_of(w, h)) && h->node.exists && survives(r)) {
+            h->aside = h->node;
+            h->node.exists = false;
+        }
+    }
+}
+
+static void replace_nodes(struct world *w, struct run *r, const json_t *plan)
+{
+    const json_t *restore = json_object_get(plan, "restore");
+    const json_t *record = json_object_get(restore, "record");
+
+    check_no_old_node_runs(w, r, number(record, "generation"));
+    check_point(w, r, point_of(w, record));
+    assert_int_equal(json_object_size(json_object_get(plan, "nodes")), VOTERS);
+    set_old_data_aside(w, r, restore);
+    if (survives(r)) {
+        write_secrets(w, r, plan);
+    }
+    each_host(w)
+    {
+        if (flag(node_of(w, plan, h), "format") && survives(r)) {
+            h->configured_id = number(node_of(w, plan, h), "id");
+        }
+    }
+    each_host(w)
+    {
+        if (flag(node_of(w, plan, h), "format") && survives(r)) {
+            place_node(w, h, record);
+        }
+    }
+    each_host(w)
+    {
+        h->runs |= node_of(w, plan, h) != NULL && survives(r);
+    }
+    each_host(w)
+    {
+        if (answers(w, r, h) && number(h->record, "generation") == number(record, "generation") &&
+            survives(r)) {
+            json_object_set(h->record, "finished", json_true());
+        }
+    }
+}
+
+/* The closing `install`, and the reopening. If the live cluster still serves, it was a rehearsal.
+ */
+static void reopen(struct world *w, struct run *r, const json_t *record)
+{
+    const json_int_t generation = number(record, "generation");
+    const struct node *node = world_serving(w, generation);
+
+    check_no_old_node_runs(w, r, generation);
+    if (node == NULL || !survives(r)) {
+        return;
+    }
+    r->secrets->listed = 0;
+    each_host(w)
+    {
+        r->secrets->listed |= h->node.exists && h->node.generation == generation ? bit_of(w, h) : 0;
+    }
+    r->secrets->known = r->secrets->listed;
+    if (world_serving(w, w->live) != NULL) {
+        w->rehearsed = generation;
+        w->is_ordinary = false;
+    } else {
+        world_stop_cluster(w, w->live, false);
+        w->live = generation;
+    }
+    world_reach(w, w->live == generation ? "finished" : "rehearsed", true);
+    world_reach(w, "restored after a failover", w->is_ordinary && w->has_failed_over);
+    world_reach(w, "restored to an earlier time", w->is_ordinary && r->command.time_ms != 0);
+    world_reach(w, "named a history", r->command.history >= 0);
+    world_begin_history(w, node);
+    world_bet(w, generation);
+}
+
+/* Returns whether `restore-plan` has found a point. */
+static bool plan_point(struct world *w, struct run *r)
+{
+    const struct upload *point = world_choose_point(w, &r->command);
+
+    if (point != NULL) {
+        const int index = (int)(point - w->uploads) + 1;
+
+        r->planned_remote = world_list_remote(w);
+        r->point = json_pack("{sI s[{ss ss si so so}]}", "generation", (json_int_t)++w->now_ms,
+                             "shards", "shard", "home", "from",
+                             w->histories[point->history].base.history, "index", index, "digest",
+                             json_sprintf("%d", index), "time", time_text(point->time_ms));
+    }
+    return point != NULL;
+}
+
+static void stage(struct world *w, struct run *r, const json_t *plan, json_t *record)
+{
+    each_host(w)
+    {
+        if (node_of(w, plan, h) == NULL) {
+            continue;
+        }
+        if (h->record != NULL && !flag(h->record, "finished") && r->command.over == 0) {
+            const bool is_same = number(h->record, "generation") == number(record, "generation");
+
+            world_reach(w, is_same ? "planned again, same point" : "planned again, later point",
+                        true);
+        }
+        if (number(h->staged, "generation") != number(record, "generation") && survives(r)) {
+            world_keep(&h->staged, NULL);
+            world_keep(&h->staged, survives(r) ? record : NULL);
+        }
+    }
+}
+
+/* Runs one play. Returns the next play's step, or NULL. */
+static const char *run_play(struct world *w, struct run *r, const char *asked)
+{
+    json_t *facts = facts_for(w, r, asked), *shared = deployment_plan_restore(facts);
+    json_t *plan = json_deep_copy(shared), *restore = json_object_get(plan, "restore");
+    json_t *record = json_object_get(restore, "record");
+    const json_t *refusals = json_object_get(plan, "refusals");
+    const char *next = NULL;
+
+    for (int i = 0; i < REFUSALS; i++) {
+        world_reach(w, cases[i], mentions(refusals, cases[i]));
+    }
+    if (json_array_size(refusals) > 0) {
+        assert_int_equal(json_object_size(json_object_get(plan, "nodes")), 0);
+        assert_int_equal(json_array_size(json_object_get(restore, "old")), 0);
+    } else if (ctl_text_is(restore, "step", "plan")) {
+        next = plan_point(w, r) ? "stage" : NULL;
+    } else if (ctl_text_is(restore, "step", "stage") || ctl_text_is(restore, "step", "list")) {
+        if (ctl_text_is(restore, "step", "stage")) {
+            stage(w, r, plan, record);
+        }
+        world_reach(w, "resumed", ctl_text_is(restore, "step", "list"));
+        r->remote = world_list_remote(w);
+        next = "place";
+    } else if (flag(restore, "closed")) {
+        if (ctl_text_is(restore, "step", "place")) {
+            world_reach(w, "restored over", number(record, "after") != 0);
+            replace_nodes(w, r, plan);
+        }
+        reopen(w, r, record);
+    }
+    json_decref(plan);
+    json_decref(shared);
+    json_decref(facts);
+    return survives(r) ? next : NULL;
+}
+
+/* The operator fences what does not answer, and may copy a number or a name from a refusal. */
+static struct restore_command draw_command(struct world *w, const struct run *r)
+{
+    struct restore_command c = {.inventory = inventories[world_draw(w, 3)], .history = -1};
+
+    if (w->n_commands > 0 && world_draw(w, 3) != 0) {
+        return w
+            ->commands[world_draw(w, 4) == 0 ? world_draw(w, w->n_commands) : w->n_commands - 1];
+    }
+    if (world_draw(w, 3) == 0) {
+        c.time_ms = w->uploads[world_draw(w, w->n_uploads)].time_ms + 1;
+    }
+    if (!w->is_ordinary && world_draw(w, 3) == 0) {
+        c.history = world_last_upload(w, -1, world_target_ms(&c))->history;
+    }
+    const bool names_generation = world_draw(w, 2) == 0, fences = world_draw(w, 8) != 0;
+
+    each_host(w)
+    {
+        if (!answers(w, r, h)) {
+            c.fenced |= fences ? bit_of(w, h) : 0;
+        } else if (names_generation && ((c.inventory | r->secrets->listed) & bit_of(w, h))) {
+            c.over = MAX(c.over, number(h->record, "generation"));
+            c.over = MAX(c.over, h->node.exists ? h->node.generation : 0);
+        }
+    }
+    return w->commands[w->n_commands++] = c;
+}
+
+/* Planning takes hours, in which anything can happen. The last listing comes just before `place`.
+ */
+static void run_playbook(struct world *w)
+{
+    struct run r = {.secrets = &w->secrets[world_draw(w, 4) == 0],
+                    .writes_left = world_draw(w, 3) == 0 ? 100 : world_draw(w, 28)};
+
+    if (world_draw(w, 6) == 0) { /* a rehearsal, from a network that reaches only the remote */
+        each_host(w)
+        {
+            r.hidden |= h->runs && h->node.generation == w->live ? bit_of(w, h) : 0;
+        }
+    }
+    r.command = draw_command(w, &r);
+    for (const char *step = "plan"; step != NULL;) {
+        step = run_play(w, &r, step);
+        if (step != NULL && strcmp(step, "stage") == 0 && world_draw(w, 4) == 0) {
+            world_disturb(w);
+        }
+    }
+    json_decref(r.point);
+    json_decref(r.planned_remote);
+    json_decref(r.remote);
+}
+
+static void run_seed(struct world *w)
+{
+    for (int i = 0; i < VOTERS; i++) {
+        w->hosts[i] = (struct host){.node = {true, i + 1}, .configured_id = i + 1, .runs = true};
+    }
+    w->secrets[0] = w->secrets[1] = (struct secrets){inventories[0], inventories[0], VOTERS};
+    world_begin_history(w, &w->hosts[0].node);
+    for (int round = 0; round < ROUNDS && w->n_uploads < EVENTS_MAX - 8; round++) {
+        world_disturb(w);
+        if (world_draw(w, 3) != 0) {
+            run_playbook(w);
+        }
+    }
+    each_host(w)
+    {
+        json_decref(h->staged);
+        json_decref(h->record);
+    }
+}
+
+/* SEEDS=n tries more. */
+static void no_operator_starts_two_ledgers_or_loses_uploaded_bets(void **state)
+{
+    const char *given = getenv("SEEDS");
+    const unsigned seeds = given != NULL ? (unsigned)strtoul(given, NULL, 10) : 0;
+    json_t *reached = json_object();
+    struct world *w = malloc(sizeof *w);
+
+    (void)state;
+    for (unsigned seed = 1; seed <= MAX(seeds, SEEDS); seed++) {
+        *w = (struct world){.rehearsed = -1,
+                            .is_ordinary = true,
+                            .now_ms = UINT64_C(1800000000000),
+                            .seed = seed,
+                            .random = seed,
+                            .reached = reached};
+        run_seed(w);
+    }
+    free(w);
+    for (int i = 0; i < CASES; i++) {
+        print_message("%6lld %s\n", number(reached, cases[i]), cases[i]);
+        if (number(reached, cases[i]) == 0) {
+            fail_msg("the case '%s' never occurred", cases[i]);
+        }
+    }
+    json_decref(reached);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(no_operator_starts_two_ledgers_or_loses_uploaded_bets),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
