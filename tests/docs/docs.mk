@@ -3,12 +3,13 @@
 docs: $(BINARIES) $(NPM_TOOLS) ## regenerate the pages in docs/reference from the code
 	@BUILD=$(BUILD) node tests/docs/reference.js --write
 
+INSTALL  := install-by-hand first-keys
 RUNBOOKS = tests/docs/run.sh $(BUILD)
 
 ifdef NO_HISTORY
-MAINTENANCE := $(BUILD) install membership
+MAINTENANCE := $(BUILD) $(INSTALL) membership
 else
-MAINTENANCE := $(BUILD)/release-0.1.0/build install upgrading membership
+MAINTENANCE := $(BUILD)/release-0.1.0/build $(INSTALL) upgrading membership
 docs-test: $(BUILD)/release-0.1.0/.built
 endif
 
@@ -16,11 +17,11 @@ docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's 
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
-	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy tls" \
-	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
-	    "$(RUNBOOKS) $(BUILD) install archive reopening standby" \
-	    "$(RUNBOOKS) $(BUILD) install warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover" \
-	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
-	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
-	    "$(RUNBOOKS) $(BUILD) install wrong-leader differing-replicas" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) secret-box tls haproxy tls" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive reopening second-shard site-loss restoring-shards" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive reopening standby" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) stop-all restores" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) wrong-leader differing-replicas" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

@@ -42,6 +42,7 @@ has_paid() { # PLAYER: 1 for each id that was sent
 }
 
 case $1 in # nothing answers
+install-by-hand) exit ;; # the ledger is still empty
 first-site-dies | site-loss | stop-all | wrong-leader) exit ;;
 giving-up-a-restore) # only a restored log has a generation
     for data in ../host[123]/var/lib/florin; do

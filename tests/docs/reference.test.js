@@ -18,7 +18,7 @@ test('every error has advice that fits a response and is not its title', () => {
 });
 
 test('cited metrics and variables of the playbooks exist', () => {
-  const source = files.filter((file) => /^cluster-config\/deploy\/ansible\/.*(tasks|templates|vars|defaults)/.test(file)).map(read).join('');
+  const source = files.filter((file) => /^cluster-config\/deploy\/ansible\/.*(playbooks|tasks|templates|vars|defaults)/.test(file)).map(read).join('');
   const variables = new Set(captures(source, /\b(florin_\w+)/g));
   for (const page of pages) {
     for (const name of captures(read(page), /`(florin_\w+)/g)) {

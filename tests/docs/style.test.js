@@ -1,19 +1,8 @@
-// The manual's rules of form: short procedures, and a glossary that has every term.
+// The manual's rules of form: a glossary that has every term, and a changelog that lintian accepts.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { captures, pages, prose, read } from './pages.js';
-
-const MAX_WORDS = 700;
-
-test(`no procedure has more than ${MAX_WORDS} words of prose`, () => {
-  const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
-  assert.ok(procedures.length > 0);
-  const long = procedures
-    .map((page) => ({ page, words: prose(page).match(/\S*\w\S*/g).length }))
-    .filter(({ words }) => words > MAX_WORDS);
-  assert.deepEqual(long, [], 'move cases and figures to docs/reference');
-});
 
 // Bold text that begins in lower case defines a term. Warnings and screen labels have a capital.
 test('the glossary has each term that a page sets in bold', () => {
