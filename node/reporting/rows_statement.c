@@ -136,9 +136,11 @@ static bool add_entry(void *context, const struct feed_entry *entry)
     const struct record *r = &entry->record;
     struct wallet unused = {.figures.of[SUM_HAS_DETAILS] = 1}, *wallet = wallet_of(s, r->currency);
     struct statement_lines lines;
+    /* These entries move no money of their own, but like any other they can repay a debt. */
+    const bool is_marker = r->type == COMMAND_ROUND_CLOSE || r->type == COMMAND_ROUND_VOID ||
+                           r->type == COMMAND_SETTLE_FINAL;
 
-    if (r->verdict != VERDICT_APPLIED || r->imported || r->type == COMMAND_ROUND_CLOSE ||
-        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_SETTLE_FINAL && r->n_postings == 0)) {
+    if (r->verdict != VERDICT_APPLIED || r->imported || (is_marker && r->n_postings == 0)) {
         return true;
     }
     wallet = wallet != NULL ? wallet : &unused;
