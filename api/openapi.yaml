@@ -3388,7 +3388,7 @@ components:
       description: "If more would be written off in any currency, nothing happens, the response is 409 `stale`, and an approval stays pending. A retry does not compare it, and a request that waits for approval does not keep it. Feature level 8."
     Effect:
       type: object
-      description: The signed changes of a player's funds in one currency, and what the casino would write off. `held` is for withdrawals and for review.
+      description: The signed changes of a player's funds in one currency, and what the casino would write off. `held` is the balance less `available`.
       required: [currency, available, held, bonus, debt, written_off, before]
       properties:
         currency: {$ref: "#/components/schemas/Id"}
@@ -4467,7 +4467,7 @@ components:
         approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
-        state: {type: string, x-extensible-enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
+        state: {type: string, x-extensible-enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists. A history has it only for a held win."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         confirmation_refused: {$ref: "#/components/schemas/ConfirmationRefused"}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
@@ -4489,6 +4489,8 @@ components:
         shard: {$ref: "#/components/schemas/ShardId"}
         net_change: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "Only in a history: the change of the balance less the debt, if that is not `amount` from `debit` to `credit`."}
         written_off: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "Only in a history: what the house paid in the player's place, if anything. Negative if the house got that back."}
+        bonus_change: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "Only in a history: the change of the bonus funds, if any."}
+        bonus_balance: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Only beside `bonus_change`: the bonus funds right after it."}
     BatchResults:
       type: object
       required: [results]
@@ -4994,6 +4996,7 @@ components:
         bet: {$ref: "#/components/schemas/SignedAmount"}
         won: {$ref: "#/components/schemas/SignedAmount"}
         provisional: {$ref: "#/components/schemas/Provisional"}
+        written_off: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "What the house paid in the player's place in this round, if anything. The player has that on top of `won` less `bet`. Not shown to a provider."}
         settle_amount: {type: string, description: "What the standing settle paid. It exceeds `provisional` once a win has replaced some of it."}
         voids: {$ref: "#/components/schemas/Voids"}
         settle_final: {type: boolean, description: "The settle is final, so no win replaces it. Shown only if true."}
@@ -5615,6 +5618,21 @@ components:
         decided_at: {type: string, format: date-time}
         decision_reason: {$ref: "#/components/schemas/Reason"}
         seq: {type: integer, format: int64, description: The last ledger entry that it booked.}
+        posted:
+          type: array
+          description: >-
+            The signed sums of the entries that it booked for the player, by currency. A void can take
+            less than its amount. Only an approved request that is read by its id has this, and the
+            response to its approval. It is absent if the entries could not be read.
+          items:
+            type: object
+            required: [currency, cash, bonus, debt, written_off]
+            properties:
+              currency: {$ref: "#/components/schemas/Id"}
+              cash: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the balance, held or not."}
+              bonus: {$ref: "#/components/schemas/SignedAmount"}
+              debt: {$ref: "#/components/schemas/SignedAmount"}
+              written_off: {$ref: "#/components/schemas/SignedAmount"}
         code: {type: string, description: Why it failed.}
         shard: {$ref: "#/components/schemas/Id"}
         dry_run: {type: boolean}

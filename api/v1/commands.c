@@ -5,7 +5,6 @@
 #include "api/v1/counterpart.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
-#include "statemachine/types/staff/effects.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
@@ -158,44 +157,6 @@ static void render_for(struct writer *w, const struct caller *reader, struct out
     render_transaction(w, o);
 }
 
-static void render_effect(struct writer *w, const struct effect_on_funds *e)
-{
-    static const char *const names[FUND_KINDS] = {"available", "held", "bonus", "debt"};
-
-    writer_open_map(w);
-    writer_put_string(w, "currency", e->currency);
-    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
-        render_put_money(w, names[fund], (wide_sum)e->after_minor[fund] - e->before_minor[fund],
-                         e->scale);
-    }
-    render_put_money(w, "written_off", e->written_off_minor, e->scale);
-    writer_key(w, "before");
-    writer_open_map(w);
-    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
-        render_put_money(w, names[fund], e->before_minor[fund], e->scale);
-    }
-    writer_close_map(w);
-    writer_close_map(w);
-}
-
-int commands_render_effects(struct writer *w, const struct outcome *o, struct problem *problem)
-{
-    struct cursor in = cursor_of(o->payload.base, o->payload.len);
-    struct effect_on_funds effect;
-
-    if (!o->dry_run || in.left == 0) {
-        return 0;
-    }
-    writer_put_bool(w, "needs_approval", cursor_u8(&in) != 0);
-    writer_key(w, "effects");
-    writer_open_list(w);
-    while (effect_next(&in, &effect)) {
-        render_effect(w, &effect);
-    }
-    writer_close_list(w);
-    return in.failed ? problem_set(problem, PROBLEM_INTERNAL, "A preview is malformed.") : 0;
-}
-
 int commands_render(struct writer *w, const struct caller *reader, struct outcome *o,
                     struct problem *problem)
 {
@@ -205,7 +166,7 @@ int commands_render(struct writer *w, const struct caller *reader, struct outcom
 
     if (o->n_items == 0) {
         render_for(w, reader, o);
-        return commands_render_effects(w, o, problem);
+        return 0;
     }
     if (o->dry_run) {
         writer_put_bool(w, "dry_run", true);

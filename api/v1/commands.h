@@ -15,10 +15,6 @@ int commands_read_money(const struct value *object, enum command_type type, bool
 /* After fields_read: tells a max_write_off of zero from none (see struct command). */
 void commands_note_max_write_off(const struct value *object, struct command *c);
 
-/* Writes `effects` and `needs_approval` if the outcome is a preview's. 0, or -1 with the problem.
- */
-int commands_render_effects(struct writer *w, const struct outcome *o, struct problem *problem);
-
 /* Writes the members of what an applied outcome of money answers: a transaction, or `transactions`.
  * 0, or -1 with the problem. */
 int commands_render(struct writer *w, const struct caller *reader, struct outcome *o,

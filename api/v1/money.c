@@ -3,6 +3,7 @@
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/v1/listing.h"
+#include "api/v1/staff/preview.h"
 #include "statemachine/types/command_spec.h"
 
 int money_run(struct exchange *x, struct command *c)
@@ -16,6 +17,9 @@ int money_run(struct exchange *x, struct command *c)
     }
     writer_open_map(&x->w);
     result = commands_render(&x->w, &x->who, &outcome, &x->problem);
+    if (result == 0 && outcome.n_items == 0) {
+        result = preview_write(x, outcome.record.player, &outcome);
+    }
     writer_close_map(&x->w);
     ticket_release(held);
     return result;

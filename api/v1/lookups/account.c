@@ -91,6 +91,26 @@ int handle_balances(struct exchange *x)
     return rc;
 }
 
+/* Only an entry that changes the bonus funds knows them. */
+static void put_bonus_funds(struct writer *w, const struct record *r)
+{
+    const wide_sum change = record_credit_to(r, ACCOUNT_BONUS, NULL);
+    wide_sum funds = 0;
+
+    if (change == 0) {
+        return;
+    }
+    for (const struct posting *p = r->postings; p < r->postings + r->n_postings; p++) {
+        if (p->credit.kind == ACCOUNT_BONUS) {
+            funds = p->credit_balance_minor;
+        } else if (p->debit.kind == ACCOUNT_BONUS) {
+            funds = p->debit_balance_minor;
+        }
+    }
+    render_put_money(w, "bonus_change", change, r->scale);
+    render_put_money(w, "bonus_balance", funds, r->scale);
+}
+
 /* A history has no postings, so it says where their result differs from the amount. */
 static void put_movements(struct writer *w, const struct record *r)
 {
@@ -104,6 +124,28 @@ static void put_movements(struct writer *w, const struct record *r)
     if (written_off != 0) {
         render_put_money(w, "written_off", written_off, r->scale);
     }
+    put_bonus_funds(w, r);
+}
+
+static void write_state(struct listing *l, const struct listed *listed)
+{
+    writer_put_given(&l->x->w, "state", slice_of(item_state_name(listed->item.state)));
+}
+
+/* Says how the review of a held win has ended. The history is whole without that, so a failed read
+ * only leaves the member out. */
+static void put_review(const struct listing *history, const struct record *r)
+{
+    const struct problem before = history->x->problem;
+    struct listing l;
+
+    listing_init(&l, history->x, LIST_RECORD);
+    l.consistency = history->consistency;
+    l.optional = true;
+    l.query.seq = r->seq;
+    if (listing_run(&l, write_state) != 0) {
+        history->x->problem = before;
+    }
 }
 
 static void write_transaction(struct listing *l, const struct listed *listed)
@@ -112,6 +154,9 @@ static void write_transaction(struct listing *l, const struct listed *listed)
     render_decided(&l->x->w, listed->record);
     render_parties(&l->x->w, listed->record);
     put_movements(&l->x->w, listed->record);
+    if (listed->record->held) {
+        put_review(l, listed->record);
+    }
     writer_close_map(&l->x->w);
 }
 

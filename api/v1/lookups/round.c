@@ -6,6 +6,7 @@
 #include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/render.h"
+#include "statemachine/types/staff/effects.h"
 
 enum { VOIDS_SHOWN_MAX = 10 };
 
@@ -25,7 +26,7 @@ struct round_view {
     char currency[ID_MAX + 1];
     uint8_t scale;
     bool has_settle, settle_is_final, has_void;
-    wide_sum bet_minor, won_minor;
+    wide_sum bet_minor, won_minor, written_off_minor;
     uint64_t last_seq;
     int64_t provisional_minor, settle_minor;
 };
@@ -88,6 +89,7 @@ static void add_to_totals(struct round_view *v, const struct record *r)
             v->won_minor += p->amount_minor;
         }
     }
+    v->written_off_minor -= record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
 }
 
 /* Staff have taken back a win or a settle. */
@@ -245,6 +247,9 @@ int handle_round(struct exchange *x)
         return -1;
     }
     put_summary(&x->w, &v);
+    if (v.written_off_minor != 0 && x->who.role != ROLE_PROVIDER) {
+        render_put_money(&x->w, "written_off", v.written_off_minor, v.scale);
+    }
     if (v.has_void && x->who.role != ROLE_PROVIDER &&
         round_put_voids(x, l->consistency, l->query.principal, l->query.player,
                         l->query.list.round) != 0) {

@@ -10,6 +10,8 @@
 #include "api/v1/commands.h"
 #include "api/v1/launch/handlers.h"
 #include "api/v1/render.h"
+#include "api/v1/staff/posted.h"
+#include "api/v1/staff/preview.h"
 #include "api/v1/staff/repeats.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/command_spec.h"
@@ -140,7 +142,7 @@ void approval_put_members(struct exchange *x, const struct decoded_approval *d)
     }
 }
 
-static int write_approval(struct exchange *x, struct cursor *in, bool with_duplicates)
+static int write_approval(struct exchange *x, struct cursor *in, bool is_read_by_id)
 {
     struct writer *w = &x->w;
     struct decoded_approval d;
@@ -150,8 +152,11 @@ static int write_approval(struct exchange *x, struct cursor *in, bool with_dupli
     }
     writer_open_map(w);
     approval_put_members(x, &d);
-    if (with_duplicates && d.approval.status == APPROVAL_PENDING && repeats_write(x, &d) != 0) {
+    if (is_read_by_id && d.approval.status == APPROVAL_PENDING && repeats_write(x, &d) != 0) {
         return -1;
+    }
+    if (is_read_by_id && d.approval.status == APPROVAL_APPROVED) {
+        posted_write(x, &d);
     }
     routing_put_shard(x);
     writer_close_map(w);
@@ -319,7 +324,7 @@ static int preview(struct exchange *x, const struct decoded_approval *d, struct 
     approval_put_members(x, d);
     routing_put_shard(x);
     writer_put_bool(&x->w, "dry_run", true);
-    int rc = commands_render_effects(&x->w, &outcome, &x->problem);
+    int rc = preview_write(x, slice_of(d->charge.player), &outcome);
 
     writer_close_map(&x->w);
     ticket_release(held);

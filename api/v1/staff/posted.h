@@ -1,0 +1,11 @@
+/* What an approved request has posted, which can differ from what it asked for. Worker threads. */
+#ifndef FLORIN_STAFF_POSTED_H
+#define FLORIN_STAFF_POSTED_H
+
+#include "api/v1/staff/repeats.h"
+
+/* Writes the member `posted` of a request that has booked entries for a player. The decision stands
+ * whether or not those entries can be read, so a failed read only leaves the member out. */
+void posted_write(struct exchange *x, const struct decoded_approval *request);
+
+#endif

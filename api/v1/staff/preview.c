@@ -1,0 +1,78 @@
+#include "api/v1/staff/preview.h"
+
+#include "api/v1/render.h"
+#include "statemachine/types/staff/effects.h"
+
+/* A withdrawal that has expired beside a debt leaves cash that is neither held nor available, and
+ * the player's next entry repays the debt with it. The outcome's funds lack that cash, so its
+ * changes would not add up. The outcome is frozen with its feature level; this counts the cash as
+ * held, like the balance less `available` of any other read. Returns 0 or -1. */
+static int add_cash_due_to_debt(struct exchange *x, struct slice player, struct effect_on_funds *e)
+{
+    const struct query q = {.type = QUERY_BALANCES, .player = player};
+    int64_t *before = e->before_minor;
+    struct ticket *held;
+    struct answer a;
+
+    if (before[FUND_DEBT] == 0) {
+        return 0;
+    }
+    if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    for (const struct balance *b = a.balances; b < a.balances + a.n_balances; b++) {
+        const int64_t due_minor = b->balance_minor - b->available_minor - before[FUND_HELD];
+        /* If an entry has come between the preview and this read, the figures are not one state. */
+        const bool is_unchanged =
+            b->available_minor == before[FUND_AVAILABLE] && b->debt_minor == before[FUND_DEBT];
+
+        if (slice_is(b->currency, e->currency) && is_unchanged && due_minor > 0 &&
+            due_minor <= b->debt_minor) {
+            before[FUND_HELD] += due_minor;
+        }
+    }
+    ticket_release(held);
+    return 0;
+}
+
+static void write_effect(struct writer *w, const struct effect_on_funds *e)
+{
+    static const char *const names[FUND_KINDS] = {"available", "held", "bonus", "debt"};
+
+    writer_open_map(w);
+    writer_put_string(w, "currency", e->currency);
+    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
+        render_put_money(w, names[fund], (wide_sum)e->after_minor[fund] - e->before_minor[fund],
+                         e->scale);
+    }
+    render_put_money(w, "written_off", e->written_off_minor, e->scale);
+    writer_key(w, "before");
+    writer_open_map(w);
+    for (enum fund fund = 0; fund < FUND_KINDS; fund++) {
+        render_put_money(w, names[fund], e->before_minor[fund], e->scale);
+    }
+    writer_close_map(w);
+    writer_close_map(w);
+}
+
+int preview_write(struct exchange *x, struct slice player, const struct outcome *o)
+{
+    struct cursor in = cursor_of(o->payload.base, o->payload.len);
+    struct effect_on_funds effect;
+    struct writer *w = &x->w;
+
+    if (!o->dry_run || in.left == 0) {
+        return 0;
+    }
+    writer_put_bool(w, "needs_approval", cursor_u8(&in) != 0);
+    writer_key(w, "effects");
+    writer_open_list(w);
+    while (effect_next(&in, &effect)) {
+        if (add_cash_due_to_debt(x, player, &effect) != 0) {
+            return -1;
+        }
+        write_effect(w, &effect);
+    }
+    writer_close_list(w);
+    return in.failed ? problem_set(&x->problem, PROBLEM_INTERNAL, "A preview is malformed.") : 0;
+}
