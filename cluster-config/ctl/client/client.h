@@ -121,4 +121,8 @@ int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *bo
 /* A GET that returns CTL_OK for any final response, and leaves its status to the caller. */
 int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
 
+/* For a read or a dry run that the command can do without: it prints no error, and returns the
+ * response's status, or 0 if none was final. `body` is JSON text to post, or NULL for a GET. */
+int ctl_consult(struct ctl *ctl, const char *path, const char *body, struct ctl_reply *reply);
+
 #endif

@@ -125,6 +125,15 @@ int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply)
     return attempts(ctl, &request, reply, &r) ? CTL_OK : no_answer(ctl, &r.fault, false);
 }
 
+int ctl_consult(struct ctl *ctl, const char *path, const char *body, struct ctl_reply *reply)
+{
+    const struct ctl_request request = {
+        .method = body == NULL ? "GET" : "POST", .path = path, .body = body};
+    struct ctl_retry r = {.is_final = is_final, .once = true};
+
+    return ctl_retry(ctl, &request, &r, reply) ? reply->status : 0;
+}
+
 int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
                   struct ctl_reply *reply)
 {

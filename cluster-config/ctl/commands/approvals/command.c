@@ -1,6 +1,7 @@
 /* Operations above an allowance, and the second person's decision. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/approvals/result.h"
 #include "cluster-config/ctl/commands/money.h"
 
 /* "500.00 EUR", or a list of such. */
@@ -40,6 +41,23 @@ static void flatten(json_t *approval)
     json_object_del(approval, "duplicates");
     json_object_del(approval, "duplicates_incomplete");
     json_object_del(approval, "voids");
+    json_object_del(approval, "posted");
+}
+
+/* Replaces the reply's approval by the fields to print, which begin with its result. */
+static void lead_with_result(struct ctl *ctl, struct ctl_reply *reply)
+{
+    json_t *fields = json_pack("{so*}", "result", ctl_approval_result(ctl, reply->body));
+
+    flatten(reply->body);
+    json_object_update(fields, reply->body);
+    /* These would suggest that the player pays the whole amount. */
+    if (ctl_text_is(fields, "type", "void") || ctl_text_is(fields, "type", "round_void")) {
+        json_object_del(fields, "debit");
+        json_object_del(fields, "credit");
+    }
+    json_decref(reply->body);
+    reply->body = fields;
 }
 
 /* Returns whether a warning must stop an approval. Equal wins are too common for that. */
@@ -115,7 +133,10 @@ static int call(struct ctl *ctl, const char *id, const char *action, const char 
 
     if (rc == CTL_OK && !ctl->options.json) {
         warn_of_duplicates(reply.body);
-        flatten(reply.body);
+        if (reason == NULL) { /* `approve` has warned before its call */
+            ctl_warn_of_subject(ctl, reply.body);
+        }
+        lead_with_result(ctl, &reply);
     }
     return ctl_finish_preview(ctl, rc, &reply);
 }
@@ -134,20 +155,28 @@ static int show(struct ctl *ctl, char **args, int n_args)
     return call(ctl, args[0], "", NULL);
 }
 
-static int refuse_duplicate(struct ctl *ctl, const char *id)
+/* Prints the warnings of a request that is about to be approved. Only a duplicate stops it. */
+static int check_request(struct ctl *ctl, const char *id)
 {
     struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
+    int rc = CTL_OK;
 
     if (!ctl_id_ok("approval", id)) {
         return CTL_USAGE;
     }
     snprintf(path, sizeof path, "/v1/approvals/%s", id);
-    int rc = ctl_call(ctl, path, NULL, &reply);
-
-    if (rc == CTL_OK && warn_of_duplicates(reply.body) && !ctl_flag(ctl, "dry-run")) {
-        rc = ctl_fail(CTL_REFUSED, "not approved, because it may pay twice; if it is a separate "
-                                   "payment, add --not-duplicate");
+    if (ctl_flag(ctl, "not-duplicate")) {
+        ctl_consult(ctl, path, NULL, &reply);
+    } else {
+        rc = ctl_call(ctl, path, NULL, &reply);
+        if (rc == CTL_OK && warn_of_duplicates(reply.body) && !ctl_flag(ctl, "dry-run")) {
+            rc = ctl_fail(CTL_REFUSED, "not approved, because it may pay twice; if it is a "
+                                       "separate payment, add --not-duplicate");
+        }
+    }
+    if (rc == CTL_OK) {
+        ctl_warn_of_subject(ctl, reply.body);
     }
     ctl_reply_release(&reply);
     return rc;
@@ -155,8 +184,7 @@ static int refuse_duplicate(struct ctl *ctl, const char *id)
 
 static int approve(struct ctl *ctl, char **args, int n_args)
 {
-    bool checks = ctl_option(ctl, "reason") != NULL && !ctl_flag(ctl, "not-duplicate");
-    int rc = checks ? refuse_duplicate(ctl, args[0]) : CTL_OK;
+    int rc = ctl_option(ctl, "reason") != NULL ? check_request(ctl, args[0]) : CTL_OK;
 
     (void)n_args;
     return rc != CTL_OK ? rc : decide(ctl, args[0], "/approve");
@@ -174,11 +202,13 @@ const struct ctl_command ctl_approval_commands[] = {
      "List the operations that were above their sender's allowance. STATUS is pending (the "
      "default), approved, rejected, expired, failed, superseded or all."},
     {"approval show", "APPROVAL", 1, 1, CTL_PLATFORM, show,
-     "Show an approval: its operation, amount, people and possible duplicates."},
+     "Show an approval: its result, operation, people and warnings. The result of a pending "
+     "request is its preview, if the key may approve it. That of an approved one is what it "
+     "posted."},
     {"approval approve", "APPROVAL --reason TEXT [--not-duplicate] " PREVIEW_USAGE, 1, 1,
      CTL_PLATFORM, approve,
-     "Apply a colleague's pending operation. The key needs the scope approve. A possible "
-     "duplicate needs --not-duplicate."},
+     "Apply a colleague's pending operation, and print what it posted, including any write-off. "
+     "The key needs the scope approve. A possible duplicate needs --not-duplicate."},
     {"approval reject", "APPROVAL --reason TEXT", 1, 1, CTL_PLATFORM, reject,
      "Reject a colleague's pending operation."},
     {0},

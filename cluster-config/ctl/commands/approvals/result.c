@@ -1,0 +1,263 @@
+#include "cluster-config/ctl/commands/approvals/result.h"
+
+#include "cluster-config/ctl/client/path.h"
+#include "statemachine/types/money.h"
+
+/* Amounts in the responses of one currency all have its scale. */
+struct amount {
+    wide_sum minor;
+    uint8_t scale;
+};
+
+/* An absent member counts as zero. */
+static void add_member(struct amount *sum, int sign, const json_t *object, const char *name)
+{
+    struct amount term;
+
+    if (money_parse(slice_of(ctl_text(object, name)), &term.minor, &term.scale) == 0 &&
+        !__builtin_add_overflow(sum->minor, sign * term.minor, &term.minor)) {
+        *sum = term;
+    }
+}
+
+static const char *unsigned_text(struct amount a, char text[static AMOUNT_TEXT_MAX])
+{
+    money_format(a.minor, a.scale, text);
+    return text + (a.minor < 0);
+}
+
+static bool is_of_type(const json_t *approval, const char *type)
+{
+    return ctl_text_is(json_object_get(approval, "operation"), "type", type);
+}
+
+static bool is_void(const json_t *approval)
+{
+    return is_of_type(approval, "void") || is_of_type(approval, "round_void");
+}
+
+/* ---- The result ---- */
+
+/* `change` is an element of a preview's `effects`, or of an approval's `posted`. */
+static json_t *describe_change(const json_t *change, bool is_posted)
+{
+    static const char *const verbs[][4] = {{"gives", "takes", "loses", "gets back"},
+                                           {"gave", "took", "lost", "got back"}};
+    static const char *const funds[] = {"available", "held", "cash", "bonus"};
+    const char *const *verb = verbs[is_posted];
+    const char *currency = ctl_text(change, "currency");
+    struct amount net = {0}, lost = {0};
+    char text[AMOUNT_TEXT_MAX], loss[AMOUNT_TEXT_MAX + 64] = "";
+
+    for (size_t i = 0; i < sizeof funds / sizeof *funds; i++) {
+        add_member(&net, 1, change, funds[i]);
+    }
+    add_member(&net, -1, change, "debt");
+    add_member(&lost, 1, change, "written_off");
+    if (lost.minor != 0) {
+        snprintf(loss, sizeof loss, "; the casino %s %s %s", verb[lost.minor > 0 ? 2 : 3],
+                 unsigned_text(lost, text), currency);
+    }
+    if (net.minor > 0) {
+        return json_sprintf("%s the player %s %s%s", verb[0], unsigned_text(net, text), currency,
+                            loss);
+    }
+    return json_sprintf("%s %s %s from the player%s", verb[1], unsigned_text(net, text), currency,
+                        loss);
+}
+
+/* Whether the entries only move money between the player's available and held cash. */
+static bool changes_nothing(const json_t *change)
+{
+    static const char *const funds[] = {"bonus", "debt", "written_off"};
+    struct amount cash = {0};
+    bool is_zero = true;
+
+    add_member(&cash, 1, change, "available");
+    add_member(&cash, 1, change, "held");
+    add_member(&cash, 1, change, "cash");
+    for (size_t i = 0; i < sizeof funds / sizeof *funds; i++) {
+        struct amount other = {0};
+
+        add_member(&other, 1, change, funds[i]);
+        is_zero &= other.minor == 0;
+    }
+    return is_zero && cash.minor == 0;
+}
+
+static json_t *describe_changes(const json_t *changes, bool is_posted)
+{
+    json_t *all = NULL;
+    const json_t *each;
+    size_t i;
+
+    json_array_foreach(changes, i, each)
+    {
+        if (changes_nothing(each)) {
+            continue;
+        }
+        json_t *earlier = all, *own = describe_change(each, is_posted);
+
+        all = earlier == NULL
+                  ? json_incref(own)
+                  : json_sprintf("%s; %s", json_string_value(earlier), json_string_value(own));
+        json_decref(earlier);
+        json_decref(own);
+    }
+    return all != NULL ? all : json_string("no money enters or leaves the player's account");
+}
+
+static json_t *preview(struct ctl *ctl, const json_t *approval)
+{
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+    json_t *result = NULL;
+
+    if (!ctl_path_of(path, "/v1/approvals/", ctl_text(approval, "approval"), "/approve")) {
+        return NULL;
+    }
+    int status = ctl_consult(ctl, path, "{\"reason\":\"preview\",\"dry_run\":true}", &reply);
+
+    if (status == 200) {
+        result = describe_changes(json_object_get(reply.body, "effects"), false);
+    } else if ((status == 409 || status == 422) && !ctl_is_problem(&reply, "upgrade_required")) {
+        result = json_sprintf("cannot be applied now (%s)", ctl_text(reply.body, "code"));
+    } else if (is_void(approval)) {
+        result = json_string("may take less than its amount from the player; an approver sees "
+                             "how much");
+    }
+    ctl_reply_release(&reply);
+    return result;
+}
+
+json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval)
+{
+    const json_t *effects = json_object_get(approval, "effects");
+    const json_t *posted = json_object_get(approval, "posted");
+
+    if (effects != NULL || posted != NULL) {
+        return describe_changes(effects != NULL ? effects : posted, effects == NULL);
+    }
+    if (ctl_text_is(approval, "status", "approved")) {
+        return is_void(approval) ? json_string("may have taken less than its amount from the "
+                                               "player; see the player's history")
+                                 : NULL;
+    }
+    if (!ctl_text_is(approval, "status", "pending")) {
+        return json_string("this request moved no money");
+    }
+    bool has_preview = is_void(approval) || is_of_type(approval, "win_release") ||
+                       is_of_type(approval, "settle") || is_of_type(approval, "correction") ||
+                       is_of_type(approval, "bonus_grant");
+
+    return has_preview ? preview(ctl, approval) : NULL;
+}
+
+/* ---- Warnings ---- */
+
+/* Reads the transaction that the operation names. The caller releases the reply either way. */
+static bool read_subject(struct ctl *ctl, const json_t *operation, struct ctl_reply *reply)
+{
+    static const char *const owners[] = {"provider", "gateway", "player"};
+    char path[CTL_PATH_MAX] = "/v1/transactions/";
+
+    ctl_path_escape(path, sizeof path, ctl_text(operation, "original"));
+    for (size_t i = 0; i < sizeof owners / sizeof *owners; i++) {
+        ctl_path_add(path, sizeof path, owners[i], ctl_text_or(operation, owners[i], NULL));
+    }
+    return ctl_consult(ctl, path, NULL, reply) == 200;
+}
+
+/* Adds up the player's rollbacks' write-offs, or the player's corrections, after the withdrawal's
+ * request. Returns false if one page did not hold them all, or could not be read. */
+static bool add_since(struct ctl *ctl, const json_t *hold, const char *type, struct amount *sum)
+{
+    char path[CTL_PATH_MAX];
+    struct ctl_reply reply = {0};
+    const json_t *entry;
+    size_t i;
+
+    if (!ctl_path_of(path, "/v1/players/", ctl_text(hold, "player"), "/transactions?limit=1000")) {
+        return false;
+    }
+    ctl_path_add(path, sizeof path, "type", type);
+    ctl_path_add(path, sizeof path, "currency", ctl_text(hold, "currency"));
+    ctl_path_add(path, sizeof path, "from", ctl_text(hold, "at"));
+    bool is_whole = ctl_consult(ctl, path, NULL, &reply) == 200 &&
+                    json_is_null(json_object_get(reply.body, "next"));
+
+    json_array_foreach(json_object_get(reply.body, "transactions"), i, entry)
+    {
+        if (ctl_number(entry, "seq") <= ctl_number(hold, "seq")) {
+            continue;
+        }
+        if (strcmp(type, "rollback") == 0) {
+            add_member(sum, 1, entry, "written_off");
+        } else if (json_object_get(entry, "net_change") != NULL) {
+            add_member(sum, 1, entry, "net_change");
+        } else {
+            bool is_debit = strncmp(ctl_text(entry, "debit"), "player:", strlen("player:")) == 0;
+
+            add_member(sum, is_debit ? -1 : 1, entry, "amount");
+        }
+    }
+    ctl_reply_release(&reply);
+    return is_whole;
+}
+
+/* `hold` is NULL if the withdrawal could not be read. */
+static void warn_of_write_off(struct ctl *ctl, const json_t *hold)
+{
+    char lost_text[AMOUNT_TEXT_MAX], corrected_text[AMOUNT_TEXT_MAX];
+    struct amount lost = {0};
+    bool is_whole = hold != NULL && add_since(ctl, hold, "rollback", &lost);
+
+    if (lost.minor > 0) {
+        struct amount corrected = {.scale = lost.scale};
+
+        is_whole &= add_since(ctl, hold, "correction", &corrected);
+        money_format(corrected.minor, corrected.scale, corrected_text);
+        ctl_fail(CTL_OK,
+                 "warning: since this withdrawal was requested, the casino has written off %s %s, "
+                 "and the player's corrections add up to %s; ask a supervisor before paying",
+                 unsigned_text(lost, lost_text), ctl_text(hold, "currency"), corrected_text);
+    }
+    if (!is_whole) {
+        ctl_fail(CTL_OK, "warning: write-offs since this withdrawal was requested: not checked");
+    }
+}
+
+static void warn_of_reversal(const json_t *entry)
+{
+    const char *round = ctl_text(entry, "round");
+    const json_t *each;
+    size_t i;
+
+    json_array_foreach(json_object_get(entry, "related"), i, each)
+    {
+        if (ctl_text_is(entry, "reversed_by", ctl_text(each, "id"))) {
+            ctl_fail(CTL_OK, "warning: %s has already reversed this %s%s%s",
+                     ctl_text_or(each, "actor", "the provider"), ctl_text(entry, "type"),
+                     round[0] != '\0' ? "; see round " : "", round);
+        }
+    }
+}
+
+void ctl_warn_of_subject(struct ctl *ctl, const json_t *approval)
+{
+    const bool is_payout = is_of_type(approval, "withdrawal_confirm");
+    struct ctl_reply reply = {0};
+
+    if (!ctl_text_is(approval, "status", "pending") ||
+        !(is_payout || is_of_type(approval, "void"))) {
+        return;
+    }
+    bool found = read_subject(ctl, json_object_get(approval, "operation"), &reply);
+
+    if (is_payout) {
+        warn_of_write_off(ctl, found ? reply.body : NULL);
+    } else if (found) {
+        warn_of_reversal(reply.body);
+    }
+    ctl_reply_release(&reply);
+}
