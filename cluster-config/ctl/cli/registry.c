@@ -18,6 +18,7 @@
     X(ctl_lookup_commands)                                                                         \
     X(ctl_refusal_commands)                                                                        \
     X(ctl_player_commands)                                                                         \
+    X(ctl_player_export_commands)                                                                  \
     X(ctl_note_commands)                                                                           \
     X(ctl_catalogue_commands)                                                                      \
     X(ctl_rule_set_commands)                                                                       \

@@ -1,0 +1,211 @@
+/* Writes what Florin knows about one player as one JSON document.
+ *
+ * Each part comes from a read of the API, one page at a time, so memory does not grow with the
+ * history. No such read returns a password hash or a session token. */
+#include <errno.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/pager.h"
+
+struct part {
+    const char *name;   /* in the document */
+    const char *before; /* the path up to the player's id */
+    const char *after;
+    const char *member; /* the list in the response */
+    const char *cursor; /* NULL: the list has one page */
+};
+
+static const struct part lists[] = {
+    {"balances", "/v1/players/", "/balances", "balances", NULL},
+    {"notes", "/v1/players/", "/notes?limit=100", "notes", "after"},
+    {"timeline", "/v1/players/", "/timeline?limit=100", "events", "after"},
+    {"sessions", "/v1/sessions?player=", "&limit=1000", "sessions", "after"},
+    {"bonuses", "/v1/players/", "/bonuses?limit=100", "bonuses", "after"},
+    {"free_rounds", "/v1/players/", "/free-rounds?limit=100", "free_rounds", "after"},
+    {"transactions", "/v1/players/", "/transactions?limit=1000", "transactions", "before"},
+};
+
+/* The profile, the limits and the linked accounts are parts too. */
+enum { PARTS = 3 + sizeof lists / sizeof *lists };
+
+struct document {
+    struct ctl *ctl;
+    const char *player;
+    FILE *out;
+    json_t *unread; /* the names of the parts that the key may not read */
+};
+
+/* Writes a member after the first, and takes over the value. Errors show in ferror. */
+static void put(struct document *d, const char *name, json_t *value)
+{
+    fprintf(d->out, ",\n\"%s\": ", name);
+    json_dumpf(value, d->out, JSON_ENCODE_ANY);
+    json_decref(value);
+}
+
+static bool is_forbidden(const struct ctl_reply *reply)
+{
+    return reply->status == 403 && ctl_is_problem(reply, "forbidden");
+}
+
+static void note_unread(struct document *d, const char *name)
+{
+    ctl_fail(CTL_OK, "warning: this key may not read the part \"%s\", so the file lacks it", name);
+    json_array_append_new(d->unread, json_string(name));
+}
+
+/* The limits and the linked accounts come with the profile. */
+static int write_profile(struct document *d)
+{
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
+    if (!ctl_path_of(path, "/v1/players/", d->player, "")) {
+        return CTL_USAGE;
+    }
+    int rc = ctl_call(d->ctl, path, NULL, &reply);
+
+    if (rc == CTL_OK) {
+        json_t *limits = json_array(), *others = json_array(), *each;
+        size_t i;
+
+        json_array_extend(limits, json_object_get(reply.body, "limits"));
+        json_array_foreach(json_object_get(reply.body, "accounts"), i, each)
+        {
+            if (json_is_string(each) && strcmp(json_string_value(each), d->player) != 0) {
+                json_array_append(others, each);
+            }
+        }
+        json_object_del(reply.body, "limits");
+        json_object_del(reply.body, "accounts");
+        put(d, "profile", json_incref(reply.body));
+        put(d, "limits", limits);
+        put(d, "linked_accounts", others);
+    } else if (is_forbidden(&reply)) {
+        note_unread(d, "profile");
+        note_unread(d, "limits");
+        note_unread(d, "linked_accounts");
+        rc = CTL_OK;
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+static int write_list(struct document *d, const struct part *part)
+{
+    char path[CTL_PATH_MAX];
+    struct ctl_pager pager = {.path = path, .cursor = part->cursor, .member = part->member};
+    size_t n_pages = 0, n_rows = 0, i;
+    const json_t *row;
+
+    if (!ctl_path_of(path, part->before, d->player, part->after)) {
+        return CTL_USAGE;
+    }
+    while (!ferror(d->out) && ctl_pager_next(d->ctl, &pager)) {
+        if (n_pages++ == 0) {
+            fprintf(d->out, ",\n\"%s\": [", part->name);
+        }
+        json_array_foreach(pager.rows, i, row)
+        {
+            fputs(n_rows++ == 0 ? "\n  " : ",\n  ", d->out);
+            json_dumpf(row, d->out, JSON_ENCODE_ANY);
+        }
+    }
+    if (n_pages > 0) {
+        fputs(n_rows > 0 ? "\n]" : "]", d->out);
+    } else if (is_forbidden(&pager.reply)) {
+        note_unread(d, part->name);
+        pager.rc = CTL_OK;
+    }
+    int rc = ctl_pager_end(&pager);
+
+    return rc == CTL_OK ? rc : ctl_fail(rc, "could not read the part \"%s\"", part->name);
+}
+
+static int write_document(struct document *d)
+{
+    json_t *player = json_string(d->player);
+    const time_t seconds = time(NULL);
+    char now[32];
+
+    strftime(now, sizeof now, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&seconds, &(struct tm){0}));
+    fputs("{\n\"player\": ", d->out);
+    json_dumpf(player, d->out, JSON_ENCODE_ANY);
+    json_decref(player);
+    put(d, "exported_at", json_string(now));
+    d->ctl->expected = "forbidden";
+    int rc = write_profile(d);
+
+    for (size_t i = 0; rc == CTL_OK && i < sizeof lists / sizeof *lists; i++) {
+        rc = write_list(d, &lists[i]);
+    }
+    d->ctl->expected = NULL;
+    put(d, "not_readable", json_incref(d->unread));
+    fputs("\n}\n", d->out);
+    return rc;
+}
+
+/* A file that lacks the whole player must not pass for an export, so that case fails. */
+static int fill(struct ctl *ctl, const char *player, const struct ctl_partial *partial)
+{
+    struct document d = {ctl, player, fdopen(dup(partial->fd), "w"), NULL};
+
+    if (d.out == NULL) {
+        return ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", partial->path, strerror(errno));
+    }
+    d.unread = json_array();
+    int rc = write_document(&d);
+    bool failed = ferror(d.out) != 0;
+
+    failed |= fclose(d.out) != 0;
+    if (rc == CTL_OK && failed) {
+        rc = ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", partial->path, strerror(errno));
+    }
+    if (rc == CTL_OK && json_array_size(d.unread) == PARTS) {
+        rc = ctl_fail(CTL_CREDENTIALS, "this key may read nothing about the player; use a staff "
+                                       "key with the scope read");
+    }
+    json_decref(d.unread);
+    return rc;
+}
+
+static int export_player(struct ctl *ctl, char **args, int n_args)
+{
+    const char *file = ctl_option(ctl, "output");
+    struct ctl_partial partial;
+    struct fault fault;
+
+    (void)n_args;
+    if (file == NULL || file[0] == '\0') {
+        return ctl_fail(CTL_USAGE, "give --output FILE");
+    }
+    if (!ctl->options.force && access(file, F_OK) == 0) {
+        return ctl_fail(CTL_USAGE, "%s exists; choose another name or add --force", file);
+    }
+    if (ctl_partial_begin(&partial, file, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    int rc = fill(ctl, args[0], &partial);
+
+    if (rc != CTL_OK) {
+        ctl_partial_drop(&partial);
+        return rc;
+    }
+    rc = ctl_partial_end(&partial, file, ctl->options.force, &fault);
+    if (rc != CTL_OK) {
+        return ctl_fail(rc, "%s", fault.text);
+    }
+    ctl_say(ctl, "wrote %s; review its notes and reasons before it goes to the player", file);
+    return CTL_OK;
+}
+
+const struct ctl_command ctl_player_export_commands[] = {
+    {"player export", "PLAYER --output FILE [--force]", 1, 1, CTL_PLATFORM, export_player,
+     "Write a player's profile, balances, limits, linked accounts, notes, timeline, sessions, "
+     "bonuses, free rounds and transactions as one JSON document. It holds no password hash or "
+     "token, and names each part that the key may not read. Any other failed read leaves no file. "
+     "--force replaces an existing file."},
+    {0},
+};
