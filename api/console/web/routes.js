@@ -4,7 +4,7 @@
 /** @import {Params} from './lib/types.js' */
 /** @import {IconName} from './ui/icons.js' */
 import { approvalPage, approvalsPage } from './pages/approvals.js';
-import { attentionPage } from './pages/attention.js';
+import { QUEUES, attentionPage } from './pages/attention.js';
 import { auditPage } from './pages/audit.js';
 import { clusterPage } from './pages/cluster.js';
 import { dueDiligencePage } from './pages/due-diligence.js';
@@ -32,14 +32,15 @@ import { unallocatedPage } from './pages/unallocated.js';
  * @property {string} [group] Starts a group in the navigation.
  * @property {string} [parent] The listed page that this one belongs to.
  * @property {Permission} [needs]
+ * @property {string[]} [queues] The navigation shows how many items wait in these.
  */
 
 /** @type {Route[]} */
 export const ROUTES = [
   { name: 'overview', render: overviewPage, icon: 'overview' },
   { name: 'players', render: playersPage, icon: 'player', group: 'Support' },
-  { name: 'attention', render: attentionPage, icon: 'inbox' },
-  { name: 'approvals', render: approvalsPage, icon: 'check' },
+  { name: 'attention', render: attentionPage, icon: 'inbox', queues: QUEUES.map(({ name }) => name) },
+  { name: 'approvals', render: approvalsPage, icon: 'check', queues: ['approvals'] },
   { name: 'due-diligence', render: dueDiligencePage, icon: 'search' },
   { name: 'reports', render: reportsPage, icon: 'report', group: 'Finance' },
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },

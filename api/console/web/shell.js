@@ -3,6 +3,7 @@
 import { div, fill, h } from './lib/dom.js';
 import { otherConsoles, readCluster, readShards, warningsOf } from './lib/health.js';
 import { unresolved } from './lib/outbox.js';
+import { watchCounts } from './lib/queues.js';
 import { currentRoute, go, href, leavePage, refresh } from './lib/router.js';
 import { can, session, signOut } from './lib/session.js';
 import { label, messageOf } from './lib/text.js';
@@ -10,6 +11,7 @@ import { sleep, zone } from './lib/time.js';
 import { editPreferences } from './preferences.js';
 import { ROUTES } from './routes.js';
 import { rereadCaller, showAccess } from './ui/access.js';
+import { countBadge } from './ui/counts.js';
 import { resolveOutbox } from './ui/dialog.js';
 import { form, input } from './ui/form.js';
 import { icon } from './ui/icons.js';
@@ -77,10 +79,10 @@ async function watchHealth(indicator, banner) {
 
 /** @param {string} current */
 const navigation = (current) =>
-  ROUTES.map(({ name, icon: symbol, group, needs = 'read' }) => symbol && can(needs) && [
+  ROUTES.map(({ name, icon: symbol, group, queues, needs = 'read' }) => symbol && can(needs) && [
     group && div('nav-group', group),
     h('a', { href: href(name), 'aria-current': name === current && 'page' }, icon(symbol),
-      label(name)),
+      label(name), queues && countBadge(queues)),
   ]);
 
 function searchBox() {
@@ -173,4 +175,5 @@ export function startShell() {
   refresh();
   watchHealth(indicator, banner);
   watchCaller();
+  watchCounts();
 }

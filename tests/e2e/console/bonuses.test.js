@@ -44,10 +44,10 @@ test('a held win and a rollback do not call their bonus part cash', async () => 
   await play('bets', 'max-bet', { amount: '10' });
   await play('wins', 'max-win', { amount: '200' });
   await anna.open('player', { id: 'max' });
-  await anna.see('Sent for review 100.00 bonus', anna.card('History'));
+  await anna.see('Held 100.00 bonus', anna.card('History'));
   await anna.follow('max-win', anna.card('History'));
   await anna.prepare('Release win', { Reason });
-  await anna.see(/Amount200\.00 EUR.*Available[\d.]+100\.00/, anna.dialog);
+  await anna.see(/Available[\d.]+\+100\.00.*Amount200\.00 EUR/, anna.dialog);
   await anna.page.keyboard.press('Escape');
   await cluster.ctlOk('held-win', 'release', 'max-win', '--provider', 'demo');
   await play('bets', 'max-cash', { amount: '95', round: undefined });

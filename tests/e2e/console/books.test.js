@@ -143,6 +143,24 @@ test('a statement is in the player’s time zone, adds up, and prints alone', as
     ['Opening balance', 'Bets', 'Closing balance'], 'a row whose lines cancel out has no figure to show');
 });
 
+test('month end begins with what the month earned, beside the month before', async (t) => {
+  const tab = await signIn(t, 'platform');
+  const report = async (name, from, to) =>
+    (await cluster.ok('auditor', 'GET', `/v1/reports/${name}?from=${from}&to=${to}&exclude_segment=test&group_by=currency`)).rows[0];
+  const figuresOf = async (...period) => {
+    const [ggr, liability] = [await report('ggr', ...period), await report('liability', ...period)];
+    return [ggr.bets, ggr.wins, ggr.ggr, ggr.bonus_cost, ggr.ngr, liability.corrections, ggr.written_off, liability.closing].map(Number);
+  };
+  await tab.open('month-end', { month: '2024-03' });
+  const first = tab.main.locator('.card').first();
+  assert.deepEqual(await first.locator('.stat-name').allInnerTexts(),
+    ['Stakes', 'Wins', 'GGR', 'Bonus cost', 'NGR', 'Corrections', 'Written off', 'Player liability']);
+  const shown = async (part) => (await first.locator(`${part} .money`).allInnerTexts()).map((text) => parseFloat(text.replace('−', '-').replace(',', '')));
+  assert.deepEqual(await shown('.stat-value'), await figuresOf('2024-03-01', '2024-03-31'));
+  assert.deepEqual(await shown('.muted'), await figuresOf('2024-02-01', '2024-02-29'));
+  await tab.see('February: 30.00 EUR', tab.stat('Stakes'));
+});
+
 test('month end ties out the reports, and shows a difference', async (t) => {
   const tab = await signIn(t, 'platform');
   await tab.open('month-end', { month: '2024-03' });

@@ -41,7 +41,7 @@ async function voidLateWin(player, shard, settled, won) {
 test('the void of a win that replaced a settle says what it takes, and leads to the settle', async () => {
   await voidLateWin('alone', 'home', '80', '100');
   await anna.button('Review').click();
-  await anna.see(/Won in its round.*Available100\.00−20\.00.*replaced 80\.00 EUR/, anna.dialog);
+  await anna.see(/replaced 80\.00 EUR.*Available100\.00−20\.00.*Won in its round/, anna.dialog);
   await confirm(anna);
   assert.equal(await balance(home, 'alone'), 80);
 
@@ -63,16 +63,16 @@ test('a lock shows whose it is, and compliance takes it over', async () => {
   await site.addPlayer('lou', 's2');
   await anna.open('player', { id: 'lou' });
   await anna.perform('Lock withdrawals', { Reason: 'Identity check' });
-  assert.equal(await anna.button('Take over lock').count(), 0);
+  assert.equal(await anna.main.getByText('Take over lock').count(), 0);
   await cleo.open('player', { id: 'lou' });
   await cleo.see(/support can lift it\.Locked by anna on .*Identity check/);
   await cleo.perform('Take over lock', { Reason: 'Source of funds' });
   await cleo.see(/support cannot lift it\.Locked by cleo on .*Source of funds/);
   await cleo.audit('lock-taken-over', 'light');
-  assert.equal(await cleo.button('Take over lock').count(), 0);
+  assert.equal(await cleo.main.getByText('Take over lock').count(), 0);
   assert.equal((await read('players/lou')).locked_by_compliance, true);
 
-  await (await anna.prepare('Change status', { Status: 'closed', Reason })).click();
+  await (await anna.prepare('Close and erase', { Reason })).click();
   await anna.see('Ask compliance to close the account', anna.dialog);
   anna.assertNoErrors(/status of 403/);
   await anna.page.keyboard.press('Escape');

@@ -37,7 +37,7 @@ async function rejects(values, text) {
 test('a withdrawal is created, confirmed in part, or cancelled', async () => {
   await cluster.addPlayer('ann', '2000');
   await tab.open('player', { id: 'ann' });
-  await tab.button('Create withdrawal').click();
+  await (await tab.action('Create withdrawal')).click();
   await rejects({ Amount: '2000,01', Gateway: 'bank' }, 'Only 2,000.00 EUR is available');
   await tab.fill({ Amount: '1500' }, tab.dialog);
   await tab.button('Review').click();
@@ -181,7 +181,7 @@ test('a win on a closed account is queued until it is paid out', async () => {
 test('a status change ignores no input, and ends at the player’s midnight', async () => {
   await staff('POST', '/players', { id: 'la', time_zone: 'America/Los_Angeles' });
   await tab.open('player', { id: 'la' });
-  await tab.button('Change status').click();
+  await (await tab.action('Change status')).click();
   await rejects({ Reason: 'Asked\tby\tphone' }, 'already has this status');
   await rejects({ 'Last day': '2099-06-30' }, 'Only a block or a self-exclusion has an end');
   await rejects({ Status: 'Self-excluded', 'Last day': '2020-01-01' }, 'That last day is over');
@@ -197,7 +197,7 @@ test('a status change ignores no input, and ends at the player’s midnight', as
 test('other bad input is described in words for a person', async () => {
   await tab.open('player', { id: 'ann', from: '2026-02-02', to: '2026-02-01' });
   await tab.see('The period ends before it starts');
-  await tab.button('Post correction').click();
+  await (await tab.action('Post correction')).click();
   await rejects({ Amount: '0', Reason }, /^Amount must not be zero\.$/);
   await tab.fill({ Reason: 'ü'.repeat(251) }, tab.dialog);
   const message = await tab.dialog.getByLabel('Reason').evaluate((e) => e.validationMessage);
@@ -217,6 +217,7 @@ test('Back returns to the same page of a list, and a new filter starts over', as
   await tab.follow('spin-0');
   await tab.navigate(() => tab.page.goBack());
   assert.match(await history.innerText(), /spin-0[^]*Page 3/);
+  await tab.button('Filter').click();
   await tab.fill({ Type: 'Bet' });
   await tab.see('Page 1', history);
 });

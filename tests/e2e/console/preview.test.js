@@ -88,12 +88,12 @@ test('each dialog shows the funds before and after', async () => {
   const [win, round] = [['transaction', { id: 'again', provider: 'demo' }], ['round', { id: 'r', provider: 'demo', player: 'cy' }]];
   const [none, kept, gone] = ['Available 0.00 0.00 0.00', 'Held 400.00 0.00 400.00', 'Held 400.00 −400.00 0.00'];
   for (const [page, action, values, expected, warning = ''] of [
-    [win, 'Release win', {}, ['Available 0.00 400.00 400.00', gone], 'Malfunction'],
+    [win, 'Release win', {}, ['Available 0.00 +400.00 400.00', gone], 'Malfunction'],
     [win, 'Void win', {}, [none, gone]],
-    [round, 'Void round', {}, ['Available 0.00 10.00 10.00', gone]],
-    [round, 'Pay missing win', { Amount: '7' }, ['Available 0.00 7.00 7.00', kept], 'Malfunction'],
-    [['player', { id: 'cy' }], 'Post correction', { Amount: '7' }, ['Available 0.00 7.00 7.00', kept]],
-    [['player', { id: 'cy' }], 'Grant bonus', { Amount: '7', Wagering: '5' }, [none, kept, 'Bonus funds 0.00 7.00 7.00']],
+    [round, 'Void round', {}, ['Available 0.00 +10.00 10.00', gone]],
+    [round, 'Pay missing win', { Amount: '7' }, ['Available 0.00 +7.00 7.00', kept], 'Malfunction'],
+    [['player', { id: 'cy' }], 'Post correction', { Amount: '7' }, ['Available 0.00 +7.00 7.00', kept]],
+    [['player', { id: 'cy' }], 'Grant bonus', { Amount: '7', Wagering: '5' }, [none, kept, 'Bonus funds 0.00 +7.00 7.00']],
   ]) {
     await tab.open(...page);
     await tab.prepare(action, { ...values, Reason });
@@ -123,7 +123,7 @@ test('the reversal of a partly confirmed refund shows both people what returns',
   for (const [page, params, action] of [['unallocated', { id: 'part', gateway }, 'Reverse refund'], ['approval', { id }, 'Approve']]) {
     await tab.open(page, params);
     await (await tab.prepare(action, { Reason })).waitFor();
-    assert.match(await tab.dialog.innerText(), /Amount\s+70\.00.EUR/);
+    assert.match((await tab.verdict()).result, /makes 70\.00.EUR/);
   }
 });
 
@@ -157,7 +157,7 @@ test('a break keeps its name after many other changes', async () => {
   await tab.see('On a break', tab.main.locator('.page-header'));
 });
 
-test('the amounts of generated histories and statements add up to their balances', async () => {
+test('every column of generated histories and statements adds up', async () => {
   const traffic = new Traffic(cluster, seededRandom(process.env.SEED ?? 1));
   await traffic.setUp();
   await traffic.useLevel2(Date.now);
@@ -165,26 +165,39 @@ test('the amounts of generated histories and statements add up to their balances
   await cluster.ok('operator', 'PATCH', '/v1/providers/slots', { shortfall: 'clamp' });
   await traffic.returnShortfall();
   await traffic.useBonuses();
-  await traffic.play(250);
+  await traffic.play(150);
+  const previews = await traffic.lapseBesideDebts();
+  await traffic.play(100);
   const figure = (text = '') => minor(text.replace('−', '-').replace(/[^-\d.]/g, '') || '0');
+  for (const { amount, effects: [{ available, held, bonus, debt }] } of previews) {
+    assert.equal(figure(available) + figure(held) + figure(bonus) - figure(debt), figure(amount), 'a preview adds up to its credit');
+  }
   const notes = [];
   for (const player of new Set((await cluster.ledger()).flatMap((entry) => entry.player ?? []))) {
-    const { transactions } = await cluster.ok('platform', 'GET', `/v1/players/${encodeURIComponent(player)}/transactions?limit=1000`);
+    const path = `/v1/players/${encodeURIComponent(player)}`;
+    const { transactions } = await cluster.ok('platform', 'GET', `${path}/transactions?limit=1000`);
     const rows = await tab.page.evaluate(async (entries) => {
-      const { entryTable } = await import('/console/ui/entries.js');
-      return [...entryTable(entries, { onePlayer: true }).querySelectorAll('tbody tr')]
+      const { historyTable } = await import('/console/ui/entries.js');
+      return [...historyTable(entries).querySelectorAll('tbody tr')]
         .map(({ cells }) => Object.fromEntries([...cells].map((cell) => [cell.dataset.title, cell.textContent])));
     }, transactions);
-    const totals = {};
+    const [cash, funds] = [{}, {}];
     for (const row of rows.reverse()) {
-      const currency = row.Amount.slice(-3);
-      totals[currency] = (totals[currency] ?? 0n) + figure(row.Amount);
-      assert.equal(totals[currency], figure(row.Balance) - figure(row.Debt), JSON.stringify(row));
+      const currency = row.Cash.slice(-3);
+      cash[currency] = (cash[currency] ?? 0n) + figure(row.Cash);
+      funds[currency] = (funds[currency] ?? 0n) + figure(row.Bonus);
+      assert.equal(cash[currency], figure(row.Balance) - figure(row.Debt), JSON.stringify(row));
+      if (figure(row.Bonus) !== 0n) assert.equal(funds[currency], figure(row['Bonus funds']), JSON.stringify(row));
       notes.push(row.Type);
+    }
+    for (const { currency, bonus_balance: left } of (await cluster.ok('platform', 'GET', `${path}/balances`)).balances) {
+      assert.equal(funds[currency] ?? 0n, figure(left), `the bonus funds of ${player}`);
     }
     const lines = await assertLinesAddUp(cluster.nodes[0], { player });
     assert.doesNotMatch(JSON.stringify(lines), /in advance/);
+    notes.push(...lines.map(({ kind, line }) => `${kind} ${line}`));
   }
-  const cases = ['written off', 'write-off recovered', 'converted to cash', 'paid before', 'Chargeback'];
+  const cases = ['written off', 'write-off recovered', 'converted to cash', 'paid before', 'Chargeback', 'withdrawal_expiry',
+    'round_close repayment'];
   assert.deepEqual(cases.filter((text) => !notes.join().includes(text)), [], 'the traffic misses cases');
 });

@@ -42,7 +42,7 @@ async function holdWin(player) {
 /** Returns the lines of the approver's confirmation, which must include the requester's. */
 async function askAndCompare(action, values, { preview = /^$/, picture, decision = 'reject' } = {}) {
   const linesOf = async ({ dialog }) => [...await factsOf(dialog), ...await dialog.locator('tbody tr').allInnerTexts(),
-    ...await dialog.locator('.notice.warn').allInnerTexts()];
+    ...await dialog.locator('.result, .notice.warn').allInnerTexts()];
   const confirm = await anna.prepare(action, values);
   await confirm.waitFor();
   const asked = await linesOf(anna);
@@ -67,7 +67,7 @@ test('the approver of a release sees the settle, and what the player gains', asy
   await holdWin('ann');
   await anna.open('transaction', { id: 'ann-win', provider: 'demo' });
   assert.match(await askAndCompare('Release win', { 'This is': 'another', Reason }, { picture: 'another-win' }),
-    /Paid by staff: 200.00 EUR.*\nThis is: Another win[^]*Available\s290.00\s200.00/);
+    /Paid by staff: 200.00 EUR.*\nThis is: Another win[^]*Available\s290.00\s\+200.00/);
   assert.match(await askAndCompare('Release win', { 'This is': 'missing', Reason }),
     /This is: The missing win[^]*Available\s290.00\s0.00/);
   assert.match(await askAndCompare('Void win', { Reason }), /Won in its round: 400.00 EUR/);
@@ -82,7 +82,7 @@ test('the approver of a withdrawal is warned of the bonus that it forfeits', asy
   await site.addPlayer('bo', 's2', '100');
   await send('platform', 'bonuses', money('bo-bonus', 'bo', '20', { wagering: 5, expires_s: 86400 }));
   await anna.open('player', { id: 'bo' });
-  assert.match(await askAndCompare('Create withdrawal', { Amount: '30.00', Gateway: 'bank' }, { preview: /^Available after|^Your confirmation/ }),
+  assert.match(await askAndCompare('Create withdrawal', { Amount: '30.00', Gateway: 'bank' }, { preview: /^Available after/ }),
     /Amount: 30.00 EUR[^]*Value for the allowance: 50.00 EUR[^]*forfeits a bonus with 20.00 EUR/);
 });
 
@@ -114,11 +114,13 @@ test('what the allowance counts is not called the amount', async () => {
   await grant('fay', '200', { deposit: { gateway: 'bank', id: 'fay-in' } });
   const id = await agent.ask('refunds', money('fay-back', 'fay', undefined, { gateway: 'bank', original: 'fay-in', reason: Reason }));
   await boss.open('approval', { id });
-  const [heading, shown] = [await boss.main.locator('h1').innerText(), await factsOf(boss.card('Request'))];
+  const [{ result }, shown] = [await boss.verdict(boss.main), await factsOf(boss.card('Request'))];
   await send('boss', `approvals/${id}/approve`, { reason: 'Seen' });
   assert.equal(await availableOf('fay'), 100);
   assert.match(shown.join('\n'), /Amount: All that is left of the deposit of 50.00 EUR[^]*Value for the allowance: 250.00 EUR/);
-  assert.equal(heading, 'Refund: counts as 250.00 EUR');
+  assert.equal(result, 'This takes all that is left of the deposit from the player.');
+  await boss.open('approval', { id });
+  assert.equal((await boss.verdict(boss.main)).result, 'This took 250.00 EUR from the player (50.00 less cash, 200.00 less in bonus funds).');
 });
 
 test('a release promises no bonus part that the player does not get', async () => {
@@ -146,7 +148,7 @@ test('under review_settles, a release warns of a missing win in another round', 
   await payMissing('hal', '200');
   await play('wins', 'win', 'hal', '200', 'other');
   await openWin('hal');
-  assert.match(await askAndCompare('Release win', { Reason }), /void the missing win first.*bonus funds, ask a supervisor/);
+  assert.match(await askAndCompare('Release win', { Reason }), /pays it twice.*ask a supervisor.*bonus funds/);
 });
 
 test('both people learn that a void can take back less, and that a cancellation repays debt', async () => {

@@ -149,13 +149,13 @@ test('a player’s page explains Held, and a phone shows every balance', async (
   await agent.open('player', { id: win.player });
   const held = agent.card('Held funds');
   await agent.see(new RegExp(`Pending withdrawalNever expires.*held-out800\\.00.*Win under review.*${win.id}`), held);
-  assert.equal(await held.locator('.note').count(), 0, 'the holds add up to Held');
+  assert.doesNotMatch(await agent.card('Restrictions and holds').innerText(), /have just changed/, 'the holds add up to Held');
 
   await agent.page.setViewportSize({ width: 390, height: 844 });
   const inView = await agent.card('Balances').locator('td').evaluateAll((cells) =>
     cells.filter((cell) => cell.getBoundingClientRect().right <= 390).map((cell) => cell.dataset.title));
   await agent.page.setViewportSize({ width: 1440, height: 900 });
-  assert.deepEqual(inView.slice(0, 6), ['Currency', 'Balance', 'Available', 'Held', 'Debt', 'Bonus']);
+  assert.deepEqual(inView.slice(0, 5), ['Currency', 'Balance', 'Available', 'Held', 'Bonus funds']);
   await agent.lookNarrow('player-held');
 });
 

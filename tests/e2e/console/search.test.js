@@ -161,6 +161,7 @@ test('an agent with an email address and a time finds the lost round and settles
   assert.ok(await history.getByRole('link', { name: 'spin-19' }).first().isVisible());
   await tab.page.setViewportSize({ width: 1440, height: 900 });
 
+  await tab.button('Filter', history).click();
   const filter = async (values) => {
     await tab.fill(values, history);
     await tab.page.keyboard.press('Enter');

@@ -104,7 +104,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     for (const text of await tab.main.locator('button').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),
-    ['CSV', 'Details', 'Excel', 'Next', 'Pause', 'Previous', 'Run verification']);
+    ['CSV', 'Details', 'Excel', 'Filter', 'Next', 'Pause', 'Previous', 'Run verification']);
 
   // Whatever the size of the ledger, a page reads single objects or lists with a limit.
   const single = /\/v1\/(whoami|sso|staff-presets|dialects|cluster|shards|request-counts|ledger\/position)$/;
@@ -247,7 +247,7 @@ test('support sees the state of a round, and reviews held adjustments', async (t
   await tab.follow(long);
   await tab.perform('Void adjustment', { Reason: 'A mistake' });
   await tab.follow(`${long}:void`);
-  await tab.see('Rollback', tab.card('Timeline'));
+  await tab.see('Void', tab.card('Timeline'));
   await tab.open('attention');
   await tab.perform('Release', { Reason: 'Agreed' }, tab.main.getByRole('row', { name: 'gift' }));
   assert.equal((await funds('adjusted')).available, '59.00000');
@@ -303,7 +303,7 @@ test('a correction moves money once after a double click, a 504 and a reload', a
   await cluster.addPlayer('once', '100');
   await tab.open('player', { id: 'once' });
   const credit = await tab.prepare('Post correction', { Amount: '12,50', Reason: 'Goodwill' });
-  await tab.see('Available100.0012.50112.50', tab.dialog);
+  await tab.see('Available100.00+12.50112.50', tab.dialog);
   assert.equal((await funds('once')).balance, '100.00000');
   await tab.navigate(() => credit.dblclick());
   assert.equal((await funds('once')).balance, '112.50000');
@@ -341,7 +341,8 @@ test('every kind of ledger entry has a page', async (t) => {
   const kinds = new Map((await cluster.ledger()).map((e) => [e.type + e.outcome, e]));
   for (const { id, provider, player = '', hash } of kinds.values()) {
     await tab.open('transaction', { id, provider, player });
-    assert.ok((await tab.main.innerText()).includes(hash), id);
+    assert.ok((await tab.main.textContent()).includes(hash), id);
+    assert.ok(!(await tab.main.innerText()).includes(hash), `${id}: its hash is folded`);
   }
   await tab.open('transaction', { id: 'atomic', provider: 'demo' });
   await tab.see('−1.00 EUR', tab.card('Timeline'));

@@ -103,9 +103,17 @@ class Tab {
     }
   }
 
+  /** The button of an action. It opens the page's menu if the action is there. */
+  async action(name, scope = this.main) {
+    const inMenu = scope.locator('.menu-list[hidden]').getByText(name, { exact: true });
+    await this.button(name, scope).or(inMenu).first().waitFor({ state: 'attached' });
+    if (await inMenu.count() > 0) await this.button('Actions').click();
+    return this.button(name, scope);
+  }
+
   /** Starts an action and fills in its form, if any. Returns the button that confirms it. */
   async prepare(name, values, scope = this.main) {
-    await this.button(name, scope).click();
+    await (await this.action(name, scope)).click();
     if (values) {
       await this.fill(values, this.dialog);
       await this.button('Review').click();
@@ -115,8 +123,36 @@ class Tab {
 
   /** The rows of a confirmation's preview, such as "Available 5.00 −2.00 3.00". */
   async funds() {
-    await this.card('The player’s funds').waitFor();
+    await this.dialog.getByRole('region', { name: 'The player’s funds' }).waitFor();
     return (await this.dialog.locator('tbody tr').allInnerTexts()).map((row) => row.replace(/\s+/g, ' ').trim());
+  }
+
+  /** The result and the warnings of the open confirmation, or of a page. */
+  async verdict(scope = this.dialog) {
+    const result = await scope.locator('.result').textContent();
+    return { result, warnings: await scope.locator('.notice.warn').allTextContents() };
+  }
+
+  /** Those of the elements that are not wholly on the screen, as texts. */
+  outOfView(elements) {
+    return elements.evaluateAll((all) => all.filter((each) => {
+      const { top, right, bottom, left, height } = each.getBoundingClientRect();
+      const isOnTop = [top + 2, bottom - 2].every((y) => each.contains(document.elementFromPoint((left + right) / 2, y)));
+      return height === 0 || left < 0 || right > innerWidth || !isOnTop;
+    }).map((each) => each.textContent));
+  }
+
+  /** Runs a check on a laptop's screen and on a phone's. */
+  async onBothScreens(check) {
+    const usual = this.page.viewportSize();
+    try {
+      for (const size of [{ width: 1366, height: 768 }, { width: 390, height: 844 }]) {
+        await this.page.setViewportSize(size);
+        await check(size.width);
+      }
+    } finally {
+      await this.page.setViewportSize(usual);
+    }
   }
 
   async perform(name, values, scope) {

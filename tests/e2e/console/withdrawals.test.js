@@ -44,7 +44,7 @@ test('withdrawals are locked and unlocked with a reason', async () => {
   assert.equal((await read('players/pia')).withdrawals_locked, true);
   await anna.see(/Withdrawals lockedannaIdentity check/, anna.card('Status and limit changes'));
   await anna.look('locked');
-  await anna.button('Unlock withdrawals').click();
+  await (await anna.action('Unlock withdrawals')).click();
   await anna.see(/Locked by anna on .*Identity check/, anna.dialog);
   await anna.page.keyboard.press('Escape');
   await anna.perform('Unlock withdrawals', { Reason });
@@ -58,10 +58,10 @@ test('a refused confirmation shows in the queue, and its withdrawal is cancelled
   await cluster.ok(officer, 'PATCH', '/v1/players/rex', { withdrawals_locked: true, reason: 'Source of funds' });
   await cluster.request('gateway', 'POST', '/v1/withdrawals/paid/confirm', {});
   await anna.open('player', { id: 'rex' });
-  assert.match(await anna.button('Unlock withdrawals').getAttribute('title'), /scope “compliance”/);
+  assert.match(await (await anna.action('Unlock withdrawals')).getAttribute('title'), /scope “compliance”/);
 
   await anna.open('attention', { queue: 'withdrawals' });
-  await anna.see(/Do not pay again\. bank reported this withdrawal as paid .*withdrawals locked/);
+  await anna.see(/Do not pay again.*bank reported this withdrawal as paid .*withdrawals locked/);
   await anna.look('payout-refused');
   await anna.button('Cancel').click();
   await anna.fill({ Reason }, anna.dialog);

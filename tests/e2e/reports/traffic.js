@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 
 import { Slotegrator } from '../support/providers/slotegrator.js';
 import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
+import { waitFor } from '../support/util.js';
 
 const PROVIDERS = ['demo', 'acme'];
 const GATEWAYS = ['bank', 'cards'];
@@ -152,6 +153,40 @@ export class Traffic {
     await slots.bet(wallet, 'spent', '7');
     await slots.rollback(wallet, 'again', [['refund', 'first', '10']]);
     assert.equal((await slots.refund(wallet, 'second', 'covered', '10')).balance, 3);
+  }
+
+  /**
+   * Withdrawals lapse beside debts, so each player's next entry, whatever it is, books a repayment.
+   * Returns the preview of a credit for each player, taken before that entry.
+   */
+  async lapseBesideDebts() {
+    const { int } = this.random;
+    const staff = { provider: 'demo', reason: 'stuck' };
+    const nextEntries = [
+      (player) => this.#post('demo', 'rounds/open/close', { id: this.#id(), player }),
+      (player) => this.#post('platform', 'rounds/open/close', { id: this.#id(), player, ...staff }),
+      (player) => this.#post('platform', 'rounds/open/void', { id: this.#id(), player, ...staff }),
+      (player) => this.#play('wins', { player, currency: 'EUR', round: 'open' }, 'demo'),
+      (player) => this.#pay('deposits', { player, currency: 'EUR' }),
+    ];
+    const players = nextEntries.map((_, i) => `lapsed-${i}`);
+    for (const player of players) {
+      const pay = (path, amount, more) => this.#post('platform', path, this.#money({ player, currency: 'EUR', gateway: 'bank', amount, ...more }));
+      await this.cluster.addPlayer(player);
+      const deposit = await pay('deposits', '100');
+      await this.#play('bets', { player, currency: 'EUR', round: 'open', amount: `${1 + int(40)}` }, 'demo');
+      await pay('withdrawals', '60', { expires_s: 3 });
+      await pay('chargebacks', `${50 + int(50)}`, { original: deposit.id });
+    }
+    await waitFor('the withdrawals to lapse', async () =>
+      (await this.cluster.ok('platform', 'GET', `/v1/withdrawals?player=${players.at(-1)}`)).withdrawals[0].state === 'expired');
+    const previews = [];
+    for (const [i, player] of players.entries()) {
+      const credit = this.#money({ player, currency: 'EUR', reason: 'goodwill', dry_run: true });
+      previews.push(await this.#post('platform', 'corrections', credit));
+      await nextEntries[i](player);
+    }
+    return previews;
   }
 
   /** Only a dialect can reopen a round. */

@@ -1,14 +1,16 @@
 // A second person's decision on a request that exceeds a colleague's allowance.
-/** @import {Description} from '../lib/operation.js' */
+/** @import {Description, Subject} from '../lib/operation.js' */
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Approval} from '../lib/types.js' */
+/** @import {Approval, Warning} from '../lib/types.js' */
 import { accountName } from '../lib/accounts.js';
-import { formatMoney, negate, sum, toUnits } from '../lib/amount.js';
+import { atScaleOf, formatMoney, isZero, toUnits } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
-import { describe, readSubject } from '../lib/operation.js';
-import { previewed } from '../lib/preview.js';
+import { describe, readSubject, resultOf } from '../lib/operation.js';
+import { hasPreview, isVoid, previewed } from '../lib/preview.js';
+import { postedResult } from '../lib/result.js';
 import { operationName } from '../lib/text.js';
+import { Obstacle, distinct, reversalWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
 
@@ -29,17 +31,38 @@ const countsAs = ({ amounts, unbounded }, amount) =>
 const ownAmount = ({ operation, amounts }) =>
   operation.amount ?? (/^(unallocated|kept_event)_/.test(operation.type) ? amounts[0]?.amount : undefined);
 
+/** The allowance counts these with the amount of the transaction or bonus that they name. */
+const COUNT_THEIR_SUBJECT = ['void', 'win_release', 'withdrawal_confirm', 'withdrawal_cancel', 'reversal', 'settle_final', 'bonus_end'];
+
 /**
- * What the allowance counts need not be what moves: a refund of 50 that forfeits a bonus of 200 counts 250.
+ * What the allowance counts need not be the amount: a refund of 50 that forfeits a bonus of 200 counts 250.
  * @param {Approval} approval
+ * @returns {string | undefined} Without trailing zeros, if the request names it.
  */
-export const amountText = (approval) =>
-  (approval.amounts.length === 0 || countsAs(approval, ownAmount(approval)) ? '' : 'counts as ') + valueText(approval);
+function statedAmount(approval) {
+  const { type, paid, bonus_amount: funds, missing_win: isMissing } = approval.operation;
+  const counted = COUNT_THEIR_SUBJECT.includes(type) && !isMissing ? approval.amounts[0]?.amount : undefined;
+  return ownAmount(approval) ?? paid ?? funds ?? counted;
+}
+
+/**
+ * @param {Approval} approval
+ * @param {string | undefined} amount
+ */
+const atScale = ({ amounts }, amount) => amount && atScaleOf(amount, amounts[0]?.amount);
+
+/** @param {Approval} approval For a list, which has no preview. */
+export function amountText(approval) {
+  const [{ operation, amounts, unbounded }, amount] = [approval, atScale(approval, statedAmount(approval))];
+  if (!amount) return unbounded ? 'no upper bound' : `up to ${valueText(approval)}`;
+  return `${isVoid(operation.type) ? 'up to ' : ''}${formatMoney(amount, operation.currency ?? amounts[0]?.currency ?? '')}`;
+}
 
 /** @param {Approval['operation']} operation */
 function direction({ type, debit, credit }) {
-  if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final', 'free_rounds'].includes(type)) {
-    return undefined; // these move nothing
+  // These move nothing, or may move less than their amount.
+  if (isVoid(type) || ['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final', 'free_rounds'].includes(type)) {
+    return undefined;
   }
   return debit && credit && `${accountName(debit)} → ${accountName(credit)}`;
 }
@@ -47,23 +70,45 @@ function direction({ type, debit, credit }) {
 const UNREAD = 'What this request concerns could not be read, so its effect is not shown. Look it up before you approve.';
 
 /**
- * What the requester saw. Once a request is decided, its subject no longer shows that.
- * @param {Approval} approval
- * @returns {Promise<Description>}
+ * @param {Approval} approval An approved one.
+ * @param {Approval['operation']} operation
+ */
+function pastResult(approval, operation) {
+  const { type } = operation;
+  const posted = approval.posted ?? [];
+  const hasMoved = posted.some(({ cash, bonus, debt }) => [cash, bonus, debt].some((change) => !isZero(change)));
+  const mayDiffer = hasPreview(type) || ['refund', 'chargeback', 'bonus_end'].includes(type);
+  if (posted.length > 0 && (isVoid(type) || (mayDiffer && hasMoved))) return postedResult(posted);
+  return resultOf(operation, {}, atScale(approval, statedAmount(approval)), 'past');
+}
+
+/**
+ * What the requester saw, as it stands now. Once a request is decided, its subject no longer shows that.
+ * @param {Approval} approval As read by its id.
+ * @returns {Promise<Description & {obstacle?: Warning}>}
  */
 export async function describeApproval(approval) {
-  const [{ currency, amount: counted = '0' } = {}] = approval.amounts;
-  /** @param {string | undefined} asked It has no trailing zeros. */
-  const atScale = (asked) => asked && sum([asked, counted, negate(counted)]);
-  const { paid, bonus_amount: funds } = approval.operation;
-  const operation = { currency, ...approval.operation, amount: atScale(ownAmount(approval)), paid: atScale(paid), bonus_amount: atScale(funds) };
-  const { facts, warnings, amount } = approval.status !== 'pending' ? await describe(operation)
-    : await readSubject(operation).then((subject) => describe(operation, subject))
-      .catch(async () => ({ ...await describe(operation), warnings: [UNREAD] }));
+  const { status, operation: asked } = approval;
+  const operation = {
+    currency: approval.amounts[0]?.currency,
+    ...asked,
+    amount: atScale(approval, asked.type === 'bonus_end' ? statedAmount(approval) : ownAmount(approval)),
+    paid: atScale(approval, asked.paid),
+    bonus_amount: atScale(approval, asked.bonus_amount),
+  };
+  const needsSubject = status === 'pending' || (status === 'failed' && asked.type === 'void');
+  /** @type {Subject | undefined} */
+  const subject = needsSubject ? await readSubject(operation).catch(() => undefined) : undefined;
+  const whole = status === 'pending' && subject &&
+    await describe(operation, { ...subject, approval: approval.approval }).catch(() => undefined);
+  const { result, facts, warnings, amount } = whole || await describe(operation);
+  const obstacle = asked.type === 'void' ? reversalWarning(subject?.entry) : undefined;
   return {
+    result: status === 'approved' ? pastResult(approval, operation) : result,
     facts: [...facts, ['Value for the allowance', !countsAs(approval, amount) && valueText(approval)],
       ['Money moves', direction(operation)]],
-    warnings,
+    warnings: distinct([obstacle, status === 'pending' && !whole && UNREAD, ...warnings, ...duplicateWarnings(approval)]),
+    obstacle,
   };
 }
 
@@ -89,7 +134,7 @@ const OUTDATED = {
  */
 function explainOutdated(error) {
   const text = error instanceof ApiError && OUTDATED[error.problem.code ?? ''];
-  throw text ? new Error(text) : error;
+  throw text ? new Obstacle({ text }) : error;
 }
 
 const DECISIONS = {
@@ -100,7 +145,7 @@ const DECISIONS = {
   },
   reject: {
     title: 'Reject',
-    effect: 'No money moves. Your colleague sees your reason.',
+    effect: 'Your colleague sees your reason.',
     success: 'Rejected.',
     danger: true,
   },
@@ -109,28 +154,54 @@ const DECISIONS = {
 /**
  * @param {Approval} approval
  * @param {keyof typeof DECISIONS} how
+ * @param {Description} described
+ * @param {string} reason
+ * @returns {Change}
+ */
+const decision = ({ approval: id, operation, requested_by: requester }, how, { result, facts, warnings }, reason) => ({
+  call: { method: 'POST', path: path`/approvals/${id}/${how}`, body: { reason } },
+  result,
+  warnings,
+  facts: [['Request', operationName(operation.type)], ...facts, ['Requested by', requester], ['Your reason', reason]],
+});
+
+/**
+ * The approval with the ledger's preview, for the request's page and for its dialog.
+ * @param {Approval} approval
+ * @param {Awaited<ReturnType<typeof describeApproval>>} described
+ * @param {string} reason
+ * @returns {Promise<Change>} Throws if the request cannot be applied now.
+ */
+export async function approving(approval, described, reason) {
+  if (described.obstacle) throw new Obstacle(described.obstacle);
+  const shown = previewed(approval.operation, decision(approval, 'approve', described, reason));
+  return approval.status === 'pending' ? shown.catch(explainOutdated) : shown;
+}
+
+/** @type {Record<string, Record<string, string>>} By the operation's type and the error's code. */
+const ERRORS = {
+  withdrawal_confirm: { withdrawals_locked: NOT_YET, player_frozen: NOT_YET, player_in_debt: IN_DEBT },
+  void: { invalid_state: 'This transaction has been reversed in the meantime, so nothing was voided.' },
+};
+
+/**
+ * @param {Approval} approval
+ * @param {keyof typeof DECISIONS} how
  */
 export const decide = (approval, how) => perform({
   ...DECISIONS[how],
-  errors: approval.operation.type === 'withdrawal_confirm'
-    ? { withdrawals_locked: NOT_YET, player_frozen: NOT_YET, player_in_debt: IN_DEBT } : {},
+  errors: ERRORS[approval.operation.type],
   movesMoney: true,
   fields: reasonField(),
   async prepare({ reason }) {
     /** @type {Approval} */
     const current = await get(path`/approvals/${approval.approval}`);
-    const { facts, warnings } = await describeApproval(current);
-    /** @type {Change} */
-    const change = {
-      call: { method: 'POST', path: path`/approvals/${approval.approval}/${how}`, body: { reason } },
-      facts: [['Request', operationName(approval.operation.type)], ...facts,
-        ['Requested by', approval.requested_by], ['Your reason', reason]],
-      warnings: how === 'approve'
-        ? [...new Set([...warnings, ...duplicateWarnings(current).map(({ text }) => text)])]
-        : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
-    };
-    if (how !== 'approve') return change;
-    const shown = previewed(current.operation, change);
-    return current.status === 'pending' ? shown.catch(explainOutdated) : shown;
+    const described = await describeApproval(current);
+    if (how === 'approve') return approving(current, described, reason);
+    return decision(current, how, {
+      ...described,
+      result: `This rejects the ${operationName(current.operation.type).toLowerCase()}, and moves no money.`,
+      warnings: distinct([current.operation.type === 'withdrawal_confirm' && PAID_OUT]),
+    }, reason);
   },
 });

@@ -1,6 +1,6 @@
 // Granting and forfeiting a bonus.
 /** @import {Bonus, BonusTerms, Entry, Params} from '../lib/types.js' */
-import { isZero, parseAmount } from '../lib/amount.js';
+import { parseAmount } from '../lib/amount.js';
 import { path, request } from '../lib/api.js';
 import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
@@ -121,8 +121,7 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     const after = await request({ ...call, body: { ...body, dry_run: true } });
     return previewed({ type: 'bonus_grant', player }, {
       call,
-      ...await describe({ type: 'bonus_grant', player, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }),
-      warnings: isZero(after.bonus_converted) ? [] : ['Without wagering, this is cash at once.'],
+      ...await describe({ type: 'bonus_grant', player, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }, {}),
     }, after);
   },
 });

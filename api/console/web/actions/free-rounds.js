@@ -114,11 +114,11 @@ const grant = async (player, usedCurrencies, picker) => perform({
     if (open) { // a new id would make a second set if those are issued after all
       throw new Error(`${open.rounds} earlier rounds of ${open.game} are ${open.status}. Retry or cancel those first.`);
     }
-    const { facts } = await describe({ type: 'free_rounds', player, provider, game, currency, free_rounds: terms, reason });
+    const described = await describe({ type: 'free_rounds', player, provider, game, currency, free_rounds: terms, reason }, {});
     return {
       call: { method: 'POST', path: '/free-rounds', body },
-      facts: [...facts, ['Listed as', listed?.name && `${listed.name} at ${provider}`]],
-      warnings: listed?.free_spins === false ? ['The provider lists this game without free rounds.'] : [],
+      ...described,
+      facts: [...described.facts, ['Listed as', listed?.name && `${listed.name} at ${provider}`]],
     };
   },
 });

@@ -29,17 +29,16 @@ async function readLocks({ id }) {
 }
 
 /**
- * Says whose lock it is.
- * @param {Player} player
+ * Says whose lock it is, and who set it.
+ * @param {Player} player One whose withdrawals are locked.
  */
-export function lockNotice(player) {
-  if (!player.withdrawals_locked) return undefined;
+export function lockText(player) {
   const whose = player.locked_by_compliance ? 'This withdrawal lock is compliance’s, so support cannot lift it.'
     : 'This withdrawal lock is not compliance’s, so support can lift it.';
   const text = div({}, whose);
-  readLocks(player).then((locks) => fill(text, whose, locks.map((lock) => div({}, lock))),
+  readLocks(player).then((locks) => fill(text, whose, locks.map((lock) => div('muted', lock))),
     () => {}); // the card of changes reports the error
-  return notice('warn', text);
+  return text;
 }
 
 const CHANGES = {
@@ -67,7 +66,7 @@ const CHANGES = {
  */
 const changeLock = (player, how) => perform({
   ...CHANGES[how],
-  fields: [lockNotice(player), reasonField()],
+  fields: [player.withdrawals_locked && notice('warn', lockText(player)), reasonField()],
   prepare: ({ reason }) => update(player, { withdrawals_locked: how !== 'unlock', reason }),
 });
 

@@ -5,19 +5,19 @@
 import { formatMoney, negate, parseAmount } from '../lib/amount.js';
 import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
-import { div, h } from '../lib/dom.js';
+import { div } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
-import { describe } from '../lib/operation.js';
+import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { previewed } from '../lib/preview.js';
-import { owner, replacedBy, roundOf, settledRound } from '../lib/round.js';
+import { owner, settledRound } from '../lib/round.js';
 import { label } from '../lib/text.js';
+import { Obstacle, actionWarnings, reversalWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
+import { warningNotice } from '../ui/effects.js';
 import {
   NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
-import { transactionLink } from '../ui/links.js';
-import { notice } from '../ui/widgets.js';
 import { unlessChanged } from './round.js';
 
 /**
@@ -46,7 +46,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
       ...(category && { category }) };
     const call = { method: 'POST', path: '/corrections', body };
     const operation = { type: 'correction', player, currency, amount, category, reason };
-    return previewed(operation, { call, ...await describe(operation) });
+    return previewed(operation, { call, ...await describe(operation, {}) });
   },
 });
 
@@ -59,7 +59,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
  * @param {Operation} operation
  * @param {Subject} [subject]
  */
-export const withReason = (texts, target, body, operation, subject) => perform({
+export const withReason = (texts, target, body, operation, subject = {}) => perform({
   ...texts,
   movesMoney: true,
   fields: reasonField(),
@@ -112,6 +112,9 @@ export async function releaseWin(win) {
   }, path`/wins/${win.id}/release`, owner(win), { type: 'win_release', original: win.id, ...owner(win) }, { entry: win });
 }
 
+/** @param {Entry} entry */
+const voidOf = (entry) => ({ type: 'void', original: entry.id, ...owner(entry) });
+
 /**
  * In a round, it applies only while the round is as the confirmation shows it.
  * @param {Entry} entry
@@ -119,30 +122,27 @@ export async function releaseWin(win) {
  * @returns {Promise<Change>}
  */
 async function voiding(entry, { reason }) {
-  const round = await roundOf(entry);
-  const body = { ...owner(entry), reason, ...(round && await unlessChanged(round)) };
-  return previewed({ ...entry, type: 'void' }, {
+  const subject = await readSubject(voidOf(entry));
+  const reversed = reversalWarning(subject.entry);
+  if (reversed) throw new Obstacle(reversed);
+  const body = { ...owner(entry), reason, ...(subject.round && await unlessChanged(subject.round)) };
+  return previewed(voidOf(entry), {
     call: { method: 'POST', path: path`/transactions/${entry.id}/void`, body },
-    ...await describe({ type: 'void', original: entry.id, ...body }, { entry, round }),
+    ...await describe({ ...voidOf(entry), ...body }, subject),
   });
 }
 
 /** @param {Entry} entry A bet, a win or a held adjustment. */
 export async function voidTransaction(entry) {
-  const replaced = entry.type === 'win' ? replacedBy(entry, await roundOf(entry)) : undefined;
-  const effect = entry.type === 'bet' ? 'Returns the stake' : 'Takes back the amount';
+  const warnings = await actionWarnings(voidOf(entry), await readSubject(voidOf(entry)));
   return perform({
     title: `Void ${nounOf(entry)}`,
-    effect: replaced ? 'Reverses the win permanently.' : `${effect} permanently.`,
+    effect: `Reverses the ${nounOf(entry)} permanently.`,
     success: `${label(nounOf(entry))} voided.`,
+    errors: { invalid_state: `This ${nounOf(entry)} has been reversed in the meantime, so nothing was voided.` },
     danger: true,
     movesMoney: true,
-    fields: [
-      replaced && notice('warn', replaced.warning),
-      replaced?.settle && h('p', {}, 'To take back both, first void the missing win ', transactionLink(replaced.settle.id, entry),
-        '. Void this win once that void is booked.'),
-      reasonField(),
-    ],
+    fields: [warnings.map(warningNotice), reasonField()],
     prepare: (values) => voiding(entry, values),
   });
 }

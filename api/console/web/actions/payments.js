@@ -1,20 +1,20 @@
 // Withdrawals, chargebacks, refunds, unallocated payments and kept events.
-/** @import {Entry, KeptEvent, Principal, Unallocated} from '../lib/types.js' */
-import { editableAmount, formatMoney, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
+/** @import {Entry, KeptEvent, Unallocated} from '../lib/types.js' */
+import { atScaleOf, editableAmount, formatMoney, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
-import { describe } from '../lib/operation.js';
+import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
-import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { approvalWarning, refusalText } from '../lib/withdrawal.js';
+import { actionWarnings } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
+import { warningNotice } from '../ui/effects.js';
 import {
   amountField, checkbox, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
-import { notice } from '../ui/widgets.js';
+import { scopeOf } from '../ui/links.js';
 import { withReason } from './money.js';
 
 /**
@@ -59,26 +59,37 @@ export async function createWithdrawal(player, usedCurrencies) {
       const amount = amountUpTo(typed, available, currency, 'available');
       const hold = expires ? { expires_s: 7 * 86400 } : { no_expiry: true };
       const body = { player, currency, amount, gateway, ...hold };
-      const approval = approvalWarning(amount, currency, true);
-      const { facts, warnings } = await describe({ type: 'withdrawal', ...body }, {});
+      const described = await describe({ type: 'withdrawal', ...body, amount: atScaleOf(amount, available) }, {});
       return {
         call: { method: 'POST', path: '/withdrawals', body: { id: newId('withdrawal'), ...body } },
-        facts: [...facts, ['Available after', formatMoney(sum([available, negate(amount)]), currency)]],
-        warnings: approval ? [approval, ...warnings] : warnings,
+        ...described,
+        facts: [...described.facts, ['Available after', formatMoney(sum([available, negate(amount)]), currency)]],
       };
     },
   });
 }
 
+/** @param {Entry} entry */
+const owner = ({ gateway, player }) => ({ gateway, player });
+
 /**
+ * Reads the entry again, because the page or queue that shows it may be old.
  * @param {string} type
  * @param {Entry} entry
  * @param {object} fields
  */
-const describeOn = (type, entry, fields) => describe({ type, original: entry.id, ...fields }, { entry });
+async function describeOn(type, entry, fields) {
+  const operation = { type, original: entry.id, ...fields };
+  return describe(operation, await readSubject({ type, original: entry.id, ...scopeOf(entry) }));
+}
 
-/** @param {Entry} entry */
-const owner = ({ gateway, player }) => ({ gateway, player });
+/**
+ * For the form, so that staff read them before they type.
+ * @param {string} type
+ * @param {Entry} entry
+ */
+const noticesOn = async (type, entry) =>
+  (await actionWarnings({ type, original: entry.id, ...owner(entry) }, { entry })).map(warningNotice);
 
 /** @param {Entry} entry */
 const requestedOf = ({ requested, amount }) => requested ?? amount;
@@ -90,7 +101,7 @@ const NOT_SHARED = {
 };
 
 /** @param {Entry} hold */
-export const confirmWithdrawal = (hold) => perform({
+export const confirmWithdrawal = async (hold) => perform({
   title: 'Confirm withdrawal',
   effect: 'Books the payout. Florin sends no money: unless the gateway has paid already, pay it out ' +
     'there once this has succeeded.',
@@ -105,6 +116,7 @@ export const confirmWithdrawal = (hold) => perform({
   },
   movesMoney: true,
   fields: [
+    await noticesOn('withdrawal_confirm', hold),
     amountField(editableAmount(requestedOf(hold)), 'If less was paid, the rest is released.'),
     reasonField(),
   ],
@@ -121,7 +133,7 @@ export const confirmWithdrawal = (hold) => perform({
 });
 
 /** @param {Entry} hold */
-export const cancelWithdrawal = (hold) => perform({
+export const cancelWithdrawal = async (hold) => perform({
   title: 'Cancel withdrawal',
   effect: 'Gives the amount back to the player. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
@@ -133,10 +145,8 @@ export const cancelWithdrawal = (hold) => perform({
   danger: true,
   movesMoney: true,
   fields: [
-    hold.confirmation_refused && [
-      notice('warn', refusalText(hold)),
-      checkbox('The gateway’s records show that it was not paid', 'not_paid'),
-    ],
+    await noticesOn('withdrawal_cancel', hold),
+    hold.confirmation_refused && checkbox('The gateway’s records show that it was not paid', 'not_paid'),
     reasonField(),
   ],
   async prepare({ reason, not_paid: notPaid }) {
@@ -231,8 +241,6 @@ const TAKE_BACKS = {
 export async function takeBack(deposit, type) {
   const { id: original, player, gateway = '', currency } = deposit;
   const left = returnable(deposit);
-  /** @type {Principal} */
-  const { shared_ids: shared } = await get(path`/gateways/${gateway}`);
   return perform({
     title: `Book ${type}`,
     effect: TAKE_BACKS[type],
@@ -240,9 +248,7 @@ export async function takeBack(deposit, type) {
     movesMoney: true,
     danger: true,
     fields: [
-      !shared && !session()?.scopes && !session()?.allowance && notice('warn',
-        `If the gateway or a colleague also reports this ${type}, it is booked twice. ` +
-        'An operator can prevent that by sharing the gateway’s payment IDs.'),
+      await noticesOn(type, deposit),
       div('fields',
         amountField(editableAmount(left)),
         field('Reference', input('id', { required: true, maxlength: 128 }),
@@ -285,7 +291,7 @@ export const assignPayment = (payment) => perform({
     const body = { gateway: payment.gateway, player, reason };
     return {
       call: { method: 'POST', path: path`/unallocated/${payment.id}/assign`, body },
-      ...await describe({ type: 'unallocated_assign', ...paymentFields(payment), ...body }),
+      ...await describe({ type: 'unallocated_assign', ...paymentFields(payment), ...body }, {}),
     };
   },
 });

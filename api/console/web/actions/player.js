@@ -10,6 +10,7 @@ import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { endOfDay, formatTime, knownZone, today } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
+import { warningNotice } from '../ui/effects.js';
 import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
@@ -92,25 +93,40 @@ function statusChange(player, { status, day, permanent, reason }) {
 /** @param {Player} player */
 export const changeStatus = (player) => perform({
   title: 'Change status',
-  effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened. ' +
-    'Closing needs a zero balance, and erases the password, metadata and notes. ' +
-    'Erasing compliance’s notes needs the scope “compliance”.',
-  errors: { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' },
+  effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened.',
   success: (after) => ((after.restriction ?? after).returns_at
     ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
     : 'Status changed.'),
   danger: true,
   fields: [
     div('fields',
-      field('Status', select('status', labelled(STATUSES), player.status)),
+      field('Status', select('status', labelled(STATUSES.filter((status) => status !== 'closed')),
+        player.status === 'closed' ? undefined : player.status)),
       field('Last day', dateInput('day'), `Ends at midnight in ${zoneOf(player)}.`)),
     checkbox('No end date', 'permanent'),
     reasonField(),
   ],
   prepare: async (values) => ({
     ...statusChange(player, values),
-    warnings: await (values.status === 'self_excluded' ? exclusionWarnings(player)
-      : forfeitWarnings(player.id, () => values.status === 'closed')),
+    warnings: values.status === 'self_excluded' ? await exclusionWarnings(player) : [],
+  }),
+});
+
+const KEEP_RECORDS = 'A casino must often keep the name and the notes for years, and they cannot be brought back. ' +
+  'Before you close the account, have an operator save them with “florinctl player export”.';
+
+/** @param {Player} player */
+export const closeAccount = (player) => perform({
+  title: 'Close and erase',
+  effect: 'Closes the account, and erases the player’s name, email address and other details, the password, and the text of ' +
+    'the notes. The transactions stay. The balance must be zero. Erasing compliance’s notes needs the scope “compliance”.',
+  errors: { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' },
+  success: 'Account closed, and its details erased.',
+  danger: true,
+  fields: [warningNotice(KEEP_RECORDS), reasonField()],
+  prepare: async ({ reason }) => ({
+    ...update(player, { status: 'closed', reason }, ['Erases', [...Object.keys(player.metadata ?? {}), 'password', 'notes'].join(', ')]),
+    warnings: [KEEP_RECORDS, ...await forfeitWarnings(player.id, () => true)],
   }),
 });
 

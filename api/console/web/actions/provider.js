@@ -17,7 +17,7 @@ const SETTLING = {
 
 /** @type {Params} */
 const SHORTFALLS = {
-  clamp: 'Covered by the house',
+  clamp: 'Written off',
   debt: 'Becomes player debt',
   reject: 'Rejected',
 };
@@ -43,7 +43,7 @@ export function policyFacts(policies) {
     ['Adjustments', yesNo(policies.allow_adjust)],
     ['Shared IDs', yesNo(policies.shared_ids)],
     ['Settlement', settlement && label(settlement)],
-    ['Shortfall', role !== 'gateway' && shortfall && SHORTFALLS[shortfall]],
+    ['A spent win that is reversed', role !== 'gateway' && shortfall && SHORTFALLS[shortfall]],
     ['Hold wins above', maxWins && (maxWins.join(', ') || 'No limit')],
     ['Hold wins beside a missing win', yesNo(policies.review_settles)],
     ['Sends nothing for a lost round', yesNo(policies.silent_losses)],
@@ -142,8 +142,8 @@ function providerFields(provider, currencies) {
     div('fields',
       field('Settlement', select('settlement', settlements, provider.settlement, { disabled }),
         disabled ? 'Set by the dialect.' : 'How a win must match its bet.'),
-      field('Shortfall', select('shortfall', Object.entries(SHORTFALLS), provider.shortfall),
-        'When a spent win is rolled back.')),
+      field('A spent win that is reversed', select('shortfall', Object.entries(SHORTFALLS), provider.shortfall),
+        'For the part that the player cannot pay.')),
     div('fields', currencies.map((code) => {
       const amount = provider.max_win?.find(({ currency }) => currency === code)?.amount;
       const value = amount && editableAmount(amount);

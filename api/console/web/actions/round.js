@@ -4,15 +4,15 @@
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { listDialects } from '../lib/catalogue.js';
-import { voidWarnings } from '../lib/duplicates.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { previewed } from '../lib/preview.js';
-import { readRound, spinWarnings } from '../lib/round.js';
+import { readRound } from '../lib/round.js';
+import { actionWarnings } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
+import { warningNotice } from '../ui/effects.js';
 import { amountField, field, input, reasonField, select } from '../ui/form.js';
-import { notice } from '../ui/widgets.js';
 
 /** @param {Round} round */
 export const canSettle = ({ state, provisional }) =>
@@ -37,12 +37,13 @@ export const unlessChanged = async (round) =>
  */
 async function change(seen, verb, fields) {
   const { round, player, provider } = seen;
-  if ((await readRound(seen)).last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
+  const now = await readRound(seen, 1000); // a list has read fewer of its transactions
+  if (now.last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
   const body = { player, provider, ...fields, ...(await unlessChanged(seen)) };
   const operation = { type: verb === 'settle' ? verb : `round_${verb}`, round, ...body };
   return previewed(operation, {
     call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body: { id: newId(verb), ...body } },
-    ...await describe(operation, { round: seen }),
+    ...await describe(operation, { round: now }),
   });
 }
 
@@ -92,13 +93,7 @@ async function winsNameBets({ provider }) {
 }
 
 /** @param {Round} round */
-export const settleRound = async (round) => settle(round, [...voidWarnings(round), ...await spinWarnings(round)]);
-
-/**
- * @param {Round} round
- * @param {string[]} warnings
- */
-const settle = async (round, warnings) => perform({
+export const settleRound = async (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives before any further bet in this ' +
     'round, the player gets only what exceeds this payment. ' + ((await readCluster()).feature_level >= 5
@@ -107,7 +102,7 @@ const settle = async (round, warnings) => perform({
   success: 'Win paid.',
   movesMoney: true,
   fields: [
-    warnings.map((text) => notice('warn', text)),
+    (await actionWarnings({ type: 'settle', round: round.round, player: round.player }, { round })).map(warningNotice),
     amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
     await winsNameBets(round) && betField(round),
     reasonField(),

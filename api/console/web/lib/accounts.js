@@ -12,7 +12,7 @@ const OWNED = new Map(Object.entries({
 const HOUSE = new Map(Object.entries({
   adjustment: 'Corrections',
   bonus: 'Bonus costs',
-  shortfall: 'Losses written off',
+  shortfall: 'Written off',
   migration: 'Opening balances',
   unallocated: 'Unallocated payments',
 }));

@@ -57,6 +57,16 @@ export function formatAmount(amount, minPlaces = 0) {
 export const formatMoney = (amount, currency) => `${formatAmount(amount)} ${currency}`;
 
 /**
+ * Pads a typed amount, such as "400", to the decimal places of one that the ledger has written.
+ * @param {string} amount
+ * @param {string} [model]
+ */
+export const atScaleOf = (amount, model = '0') => sum([amount, model, negate(model)]);
+
+/** @param {string} amount */
+export const absolute = (amount) => amount.replace('-', '');
+
+/**
  * For an input. Padding keeps three decimal places from being read back as a thousands group.
  * @param {string} amount
  */

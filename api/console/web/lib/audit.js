@@ -69,6 +69,7 @@ const NAMES = new Map(Object.entries({
   return_wait: 'Wait after asking to return',
   returns_at: 'Returns',
   review_settles: 'Review wins after a missing win',
+  shortfall: 'A spent win that is reversed',
   silent_losses: 'Sends nothing for a lost round',
   scale: 'Decimal places',
   shared_ids: 'Shares IDs with the platform',

@@ -1,5 +1,5 @@
 // The short lists that several pages offer as choices.
-/** @import {DialectInfo, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
+/** @import {DialectInfo, Game, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
 import { ApiError, get, path } from './api.js';
 import { readCluster } from './health.js';
 
@@ -33,6 +33,21 @@ export async function freeRoundProviders() {
   const providers = await Promise.all(ids.map((id) => get(path`/providers/${id}`)));
   return providers.filter(({ disabled, dialect }) => !disabled && dialect?.launch_url &&
     dialects.some(({ name, free_rounds: issues }) => issues && name === dialect.name)).map(({ id }) => id);
+}
+
+/**
+ * @param {string} provider
+ * @returns {Promise<Game[]>}
+ */
+export async function listGames(provider) {
+  const games = [];
+  for (let after; after !== null; ) {
+    /** @type {{games: Game[], next: string | null}} */
+    const page = await get('/games', { provider, after, limit: 1000 });
+    games.push(...page.games);
+    after = page.next;
+  }
+  return games;
 }
 
 /** @returns {Promise<Preset[]>} */

@@ -1,5 +1,5 @@
 // Warns of what the API says a payment may repeat.
-/** @import {Approval, VoidedWin} from './types.js' */
+/** @import {Approval, VoidedWin, Warning} from './types.js' */
 import { formatMoney } from './amount.js';
 import { href } from './router.js';
 import { label } from './text.js';
@@ -11,18 +11,18 @@ export const voidWarnings = ({ voids = [] }) => voids.map(({ amount, currency, a
 
 /**
  * @param {Approval} approval As read by its id; a list has no duplicates.
- * @returns {{text: string, link?: string}[]}
+ * @returns {Warning[]}
  */
 export function duplicateWarnings({ operation, duplicates = [], ...approval }) {
   const found = duplicates.map(({ status, at, id, provider, type = operation.type, ...request }) => {
     const what = `Possible duplicate: a ${label(type).toLowerCase()} of the same amount`;
     return status === 'booked' ? {
       text: `${what} was booked on ${formatTime(at)}.`,
-      link: href('transaction', { id, provider, player: operation.player }),
+      links: [{ text: 'Open', href: href('transaction', { id, provider, player: operation.player }) }],
     } : {
       text: `${what}, requested by ${request.requested_by} on ${formatTime(at)}, ` +
         `${status === 'pending' ? 'is also waiting' : 'was approved'}.`,
-      link: href('approval', { id: request.approval }),
+      links: [{ text: 'Open', href: href('approval', { id: request.approval }) }],
     };
   });
   const all = [...voidWarnings(approval).map((text) => ({ text })), ...found];

@@ -36,6 +36,6 @@ export function withCauses(wins) {
   return Promise.all(wins.map(async (win) => ({
     ...win,
     why: await Promise.resolve(providers.get(win.provider)).then((provider) => causesOf(win, provider))
-      .catch(() => 'The cause could not be read.'),
+      .catch(() => 'Not checked: the cause could not be read.'),
   })));
 }

@@ -1,13 +1,16 @@
 // Describes a request that can need approval. The requester's confirmation and the approver's are
 // both built from this description, so that the two people decide on the same facts.
 /** @import {Change} from './outbox.js' */
-/** @import {Entry, KeptEvent, Operation, Params, Principal, Round, Unallocated} from './types.js' */
-import { formatMoney, isZero, negate, sum, toUnits } from './amount.js';
+/** @import {Tense} from './result.js' */
+/** @import {Entry, KeptEvent, Operation, Params, Round, Unallocated, Warning} from './types.js' */
+import { absolute, atScaleOf, formatMoney, isZero, negate, sum, toUnits } from './amount.js';
 import { get, path } from './api.js';
-import { forfeitWarnings, grantFacts } from './bonus.js';
-import { voidWarnings } from './duplicates.js';
-import { readRound, replacedBy, roundOf, settledRound, spinWarnings } from './round.js';
+import { grantFacts } from './bonus.js';
+import { withCauses } from './held.js';
+import { statedResult } from './result.js';
+import { readRound, roundOf, settledRound } from './round.js';
 import { formatDuration, label } from './text.js';
+import { actionWarnings } from './warnings.js';
 
 /**
  * @typedef {object} Subject What an operation acts on.
@@ -15,9 +18,10 @@ import { formatDuration, label } from './text.js';
  * @property {Round} [round] For a release, only a round whose settle the win may repeat.
  * @property {KeptEvent} [event]
  * @property {Unallocated} [payment] If `entry` is its refund by staff.
+ * @property {string} [approval] The request for this operation, if an approver is reading.
  */
 
-/** @typedef {Required<Pick<Change, 'facts' | 'warnings'>> & {amount?: string}} Description */
+/** @typedef {{result: string, facts: Change['facts'], warnings: Warning[], amount?: string}} Description */
 
 /** @type {Params} By the first word of the operation's type. */
 const ORIGINALS = { withdrawal: 'Withdrawal', chargeback: 'Deposit', refund: 'Deposit', bonus: 'Bonus' };
@@ -60,7 +64,8 @@ export async function readSubject(operation) {
  * @param {Operation} operation
  * @param {Subject} subject
  */
-function amountOf({ type, amount, paid }, { entry, payment }) {
+function amountOf({ type, amount, paid }, { entry, payment, round }) {
+  if (type === 'settle_final' && round) return round.provisional;
   // A chargeback or refund without an amount takes what is left, which the deposit does not say.
   if (amount || paid || !entry || ['chargeback', 'refund'].includes(type)) return amount ?? paid;
   if (payment && toUnits(payment.unconfirmed_refund) < toUnits(entry.amount)) return payment.unconfirmed_refund;
@@ -71,122 +76,94 @@ function amountOf({ type, amount, paid }, { entry, payment }) {
 /**
  * @param {Operation} operation
  * @param {Subject} subject
+ * @returns {(amount: string) => string}
+ */
+const moneyOf = ({ currency }, { entry, round }) => (amount) =>
+  formatMoney(atScaleOf(amount, entry?.amount ?? round?.bet), entry?.currency ?? round?.currency ?? currency ?? '');
+
+/**
+ * What the confirmation of a part leaves of its withdrawal.
+ * @param {Operation} operation
+ * @param {Subject} subject
+ */
+function releasedOf(operation, subject) {
+  const [{ paid }, { entry }] = [operation, subject];
+  const rest = paid && entry ? sum([entry.requested ?? entry.amount, negate(paid)]) : '0';
+  return isZero(rest) ? undefined : moneyOf(operation, subject)(rest);
+}
+
+/**
+ * @param {Operation} operation
+ * @param {Subject} subject
  * @returns {Change['facts']}
  */
 function amountFacts(operation, subject) {
-  const [{ type, paid }, { entry }, amount] = [operation, subject, amountOf(operation, subject)];
-  const money = (/** @type {string} */ value) => formatMoney(value, entry?.currency ?? operation.currency ?? '');
+  const [{ type }, { entry }, amount] = [operation, subject, amountOf(operation, subject)];
+  const money = moneyOf(operation, subject);
   if (!amount && ['chargeback', 'refund'].includes(type)) {
     return [['Amount', `All that is left of the deposit${entry ? ` of ${money(entry.amount)}` : ''}`]];
   }
   if (!amount) return [];
-  if (type === 'correction') return [amount.startsWith('-') ? ['Debit', money(negate(amount))] : ['Credit', money(amount)]];
-  const rest = paid && entry ? sum([entry.requested ?? entry.amount, negate(paid)]) : '0';
+  if (type === 'correction') return [[amount.startsWith('-') ? 'Debit' : 'Credit', money(absolute(amount))]];
+  const name = { settle: 'To pay', settle_final: 'Never sent' }[type] ?? 'Amount';
+  return [[name, money(amount)], ['Released', releasedOf(operation, subject)]];
+}
+
+/**
+ * @param {Operation} operation
+ * @param {Subject} subject
+ * @returns {Promise<Change['facts']>}
+ */
+async function releaseFacts({ missing_win: isMissing }, { entry, round }) {
+  const paid = round && formatMoney(round.settle_amount ?? round.provisional ?? '0', round.currency);
   return [
-    [type === 'settle' ? 'To pay' : 'Amount', money(amount)],
-    ['Released', !isZero(rest) && money(rest)],
+    ['Paid by staff', round && `${paid} as the missing win of round ${round.round}`],
+    ['This is', isMissing ? 'The missing win' : round && 'Another win: the player keeps both'],
+    ['Why it is held', entry && (await withCauses([entry]))[0].why],
   ];
 }
 
 /**
  * @param {Operation} operation
  * @param {Subject} subject
- * @returns {Pick<Change, 'facts' | 'warnings'>}
+ * @returns {Promise<Change['facts']>}
  */
-function describeRelease({ missing_win: isMissing }, { entry, round }) {
-  const which = isMissing ? 'The missing win' : round && 'Another win: the player keeps both';
-  if (!entry || !round) return { facts: [['This is', which]] };
-  const [held, { currency, provisional: left = '0' }] = [entry.held_amount ?? entry.amount, round];
-  const warning = isZero(left)
-    ? 'An earlier win has replaced what staff paid. The player has both wins until the provider rolls one back.'
-    : toUnits(held) < toUnits(left) && 'This win is smaller than what staff paid. If the rest is still owed, pay it as a missing win again.';
-  return {
-    facts: [
-      ['Paid by staff', `${formatMoney(round.settle_amount ?? left, currency)} as the missing win of round ${round.round}`],
-      ['This is', which],
-    ],
-    warnings: isMissing && warning ? [warning] : [],
-  };
+async function subjectFacts(operation, subject) {
+  const [{ type }, { round, event }] = [operation, subject];
+  if (type === 'win_release') return releaseFacts(operation, subject);
+  if (type === 'void') return [['Won in its round', round && formatMoney(round.won, round.currency)]];
+  if (round) return [['Staked', formatMoney(round.bet, round.currency)], ['Won', formatMoney(round.won, round.currency)]];
+  if (event) return [['Event', label(event.event?.toLowerCase() ?? event.type)], ['Transaction', event.transaction]];
+  return [['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first']];
 }
 
 /**
- * @param {Subject} subject
- * @returns {Pick<Change, 'facts' | 'warnings'>}
- */
-function describeVoid({ entry, round }) {
-  if (!entry) return { facts: [] };
-  const replaced = replacedBy(entry, round);
-  return {
-    facts: [['Won in its round', round && formatMoney(round.won, round.currency)]],
-    warnings: replaced ? [replaced.warning] : [],
-  };
-}
-
-/**
- * What the operation will do to its subject.
  * @param {Operation} operation
  * @param {Subject} subject
- * @returns {Promise<Pick<Change, 'facts' | 'warnings'>>}
+ * @param {string | undefined} amount
+ * @param {Tense} tense
  */
-async function describeEffect(operation, subject) {
-  const [{ type, player = '', currency, original }, { entry, round, event }] = [operation, subject];
-  if (type === 'win_release') return describeRelease(operation, subject);
-  if (type === 'void') return describeVoid(subject);
-  if (round) {
-    return {
-      facts: [['Staked', formatMoney(round.bet, round.currency)], ['Won', formatMoney(round.won, round.currency)],
-        ['Never sent', type === 'settle_final' && formatMoney(round.provisional ?? '0', round.currency)]],
-      warnings: type === 'settle' ? [...voidWarnings(round), ...await spinWarnings(round)] : [],
-    };
-  }
-  if (event) return { facts: [['Event', label(event.event?.toLowerCase() ?? event.type)], ['Transaction', event.transaction]] };
-  if (type === 'withdrawal') {
-    return { facts: [], warnings: await forfeitWarnings(player, (bonus) => bonus.currency === currency && bonus.on_withdrawal === 'forfeit') };
-  }
-  return { facts: [], warnings: entry?.type !== 'deposit' ? [] : await forfeitWarnings(player,
-    ({ deposit }) => deposit !== undefined && deposit.id === original && deposit.gateway === entry.gateway) };
-}
-
-const BONUS_TERMS = 'The bonus part falls under the terms of its bonus. If that bonus has expired or been forfeited, ' +
-  'the part is lost. If it has converted, the part is cash, up to its maximum payout.';
-
-const OTHER_ROUND = 'This provider may send a missing win under another round. Look for a missing win in the player’s history. ' +
-  'If this is the same money, void the missing win first, or the player has it twice. ' +
-  'If staff paid bonus funds, ask a supervisor before you void: the void may not recover them.';
+export const resultOf = (operation, subject, amount, tense) => statedResult(operation, {
+  amount: amount && moneyOf(operation, subject)(absolute(amount)),
+  released: releasedOf(operation, subject),
+  ofPayment: !operation.player,
+}, tense);
 
 /**
- * The warnings that a preview's figures cannot express.
- * @param {Operation} operation
- * @param {Subject} subject
- * @returns {Promise<Description>}
- */
-async function describeRules(operation, { entry }) {
-  const { type, provider = entry?.provider ?? '' } = operation;
-  const isRelease = type === 'win_release' && !operation.missing_win;
-  /** @type {Principal | undefined} The home shard may be down. */
-  const policy = isRelease ? await get(path`/providers/${provider}`).catch(() => undefined) : undefined;
-  return {
-    facts: [['If there is debt', type === 'withdrawal_cancel' && 'The amount repays it first']],
-    warnings: [
-      ...(isRelease && !isZero(entry?.bonus_amount) ? [BONUS_TERMS] : []),
-      ...(isRelease && entry?.type !== 'settle' && (!policy || policy.review_settles) ? [OTHER_ROUND] : []),
-      ...(type === 'win_release' && entry ? voidWarnings(await roundOf(entry) ?? {}) : []),
-    ],
-  };
-}
-
-/**
- * Every field of the operation and, given its subject, what it will do.
+ * The operation's result and every field and, given its subject, its warnings.
  * @param {Operation} operation In the form that a waiting request has in the API.
- * @param {Subject} [subject] As the person has seen it.
+ * @param {Subject} [subject] Empty if it has none. Left out if the operation is no longer to be decided.
  * @returns {Promise<Description>}
  */
 export async function describe(operation, subject) {
   const { type, expires_s: seconds } = operation;
-  const effect = subject ? await describeEffect(operation, subject) : describeRelease(operation, {});
-  const rules = subject ? await describeRules(operation, subject) : { facts: [], warnings: [] };
+  const amount = operation.bonus_amount ?? amountOf(operation, subject ?? {});
+  const [ofSubject, warnings] =
+    await Promise.all([subjectFacts(operation, subject ?? {}), subject ? actionWarnings(operation, subject) : []]);
   return {
-    amount: operation.bonus_amount ?? amountOf(operation, subject ?? {}),
+    amount,
+    result: resultOf(operation, subject ?? {}, amount, 'present'),
+    warnings,
     facts: [
       ['Player', operation.player],
       [originalName(operation), operation.original],
@@ -198,8 +175,7 @@ export async function describe(operation, subject) {
       ['Gateway', operation.gateway],
       ['Currency', type === 'grant' && operation.currency],
       ...amountFacts(operation, subject ?? {}),
-      ...effect.facts,
-      ...rules.facts,
+      ...ofSubject,
       ...grantFacts(operation),
       ['Held', operation.no_expiry ? 'Until it is confirmed or cancelled' : seconds !== undefined && `For ${formatDuration(seconds)}`],
       ['Stated', operation.not_paid && 'It was reported as paid, but was not'],
@@ -211,6 +187,5 @@ export async function describe(operation, subject) {
       ...Object.entries(operation.metadata ?? {}).map(([name, value]) =>
         /** @type {[string, string]} */ ([`Metadata “${name}”`, value])),
     ],
-    warnings: [...effect.warnings ?? [], ...rules.warnings],
   };
 }

@@ -18,7 +18,8 @@ const FINAL = [400, 404, 409, 422];
  * @property {Call[]} [further] Sent after it, in order. Not for money: one of two requests can fail
  *   or wait for approval.
  * @property {[string, string | false | undefined][]} facts
- * @property {string[]} [warnings]
+ * @property {string} [result] What it does to the player's money, in one sentence.
+ * @property {(string | import('./types.js').Warning)[]} [warnings]
  * @property {import('./types.js').Forecast} [preview]
  */
 

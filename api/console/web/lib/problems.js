@@ -18,13 +18,13 @@ const TEXTS = new Map(Object.entries({
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
   exceeds_deposit: 'Refunds and chargebacks together cannot exceed their deposit.',
   hold_closed: 'The withdrawal has already been confirmed or cancelled, or has expired. If an ' +
-    'expired one was paid out, create a new withdrawal and confirm it.',
+    'expired one was paid out, tell a supervisor.',
   id_used: 'A node’s ID can never be used again. Choose a higher one than any node has had.',
   invalid_bet: 'The bet was rejected or voided, or belongs to another player, currency or round.',
   no_settle: 'This round has no missing win that staff paid, so nothing was released. If staff paid ' +
-    'the win in another round, void that payment. Then release this win.',
+    'the win in another round, ask a supervisor: releasing this win pays it twice while that payment stands.',
   payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
-    'the player has it as a deposit: refund that deposit first.',
+    'the player has it as a deposit, and only that deposit can be refunded.',
   player_in_debt: 'A player in debt gets no bonus.',
   stale: 'The amount or the round has changed.',
   unknown_currency: 'There is no such currency. The Setup page lists them.',

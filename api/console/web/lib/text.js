@@ -20,6 +20,8 @@ const LABELS = new Map(Object.entries({
   seq: 'Entry',
   settle: 'Missing win',
   settle_final: 'Missing win made final',
+  shortfall: 'Written off',
+  shortfalls: 'Written off',
   sso: 'Single sign-on',
   tombstone: 'Nothing to reverse',
   unallocated_assign: 'Payment assignment',
@@ -40,6 +42,9 @@ const LABELS = new Map(Object.entries({
  */
 export const label = (code) =>
   LABELS.get(code) ?? code.charAt(0).toUpperCase() + code.slice(1).replace(/[_-]/g, ' ');
+
+/** @param {string} type Of entries whose authors are not known. The ledger records a void as a rollback. */
+export const typeLabel = (type) => (type === 'rollback' ? 'Rollback or void' : label(type));
 
 /** @param {string} type Of a request for approval. Staff can end a bonus only by forfeiting it. */
 export const operationName = (type) => (type === 'bonus_end' ? 'Bonus forfeit' : label(type));

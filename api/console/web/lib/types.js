@@ -25,9 +25,10 @@
  * @typedef {Schemas['Dialects']['dialects'][number]} DialectInfo
  * @typedef {Schemas['Difference']} Difference
  * @typedef {Schemas['Effect']} Effect
- * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated' | 'net_change' | 'written_off'> &
+ * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated' | 'net_change' | 'written_off' |
+ *   'bonus_change' | 'bonus_balance'> &
  *   {transactions?: Entry[]}} Entry
- * @typedef {{effects?: Effect[], needs_approval?: boolean, withdrawals?: Entry[]}} Forecast
+ * @typedef {{effects?: Effect[], needs_approval?: boolean}} Forecast
  * @typedef {Schemas['FreeRounds']} FreeRounds
  * @typedef {Schemas['Game']} Game
  * @typedef {Required<Schemas['GameWeights']>} GameWeights
@@ -41,6 +42,7 @@
  * @typedef {Schemas['Player']} Player
  * @typedef {Schemas['Timeline']['events'][number]} PlayerEvent
  * @typedef {Schemas['PlayerSummary']} PlayerSummary
+ * @typedef {NonNullable<Approval['posted']>[number]} Posted
  * @typedef {Replace<Schemas['StaffPresets']['presets'][number], 'scopes', string[]>} Preset
  * @typedef {Schemas['StatementPreview']} Preview
  * @typedef {Replace<Schemas['Principal'], 'role', Kind>} Principal
@@ -60,6 +62,14 @@
  * @typedef {Schemas['Unallocated']} Unallocated
  * @typedef {Schemas['Audit']} Verification
  * @typedef {Schemas['Voids'][number]} VoidedWin
+ */
+
+/**
+ * @typedef {object} Warning What staff should know before an action. The outbox stores it as JSON.
+ * @property {string} text
+ * @property {{text: string, href: string}[]} [links]
+ * @property {string} [mark] Its few words in a queue's row.
+ * @property {boolean} [personal] It concerns the reader's own key, and not the action.
  */
 
 export {};

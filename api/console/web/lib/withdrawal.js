@@ -1,7 +1,6 @@
 // What stands between a withdrawal's hold and its confirmation.
 /** @import {Entry} from './types.js' */
 import { formatMoney, negate, sum, toUnits } from './amount.js';
-import { get, path } from './api.js';
 import { session } from './session.js';
 import { label } from './text.js';
 import { formatTime } from './time.js';
@@ -13,21 +12,6 @@ export function refusalText({ confirmation_refused: refused }) {
   return principal
     ? `${principal} reported this withdrawal as paid on ${formatTime(at)}, but that was not booked: ${label(code).toLowerCase()}.`
     : 'Someone reported this withdrawal as paid, but that was not booked.';
-}
-
-/**
- * The rollbacks and voids after the withdrawal's request that the house has paid a part of.
- * @param {Entry} hold
- */
-export async function writeOffsSince({ player = '', currency, seq, at }) {
-  const found = [];
-  for (let before; before !== null;) {
-    /** @type {{transactions: Entry[], next: number | null}} */
-    const { transactions, next } = await get(path`/players/${player}/transactions`, { type: 'rollback', currency, from: at, before, limit: 100 });
-    found.push(...transactions.filter((entry) => entry.seq > seq && toUnits(entry.written_off ?? '0') > 0n));
-    before = next;
-  }
-  return found;
 }
 
 /**

@@ -1,18 +1,20 @@
 // Requests above a person's allowance: the queue, and one request with its decision.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Approval, Params} from '../lib/types.js' */
+/** @import {Approval, Params, Warning} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { amountText, decide, describeApproval } from '../actions/approvals.js';
-import { get, getSome, path } from '../lib/api.js';
+import { amountText, approving, decide, describeApproval } from '../actions/approvals.js';
+import { ApiError, get, getSome, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { duplicateWarnings } from '../lib/duplicates.js';
 import { originalName } from '../lib/operation.js';
 import { causeText } from '../lib/problems.js';
+import { noteCount } from '../lib/queues.js';
 import { href } from '../lib/router.js';
-import { session } from '../lib/session.js';
-import { operationName } from '../lib/text.js';
+import { can, session } from '../lib/session.js';
+import { messageOf, operationName } from '../lib/text.js';
+import { Obstacle, distinct } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
+import { fundsTables, postedTable, resultLine, warningNotice } from '../ui/effects.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { idLink, personLink, playerLink, roundLink, searchLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
@@ -33,22 +35,42 @@ const isOwn = (approval) => approval.requested_by === session()?.principal;
 const approvalLink = ({ approval }, text) =>
   h('a', { href: href('approval', { id: approval }) }, text);
 
+/** @param {Approval} approval A pending one. */
+export const waitingText = (approval) =>
+  `${operationName(approval.operation.type)}, ${amountText(approval)}, ` +
+  `${approval.operation.round ? `round ${approval.operation.round}, ` : ''}requested by ${approval.requested_by}.`;
+
 /**
- * Warns against asking for the same money twice. Shows nothing if approvals cannot be read.
+ * @param {string} player
+ * @returns {Promise<Approval[]>} Empty if approvals cannot be read.
+ */
+export const readWaiting = (player) => get('/approvals', { player, limit: 10 }).then((page) => page.approvals, () => []);
+
+/**
+ * Warns against asking for the same money twice.
  * @param {string | undefined} player
  * @param {string} [except] The approval that the page is about.
  */
 export function pendingApprovals(player, except) {
   const slot = div('slot');
-  /** @param {{approvals: Approval[]}} page */
-  const show = ({ approvals }) => fill(slot, approvals.map((each) => each.approval !== except &&
-    notice('info',
-      `${except ? 'Also waiting for this player' : 'Waiting for approval'}: ` +
-      `${operationName(each.operation.type)}, ${amountText(each)}, ` +
-      `${each.operation.round ? `round ${each.operation.round}, ` : ''}requested by ${each.requested_by}.`,
+  /** @param {Approval[]} approvals */
+  const show = (approvals) => fill(slot, approvals.map((each) => each.approval !== except &&
+    notice('info', `${except ? 'Also waiting for this player' : 'Waiting for approval'}: ${waitingText(each)}`,
       approvalLink(each, 'Open request'))));
-  if (player) get('/approvals', { player, limit: 10 }).then(show, () => {});
+  if (player) readWaiting(player).then(show);
   return slot;
+}
+
+/**
+ * @param {Params} filter
+ * @param {Cursor} after
+ */
+async function readApprovals(filter, after) {
+  const page = await getSome('/approvals', 'approvals', { ...filter, after, limit: 50 });
+  if (!after && filter.status === 'pending' && !filter.principal && !filter.player) {
+    noteCount('approvals', { items: page.approvals, next: page.next });
+  }
+  return page;
 }
 
 /** @param {{approvals: Approval[], next: Cursor | null}} page */
@@ -70,28 +92,26 @@ export const approvalsPage = ({ status, principal, player }) => [
     field('Status', select('status', labelled(STATUSES), status)),
     field('Requested by', input('principal', { value: principal, placeholder: 'Anyone' })),
     field('Player', input('player', { value: player, placeholder: 'Any' })),
-  ], (filter) => paged(
-    (after) => getSome('/approvals', 'approvals', { ...filter, after, limit: 50 }),
-    approvalTable))),
+  ], (filter) => paged((after) => readApprovals(filter, after), approvalTable))),
 ];
 
-/** @param {Approval} approval */
-function explanation(approval) {
+/**
+ * @param {Approval} approval
+ * @param {boolean} isExplained A warning gives the cause of its failure.
+ */
+function statusText(approval, isExplained) {
   const { status, code = '' } = approval;
-  if (status === 'approved') return notice('good', 'This request was approved and applied.');
-  if (status === 'pending') {
-    return notice('info', `No money has moved yet.${
-      isOwn(approval) ? ' This is your own request, so a colleague has to decide it.' : ''}`);
-  }
   if (status === 'superseded' && approval.operation.type === 'bonus_end') {
-    return notice('info', 'The bonus has ended, so there is nothing left to decide.');
+    return 'The bonus has ended, so there is nothing left to decide.';
   }
-  return notice('warn', {
+  return {
+    pending: `No money has moved yet.${isOwn(approval) ? ' This is your own request, so a colleague has to decide it.' : ''}`,
+    approved: 'This request was approved and applied.',
     rejected: 'This request was rejected. No money moved.',
     expired: 'This request waited too long, or a restore ended it. No money moved.',
-    failed: `This request could not be applied, and no money moved. ${causeText(code)}`,
+    failed: `This request could not be applied, and no money moved. ${isExplained ? '' : causeText(code)}`,
     superseded: 'The same operation was booked in another way. This request moved no money.',
-  }[status]);
+  }[status];
 }
 
 /**
@@ -113,20 +133,56 @@ function requestFacts({ operation }, described) {
   return facts(described.map(([name, value]) => [name, value && (linked[name] || value)]));
 }
 
+/** @param {Approval} approval */
+const mayApprove = (approval) =>
+  approval.status === 'pending' && !isOwn(approval) && can('support') && (session()?.scopes?.includes('approve') ?? true);
+
+/**
+ * Only those who may approve a request can have its preview.
+ * @param {Approval} approval
+ * @param {Awaited<ReturnType<typeof describeApproval>>} described
+ * @returns {Promise<Pick<Change, 'result' | 'preview'> & {warnings?: (string | Warning)[]}>}
+ */
+async function outlookOf(approval, described) {
+  const refused = (/** @type {string | Warning} */ cause) =>
+    ({ result: 'This request cannot be applied as it stands.', warnings: distinct([cause, ...described.warnings]) });
+  if (approval.status === 'pending' && described.obstacle) return refused(described.obstacle);
+  if (!mayApprove(approval)) return described;
+  try {
+    return await approving(approval, described, 'Preview');
+  } catch (error) {
+    if (error instanceof Obstacle) return refused(error.warning);
+    if (error instanceof ApiError && [404, 409, 422].includes(error.status)) return refused(error.message);
+    return { ...described, warnings: distinct([`The preview could not be read. ${messageOf(error)}`, ...described.warnings]) };
+  }
+}
+
 /** @param {string} id */
 async function readApproval(id) {
   /** @type {Approval} */
   const approval = await get(path`/approvals/${id}`);
-  return { approval, described: await describeApproval(approval) };
+  const described = await describeApproval(approval);
+  return { approval, described, outlook: await outlookOf(approval, described) };
+}
+
+/** @param {Awaited<ReturnType<typeof readApproval>>} found */
+function resultCard({ approval, described, outlook: { result = '', preview } }) {
+  const status = statusText(approval, described.obstacle !== undefined) ?? '';
+  const moves = ['pending', 'approved'].includes(approval.status);
+  return h('section', { class: 'card outcome', 'aria-label': 'Result' },
+    div({}, moves ? [resultLine(result, preview?.effects ?? approval.posted), h('p', 'muted', status)] : resultLine(status)),
+    fundsTables(preview?.effects),
+    postedTable(approval.posted));
 }
 
 /** @param {Params} params */
 export const approvalPage = ({ id }) =>
-  load(() => readApproval(id), ({ approval, described }) => {
-    const duplicates = duplicateWarnings(approval);
+  load(() => readApproval(id), (found) => {
+    const { approval, described, outlook } = found;
+    const { type, player } = approval.operation;
     const pending = approval.status === 'pending';
     return [
-      pageHeader(`${operationName(approval.operation.type)}: ${amountText(approval)}`, {
+      pageHeader(`${operationName(type)}${player ? ` for ${player}` : ''}`, {
         above: h('a', { href: href('approvals') }, 'Approvals'),
         beside: badge(approval.status),
         actions: pending && !isOwn(approval) && [
@@ -134,11 +190,9 @@ export const approvalPage = ({ id }) =>
           staffButton('approve', 'Approve', () => decide(approval, 'approve'), 'primary'),
         ],
       }),
-      explanation(approval),
-      described.warnings.map((text) => duplicates.every((each) => each.text !== text) && notice('warn', text)),
-      duplicates.map(({ text, link }) =>
-        notice('warn', text, link && h('a', { href: link }, 'Open'))),
-      pending && pendingApprovals(approval.operation.player, id),
+      resultCard(found),
+      outlook.warnings?.map(warningNotice),
+      pending && pendingApprovals(player, id),
       div('columns',
         card('Request', requestFacts(approval, described.facts)),
         card('Details', facts([

@@ -1,55 +1,32 @@
 // The queues of items that wait for a decision.
-/** @import {Balance, Entry, KeptEvent, Params, Player} from '../lib/types.js' */
-/** @import {Query, Row, Unallocated} from '../lib/types.js' */
+/** @import {Child} from '../lib/dom.js' */
+/** @import {Balance, Entry, KeptEvent, Params, Player, Row, Unallocated, Warning} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
 /** @import {Column} from '../ui/table.js' */
 import { releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
-import { ApiError, get, path } from '../lib/api.js';
-import { h } from '../lib/dom.js';
+import { get, path } from '../lib/api.js';
+import { div, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
+import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, noteCount } from '../lib/queues.js';
 import { href, refresh } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { addDays, today, zone } from '../lib/time.js';
-import { exceedsAllowance, refusalText } from '../lib/withdrawal.js';
+import { payoutWarnings } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
+import { countBadge } from '../ui/counts.js';
+import { warningNotice } from '../ui/effects.js';
 import { sourceOf } from '../ui/entries.js';
 import { input, switcher } from '../ui/form.js';
 import { idLink, playerLink, roundLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { card, empty, notice, pageHeader, tabs, time } from '../ui/widgets.js';
-import { isUnsettled } from './player.js';
-import { readAccount } from './players.js';
+import { isUnsettled } from './player-funds.js';
 import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const PAGE_ITEMS = 50;
-const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
-const DOUBT_DAYS = 30;
-const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
-
-/**
- * @param {string} target
- * @param {string} member The name of the response's list.
- * @param {Query} [filter]
- * @returns {(limit: number, query?: Query) => Promise<{items: any[], next: Cursor | null}>}
- */
-export const reader = (target, member, filter) => async (limit, query) => {
-  const page = await get(target, { ...filter, ...query, limit });
-  return { items: page[member], next: page.next };
-};
-
-/**
- * Below feature level 3 the API lists only the open payments.
- * @type {ReturnType<typeof reader>}
- */
-export const readUnallocated = (limit, query) =>
-  reader('/unallocated', 'payments', { status: 'unresolved' })(limit, query).catch((error) => {
-    if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
-    return reader('/unallocated', 'payments')(limit, query);
-  });
 
 /** @typedef {Balance & {player: string}} Leftover */
 
@@ -91,21 +68,6 @@ const heldWinColumns = () => [
   ] },
 ];
 
-/**
- * Newest first, unless a shard still runs a release that has no `order`.
- * @param {Query} filter
- * @returns {ReturnType<typeof reader>}
- */
-const newestExceptions = (filter) => (limit, query) =>
-  reader('/reports/exceptions', 'rows', { ...filter, order: 'newest' })(limit, query).catch((error) => {
-    if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
-    return reader('/reports/exceptions', 'rows', filter)(limit, query);
-  });
-
-/** @type {ReturnType<typeof reader>} */
-const readStuckRounds = (limit, query) => newestExceptions(
-  { kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(limit, query);
-
 /** A sportsbook's rounds stay open for days, so the browser remembers whom to leave out. */
 function slowProvidersField() {
   const control = input('exclude_provider',
@@ -125,13 +87,6 @@ const stuckRoundColumns = () => [
   { title: 'Provider', cell: (row) => idLink('provider', row.provider) },
   { title: 'Open stakes', amount: (row) => row.amount, currency: (row) => row.currency },
 ];
-
-/**
- * A row that turns out to be right stays in the report, so this reads only recent ones.
- * @type {ReturnType<typeof reader>}
- */
-const readDoubts = (limit, { after } = {}) => newestExceptions(
-  { kind: DOUBTS, from: addDays(today(), -DOUBT_DAYS), tz: zone() })(limit, { after });
 
 /** @returns {Column<Row>[]} */
 const doubtColumns = () => [
@@ -180,26 +135,28 @@ const keptColumns = () => [
     staffButton('payments', 'Dismiss', () => dismissEvent(kept), 'small danger') },
 ];
 
-/**
- * Staff may pay before they confirm, and a refused confirmation would tell them of a lock too late.
- * @param {Entry[]} holds
- */
-const withAccounts = (holds) => Promise.all(holds.map(async (hold) =>
-  ({ ...hold, account: await readAccount(hold.player) })));
+/** @typedef {Entry & {warnings: Warning[]}} Payout */
 
-/** @param {Entry & {account?: Player}} hold */
-function confirmationState(hold) {
-  const id = hold.confirmation_approval;
-  if (id) return h('a', { href: href('approval', { id }) }, 'Awaits approval');
-  if (hold.confirmation_refused) {
-    return [h('strong', 'alarming', 'Do not pay again. '), refusalText(hold)];
-  }
-  if (hold.account?.frozen) return h('strong', 'alarming', 'Frozen: do not pay');
-  if (hold.account?.withdrawals_locked) return h('strong', 'alarming', 'Locked: do not pay');
-  return exceedsAllowance(hold) && 'Will need approval';
+/** @param {Entry[]} holds */
+const withWarnings = (holds) => Promise.all(holds.map(async (hold) => ({ ...hold, warnings: await payoutWarnings(hold) })));
+
+/** @param {Payout} payout */
+function confirmationState({ confirmation_approval: id, warnings }) {
+  const marks = new Map(warnings.map(({ mark, personal }) => [mark, personal]));
+  const lines = [
+    id && h('a', { href: href('approval', { id }) }, 'Awaits approval'),
+    ...[...marks].map(([mark, personal]) => mark && (personal ? mark : h('strong', 'alarming', mark))),
+  ].filter(Boolean);
+  return lines.length > 0 && lines.map((line) => div({}, line));
 }
 
-/** @returns {(Column<Entry> | false)[]} */
+/** @param {Payout} payout */
+function payoutRemark({ warnings }) {
+  const shown = warnings.filter(({ personal }) => !personal);
+  return shown.length > 0 && shown.map(warningNotice);
+}
+
+/** @returns {(Column<Payout> | false)[]} */
 const withdrawalColumns = () => [
   { title: 'Time', cell: (hold) => time(hold.at) },
   { title: 'Withdrawal', cell: (hold) => transactionLink(hold.id, hold) },
@@ -215,16 +172,14 @@ const withdrawalColumns = () => [
 ];
 
 /**
- * @type {{name: string, title: string, summary: string, read: ReturnType<typeof reader>,
- *   columns: () => (Column<any> | false)[], rows?: (items: any[]) => Promise<any[]>,
- *   none?: string}[]}
+ * @type {{name: string, title: string, summary: string, columns: () => (Column<any> | false)[],
+ *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, none?: string}[]}
  */
 export const QUEUES = [
   {
     name: 'held-wins',
     title: 'Held wins',
     summary: 'Not available to the player until released',
-    read: reader('/held-wins', 'wins'),
     rows: withCauses,
     columns: heldWinColumns,
   },
@@ -232,43 +187,38 @@ export const QUEUES = [
     name: 'stuck-rounds',
     title: 'Stuck rounds',
     summary: 'Bets without a result',
-    read: readStuckRounds,
     columns: stuckRoundColumns,
   },
   {
     name: 'unallocated',
     title: 'Unallocated payments',
     summary: 'Received but not credited',
-    read: readUnallocated,
     columns: unallocatedColumns,
   },
   {
     name: 'kept-events',
     title: 'Unbooked gateway events',
     summary: 'Reported, but not in the ledger',
-    read: reader('/kept-events', 'events'),
     columns: keptColumns,
   },
   {
     name: 'withdrawals',
     title: 'Pending withdrawals',
     summary: 'Waiting for the payout',
-    read: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
-    rows: withAccounts,
+    rows: withWarnings,
+    remark: payoutRemark,
     columns: withdrawalColumns,
   },
   {
     name: 'payments-to-check',
     title: 'Payments to check',
     summary: `Perhaps paid twice, or despite a lock, in the last ${DOUBT_DAYS} days`,
-    read: readDoubts,
     columns: doubtColumns,
   },
   {
     name: 'closed-accounts',
     title: 'Closed accounts',
     summary: 'With a balance or a debt',
-    read: reader('/players', 'players', { status: 'closed_with_funds' }),
     none: 'Every closed account is settled',
     rows: readLeftovers,
     columns: leftoverColumns,
@@ -286,10 +236,12 @@ export function attentionPage(params) {
    * @param {Cursor} after
    */
   async function read(after) {
-    let page = await queue.read(PAGE_ITEMS, { after, stuck_after_s: params.age });
+    const age = queue.name === 'stuck-rounds' ? params.age : undefined;
+    let page = await READERS[queue.name](PAGE_ITEMS, { after, stuck_after_s: age });
     while (page.items.length === 0 && page.next != null) {
-      page = await queue.read(PAGE_ITEMS, { after: page.next, stuck_after_s: params.age });
+      page = await READERS[queue.name](PAGE_ITEMS, { after: page.next, stuck_after_s: age });
     }
+    if (after === undefined && !age) noteCount(queue.name, page);
     const cut = page.next != null && page.items.length < PAGE_ITEMS;
     return { ...page, cut, items: (await queue.rows?.(page.items)) ?? page.items };
   }
@@ -297,11 +249,11 @@ export function attentionPage(params) {
   return [
     pageHeader('Needs attention'),
     tabs(QUEUES.map(({ name, title }) =>
-      ({ text: title, href: href('attention', { queue: name }), current: name === queue.name }))),
+      ({ text: [title, countBadge([name])], href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
       paged(read, ({ items, cut }) => [
         cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
-        table(items, queue.columns(), none, { stacked: true }),
+        table(items, queue.columns(), none, { stacked: true, remark: queue.remark }),
       ]),
       queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
   ];

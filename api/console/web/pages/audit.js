@@ -14,7 +14,7 @@ import { personLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
-  badge, button, card, clipped, copyable, empty, facts, notice, pageHeader, time,
+  badge, button, card, clipped, copyable, empty, facts, fold, notice, pageHeader, time,
 } from '../ui/widgets.js';
 
 /** @param {AuditEvent} event */
@@ -28,10 +28,11 @@ const showEvent = (event) =>
     ['Key ID', event.key],
     ['Client', `${event.from}, through node ${event.node}`],
     ['Request', event.request],
+  ]), fold('As recorded, and hashes', facts([
+    ['As recorded', event.detail && h('code', {}, `${event.call} ${event.detail}`)],
     ['Hash', copyable(event.hash, 'hash')],
     ['Previous hash', copyable(event.prev_hash, 'previous hash')],
-  ]), event.detail &&
-    h('details', {}, h('summary', {}, 'As recorded'), h('code', {}, `${event.call} ${event.detail}`)));
+  ])));
 
 /** @param {{actions: AuditEvent[], next: number | null}} page */
 const eventTable = ({ actions }) =>
@@ -91,7 +92,7 @@ function verification({ verified, outdated, breaks, node, seq, hash, currencies 
     notice('good', `Verified: the hash chain and all balances on node ${node} are intact.`),
     outdated && notice('warn', 'The node is short of space, so it verified an earlier checkpoint.'),
     card('Verification', [
-      facts([['Up to entry', formatCount(seq)], ['Hash', copyable(hash, 'hash')]]),
+      facts([['Up to entry', formatCount(seq)], ['Hash', fold('Show', copyable(hash, 'hash'))]]),
       table(currencies, [
         { title: 'Currency', cell: (row) => row.currency },
         ...accounts.map((name) =>

@@ -1,22 +1,24 @@
-// Closing a month: what is still open, the tie-outs between the reports, and their downloads.
+// Closing a month: what it earned, what is still open, the tie-outs between the reports, and their downloads.
+/** @import {Reader} from '../lib/queues.js' */
 /** @import {Params, Reconciliation, Report, Row} from '../lib/types.js' */
 import { isZero, negate, sum } from '../lib/amount.js';
 import { get, saveFile } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
+import { READERS } from '../lib/queues.js';
 import { href } from '../lib/router.js';
 import { formatCount, label } from '../lib/text.js';
 import { addDays, endOfDay, startOfDay, today, zone, zones } from '../lib/time.js';
 import { field, filtered, select } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { idLink } from '../ui/links.js';
-import { load } from '../ui/load.js';
+import { load, sharedRead } from '../ui/load.js';
 import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
 import { readTotal, reportingCurrency, totalCard } from '../ui/rates.js';
 import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { badge, button, card, clipped, empty, muted, notice, pageHeader } from '../ui/widgets.js';
-import { readUnallocated, reader } from './attention.js';
+import { readMonth, readResults, resultCards } from './month-results.js';
 import { downloadButtons } from './report-views.js';
 
 const ROWS_MAX = 10_000;
@@ -49,18 +51,20 @@ const report = (name, query) => get(`/reports/${name}`, { limit: ROWS_MAX, ...qu
 
 /**
  * @param {Params} query
+ * @param {Record<string, Report>} known The month's reports that have been read.
  * @returns {Promise<Record<string, Report>>}
  */
-async function readBooks(query) {
+async function readBooks(query, known) {
   const month = { ...query, group_by: 'currency' };
   const before = { ...month, from: '', to: addDays(query.from, -1) };
   /** @type {Record<string, Report>} */
   const books = {
+    ...known,
     earlierLiability: await report('liability', before),
     earlierTrial: await report('trial-balance', before),
   };
   // One at a time, because a node runs only a few reports at once.
-  for (const name of ['liability', 'players', 'ggr', 'payments', 'bonuses', 'journal', 'trial-balance']) {
+  for (const name of ['players', 'payments', 'bonuses', 'journal', 'trial-balance']) {
     books[name] = await report(name, month);
   }
   return books;
@@ -140,7 +144,7 @@ function tieOutCards(books, query) {
  */
 async function readOpenItems(query) {
   const end = endOfDay(query.to, query.tz);
-  /** @type {(title: string, address: string, read: ReturnType<typeof reader>, time: string) => Promise<any>} */
+  /** @type {(title: string, address: string, read: Reader, time: string) => Promise<any>} */
   const queue = (title, address, read, time) => read(QUEUE_ROWS).then(({ items, next }) =>
     ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }),
   (error) => (error.problem?.code === 'upgrade_required' ? { title, address, count: '0' } : Promise.reject(error)));
@@ -155,8 +159,8 @@ async function readOpenItems(query) {
   }
   return Promise.all([
     ...items,
-    queue('Unallocated payments', href('attention', { queue: 'unallocated' }), readUnallocated, 'at'),
-    queue('Pending approvals', href('approvals'), reader('/approvals', 'approvals'), 'requested_at'),
+    queue('Unallocated payments', href('attention', { queue: 'unallocated' }), READERS.unallocated, 'at'),
+    queue('Pending approvals', href('approvals'), READERS.approvals, 'requested_at'),
   ]);
 }
 
@@ -179,7 +183,7 @@ const csvCell = (text = '') => (/^-?[\d.]*$/.test(text) ? text
  * @param {string[]} currencies
  */
 async function downloadTieOuts(query, currencies) {
-  const books = await readBooks(query);
+  const books = await readBooks(query, await readMonth(query));
   const code = await reportingCurrency(currencies);
   const total = code && await readTotal({ ...query, in: code }).catch((error) =>
     (error.problem?.code === 'missing_rate' ? `${error.problem.detail}` : Promise.reject(error)));
@@ -187,6 +191,8 @@ async function downloadTieOuts(query, currencies) {
     ['Section', 'Item', 'Currency', 'First', 'Second', 'Result'],
     ...Object.entries({ ...query, as_of_seq: `${books.liability.as_of_seq}` })
       .map(([name, value]) => ['Parameter', name, '', value]),
+    ...(await readResults(query, books)).flatMap(({ currency, figures }) => figures.map(({ title, amount, before }) =>
+      ['Result, and the month before', title, currency, amount, before])),
     ...(await readOpenItems(query)).map(({ title, count }) => ['Still open', title, '', count]),
     ...currenciesOf(books).flatMap((currency) => tieOuts(books, currency).map((check) =>
       ['Tie-out', check.text, currency, check.left, check.right, label(resultOf(check))])),
@@ -259,16 +265,18 @@ function monthView({ month, tz, ...segments }, currencies) {
     return div('card', empty('Choose a month and a time zone', 'This link has others.', 'alert'));
   }
   const query = { from: `${month}-01`, to: lastDay(month), tz, ...segmentQuery(segments) };
+  const shared = sharedRead(() => readMonth(query));
   return [
     segmentNotice(query),
     query.to >= today(tz) && notice('warn', `This month has not ended in ${tz}. Its figures still ` +
       'change, so a tie-out can differ while players are active.'),
+    load(async () => readResults(query, await shared()), (results) => resultCards(results, query)),
+    totalCard('All currencies', currencies, query),
     div('columns halves',
       card('Still open', openItems(query)),
       card('Reconciliations', reconciliations(query),
         h('a', { href: href('reconciliation') }, 'Reconcile a statement'))),
-    totalCard('All currencies', currencies, query),
-    load(() => readBooks(query), (books) => tieOutCards(books, query)),
+    load(async () => readBooks(query, await shared()), (books) => tieOutCards(books, query)),
     card('Downloads', [
       downloads(query),
       h('p', 'note', 'An auditor completes the file with the result of ',
@@ -277,14 +285,23 @@ function monthView({ month, tz, ...segments }, currencies) {
   ];
 }
 
+/**
+ * The month that has just ended, unless the books were still empty then.
+ * @param {string[][]} months This month first.
+ */
+async function defaultMonth([[current], [last]]) {
+  const query = { to: lastDay(last), tz: zone(), group_by: 'currency' };
+  return report('liability', query).then(({ rows }) => (rows.length > 0 ? last : current), () => last);
+}
+
 /** @param {Params} params */
 export function monthEndPage(params) {
   const months = recentMonths();
-  return load(currencyCodes, (currencies) => [
+  return load(() => Promise.all([currencyCodes(), params.month ?? defaultMonth(months)]), ([currencies, month]) => [
     pageHeader('Month end',
       { below: 'Entries cannot be backdated, so a month needs no lock once it has ended.' }),
     filtered([
-      field('Month', select('month', months, params.month ?? months[1][0])),
+      field('Month', select('month', months, month)),
       field('Time zone', select('tz', zones(), params.tz ?? zone())),
       rememberedSegmentFields(params),
     ], (values) => monthView(values, currencies)),

@@ -9,17 +9,17 @@ import { href } from '../lib/router.js';
 import { plural } from '../lib/text.js';
 import { addDays, formatDay, today, zone } from '../lib/time.js';
 import { barChart } from '../ui/chart.js';
+import { countBadge } from '../ui/counts.js';
 import { entryTable } from '../ui/entries.js';
 import { filtered, shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { totalCard } from '../ui/rates.js';
 import { rememberedSegmentFields, rememberedSegments, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
-import { QUEUES, reader } from './attention.js';
+import { QUEUES } from './attention.js';
 
 const DAYS = 30;
 const LIVE_ENTRIES = 10;
-const COUNT_UP_TO = 25;
 
 /** @param {number} days Up to and including today. */
 const recentPeriod = (days) => ({ from: addDays(today(), 1 - days), to: today(), tz: zone() });
@@ -86,34 +86,25 @@ function dailyChart(rows, currency) {
  * @param {string} address
  * @param {string} title
  * @param {string} text
- * @param {string} count
+ * @param {HTMLElement} count
  */
 const attentionItem = (address, title, text, count) =>
-  h('a', { class: 'attention', href: address },
-    div({}, h('strong', {}, title), muted(text)),
-    h('span', `badge ${count === '0' ? 'plain' : 'warn'}`, count));
+  h('a', { class: 'attention', href: address }, div({}, h('strong', {}, title), muted(text)), count);
 
 /** @param {(string | undefined)[]} shards */
 function attention(shards) {
-  const approvals = reader('/approvals', 'approvals');
-  const queues = [
-    { address: href('approvals'), title: 'Approvals', summary: 'Above an allowance', read: approvals },
-    ...QUEUES.map((queue) => ({ ...queue, address: href('attention', { queue: queue.name }) })),
-  ];
-  const counts = () => Promise.all(queues.map((queue) => queue.read(COUNT_UP_TO).then(
-    ({ items, next }) => (next && items.length === 0 ? 'Open to check' : `${items.length}${next ? '+' : ''}`),
-    (error) => error.problem?.code !== 'upgrade_required' && 'Unknown')));
   const warnings = () => Promise.all(shards.map((shard) =>
     readCluster(shard).then(warningsOf, () => ['No node responded.'])));
   return [
-    load(counts, (found) => queues.map(({ address, title, summary }, i) =>
-      found[i] && attentionItem(address, title, summary, found[i])), 30_000),
+    attentionItem(href('approvals'), 'Approvals', 'Above an allowance', countBadge(['approvals'], { inFull: true })),
+    ...QUEUES.map(({ name, title, summary }) =>
+      attentionItem(href('attention', { queue: name }), title, summary, countBadge([name], { inFull: true }))),
     load(warnings, (byShard) => {
       const all = byShard.flat();
       const shard = shards[byShard.findIndex((found) => found.length > 0)];
       return attentionItem(href('cluster', { shard }),
         shard ? `Shard ${shard}` : 'Cluster warnings',
-        all[0] ?? 'All nodes are connected', `${all.length}`);
+        all[0] ?? 'All nodes are connected', h('span', `badge ${all.length === 0 ? 'plain' : 'warn'}`, all.length));
     }, 5000),
   ];
 }
@@ -146,7 +137,7 @@ function liveTransactions(shards, shardChoice) {
     return entries.sort((a, b) => b.at.localeCompare(a.at)).slice(0, LIVE_ENTRIES);
   };
   const ifEmpty = empty('No transactions yet', 'New ledger entries appear here as they happen.');
-  const list = load(read, (newest) => entryTable(newest, { ifEmpty }), 2000);
+  const list = load(read, (newest) => entryTable(newest, ifEmpty), 2000);
   return card('Live transactions', list, [shardChoice, toggle]);
 }
 

@@ -1,7 +1,6 @@
 // The other accounts of a player's person, and the break that covers them all.
 /** @import {Player} from '../lib/types.js' */
 import { exclusionWarnings, otherAccounts, update, zoneOf } from '../actions/player.js';
-import { h } from '../lib/dom.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { perform } from '../ui/dialog.js';
@@ -9,7 +8,7 @@ import { field, input, reasonField, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { card } from '../ui/widgets.js';
+import { card, none } from '../ui/widgets.js';
 import { statusText } from './player-changes.js';
 import { readAccount, statusBadges } from './players.js';
 
@@ -71,7 +70,7 @@ export function accountsCard(player) {
     { title: 'Status', cell: (other) => other.status && statusBadges(other) },
     { title: 'Restriction', class: 'wrap', cell: (other) =>
       /blocked|self_excluded/.test((other.restriction ?? other).status) && statusText(other.restriction ?? other, other) },
-  ], h('p', 'note', 'No other account is linked to this person.'))), [
+  ], none('No other account is linked to this person.'))), [
     staffButton('players', 'Link account', () => link(player), 'small'),
     accounts.length > 0 && staffButton('compliance', 'Unlink account', () => unlink(player), 'small'),
   ]);

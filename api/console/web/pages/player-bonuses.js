@@ -11,7 +11,7 @@ import { inform } from '../ui/dialog.js';
 import { searchLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, button, card, clipped, facts, muted, notice, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, facts, muted, none, notice, time } from '../ui/widgets.js';
 
 /** @param {Bonus} bonus */
 function progress({ wagered, required, wagering }) {
@@ -48,7 +48,7 @@ const bonusTable = ({ bonuses }) =>
       ' ',
       button('Terms', () => showTerms(b), 'small'),
     ] },
-  ], h('p', 'note', 'No bonuses.'));
+  ], none('No bonuses.'));
 
 const LOST_WINS_DAYS = 30;
 

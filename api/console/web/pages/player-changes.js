@@ -9,7 +9,7 @@ import { formatTime } from '../lib/time.js';
 import { personLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { time } from '../ui/widgets.js';
+import { none, time } from '../ui/widgets.js';
 
 /**
  * "Self-excluded until 2026-06-30 23:59:59 Europe/Malta".
@@ -60,5 +60,5 @@ export const changeList = (player) => paged(
     { title: 'Change', cell: (event) => changes(event, player), class: 'wrap' },
     { title: 'By', cell: (event) => personLink(event.principal) },
     { title: 'Reason', cell: ({ reason }) => reason && h('bdi', {}, reason), class: 'wrap' },
-  ], h('p', 'note', 'No changes are recorded.')),
+  ], none('No changes are recorded.')),
   'changes');

@@ -9,7 +9,7 @@ import { staffButton } from '../ui/access.js';
 import { inform } from '../ui/dialog.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, button, card, clipped, facts, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, facts, none, time } from '../ui/widgets.js';
 
 /** @param {FreeRounds} rounds */
 const showTerms = (rounds) =>
@@ -37,7 +37,7 @@ const roundsTable = ({ free_rounds: rows }) =>
       ' ',
       button('Details', () => showTerms(r), 'small'),
     ] },
-  ], h('p', 'note', 'No free rounds.'));
+  ], none('No free rounds.'));
 
 /**
  * @param {string} player

@@ -9,7 +9,7 @@ import { staffButton } from '../ui/access.js';
 import { personLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { card, muted, time } from '../ui/widgets.js';
+import { card, muted, none, time } from '../ui/widgets.js';
 
 /** @param {Note} note */
 const content = ({ kind, text, erased_at: erased }) => [
@@ -30,7 +30,7 @@ const noteTable = (player, notes) =>
     can('support') && (session()?.scopes?.includes('compliance') ?? true) &&
       { title: '', class: 'actions', cell: (note) =>
         note.text && staffButton('compliance', 'Erase', () => eraseNote(player, note), 'small') },
-  ], h('p', 'note', 'No notes.'));
+  ], none('No notes.'));
 
 /** @param {Player} player */
 export const notesCard = (player) =>

@@ -1,21 +1,22 @@
 // The parts of a player's page that answer "where is my win?": open rounds, totals and history.
 /** @import {Child} from '../lib/dom.js' */
-/** @import {Entry, Params, Round, Row} from '../lib/types.js' */
+/** @import {Entry, Params, Report, Round, Row} from '../lib/types.js' */
 import { canSettle, settleRound } from '../actions/round.js';
 import { formatAmount, negate, parseAmount, sum } from '../lib/amount.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
 import { readRound } from '../lib/round.js';
 import { div, h } from '../lib/dom.js';
 import { can } from '../lib/session.js';
-import { formatCount, messageOf } from '../lib/text.js';
+import { formatCount, messageOf, typeLabel } from '../lib/text.js';
 import { periodAround, periodOf } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
-import { ENTRY_TYPES, entryTable, providerOf } from '../ui/entries.js';
-import { dateInput, field, filtered, input, labelled, select } from '../ui/form.js';
+import { ENTRY_TYPES, historyTable, providerOf } from '../ui/entries.js';
+import { dateInput, field, filtered, input, select } from '../ui/form.js';
+import { icon } from '../ui/icons.js';
 import { idLink, roundLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, card, clipped, empty, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, none, time } from '../ui/widgets.js';
 
 const OPEN_ROUNDS_SHOWN = 5;
 const OPEN_ROUNDS_MAX = 1000;
@@ -42,26 +43,33 @@ const roundTable = (rounds, ifEmpty) =>
 
 /**
  * A report needs every shard and the report database, and the rest of the page does not.
- * @param {string} name
- * @param {Record<string, string | number>} query
- * @param {(rows: Row[], more: boolean) => Child} render
+ * @template T
+ * @param {() => Promise<T>} read
+ * @param {(found: T) => Child} render
  */
-function fromReport(name, query, render) {
-  const read = () => get(`/reports/${name}`, query).catch((error) => {
+function fromReport(read, render) {
+  const attempt = () => read().catch((error) => {
     if (error instanceof ApiError) return error;
     throw error;
   });
-  return load(read, (report) => report instanceof ApiError
-    ? h('p', 'note', `This is not available now. ${messageOf(report)}`)
-    : render(report.rows, report.next !== null));
+  return load(attempt, (found) =>
+    (found instanceof ApiError ? h('p', 'note', `This is not available now. ${messageOf(found)}`) : render(found)));
 }
 
-/** @param {string} player */
-export function openRoundsCard(player) {
-  const query = { player, kind: 'stuck_round', stuck_after_s: 0, limit: OPEN_ROUNDS_MAX };
-  const ifEmpty = h('p', 'note', 'No round is waiting for its result.');
-  return card('Open rounds', fromReport('exceptions', query, (rows, more) => {
-    const newest = rows.filter(({ round }) => round).reverse();
+/**
+ * @param {string} player
+ * @returns {Promise<{rounds: Row[], more: boolean}>} Newest first.
+ */
+export async function readOpenRounds(player) {
+  /** @type {Report} */
+  const { rows, next } = await get('/reports/exceptions', { player, kind: 'stuck_round', stuck_after_s: 0, limit: OPEN_ROUNDS_MAX });
+  return { rounds: rows.filter(({ round }) => round).reverse(), more: next !== null };
+}
+
+/** @param {() => ReturnType<typeof readOpenRounds>} readList */
+export function openRoundsCard(readList) {
+  const ifEmpty = none('No round is waiting for its result.');
+  return card('Open rounds', fromReport(readList, ({ rounds: newest, more }) => {
     const read = async (start = 0) => {
       const end = start + OPEN_ROUNDS_SHOWN;
       const rounds = await Promise.all(newest.slice(start, end).map((row) => readRound(row, 50)));
@@ -77,7 +85,7 @@ export function openRoundsCard(player) {
 
 /** @param {string} player */
 export const totalsCard = (player) =>
-  card('Lifetime totals', fromReport('players', { player, limit: 100 }, (rows) => {
+  card('Lifetime totals', fromReport(() => get('/reports/players', { player, limit: 100 }), (/** @type {Report} */ { rows }) => {
     const staked = (/** @type {Row} */ row) => sum([row.bets, negate(row.bonus_bets)]);
     const won = (/** @type {Row} */ row) => sum([row.wins, row.promo_wins, negate(row.bonus_wins),
       row.converted, row.adjustments, row.shortfalls]);
@@ -88,7 +96,7 @@ export const totalsCard = (player) =>
       { title: 'Cash staked', amount: staked },
       { title: 'Cash won', amount: won },
       { title: 'Net from play', amount: (row) => sum([won(row), negate(staked(row))]) },
-    ], h('p', 'note', 'No money has moved yet.'), { stacked: true });
+    ], none('No money has moved yet.'), { stacked: true });
   }));
 
 /**
@@ -115,14 +123,15 @@ function amountRange(typed) {
  * @param {Params} values Of the filters.
  */
 function history(player, { view, from, to, around, amount, ...filter }) {
-  const ifEmpty = empty(`No ${view || 'transactions'}`, 'Nothing matches these filters.');
+  const isFiltered = [from, to, around, amount, ...Object.values(filter)].some(Boolean);
+  const ifEmpty = h('p', 'note', `No ${view || 'transactions'}${isFiltered ? ' match these filters' : ' yet'}.`);
   return paged(async (before) => {
     const period = around ? periodAround(around) : periodOf({ from, to });
     const query = { ...filter, ...period, ...amountRange(amount), before, limit: view ? 30 : 15 };
     const page = await getSome(path`/players/${player}/transactions`, 'transactions', query, 'before');
     return { ...page, rounds: view && await roundsOf(page.transactions, player) };
   }, ({ rounds, transactions }) =>
-    rounds ? roundTable(rounds, ifEmpty) : entryTable(transactions, { onePlayer: true, ifEmpty }));
+    rounds ? roundTable(rounds, ifEmpty) : historyTable(transactions, ifEmpty));
 }
 
 /**
@@ -134,9 +143,10 @@ export function historyCard(params, providers, currencies) {
   const any = ['', 'Any'];
   const typed = (/** @type {string} */ name, placeholder = 'Any') =>
     input(name, { value: params[name], placeholder, size: 12 });
-  return card('History', filtered([
-    field('Show', select('view', [['', 'Transactions'], ['rounds', 'Rounds']], params.view)),
-    field('Type', select('type', [any, ...labelled(ENTRY_TYPES)], params.type)),
+  const view = input('view', { type: 'hidden', value: params.view });
+  const [bar, results] = filtered([
+    view,
+    field('Type', select('type', [any, ...ENTRY_TYPES.map((type) => [type, typeLabel(type)])], params.type)),
     field('Provider', select('provider', [any, ...providers], params.provider)),
     currencies.length > 1 &&
       field('Currency', select('currency', [any, ...currencies], params.currency)),
@@ -151,5 +161,21 @@ export function historyCard(params, providers, currencies) {
     values.game && (!values.view || values.amount) && h('p', 'note',
       'This filter misses wins that name no game. Rounds are shown with all their wins.'),
     history(params.id, values),
-  ]));
+  ]);
+
+  const choice = select('', [['', 'Transactions'], ['rounds', 'Rounds']], params.view, { 'aria-label': 'Show' });
+  choice.addEventListener('change', () => {
+    view.value = choice.value;
+    bar.dispatchEvent(new Event('change'));
+  });
+  const toggle = button([icon('filter'), 'Filter'], () => showFilters(bar.hidden), 'small');
+  // Filters that are in use stay in view, so that nobody takes a part of the history for all of it.
+  const isFiltered = () => [...bar.querySelectorAll('.field :is(input, select)')].some((control) => Reflect.get(control, 'value'));
+  /** @param {boolean} wanted */
+  function showFilters(wanted) {
+    bar.hidden = !wanted && !isFiltered();
+    toggle.ariaExpanded = `${!bar.hidden}`;
+  }
+  showFilters(false);
+  return card('History', [bar, results], [choice, toggle]);
 }

@@ -1,10 +1,10 @@
-// One player: balances, limits, history and sessions.
+// One player. The first screen has the name, the funds, what restricts them, and the latest transactions.
 /** @import {Balance, Limit, Params, Player, Session} from '../lib/types.js' */
-import { lockButtons, lockNotice } from '../actions/locks.js';
+import { lockButtons } from '../actions/locks.js';
 import { postCorrection } from '../actions/money.js';
 import { createWithdrawal } from '../actions/payments.js';
 import {
-  changeRuleSet, changeStatus, confirmLimit, endSession, limitName, removeLimit, setLimit,
+  changeRuleSet, changeStatus, closeAccount, confirmLimit, endSession, limitName, removeLimit, setLimit,
   toggleFreeze,
 } from '../actions/player.js';
 import { formatAmount, toUnits } from '../lib/amount.js';
@@ -17,34 +17,18 @@ import { can } from '../lib/session.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { idLink } from '../ui/links.js';
-import { load, paged } from '../ui/load.js';
+import { load, paged, sharedRead } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import {
-  badge, card, clipped, facts, metadata, notice, pageHeader, time,
-} from '../ui/widgets.js';
-import { pendingApprovals } from './approvals.js';
+import { badge, card, clipped, facts, menu, metadata, none, pageHeader, time } from '../ui/widgets.js';
 import { accountsCard, takeBreak } from './player-accounts.js';
 import { bonusCard } from './player-bonuses.js';
-import { freeRoundsCard } from './player-free-rounds.js';
 import { changeList, statusText } from './player-changes.js';
-import { heldCard, heldOf } from './player-held.js';
+import { freeRoundsCard } from './player-free-rounds.js';
+import { balancesCard, heldCard, readHolds } from './player-funds.js';
 import { notesCard } from './player-notes.js';
-import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
+import { historyCard, openRoundsCard, readOpenRounds, totalsCard } from './player-play.js';
+import { restrictionsCard } from './player-restrictions.js';
 import { statusBadges, withBreak } from './players.js';
-
-/** @param {Balance} funds */
-export const isUnsettled = ({ balance, debt = '0' }) => toUnits(balance) !== toUnits(debt);
-
-/** @param {Balance[]} balances */
-const balanceTable = (balances) =>
-  table(balances, [
-    { title: 'Currency', cell: (b) => b.currency },
-    { title: 'Balance', amount: (b) => b.balance, tone: () => 'figure' },
-    { title: 'Available', amount: (b) => b.available },
-    { title: 'Held', amount: heldOf },
-    { title: 'Debt', amount: (b) => b.debt, tone: () => 'alarming' },
-    balances.some((b) => b.bonus_balance) && { title: 'Bonus', amount: (b) => b.bonus_balance },
-  ], h('p', 'note', 'This player has no balance yet.'), { stacked: true });
 
 /** @param {Limit} limit */
 function usage({ used, amount }) {
@@ -86,7 +70,7 @@ function limitTable(player) {
       { title: 'Used', amount: (limit) => limit.used },
       { title: 'Maximum', amount: (limit) => limit.amount, currency: (limit) => limit.currency },
       can('support') && { title: '', class: 'actions', cell: (limit) => limitAction(player, limit) },
-    ], h('p', 'note', 'No limits are set.')),
+    ], none('No limits are set.')),
     uncovered &&
       h('p', 'note', `These limits do not cover ${uncovered}, which the player can also use.`),
   ];
@@ -107,7 +91,7 @@ const sessionTable = ({ sessions }) =>
     can('support') && { title: '', class: 'actions', cell: (session) =>
       session.state === 'active' &&
         staffButton(['players', 'sessions'], 'End', () => endSession(session), 'small') },
-  ], h('p', 'note', 'No sessions.'));
+  ], none('No sessions.'));
 
 /**
  * @param {string} id
@@ -120,60 +104,81 @@ const readPlayer = (id) => Promise.all([
   readCluster().then((cluster) => cluster.feature_level),
 ]);
 
+/**
+ * The casino chooses the keys of the metadata, so this knows their usual spellings.
+ * @param {Player} player
+ */
+function identityOf({ metadata: pairs = {} }) {
+  const known = new Map(Object.entries(pairs).map(([key, value]) => [key.toLowerCase().replace(/[^a-z]/g, ''), value.trim()]));
+  const first = (/** @type {string[]} */ ...keys) => keys.map((key) => known.get(key)).find(Boolean);
+  const parts = [first('firstname', 'givenname'), first('lastname', 'surname', 'familyname')].filter(Boolean);
+  const name = parts.length === 2 ? parts.join(' ') : first('fullname', 'name', 'displayname') ?? parts[0];
+  return { name, email: first('email', 'emailaddress') };
+}
+
+/**
+ * @param {Player & {lapses?: boolean}} player
+ * @param {string[]} currencies Those in which the player has a balance.
+ * @param {number} level
+ */
+function header(player, currencies, level) {
+  const { name, email } = identityOf(player);
+  const known = [name && player.id, email].filter(Boolean);
+  return pageHeader(name ?? player.id, {
+    above: h('a', { href: href('players') }, 'Players'),
+    beside: statusBadges(player),
+    below: known.length > 0 && known.map((text, i) => [i > 0 && ' · ', h('bdi', {}, text)]),
+    actions: menu('Actions', [
+      staffButton('corrections', 'Post correction', () => postCorrection(player.id, currencies)),
+      staffButton('payments', 'Create withdrawal', () => createWithdrawal(player.id, currencies)),
+      staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player), 'apart'),
+      ...lockButtons(player),
+      level >= 6 && (/active|blocked/.test(player.status) || (level >= 7 && player.lapses)) &&
+        staffButton('players', 'Take a break', () => takeBreak(player)),
+      staffButton('players', 'Change status', () => changeStatus(player)),
+      player.status !== 'closed' && staffButton('players', 'Close and erase', () => closeAccount(player), 'danger apart'),
+    ]),
+  });
+}
+
+/** @param {Player} player */
+const detailsCard = (player) =>
+  card('Details', [facts([
+    ['Status', statusText(player, player)],
+    ['If reopened', player.restriction && statusText(player.restriction, player)],
+    ['Created', time(player.created_at)],
+    ['Currencies', player.currencies?.join(', ') || 'Any'],
+    ['Time zone', player.time_zone ?? 'UTC'],
+    ['Rule set', player.rule_set],
+    ['Former terms', player.former_terms && ['Apply until ', time(player.former_terms.until)]],
+    ['Segment', player.segment],
+    ['Shard', player.shard],
+  ]), metadata(player.metadata)],
+  staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'));
+
 /** @param {Params} params */
 export const playerPage = (params) =>
   load(() => readPlayer(params.id), ([player, { balances }, providers, level]) => {
+    const { id } = player;
     const currencies = balances.map(({ currency }) => currency);
-    return [
-      pageHeader(player.id, {
-        above: h('a', { href: href('players') }, 'Players'),
-        beside: statusBadges(player),
-        actions: [
-          staffButton('players', 'Change status', () => changeStatus(player)),
-          level >= 6 && (/active|blocked/.test(player.status) || (level >= 7 && player.lapses)) &&
-            staffButton('players', 'Take a break', () => takeBreak(player)),
-          staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
-          lockButtons(player),
-          staffButton('corrections', 'Post correction',
-            () => postCorrection(player.id, currencies)),
-          staffButton('payments', 'Create withdrawal',
-            () => createWithdrawal(player.id, currencies)),
-        ],
-      }),
-      player.status === 'closed' && balances.some(isUnsettled) && notice('warn',
-        'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.'),
-      lockNotice(player),
-      pendingApprovals(player.id),
-      div('columns',
-        div('stack',
-          card('Balances', balanceTable(balances),
-            h('a', { href: href('statement', { id: player.id }) },
-              'Statement')),
-          heldCard(player.id, balances),
-          totalsCard(player.id),
-          card('Limits', limitTable(player),
-            staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),
-        card('Details', [facts([
-          ['Status', statusText(player, player)],
-          ['If reopened', player.restriction && statusText(player.restriction, player)],
-          ['Created', time(player.created_at)],
-          ['Currencies', player.currencies?.join(', ') || 'Any'],
-          ['Time zone', player.time_zone ?? 'UTC'],
-          ['Rule set', player.rule_set],
-          ['Former terms', player.former_terms && ['Apply until ', time(player.former_terms.until)]],
-          ['Segment', player.segment],
-          ['Shard', player.shard],
-        ]), metadata(player.metadata)],
-        staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'))),
-      level >= 6 && accountsCard(player),
-      notesCard(player),
-      openRoundsCard(player.id),
+    const reads = { holds: sharedRead(() => readHolds(id, balances)), openRounds: sharedRead(() => readOpenRounds(id)) };
+    return div('player stack',
+      header(player, currencies, level),
+      div('columns halves', balancesCard(id, balances), restrictionsCard(player, balances, reads)),
       historyCard(params, providers, currencies),
-      bonusCard(player.id, currencies, providers),
-      freeRoundsCard(player.id, currencies),
-      card('Status and limit changes', changeList(player)),
-      card('Sessions',
-        paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,
-          'sessions')),
-    ];
+      div('sections',
+        openRoundsCard(reads.openRounds),
+        heldCard(balances, reads.holds),
+        bonusCard(id, currencies, providers),
+        freeRoundsCard(id, currencies)),
+      div('columns',
+        div('sections',
+          totalsCard(id),
+          card('Limits', limitTable(player), staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small')),
+          notesCard(player),
+          level >= 6 && accountsCard(player)),
+        detailsCard(player)),
+      div('sections',
+        card('Status and limit changes', changeList(player)),
+        card('Sessions', paged((after) => get('/sessions', { player: id, after, limit: 5 }), sessionTable, 'sessions'))));
   });

@@ -7,7 +7,7 @@ import { isZero, sum } from '../lib/amount.js';
 import { download } from '../lib/api.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
-import { formatCount, label } from '../lib/text.js';
+import { formatCount, label, typeLabel } from '../lib/text.js';
 import { addDays, formatDay, formatTime } from '../lib/time.js';
 import { barChart } from '../ui/chart.js';
 import { select } from '../ui/form.js';
@@ -105,7 +105,7 @@ const statementTable = (rows, tz) =>
     {
       title: 'Kind',
       cell: (row) => (row.seq
-        ? [label(row.kind), ' ', muted(bonusPart({ type: row.kind, bonus_converted: row.converted }))]
+        ? [typeLabel(row.kind), ' ', muted(bonusPart({ type: row.kind, bonus_converted: row.converted }))]
         : h('strong', {}, `${label(row.kind)} balance`)),
     },
     { title: 'ID', cell: entryLink },
@@ -142,9 +142,11 @@ function columnOf({ name, type }) {
  * @param {Report} report
  * @param {string} tz
  */
-export function reportTable({ report, columns, rows, as_of_seq, shards }, tz) {
+export function reportTable({ report, columns: all, rows, as_of_seq, shards }, tz) {
   if (report === 'exceptions') return exceptionTable(rows, tz);
   if (report === 'statement') return statementTable(rows, tz);
+  // A report that has both columns gives the same figure in each.
+  const columns = all.filter(({ name }) => name !== 'shortfalls' || !all.some((other) => other.name === 'written_off'));
   const unused = columns.filter(({ name, type }) =>
     rows.every((row) => (type === 'amount' ? isZero(row[name]) : !row[name])));
   const omitted = unused.map(({ name }) => label(name)).join(', ');

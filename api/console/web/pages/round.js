@@ -42,7 +42,9 @@ export function roundPage({ id, provider, player }) {
       ['Won', money(round.won, round.currency), !isZero(round.provisional) &&
         `${formatAmount(round.provisional ?? '')} paid by staff; the provider ` +
           (round.settle_final ? 'will never send it' : 'has not sent it')],
-      ['Net for the player', money(sum([round.won, negate(round.bet)]), round.currency)],
+      ...(round.written_off ? [/** @type {[string, Node, string]} */ (
+        ['Written off', money(round.written_off, round.currency), 'Could not be taken back from the player'])] : []),
+      ['Net for the player', money(sum([round.won, negate(round.bet), round.written_off ?? '0']), round.currency)],
     ])),
     div('columns',
       card('Timeline',

@@ -12,7 +12,7 @@ import { icon } from '../ui/icons.js';
 import { idLink, personLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, button, card, clipped, facts, muted, pageHeader, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, facts, fold, muted, pageHeader, time } from '../ui/widgets.js';
 import { PAGE_ROWS, differenceTable, kindSwitcher, reconciliationResult } from './differences.js';
 
 const STATUSES = ['open', 'resolved', 'agrees', 'incomplete'];
@@ -90,7 +90,7 @@ export function savedPage(params) {
     card('Source', facts([
       ['Saved by', personLink(saved.saved_by)],
       ['Saved', time(saved.saved_at)],
-      ['SHA-256 of the file', h('code', {}, saved.file_sha256)],
+      ['SHA-256 of the file', fold('Show', h('code', {}, saved.file_sha256))],
       ['Options', Object.entries(saved.options).map((pair) => pair.join('=')).join(', ')],
     ])),
   ]);

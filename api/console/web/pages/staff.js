@@ -76,7 +76,7 @@ const activityTable = ({ rows }) =>
   table(rows, [
     { title: 'Time', cell: (row) => time(row.at) },
     { title: 'Action', cell: ({ source, type, outcome }) =>
-      [source === 'audit' ? actionName(type) : label(type), ' ',
+      [source === 'audit' ? actionName(type) : label(type === 'rollback' ? 'void' : type), ' ',
         outcome !== 'applied' && badge(outcome)] },
     { title: 'Subject', cell: ({ source, type, subject }) =>
       source === 'ledger' || type.startsWith('player_') ? playerLink(subject) : clipped(subject) },

@@ -1,7 +1,7 @@
 // A statement to give to a player: plain words, the player's time zone, and nothing internal.
 /** @import {Params, Player, Report, Row} from '../lib/types.js' */
 import { zoneOf } from '../actions/player.js';
-import { formatAmount, isZero, placesOf, sum } from '../lib/amount.js';
+import { isZero, placesOf, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -12,7 +12,7 @@ import { playerLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
 import { table } from '../ui/table.js';
-import { button, card, empty, facts, muted, notice, pageHeader } from '../ui/widgets.js';
+import { aligned, button, card, empty, facts, muted, notice, pageHeader } from '../ui/widgets.js';
 import { downloadButtons } from './report-views.js';
 
 const ROWS_MAX = 10_000;
@@ -80,8 +80,7 @@ const fundsOf = (rows) =>
  * @param {string} amount
  * @param {number} places
  */
-const signed = (amount, places) => !isZero(amount) &&
-  h('span', 'money', amount.startsWith('-') ? '' : '+', formatAmount(amount, places));
+const signed = (amount, places) => !isZero(amount) && aligned(amount, places, { signed: true, classes: 'money' });
 
 /**
  * Each column leads from its opening to its closing figure.
@@ -102,7 +101,7 @@ function summaryTable(rows, places) {
       title,
       class: 'num',
       cell: (/** @type {typeof all[number]} */ { own = [], end }) => (end
-        ? h('strong', 'money', formatAmount(end[figure] ?? '0', places))
+        ? h('strong', 'money', aligned(end[figure] ?? '0', places))
         : signed(sum(own.map((row) => row[change])), places)),
     })),
   ], undefined, { stacked: true }));
@@ -143,9 +142,9 @@ function lineTable(rows, places, tz) {
       title,
       class: 'num',
       cell: (/** @type {{row: Row}} */ { row }) => {
-        const after = formatAmount(row[figure] ?? '0', places);
+        const after = aligned(row[figure] ?? '0', places);
         if (!row.seq) return h('strong', 'money', after);
-        return !isZero(row[change]) && [signed(row[change], places), div('muted money after', `now ${after}`)];
+        return !isZero(row[change]) && [signed(row[change], places), div('muted money after', 'now ', after)];
       },
     })),
   ], undefined, { stacked: true }));

@@ -13,10 +13,12 @@ import { div, fill, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
 import { readRound } from '../lib/round.js';
 import { href } from '../lib/router.js';
-import { can, session } from '../lib/session.js';
+import { session } from '../lib/session.js';
+import { paidAgainWarning } from '../lib/since.js';
 import { label } from '../lib/text.js';
-import { approvalWarning, isOwnOfToday, refusalText, writeOffsSince } from '../lib/withdrawal.js';
+import { lateSpinWarning, payoutWarnings } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
+import { warningNotice } from '../ui/effects.js';
 import {
   authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
 } from '../ui/entries.js';
@@ -69,50 +71,26 @@ function actions(entry, round) {
   ];
 }
 
-/** @param {Entry} hold A pending withdrawal. */
-function payoutNotice(hold) {
-  const id = hold.confirmation_approval;
-  if (id) {
-    return notice('warn', 'This withdrawal was reported as paid. Do not pay it again. It cannot ' +
-      'be cancelled until an approver has decided.',
-    h('a', { href: href('approval', { id }) }, 'Open the confirmation'));
-  }
-  if (hold.confirmation_refused) {
-    return notice('warn', `${refusalText(hold)} Do not pay it again: check with the gateway, and confirm it.`);
-  }
-  const warning = approvalWarning(hold.requested ?? '0', hold.currency, isOwnOfToday(hold));
-  return can('support') && warning && notice('warn', warning);
-}
-
-/**
- * A void or rollback cannot take what is held for a withdrawal. The history has such write-offs even
- * where reports are off or behind.
- * @param {Entry} hold A pending withdrawal.
- */
-const writeOffNotices = (hold) => load(() => writeOffsSince(hold), (entries) => entries.map((entry) => notice('warn',
-  `The casino has written off ${formatMoney(entry.written_off ?? '0', entry.currency)} that it could not take back while this ` +
-  'withdrawal was pending. To recover that money, cancel the withdrawal and post a correction.', transactionLink(entry.id, entry))));
-
 /**
  * Only the report says that a payout was reported as paid after it had come back.
  * @param {Entry} entry A return.
  */
-function paidAgainNotice({ seq, player, at }) {
+function paidAgainNotice(entry) {
+  const { seq, player, at } = entry;
   const [slot, day] = [div('slot'), at.slice(0, 10)];
   /** @param {{rows: Row[]}} report */
-  const show = ({ rows }) => fill(slot, rows.some((row) => Number(row.seq) === seq) && notice('warn',
-    'This payout was reported as paid after it had come back, and that was not booked. Check with the gateway. ' +
-    'If it was paid out again, take the amount from the player with a correction.'));
+  const show = async ({ rows }) =>
+    fill(slot, rows.some((row) => Number(row.seq) === seq) && warningNotice(await paidAgainWarning(entry)));
   get('/reports/exceptions', { kind: 'withdrawal_in_doubt', player, from: day, to: day, tz: 'UTC' }).then(show, () => {});
   return slot;
 }
 
 /** @type {Params} */
 const CATEGORIES = {
-  another_win: 'The player keeps this win and the missing win that staff paid in the same round. ' +
-    'If they are the same money, void the missing win.',
-  in_doubt: 'Someone had tried to confirm the amount that this gave back. Check with the gateway. ' +
-    'If it was paid out, have the gateway or the back end report it as paid.',
+  another_win: 'Staff released this as another win, beside the missing win that they had paid in the same round. ' +
+    'If the two may be the same money, tell a supervisor.',
+  in_doubt: 'Someone had tried to confirm the amount that this gave back. If the gateway’s records show a payout ' +
+    'that the withdrawal’s timeline lacks, tell a supervisor.',
   paid_under_lock: 'This was paid out although the player was frozen, or their withdrawals were locked.',
   paid_after_expiry: 'This was paid out after its hold had lapsed.',
   paid_after_cancel: 'This was paid out although the withdrawal had been cancelled.',
@@ -125,7 +103,9 @@ function explanation(entry) {
     return notice('info', 'The previous wallet booked this, and the opening balance includes it. ' +
       'It moved no money here, but a void, refund or reversal of it does.');
   }
-  if (type === 'withdrawal' && state === 'pending') return [writeOffNotices(entry), payoutNotice(entry)];
+  if (type === 'withdrawal' && state === 'pending') {
+    return load(() => payoutWarnings(entry), (warnings) => warnings.map(warningNotice));
+  }
   if (type === 'withdrawal_return' && outcome === 'applied') return paidAgainNotice(entry);
   if (unallocated && outcome !== 'applied') {
     return notice('warn',
@@ -139,10 +119,8 @@ function explanation(entry) {
   if (type !== 'correction' && entry.category && entry.category in CATEGORIES) {
     return notice('warn', CATEGORIES[entry.category]);
   }
-  if (state === 'held' && entry.bonus_state === 'converted' && (entry.spins || entry.kind === 'freespin')) {
-    return notice('warn', 'This free spin was won after its bonus had converted. Releasing it pays ' +
-      'cash, up to the bonus’s maximum, that the player has not wagered.');
-  }
+  const lateSpin = lateSpinWarning(entry);
+  if (lateSpin) return warningNotice(lateSpin);
   if (state === 'held') {
     return notice('warn', `This amount is not available until released. ${entry.why} ` +
       'Compare it with the provider’s game log.');
@@ -204,7 +182,7 @@ function render({ entry, round }) {
     explanation(entry),
     pendingApprovals(entry.player),
     div('columns',
-      card('Timeline', timeline(story, entry)),
+      card('Timeline', timeline(story)),
       card('Details', [details(entry), metadata(entry.metadata)])),
   ];
 }

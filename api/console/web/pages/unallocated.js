@@ -41,7 +41,7 @@ function explanation({ status, remaining, unconfirmed_refund: unconfirmed, curre
       `The payer was charged, and ${formatMoney(remaining, currency)} has reached no player.`),
     !isZero(unconfirmed) && notice('warn',
       `A refund of ${formatMoney(unconfirmed, currency)} is booked, but the gateway has not ` +
-      'reported it. The payer gets nothing until you refund the payment at the gateway.'),
+      'reported it. Florin sends no money: only the gateway’s records show whether the payer has been refunded.'),
     toUnits(remaining) < 0n && notice('info', 'A dispute took more than was left of this payment.'),
   ];
 }

@@ -7,9 +7,10 @@ import { div, fill, h } from '../lib/dom.js';
 import { discardUnresolved, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
 import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
-import { effectsOf } from './effects.js';
+import { Obstacle } from '../lib/warnings.js';
+import { fundsTables, resultLine, warningNotice } from './effects.js';
 import { form } from './form.js';
-import { button, facts, notice, toast } from './widgets.js';
+import { button, facts, fold, notice, toast } from './widgets.js';
 
 /**
  * @typedef {object} Action
@@ -108,6 +109,24 @@ function offerDiscard(dialog) {
 }
 
 /**
+ * A change that moves money begins with its result and its warnings. Only the part after them scrolls.
+ * @param {Action} action
+ * @param {Change} change
+ * @returns {Child[]}
+ */
+function summaryOf({ effect }, { result, facts: details, warnings = [], preview }) {
+  if (!result) return [h('p', 'muted', effect), warnings.map(warningNotice), div({ class: 'scrolls', tabindex: 0 }, facts(details))];
+  const player = details.find(([name]) => name === 'Player')?.[1];
+  return [
+    player && h('p', 'muted', 'For ', h('bdi', {}, player)),
+    resultLine(result, preview?.effects),
+    warnings.map(warningNotice),
+    preview?.needs_approval && notice('info', 'This is above your allowance, so it will wait for a colleague’s approval.'),
+    div({ class: 'scrolls', tabindex: 0 }, h('p', 'muted', effect), fundsTables(preview?.effects), fold('Details', facts(details))),
+  ];
+}
+
+/**
  * @param {Action} action
  * @param {Dialog} dialog
  * @param {Change} change
@@ -162,8 +181,7 @@ function review(action, dialog, change, back) {
   }
 
   offerButtons();
-  dialog.show(h('p', 'muted', action.effect), facts(change.facts), change.preview && effectsOf(change.preview),
-    change.warnings?.map((text) => notice('warn', text)), problem, footer);
+  dialog.show(...summaryOf(action, change), problem, footer);
 }
 
 /** @param {Action} action */
@@ -186,7 +204,9 @@ export async function perform(action) {
     try {
       review(action, dialog, await action.prepare(values), edit);
     } catch (error) {
-      if (!closeIfStale(error, dialog)) fill(problem, notice('bad', messageOf(error)));
+      if (error instanceof Obstacle) fill(problem, warningNotice(error.warning));
+      else if (!closeIfStale(error, dialog)) fill(problem, notice('bad', messageOf(error)));
+      problem.scrollIntoView({ block: 'center' });
     }
     next.ariaBusy = null;
   }
@@ -202,10 +222,11 @@ export function resolveOutbox() {
   if (!change) return;
   const action = {
     title: change.title,
-    effect: `Finish this earlier request first. ${UNKNOWN}`,
+    effect: 'This is the request as you confirmed it.',
     prepare: () => change,
     success: 'The request was applied once.',
     movesMoney: true,
   };
-  review(action, openDialog(change.title), change, null);
+  const warnings = [`Finish this earlier request first. ${UNKNOWN}`, ...change.warnings ?? []];
+  review(action, openDialog(change.title), { ...change, warnings }, null);
 }

@@ -1,22 +1,26 @@
-// The player's funds before and after a request, as the ledger has previewed them.
-/** @import {Effect, Forecast} from '../lib/types.js' */
-import { formatMoney, isZero, negate, sum, toUnits } from '../lib/amount.js';
+// A request's result, its warnings, and the player's funds as the ledger has previewed or posted them.
+/** @import {Effect, Posted, Warning} from '../lib/types.js' */
+import { isZero, sum, toUnits } from '../lib/amount.js';
 import { h } from '../lib/dom.js';
-import { transactionLink } from './links.js';
+import { asWarning } from '../lib/warnings.js';
 import { table } from './table.js';
 import { notice } from './widgets.js';
 
 const FUNDS = /** @type {const} */ ([['available', 'Available'], ['held', 'Held'], ['bonus', 'Bonus funds'], ['debt', 'Debt']]);
 
-const NO_PREVIEW = 'The result cannot be shown until Florin has been upgraded. Spent money, a bonus or a debt ' +
-  'can make it differ from the amount, so check the player’s funds afterwards.';
+/**
+ * It stands out more if the casino loses money.
+ * @param {string} text
+ * @param {{written_off: string}[]} [changes]
+ */
+export const resultLine = (text, changes = []) =>
+  h('p', changes.some(({ written_off: lost }) => toUnits(lost) > 0n) ? 'result alarming' : 'result', text);
 
-/** @param {Effect} effect */
-function lossNotice({ currency, available, held, bonus, debt, written_off: lost }) {
-  if (toUnits(lost) < 0n) return notice('info', `The casino gets back ${formatMoney(negate(lost), currency)} that it had written off.`);
-  const taken = sum([debt, ...[available, held, bonus].map(negate)]);
-  return !isZero(lost) &&
-    notice('warn', `This takes ${formatMoney(taken, currency)} from the player; the casino loses ${formatMoney(lost, currency)}.`);
+/** @param {string | Warning} warning */
+export function warningNotice(warning) {
+  const { text, links = [], personal } = asWarning(warning);
+  return notice(personal ? 'info' : 'warn', [text, links.length > 0 && [' ',
+    h('span', 'links', links.map((link) => h('a', { class: 'clip', href: link.href, title: link.text }, link.text)))]]);
 }
 
 /** @param {Effect} effect */
@@ -25,17 +29,21 @@ function fundsTable(effect) {
   return table(rows.filter(({ before, change }, i) => i === 0 || !isZero(before) || !isZero(change)), [
     { title: effect.currency, cell: ({ name }) => name },
     { title: 'Before', amount: ({ before }) => before },
-    { title: 'Change', amount: ({ change }) => change },
+    { title: 'Change', amount: ({ change }) => change, signed: true },
     { title: 'After', amount: ({ before, change }) => sum([before, change]) },
   ]);
 }
 
-/** @param {Forecast} preview */
-export const effectsOf = ({ effects, needs_approval: waits, withdrawals = [] }) => (!effects ? notice('warn', NO_PREVIEW) : [
-  h('section', { 'aria-label': 'The player’s funds' },
-    effects.length > 0 ? effects.map(fundsTable) : notice('info', 'This has been booked already. No money moves again.')),
-  effects.map(lossNotice),
-  withdrawals.map((hold) => notice('warn', `${formatMoney(hold.requested ?? '0', hold.currency)} are held for a withdrawal, ` +
-    'and cannot be taken. Unless it has been paid out, cancel that withdrawal first: ', transactionLink(hold.id, hold))),
-  waits && notice('info', 'This is above your allowance, so it will wait for a colleague’s approval.'),
-]);
+/** @param {Effect[]} [effects] */
+export const fundsTables = (effects = []) => effects.length > 0 &&
+  h('section', { class: 'funds', 'aria-label': 'The player’s funds' }, effects.map(fundsTable));
+
+/** @param {Posted[]} [posted] */
+export const postedTable = (posted = []) => posted.length > 0 &&
+  h('section', { class: 'funds', 'aria-label': 'What was posted' }, table(posted, [
+    { title: 'Posted', cell: ({ currency }) => currency },
+    { title: 'Cash', amount: ({ cash }) => cash, signed: true },
+    { title: 'Bonus funds', amount: ({ bonus }) => bonus, signed: true },
+    { title: 'Debt', amount: ({ debt }) => debt, signed: true },
+    { title: 'Written off', amount: ({ written_off: lost }) => lost },
+  ]));

@@ -4,11 +4,12 @@ import { accountName } from '../lib/accounts.js';
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
+import { netChange } from '../lib/since.js';
 import { formatCount, label } from '../lib/text.js';
 import { idLink, personLink, playerLink, roundLink, transactionLink } from './links.js';
 import { entryBadge } from './outcome.js';
 import { table } from './table.js';
-import { clipped, copyable, facts, money, muted, time, toneOf } from './widgets.js';
+import { clipped, copyable, facts, fold, money, muted, time, toneOf } from './widgets.js';
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'withdrawal_return', 'refund', 'chargeback', 'reversal',
@@ -21,12 +22,14 @@ export function stateOf(entry) {
   const state = entry.lifecycle?.endsWith('returned') ? entry.lifecycle : entry.state ?? entry.lifecycle;
   if (state) return state;
   if (entry.reversed_by) return 'reversed'; // below feature level 3
-  return entry.held ? 'sent_for_review' : 'applied'; // only a lookup says how the review ended
+  return entry.held ? 'sent_for_review' : 'applied'; // entryBadge finds out how the review ended
 }
 
 /** @param {Entry} entry */
-export function typeName({ type, credit, bonus_state, imported }) {
+export function typeName({ type, credit, bonus_state, imported, actor, reinstates }) {
   if (imported) return `Imported ${label(type).toLowerCase()}`;
+  if (reinstates) return 'Bet reinstated';
+  if (type === 'rollback' && actor) return 'Void';
   if (type === 'bonus_end' && bonus_state) return `Bonus ${bonus_state}`;
   if (type !== 'unallocated') return label(type);
   return credit.startsWith('house:') ? 'Set aside' : 'Taken from unallocated';
@@ -86,16 +89,12 @@ export function signedAmount(entry) {
   return /^(player|bonus):/.test(debit) && !shown.startsWith('-') ? negate(shown) : shown;
 }
 
-/**
- * What an entry of a history has added to the balance less the debt.
- * @param {Entry} entry
- */
-const netChange = ({ net_change: net, amount, debit }) => net ?? (debit.startsWith('player:') ? negate(amount) : amount);
-
-/** @param {Entry} entry Of a history. Names its amount if the balance has changed by another. */
+/** @param {Entry} entry Of a history. Names its amount unless its cash and bonus funds have changed by that. */
 function nominalPart(entry) {
   const amount = signedAmount(entry) ?? '0';
-  return !isZero(amount) && !isZero(sum([amount, negate(netChange(entry))])) && `of ${formatAmount(amount.replace('-', ''))}`;
+  const isShown = [netChange(entry), sum([netChange(entry), entry.bonus_change ?? '0'])]
+    .some((change) => isZero(sum([amount, negate(change)])));
+  return !isZero(amount) && !isShown && `of ${formatAmount(amount.replace('-', ''))}`;
 }
 
 /** @param {Entry} entry */
@@ -127,28 +126,55 @@ const provisionalPart = ({ replaces, restores }) =>
     : `${formatAmount(restores ?? '')} of it had been paid by staff, and stays with the player`);
 
 /**
- * @param {Entry[]} entries
- * @param {{onePlayer?: boolean, ifEmpty?: HTMLElement}} [options]
+ * @param {Entry} entry
+ * @param {string | false} [amount]
  */
-export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
+const typeCell = (entry, amount) => [
+  typeName(entry), ' ', stateOf(entry) !== 'applied' && entryBadge(stateOf(entry), entry), ' ',
+  muted([amount, entry.replaces && `${formatAmount(entry.replaces)} paid before`, bonusPart(entry), writeOff(entry)]
+    .filter(Boolean).join(', ')),
+];
+
+/** @param {Entry} entry */
+const originOf = (entry) => (entry.key ? authorOf(entry) : sourceOf(entry));
+
+/**
+ * Entries of any players.
+ * @param {Entry[]} entries
+ * @param {HTMLElement} [ifEmpty]
+ */
+export const entryTable = (entries, ifEmpty) =>
   table(entries, [
     { title: 'Time', cell: (e) => time(e.at) },
-    {
-      title: 'Type',
-      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && entryBadge(stateOf(e), e),
-        ' ', muted([onePlayer && nominalPart(e), e.replaces && `${formatAmount(e.replaces)} paid before`, bonusPart(e), writeOff(e)]
-          .filter(Boolean).join(', '))],
-    },
-    onePlayer && { title: 'Round', cell: (e) => [roundOf(e), e.game && div('muted', clipped(e.game))] },
+    { title: 'Type', cell: (e) => typeCell(e) },
     { title: 'Transaction', cell: (e) => transactionLink(e.id, e) },
-    !onePlayer && { title: 'Player', cell: (e) => playerLink(e.player) },
-    { title: 'Source', cell: (e) => (e.key ? authorOf(e) : sourceOf(e)), class: 'wide secondary' },
-    !onePlayer && { title: 'Round', cell: roundOf, class: 'wide secondary' },
-    { title: 'Amount', amount: onePlayer ? netChange : signedAmount, currency: (e) => e.currency, tone: amountTone },
-    onePlayer && { title: 'Balance', amount: (e) => e.balance },
-    onePlayer && entries.some((e) => e.debt) &&
-      { title: 'Debt', amount: (e) => e.debt, tone: () => 'alarming' },
+    { title: 'Player', cell: (e) => playerLink(e.player) },
+    { title: 'Source', cell: originOf, class: 'wide secondary' },
+    { title: 'Round', cell: roundOf, class: 'wide secondary' },
+    { title: 'Amount', amount: signedAmount, currency: (e) => e.currency, tone: amountTone },
   ], ifEmpty);
+
+/**
+ * One player's entries. Cash adds up to the balance less the debt, and Bonus to the bonus funds.
+ * @param {Entry[]} entries Of a history.
+ * @param {HTMLElement} [ifEmpty]
+ */
+export function historyTable(entries, ifEmpty) {
+  const hasBonus = entries.some((e) => e.bonus_change);
+  const toneOfChange = (/** @type {string} */ change) => (change.startsWith('-') ? '' : 'credit');
+  return div('history', table(entries, [
+    { title: 'Time', cell: (e) => time(e.at) },
+    { title: 'Type', cell: (e) => typeCell(e, nominalPart(e)), class: 'wrap' },
+    { title: 'Round', cell: (e) => [roundOf(e), e.game && div('muted', clipped(e.game))] },
+    { title: 'Transaction', cell: (e) => transactionLink(e.id, e) },
+    { title: 'Source', cell: originOf, class: 'wide secondary' },
+    { title: 'Cash', amount: netChange, signed: true, currency: (e) => e.currency, tone: (e) => toneOfChange(netChange(e)) },
+    { title: 'Balance', amount: (e) => e.balance },
+    entries.some((e) => e.debt) && { title: 'Debt', amount: (e) => e.debt, tone: () => 'alarming' },
+    hasBonus && { title: 'Bonus', amount: (e) => e.bonus_change, signed: true, tone: (e) => toneOfChange(e.bonus_change ?? '') },
+    hasBonus && { title: 'Bonus funds', amount: (e) => e.bonus_balance },
+  ], ifEmpty, { stacked: true }));
+}
 
 /** @param {Entry} entry */
 const proof = (entry) =>
@@ -165,11 +191,8 @@ const proof = (entry) =>
       ['Previous hash', copyable(entry.prev_hash, 'previous hash')],
     ]));
 
-/**
- * @param {Entry[]} entries Oldest first.
- * @param {Entry} [current] Its postings and hashes start expanded.
- */
-export const timeline = (entries, current) =>
+/** @param {Entry[]} entries Oldest first. */
+export const timeline = (entries) =>
   h('ol', 'timeline', entries.map((entry) => {
     const amount = signedAmount(entry);
     const debt = entry.debt && `, debt ${formatAmount(entry.debt)}`;
@@ -190,6 +213,5 @@ export const timeline = (entries, current) =>
         entry.reason && h('bdi', {}, entry.reason),
         entry.key && h('small', {}, 'By ', authorOf(entry),
           entry.approver && [', approved by ', personLink(entry.approver)])),
-      h('details', { open: entry === current },
-        h('summary', {}, 'Postings and hashes'), proof(entry)));
+      fold('Postings and hashes', proof(entry)));
   }));

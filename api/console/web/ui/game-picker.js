@@ -1,24 +1,9 @@
 // A provider, and one of its games for free rounds. The browser filters the games by id or name.
 /** @import {Game} from '../lib/types.js' */
-import { get } from '../lib/api.js';
+import { listGames } from '../lib/catalogue.js';
 import { fill, h } from '../lib/dom.js';
 import { messageOf } from '../lib/text.js';
 import { field, input, select } from './form.js';
-
-/**
- * @param {string} provider
- * @returns {Promise<Game[]>}
- */
-async function listGames(provider) {
-  const games = [];
-  for (let after; after !== null; ) {
-    /** @type {{games: Game[], next: string | null}} */
-    const page = await get('/games', { provider, after, limit: 1000 });
-    games.push(...page.games);
-    after = page.next;
-  }
-  return games;
-}
 
 /**
  * Any id can be typed while the provider gives no list.

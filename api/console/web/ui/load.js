@@ -93,6 +93,21 @@ export function load(read, render, everyMs = 0) {
   return slot;
 }
 
+/**
+ * One read for several parts of a page. After a failure, the next caller reads again.
+ * @template T
+ * @param {() => Promise<T>} read
+ * @returns {() => Promise<T>}
+ */
+export function sharedRead(read) {
+  /** @type {Promise<T> | undefined} */
+  let pending;
+  return () => (pending ??= read().catch((error) => {
+    pending = undefined;
+    throw error;
+  }));
+}
+
 /** @typedef {string | number | undefined} Cursor */
 
 /**

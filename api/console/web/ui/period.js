@@ -10,12 +10,15 @@ export const MONTH_PATTERN = /^[2-9]\d{3}-(0[1-9]|1[0-2])$/;
 /** @param {string} month YYYY-MM */
 export const lastDay = (month) => addDays(`${addDays(`${month}-28`, 4).slice(0, 7)}-01`, -1);
 
+/** @param {string} month YYYY-MM */
+export const monthName = (month) =>
+  new Date(month).toLocaleDateString('en-US', { timeZone: 'UTC', month: 'long', year: 'numeric' });
+
 /** This month first. */
 export function recentMonths() {
   const months = [today().slice(0, 7)];
   while (months.length < MONTHS) months.push(addDays(`${months.at(-1)}-01`, -1).slice(0, 7));
-  return months.map((month) => [month, new Date(month).toLocaleDateString('en-US',
-    { timeZone: 'UTC', month: 'long', year: 'numeric' })]);
+  return months.map((month) => [month, monthName(month)]);
 }
 
 /** The dates that a preset last gave. They follow it into a zone that Preferences sets. */

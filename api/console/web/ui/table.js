@@ -1,7 +1,8 @@
 // Tables in which the amounts of each currency line up at the decimal point.
 /** @import {Child} from '../lib/dom.js' */
-import { formatAmount, isZero, placesOf } from '../lib/amount.js';
+import { isZero, placesOf } from '../lib/amount.js';
 import { div, h, isBlank } from '../lib/dom.js';
+import { aligned } from './widgets.js';
 
 /**
  * @template T
@@ -9,6 +10,7 @@ import { div, h, isBlank } from '../lib/dom.js';
  * @property {string} title May be empty for `actions`; screen readers then get “Actions”.
  * @property {(row: T) => Child} [cell]
  * @property {(row: T) => string | undefined} [amount] Instead of `cell`.
+ * @property {boolean} [signed] The amount is a change, so a rise gets a plus sign.
  * @property {(row: T) => string} [currency] Shown after the amount.
  * @property {(row: T) => string} [tone] The class of the amount.
  * @property {string} [class] `num`, `wrap`, `actions`, `secondary`, or `wide` (hidden on small screens).
@@ -20,7 +22,7 @@ import { div, h, isBlank } from '../lib/dom.js';
  * @param {T[]} rows
  * @returns {Child[]}
  */
-function cellsOf({ cell, amount, currency, tone }, rows) {
+function cellsOf({ cell, amount, signed, currency, tone }, rows) {
   if (!amount) return rows.map((row) => cell?.(row));
   const codeOf = (/** @type {T} */ row) => /** @type {{currency?: string}} */ (row).currency;
   const places = new Map();
@@ -30,8 +32,7 @@ function cellsOf({ cell, amount, currency, tone }, rows) {
   return rows.map((row) => {
     const value = amount(row);
     return value && h('span', 'money',
-      h('span', isZero(value) ? 'muted' : tone?.(row),
-        formatAmount(value, places.get(codeOf(row)))),
+      aligned(value, places.get(codeOf(row)), { signed, classes: isZero(value) ? 'muted' : tone?.(row) }),
       currency && [' ', h('small', {}, currency(row))]);
   });
 }
@@ -52,20 +53,25 @@ function stacks(columns) {
  * @param {T[]} rows
  * @param {(Column<T> | false)[]} columns
  * @param {HTMLElement} [ifEmpty]
- * @param {{stacked?: boolean}} [options] `stacked` keeps every figure in view on a phone.
+ * @param {{stacked?: boolean, remark?: (row: T) => Child}} [options] `stacked` keeps every figure in
+ *   view on a phone. A `remark` takes a line of its own below its row.
  */
-export function table(rows, columns, ifEmpty, { stacked = false } = {}) {
+export function table(rows, columns, ifEmpty, { stacked = false, remark } = {}) {
   if (rows.length === 0 && ifEmpty) return ifEmpty;
   const shown = columns.filter((column) => column !== false).map((column) => ({
     title: column.title,
     classes: [column.class, column.amount && 'num'].join(' ').trim(),
     cells: cellsOf(column, rows),
   }));
+  /** @param {number} i */
+  const rowAt = (i) => h('tr', {}, shown.map(({ title, cells, classes }) =>
+    h('td', { class: classes, 'data-title': title || undefined },
+      isBlank(cells[i]) ? title && h('span', 'blank', '–') : cells[i])));
+  /** @param {Child} content */
+  const remarkRow = (content) => !isBlank(content) && h('tr', 'remark', h('td', { class: 'wrap', colspan: shown.length }, content));
   // Focusable, so that the keyboard can scroll it.
   return div({ class: stacked || stacks(shown) ? 'table stacks' : 'table', tabindex: 0 }, h('table', {},
     h('thead', {}, h('tr', {}, shown.map(({ title, classes }) =>
       h('th', classes, title || h('span', 'unseen', 'Actions'))))),
-    h('tbody', {}, rows.map((_, i) => h('tr', {}, shown.map(({ title, cells, classes }) =>
-      h('td', { class: classes, 'data-title': title || undefined },
-        isBlank(cells[i]) ? title && h('span', 'blank', '–') : cells[i])))))));
+    h('tbody', {}, rows.map((row, i) => [rowAt(i), remarkRow(remark?.(row))]))));
 }

@@ -1,8 +1,9 @@
 // The small building blocks of a page.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {IconName} from './icons.js' */
-import { formatAmount } from '../lib/amount.js';
+import { formatAmount, isZero } from '../lib/amount.js';
 import { div, h, isBlank } from '../lib/dom.js';
+import { pageSignal } from '../lib/router.js';
 import { label, messageOf } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
 import { icon } from './icons.js';
@@ -43,6 +44,19 @@ export const time = (at) => at && h('time', { datetime: at, title: at }, formatT
  */
 export const money = (amount, currency) =>
   h('span', 'money', formatAmount(amount), ' ', h('small', {}, currency));
+
+/**
+ * An amount in a column. Blank space lines it up with longer fractions, because "254.000" reads as thousands.
+ * @param {string} amount
+ * @param {number} places Of the column's longest fraction.
+ * @param {{signed?: boolean, classes?: string}} [options]
+ */
+export function aligned(amount, places, { signed = false, classes } = {}) {
+  const text = formatAmount(amount, Math.min(places, 2));
+  const blank = '0'.repeat(Math.max(places - (text.split('.')[1]?.length ?? 0), 0));
+  const sign = signed && !isZero(amount) && !amount.startsWith('-') ? '+' : '';
+  return h('span', { class: classes, 'data-blank': blank || undefined }, sign + text);
+}
 
 /**
  * @param {string} text
@@ -149,7 +163,42 @@ export const notice = (tone, text, action) =>
 export const empty = (title, text, symbol = 'inbox', action) =>
   div('empty', icon(symbol), h('strong', {}, title), text && h('p', {}, text), action);
 
-/** @param {{text: string, href: string, current: boolean}[]} items */
+/** @param {string} text Stands in for an empty list. Its card then takes one line. */
+export const none = (text) => h('p', 'note none', text);
+
+/**
+ * @param {string} title
+ * @param {Child[]} content Hidden until the user opens it.
+ */
+export const fold = (title, ...content) => h('details', {}, h('summary', {}, title), ...content);
+
+/**
+ * Further actions behind one button. Nothing if there are none.
+ * @param {string} title
+ * @param {(HTMLElement | false | undefined)[]} buttons
+ */
+export function menu(title, buttons) {
+  if (!buttons.some(Boolean)) return undefined;
+  const list = div({ class: 'menu-list', hidden: true }, buttons);
+  const opener = h('button', { type: 'button', 'aria-expanded': 'false' }, title, icon('down'));
+  const element = div('menu', opener, list);
+  const show = (/** @type {boolean} */ open) => {
+    list.hidden = !open;
+    opener.ariaExpanded = `${open}`;
+  };
+  const close = () => {
+    opener.focus(); // a dialog returns the focus to where it was
+    show(false);
+  };
+  opener.addEventListener('click', () => show(list.hidden));
+  list.addEventListener('click', close, { capture: true });
+  element.addEventListener('keydown', ({ key }) => key === 'Escape' && close());
+  const closeIfOutside = (/** @type {Event} */ event) => event.composedPath().includes(element) || show(false);
+  for (const type of ['pointerdown', 'focusin']) addEventListener(type, closeIfOutside, { signal: pageSignal() });
+  return element;
+}
+
+/** @param {{text: Child, href: string, current: boolean}[]} items */
 export const tabs = (items) =>
   h('nav', { class: 'tabs', 'aria-label': 'Sections' }, items.map(({ text, href, current }) =>
     h('a', { href, 'aria-current': current && 'page' }, text)));

@@ -1,0 +1,126 @@
+// The lists of what waits for a person, and their counts.
+//
+// The sidebar, the overview and the tabs share one set of counts. It is read at most every 30 seconds,
+// and each count stops at 25, so its cost depends neither on the ledger nor on how staff move about.
+/** @import {Query} from './types.js' */
+import { ApiError, request } from './api.js';
+import { pageSignal } from './router.js';
+import { addDays, today, zone } from './time.js';
+
+export const DOUBT_DAYS = 30;
+export const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
+
+const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
+const COUNT_UP_TO = 25;
+const COUNT_EVERY_MS = 30_000;
+
+/** @typedef {{items: any[], next: string | number | null | undefined}} Page */
+/** @typedef {(limit: number, query?: Query, signal?: AbortSignal) => Promise<Page>} Reader */
+
+/** @param {unknown} error */
+const needsUpgrade = (error) => error instanceof ApiError && error.problem.code === 'upgrade_required';
+
+/**
+ * @param {string} path
+ * @param {string} member The name of the response's list.
+ * @param {Query} [filter]
+ * @returns {Reader}
+ */
+const reader = (path, member, filter) => async (limit, query, signal = pageSignal()) => {
+  const page = await request({ path, query: { ...filter, ...query, limit }, signal });
+  return { items: page[member], next: page.next };
+};
+
+/**
+ * Leaves out a parameter that the feature level, or a shard's release, does not have.
+ * @param {string} path
+ * @param {string} member
+ * @param {Query} filter
+ * @param {Query} newer
+ * @returns {Reader}
+ */
+const tolerantReader = (path, member, filter, newer) => (...args) =>
+  reader(path, member, { ...filter, ...newer })(...args).catch((error) => {
+    if (!needsUpgrade(error)) throw error;
+    return reader(path, member, filter)(...args);
+  });
+
+/** @param {Query} filter */
+const newestExceptions = (filter) => tolerantReader('/reports/exceptions', 'rows', filter, { order: 'newest' });
+
+/** @type {Record<string, Reader>} */
+export const READERS = {
+  approvals: reader('/approvals', 'approvals'),
+  'held-wins': reader('/held-wins', 'wins'),
+  'stuck-rounds': (...args) =>
+    newestExceptions({ kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(...args),
+  unallocated: tolerantReader('/unallocated', 'payments', {}, { status: 'unresolved' }),
+  'kept-events': reader('/kept-events', 'events'),
+  withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
+  // A row that turns out to be right stays in the report, so this reads only recent ones.
+  'payments-to-check': (...args) =>
+    newestExceptions({ kind: DOUBTS, from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),
+  'closed-accounts': reader('/players', 'players', { status: 'closed_with_funds' }),
+};
+
+/**
+ * @typedef {object} Count
+ * @property {number} found
+ * @property {boolean} isWhole Otherwise more may be waiting: the read failed, or stopped early.
+ * @property {boolean} [isAbsent] The feature level has no such list.
+ */
+
+/** @type {Map<string, Count>} By the names of READERS. Empty until the first reads have ended. */
+export const counts = new Map();
+
+/** Fires `change` when a count has been read. */
+export const countEvents = new EventTarget();
+
+/**
+ * A page that has just read a list passes it on, so that the count follows an action at once.
+ * @param {string} name
+ * @param {Page} page The first one.
+ */
+export function noteCount(name, { items, next }) {
+  counts.set(name, { found: Math.min(items.length, COUNT_UP_TO), isWhole: next == null && items.length <= COUNT_UP_TO });
+  countEvents.dispatchEvent(new Event('change'));
+}
+
+/** @param {string} name */
+async function readCount(name) {
+  try {
+    noteCount(name, await READERS[name](COUNT_UP_TO, {}, AbortSignal.timeout(COUNT_EVERY_MS)));
+  } catch (error) {
+    counts.set(name, { found: 0, isWhole: needsUpgrade(error), isAbsent: needsUpgrade(error) });
+    countEvents.dispatchEvent(new Event('change'));
+  }
+}
+
+/** Keeps the counts fresh while the tab is visible. */
+export function watchCounts() {
+  let isDue = true;
+  function readIfDue() {
+    if (!isDue || document.hidden) return;
+    isDue = false;
+    Object.keys(READERS).forEach(readCount);
+    setTimeout(() => {
+      isDue = true;
+      readIfDue();
+    }, COUNT_EVERY_MS);
+  }
+  document.addEventListener('visibilitychange', readIfDue);
+  readIfDue();
+}
+
+/**
+ * Such as "3", "25+", or "?" if nothing was found but the search was not complete.
+ * @param {string[]} names The lists to add up.
+ * @returns {string | undefined} Nothing until each has been read, or if none exists.
+ */
+export function countText(names) {
+  const known = names.flatMap((name) => counts.get(name) ?? []);
+  if (known.length < names.length || known.every(({ isAbsent }) => isAbsent)) return undefined;
+  const found = known.reduce((total, count) => total + count.found, 0);
+  if (found <= COUNT_UP_TO && known.every(({ isWhole }) => isWhole)) return `${found}`;
+  return found === 0 ? '?' : `${Math.min(found, COUNT_UP_TO)}+`;
+}

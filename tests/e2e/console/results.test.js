@@ -1,0 +1,152 @@
+// Screens state what has happened to the money, and give no order that two people could both obey.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { correction, hire } from '../staff/desk.js';
+import { moneyOf } from '../support/money.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
+import { openDesk, Reason } from './desk.js';
+
+const { cluster, anna, boss } = await openDesk();
+const { send, play, hold, correct, release, terms } = moneyOf(cluster);
+const agent = await hire(cluster, '0');
+
+const warningsOn = async (tab, ...page) => {
+  await tab.open(...page);
+  return (await tab.main.locator('.notice.warn').allTextContents()).join('\n');
+};
+const payoutPage = (id) => ['transaction', { id, gateway: 'bank' }];
+
+async function winner(player, deposit = '10') {
+  await cluster.addPlayer(player, deposit);
+  await play('bets', player, '10');
+  return (await play('wins', player, '500')).id;
+}
+
+test('the second of two payouts shows that a colleague has made up for the write-off', async () => {
+  const win = await winner('ann', '510');
+  const [first, second] = [await hold('ann', '500'), await hold('ann', '500')];
+  await play('rollbacks', 'ann', undefined, { original: win, round: undefined });
+  assert.match(await warningsOn(boss, ...payoutPage(first)),
+    /has written off 500.00 EUR.* No correction has been posted since then. Ask a supervisor before paying./);
+
+  await send('gateway', `withdrawals/${first}/cancel`, {});
+  await send('platform', 'corrections', correction('ann', '-500', 'recovered'));
+  const shown = await warningsOn(boss, ...payoutPage(second));
+  assert.match(shown, /has written off 500.00 EUR.* Corrections since then have taken 500.00 EUR from the player.*recovered$/);
+  assert.doesNotMatch(shown, /cancel|post a/i);
+  await boss.look('payout-write-off');
+  await boss.open('attention', { queue: 'withdrawals' });
+  await boss.see('Write-off: ask a supervisor', boss.main.getByRole('row', { name: second }));
+  await boss.look('payouts-write-off');
+  await boss.lookNarrow('payouts-write-off');
+  assert.equal(await warningsOn(boss, ...payoutPage(first)), '');
+});
+
+test('a payout says when its history was not checked', async () => {
+  await cluster.addPlayer('al', '5');
+  const id = await hold('al', '5');
+  for (const answer of [{ status: 500, json: { code: 'internal' } }, { json: { transactions: [], next: 1 } }]) {
+    await boss.page.route('**/v1/players/al/transactions?*', (route) => route.fulfill(answer));
+    boss.requests.length = 0;
+    await boss.open('attention', { queue: 'withdrawals' });
+    await boss.see('Not checked', boss.main.getByRole('row', { name: id }));
+    assert.ok(boss.requests.filter((request) => request.url().includes('/players/al/')).length <= 3);
+    assert.match(await warningsOn(boss, ...payoutPage(id)), /not checked/);
+    await boss.page.unrouteAll();
+  }
+  boss.assertNoErrors(/status of 500/);
+});
+
+test('a write-off that the casino has got back leaves no notice', async () => {
+  const slots = await new Slotegrator(cluster, 'slots').create();
+  await cluster.ok('operator', 'PATCH', '/v1/providers/slots', { shortfall: 'clamp' });
+  const wallet = await slots.newWallet('100');
+  await slots.bet(wallet, 'stake', '100');
+  await slots.refund(wallet, 'first', 'stake', '100');
+  const id = await hold(wallet.player, '100');
+  await slots.rollback(wallet, 'again', [['refund', 'first', '100']]);
+  assert.match(await warningsOn(boss, ...payoutPage(id)), /has written off 100.00 EUR/);
+  await slots.refund(wallet, 'second', 'stake', '100');
+  assert.equal(await warningsOn(boss, ...payoutPage(id)), '');
+});
+
+test('a void that takes nothing says so before and after its approval', async () => {
+  const win = await winner('tom');
+  await hold('tom', '500');
+  const id = await agent.ask(`transactions/${win}/void`, { provider: 'demo', reason: Reason });
+  const resultFor = async (tab) => {
+    await tab.open('approval', { id });
+    assert.doesNotMatch(await tab.main.innerText(), /→|counts as/);
+    return (await tab.verdict(tab.main)).result;
+  };
+  assert.equal(await resultFor(anna), 'This reverses a transaction of 500.00 EUR, but may take less than that from the player.');
+  assert.equal(await resultFor(boss), 'This takes 0.00 EUR from the player; the casino loses 500.00 EUR.');
+  await boss.look('request-pending');
+  await boss.lookNarrow('request-pending');
+  await boss.perform('Approve', { Reason });
+  assert.equal(await resultFor(anna), 'This took 0.00 EUR from the player; the casino lost 500.00 EUR.');
+  await anna.look('request-approved');
+
+  await anna.open('round', { id: 'r', provider: 'demo', player: 'tom' });
+  assert.match(await anna.stat('Net for the player').innerText(), /\s490.00 EUR/);
+  assert.match(await anna.stat('Written off').innerText(), /\s500.00 EUR/);
+  assert.deepEqual(await anna.card('Timeline').locator('li > .row > .row > strong').allInnerTexts(), ['Bet', 'Win', 'Void']);
+  await anna.look('round-written-off');
+});
+
+test('a void says that the provider has already reversed its win', async () => {
+  const win = await winner('uma');
+  const id = await agent.ask(`transactions/${win}/void`, { provider: 'demo', reason: Reason });
+  await anna.open('transaction', { id: win, provider: 'demo' });
+  await correct('uma', win, '400');
+  const text = /^The provider has already reversed this win, so nothing is left to void. Open the round$/;
+  await anna.prepare('Void win', { Reason });
+  await anna.see(text, anna.dialog.locator('form > .slot .notice'));
+
+  assert.match(await warningsOn(anna, 'approval', { id }), text);
+  assert.match(await warningsOn(boss, 'approval', { id }), text);
+  await boss.look('request-reversed');
+  await boss.prepare('Approve', { Reason });
+  await boss.follow('Open the round', boss.dialog);
+  await boss.see('uma', boss.card('Details'));
+
+  await cluster.request('platform', 'POST', `/v1/approvals/${id}/approve`, { reason: Reason });
+  assert.match(await warningsOn(boss, 'approval', { id }), text);
+  assert.equal((await boss.verdict(boss.main)).result.trim(), 'This request could not be applied, and no money moved.');
+});
+
+test('a history shows cash and bonus funds apart', async () => {
+  await cluster.addPlayer('val');
+  await send('platform', 'bonuses', terms('val', '25', { wagering: 1, max_conversion: '100' }));
+  await play('bets', 'val', '15');
+  await play('wins', 'val', '15');
+  await play('bets', 'val', '10', { round: 'last' });
+  await anna.open('player', { id: 'val' });
+  const column = (title) => anna.card('History').locator(`td[data-title="${title}"]`).allInnerTexts();
+  assert.deepEqual(await column('Cash'), ['+15.00 EUR', '0.00 EUR', '0.00 EUR', '0.00 EUR']);
+  assert.deepEqual(await column('Bonus'), ['−25.00', '+15.00', '−15.00', '+25.00']);
+  assert.deepEqual(await column('Bonus funds'), ['0.00', '25.00', '10.00', '25.00']);
+});
+
+test('a released win is called released in every list', async () => {
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  await cluster.addPlayer('wes');
+  const { id } = await play('wins', 'wes', '2000');
+  await release('wes', id);
+  for (const page of [['player', { id: 'wes' }], ['round', { id: 'r', provider: 'demo', player: 'wes' }], ['overview']]) {
+    await anna.open(...page);
+    await anna.main.locator('.badge', { hasText: 'Released' }).waitFor();
+    assert.doesNotMatch(await anna.main.innerText(), /Sent for review/);
+  }
+});
+
+test('month end opens on the first month of a new ledger, and pads no amount to three decimals', async () => {
+  await cluster.addPlayer('zed', '254');
+  await play('bets', 'zed', '0.125');
+  await boss.open('month-end');
+  await boss.card('Results in EUR').waitFor();
+  assert.equal(await boss.main.getByLabel('Month', { exact: true }).evaluate((select) => select.selectedIndex), 0);
+  assert.match(await boss.card('Tie-outs in EUR').innerText(), /\.\d\d5\s/);
+  assert.doesNotMatch(await boss.main.innerText(), /\.\d\d0\s/);
+});
