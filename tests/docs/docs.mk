@@ -1,7 +1,10 @@
-.PHONY: docs docs-test
+.PHONY: docs docs-test pictures
 
 docs: $(BINARIES) $(NPM_TOOLS) ## regenerate the pages in docs/reference from the code
 	@BUILD=$(BUILD) node tests/docs/reference.js --write
+
+pictures: $(BINARIES) $(BUILD)/tests/demo/demo $(NPM_TOOLS) ## renew the pictures of the console in docs/images
+	@BUILD=$(BUILD) node tests/e2e/console/pictures.js
 
 INSTALL  := install-by-hand first-keys
 RUNBOOKS = tests/docs/run.sh $(BUILD)
