@@ -94,6 +94,7 @@ test('the sidebar, the tabs and the overview share capped counts, read every 30 
   await tab.see(/^Attention25\+$/, link(/^Attention/));
   await tab.see(/^Approvals1$/, link(/^Approvals/));
   await tab.open('attention');
+  await tab.card('Waiting for the payout').waitFor(); // the first queue that has work
   await tab.see(/25\+$/, link(/^Pending withdrawals/));
   await tab.open('overview');
   await tab.see(/25\+$/, link(/^Pending withdrawals/));

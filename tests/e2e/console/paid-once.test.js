@@ -30,7 +30,7 @@ test('staff say whether a held win is the missing one', async () => {
   await tab.perform('Release', { 'This is': 'another', Reason }, row('small'));
   await tab.open('attention', { queue: 'payments-to-check' });
   await tab.follow('small:release');
-  await tab.see('The player keeps this win and the missing win');
+  await tab.see('Staff released this as another win');
   await tab.open('transaction', { id: 'large', provider: 'demo' });
   const confirm = await tab.prepare('Release win', { 'This is': 'missing', Reason });
   assert.deepEqual(await tab.funds(), ['Available 297.00 0.00 297.00', 'Held 200.00 −200.00 0.00']);
@@ -85,7 +85,10 @@ test('a payout that is reported as paid after its return is among the payments t
   await send('platform', 'withdrawals/twice/confirm', { paid: true });
   await tab.open('attention', { queue: 'payments-to-check' });
   await tab.follow('came-back');
-  await tab.see('reported as paid after it had come back');
+  await tab.see(/reported as paid after it had come back.* No correction has been posted since then/);
+  await send('platform', 'corrections', money('taken', 'di', '-500', { reason: Reason }));
+  await tab.open('transaction', { id: 'came-back', gateway: 'bank' });
+  await tab.see('Corrections since then have taken 500.00 EUR from the player.');
   await tab.open('transaction', { id: 'twice', gateway: 'bank' });
   await tab.see('Returned', tab.main.locator('.page-header'));
 });

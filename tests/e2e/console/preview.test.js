@@ -2,13 +2,14 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 
+import { toUnits } from '../../../api/console/web/lib/amount.js';
 import { openAdyen } from '../dialects/adyen-support.js';
 import { assertLinesAddUp } from '../reports/statement-lines.js';
 import { Traffic } from '../reports/traffic.js';
 import { balance, hire, payment } from '../staff/desk.js';
 import { startCluster } from '../support/cluster.js';
 import * as adyen from '../support/providers/adyen.js';
-import { minor, seededRandom } from '../support/util.js';
+import { seededRandom } from '../support/util.js';
 import { launchBrowser, openTab } from './support.js';
 
 const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 7 } });
@@ -168,7 +169,7 @@ test('every column of generated histories and statements adds up', async () => {
   await traffic.play(150);
   const previews = await traffic.lapseBesideDebts();
   await traffic.play(100);
-  const figure = (text = '') => minor(text.replace('−', '-').replace(/[^-\d.]/g, '') || '0');
+  const figure = (text = '') => toUnits(text.replace('−', '-').replace(/[^-\d.]/g, '') || '0');
   for (const { amount, effects: [{ available, held, bonus, debt }] } of previews) {
     assert.equal(figure(available) + figure(held) + figure(bonus) - figure(debt), figure(amount), 'a preview adds up to its credit');
   }

@@ -103,6 +103,7 @@ test('the next person at a browser gets neither the key nor the unresolved reque
     senders.push(route.request().headers().authorization);
     return route.fulfill({ status: 500, body: '' });
   });
+  await click(page, 'Actions');
   await click(page, 'Post correction');
   await page.getByRole('dialog').getByLabel('Amount', { exact: true }).fill('1');
   await page.getByLabel('Reason', { exact: true }).fill('Goodwill');
@@ -117,6 +118,7 @@ test('the next person at a browser gets neither the key nor the unresolved reque
 
   await signIn(page, await cluster.addKey('next', 'platform'));
   assert.doesNotMatch(await page.getByRole('main').innerText(), /unknown outcome/);
+  await click(page, 'Actions');
   await click(page, 'Post correction');
   await click(page, 'Cancel'); // a new form, not the retry
   await click(page, 'Sign out');

@@ -248,7 +248,7 @@ test('support sees the state of a round, and reviews held adjustments', async (t
   await tab.perform('Void adjustment', { Reason: 'A mistake' });
   await tab.follow(`${long}:void`);
   await tab.see('Void', tab.card('Timeline'));
-  await tab.open('attention');
+  await tab.open('attention', { queue: 'held-wins' });
   await tab.perform('Release', { Reason: 'Agreed' }, tab.main.getByRole('row', { name: 'gift' }));
   assert.equal((await funds('adjusted')).available, '59.00000');
 });

@@ -52,7 +52,7 @@ test('random input is rejected or keeps its digits', () => {
 test('accounts are named in words', () => {
   assert.deepEqual(
     ['provider:reels', 'player:a:b', 'house:adjustment:goodwill', 'house:shortfall', 'players'].map(accountName),
-    ['Provider reels', 'Balance of a:b', 'Corrections (goodwill)', 'Losses written off', 'Players']);
+    ['Provider reels', 'Balance of a:b', 'Corrections (goodwill)', 'Written off', 'Players']);
 });
 
 test('days follow their zone', () => {

@@ -8,8 +8,8 @@ import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/pa
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
-import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, noteCount } from '../lib/queues.js';
-import { href, refresh } from '../lib/router.js';
+import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
+import { href, refresh, remember } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
 import { payoutWarnings } from '../lib/warnings.js';
@@ -227,7 +227,9 @@ export const QUEUES = [
 
 /** @param {Params} params */
 export function attentionPage(params) {
-  const queue = QUEUES.find(({ name }) => name === params.queue) ?? QUEUES[0];
+  const queue = QUEUES.find(({ name }) => name === params.queue) ??
+    QUEUES.find(({ name }) => counts.get(name)?.found) ?? QUEUES[0]; // the sidebar's count leads to its work
+  remember({ queue: queue.name });
   const none = empty(queue.none ?? `No ${queue.title.toLowerCase()}`,
     'Nothing here needs attention.', 'check');
 

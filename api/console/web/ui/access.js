@@ -32,6 +32,9 @@ export async function showAccess() {
     'All money that you move in a UTC day counts. Above the allowance, a colleague must approve.'));
 }
 
+/** Who has the scopes that support lacks, under the usual presets. */
+const HOLDERS = new Map([['payments', 'a supervisor or the payments team'], ['corrections', 'a supervisor or finance']]);
+
 /**
  * Nothing for other roles. For staff without the scope, a dimmed button that says what is missing.
  * @param {string | string[]} scopes Any one of them is enough.
@@ -44,7 +47,7 @@ export function staffButton(scopes, text, action, classes = '') {
   const [needed, held] = [[scopes].flat(), session()?.scopes];
   if (!can('support')) return false;
   if (!held || needed.some((scope) => held.includes(scope))) return button(text, action, classes);
-  const why = `This needs the scope “${needed[0]}”. Ask a colleague who has it, or an operator.`;
+  const why = `This needs the scope “${needed[0]}”. Ask ${HOLDERS.get(needed[0]) ?? 'a colleague who has it, or an operator'}.`;
   const dimmed = button(text, () => inform(text, h('p', {}, why)), classes.replace('primary', ''));
   dimmed.ariaDisabled = 'true';
   dimmed.title = why;
