@@ -83,8 +83,10 @@ struct cluster_status {
         uint64_t disk_free_bytes;
         uint64_t round_trip_us;        /* of the last probe from this node; 0: not known */
         struct status_install install; /* as it last said */
+        uint64_t held_bytes;           /* of this node's log, which it keeps for the member */
     } members[STATUS_MEMBERS_MAX];
     uint32_t n_members;
+    uint64_t hold_limit_bytes;  /* of held_bytes, for a member that is absent or stuck */
     uint64_t members_index;     /* the entry of the members that are committed */
     uint64_t change_index;      /* a change of members under way: its entry; 0: none */
     uint64_t highest_member_id; /* ever used; a new member needs a higher one */

@@ -2,8 +2,9 @@
  *
  * Guarantees: what log_sync returned 0 for is found again by log_open, whatever happens in between;
  * a torn tail that was never synced is cut silently (told in the report); damage to what was synced
- * is never cut: log_open refuses and names the file and the remedy. Any failed write, sync or
- * rename is fatal: the caller stops the process, there is no retry.
+ * is never cut: log_open refuses and names the file and the remedy. Only a damaged segment that the
+ * snapshot covers whole is removed, with the segments before it. Any failed write, sync or rename
+ * is fatal: the caller stops the process, there is no retry.
  *
  * Format: docs/internals/formats.md. Segments `NNNNNNNNNNNNNNNN.seg` (their own number in hex,
  * which is never used twice), preallocated, only ever appended to: a cut tail is superseded, not
@@ -129,6 +130,13 @@ void log_retain(struct log *log, uint64_t index, uint64_t max_bytes);
 /* The lowest index that the log keeps if `bytes` of whole segments stay before the segment of
  * `index`; `index` itself if `bytes` is 0. Any thread. */
 uint64_t log_reach(struct log *log, uint64_t index, uint64_t bytes);
+
+/* About how many bytes the entries from `first` to before `end` take in their files; 0 unless the
+ * log has both. Any thread. */
+uint64_t log_span(struct log *log, uint64_t first, uint64_t end);
+
+/* Logs that the entries up to `index`, which the snapshot covers, are given up as damaged. */
+void log_report_dropped(struct reporter *reporter, uint64_t index, const struct fault *why);
 
 struct log_backlog {
     uint64_t bytes; /* in segments that log_cut_before has left */

@@ -129,6 +129,21 @@ void log_retain(struct log *log, uint64_t index, uint64_t max_bytes)
     pthread_mutex_unlock(&log->lock);
 }
 
+/* The bytes of the segments from `from` to before `to`. Each start of a node begins a segment, so
+ * many may be short. The caller holds the lock. */
+static uint64_t bytes_between(const struct log *log, const struct log_segment *from,
+                              const struct log_segment *to)
+{
+    const uint64_t oldest = log->segments[0]->number;
+    uint64_t bytes = 0;
+
+    for (uint64_t number = from->number; number < to->number; number++) {
+        bytes += MUTANT(log, MUTANT_HOLD_SEGMENTS) ? log->segment_bytes
+                                                   : log->segments[number - oldest]->end;
+    }
+    return bytes;
+}
+
 uint64_t log_reach(struct log *log, uint64_t index, uint64_t bytes)
 {
     struct log_segment *kept;
@@ -137,14 +152,40 @@ uint64_t log_reach(struct log *log, uint64_t index, uint64_t bytes)
     pthread_mutex_lock(&log->lock);
     if (bytes > 0 && log_index_find(&log->index, index, &kept, &mark)) {
         const struct log_run *run = log->index.runs;
+        uint64_t held = bytes_between(log, run->segment, kept);
 
-        while (run->segment->number + bytes / log->segment_bytes < kept->number) {
-            run++;
+        for (; held > bytes; run++) {
+            held -= bytes_between(log, run->segment, run[1].segment);
         }
         index = run->first;
     }
     pthread_mutex_unlock(&log->lock);
     return index;
+}
+
+uint64_t log_span(struct log *log, uint64_t first, uint64_t end)
+{
+    struct log_segment *from, *to;
+    struct log_mark from_mark, to_mark;
+    uint64_t bytes = 0;
+
+    pthread_mutex_lock(&log->lock);
+    if (first < end && log_index_find(&log->index, first, &from, &from_mark) &&
+        log_index_find(&log->index, end, &to, &to_mark)) {
+        bytes = bytes_between(log, from, to) + to_mark.offset - from_mark.offset;
+    }
+    pthread_mutex_unlock(&log->lock);
+    return bytes;
+}
+
+void log_report_dropped(struct reporter *reporter, uint64_t index, const struct fault *why)
+{
+    /* The text after the semicolon asks to replace the node, which its store makes needless. */
+    report(reporter, LEVEL_ERROR, "log",
+           "dropped damaged log entries that were held only for others; a member that lacks them "
+           "needs a snapshot transfer",
+           "index=%llu why=\"%.*s\" remedy=\"check this node's disk; its store has these entries\"",
+           (unsigned long long)index, (int)strcspn(why->text, ";"), why->text);
 }
 
 struct log_backlog log_backlog(struct log *log)
@@ -160,7 +201,7 @@ struct log_backlog log_backlog(struct log *log)
         bool needed = log->retain_from >= log->first && log->retain_from <= last;
 
         log_index_find(&log->index, log->cut_before, &kept, &mark);
-        backlog.bytes = (kept->number - oldest->number) * log->segment_bytes;
+        backlog.bytes = bytes_between(log, oldest, kept);
         backlog.removable = !needed || backlog.bytes > log->retain_bytes;
     }
     pthread_mutex_unlock(&log->lock);

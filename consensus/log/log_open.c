@@ -4,7 +4,10 @@
  * headers, which tell where all but the newest end; then every record, oldest segment first. The
  * newest segment's tail is judged by segment_scan. What of it is not known to have been synced is
  * written once more and synced, because a sync that failed in an earlier life may have left bytes
- * in memory that read well and never reached the disk. */
+ * in memory that read well and never reached the disk.
+ *
+ * A damaged segment whose entries the snapshot covers is removed with the older ones, as a cut
+ * would remove them, and the opening of the segments begins again. */
 #include "consensus/log/log_private.h"
 
 #include <errno.h>
@@ -44,6 +47,7 @@ struct opening {
     struct log *log;
     struct segment_header *headers; /* one for each of log->segments */
     struct log_segment *segment;    /* being scanned */
+    uint64_t damaged;               /* the number of the segment whose content failed a check */
 };
 
 static int only_zeros(struct log *log, struct log_segment *s, uint64_t from, struct fault *fault)
@@ -114,11 +118,13 @@ static int load_segment(struct opening *o, uint64_t number, bool newest, bool *d
             *dropped = true;
             return drop_unfinished(log, s, 0, fault);
         }
+        o->damaged = number;
         return disk_damage(fault, log->disk, s->name, 0, "the segment's header is missing");
     case SEGMENT_NEWER:
         return fault_set(fault, "%s/%s has a newer format than this program knows; upgrade florind",
                          log->disk->where(log->disk->impl), s->name);
     default:
+        o->damaged = number;
         return disk_damage(fault, log->disk, s->name, 0,
                            "the segment's header has a wrong checksum");
     }
@@ -267,6 +273,9 @@ static int scan_one(struct opening *o, size_t i, struct fault *fault)
     }
     scan.each = replay_record;
     scan.context = o;
+#ifdef FLORIN_MUTANTS
+    scan.mutant = log->mutant;
+#endif
     scan.end = newest ? 0 : o->headers[i + 1].previous_end;
     scan.proven = proof;
     if (!newest && scan.end < proof) {
@@ -279,6 +288,7 @@ static int scan_one(struct opening *o, size_t i, struct fault *fault)
     rv = segment_scan(&scan, fault);
     segment_window_release(&w);
     if (rv != 0) {
+        o->damaged = s->number;
         return -1;
     }
     s->end = scan.end;
@@ -326,7 +336,8 @@ static int check_snapshot(struct log *log, struct fault *fault)
     return 0;
 }
 
-static int open_segments(struct log *log, struct fault *fault)
+/* After -1, *damaged is the number of the segment that is at fault, or 0. */
+static int try_segments(struct log *log, uint64_t *damaged, struct fault *fault)
 {
     struct opening o = {.log = log};
     struct log_numbers numbers;
@@ -351,7 +362,74 @@ static int open_segments(struct log *log, struct fault *fault)
 out:
     free(o.headers);
     free(numbers.base);
+    *damaged = o.damaged;
     return rv;
+}
+
+/* The first index after the segment, as the next segment's header gives it; 0: not known. */
+static uint64_t index_after(struct log *log, uint64_t number)
+{
+    uint8_t sector[SEGMENT_HEADER] = {0};
+    char name[DISK_NAME_MAX];
+    struct segment_header next;
+    struct fault ignored;
+    size_t got;
+
+    segment_name(number + 1, name);
+    const int handle = log->disk->open(log->disk->impl, name, 0);
+
+    if (handle < 0) {
+        return 0;
+    }
+    const int rv =
+        disk_read_upto(log->disk, handle, name, sector, sizeof sector, 0, &got, &ignored);
+
+    log->disk->close(log->disk->impl, handle);
+    if (rv != 0 || segment_header_decode(sector, &next) != SEGMENT_OK ||
+        next.number != number + 1 || next.restart) {
+        return 0;
+    }
+    return next.next_index;
+}
+
+/* Closes every segment, and removes those up to `last`. Oldest first, each durably before the
+ * next: a crash must not leave a gap. */
+static int remove_through(struct log *log, uint64_t last, struct fault *fault)
+{
+    const uint64_t oldest = log->segments[0]->number;
+    char name[DISK_NAME_MAX];
+
+    while (log->n_segments > 0) {
+        log_segment_drop(log, log_newest(log));
+    }
+    log->last_term = 0;
+    for (uint64_t number = oldest; number <= last; number++) {
+        segment_name(number, name);
+        if (log_remove_file(log->disk, name, fault) != 0 ||
+            disk_sync_names(log->disk, fault) != 0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+static int open_segments(struct log *log, struct fault *fault)
+{
+    uint64_t damaged;
+
+    while (try_segments(log, &damaged, fault) != 0) {
+        const uint64_t next = damaged == 0 ? 0 : index_after(log, damaged);
+
+        /* The snapshot's own entry stays, so that check_snapshot can compare its term. */
+        if (next == 0 || next > log->manifest.snapshot.index || MUTANT(log, MUTANT_FATAL_START)) {
+            return -1;
+        }
+        log_report_dropped(log->reporter, next - 1, fault);
+        if (remove_through(log, damaged, fault) != 0) {
+            return -1;
+        }
+    }
+    return 0;
 }
 
 static uint32_t segment_size(const struct log_options *options)

@@ -58,6 +58,26 @@ static int scan_damage(struct segment_scan *scan, uint64_t offset, const char *w
     return disk_damage(fault, scan->window->disk, scan->window->name, offset, what);
 }
 
+/* Too few bytes are left for a header. A header is written only where it fits, so a part of one
+ * shows that the file was cut off later. */
+static int scan_cut_header(struct segment_scan *scan, uint32_t offset, uint64_t limit,
+                           struct fault *fault)
+{
+    const uint8_t *at;
+
+    if (offset >= limit || MUTANT(scan, MUTANT_CUT_HEADER)) {
+        return 0;
+    }
+    const size_t len = (size_t)(limit - offset);
+
+    if (segment_window_get(scan->window, offset, len, &at, fault) != 0) {
+        return -1;
+    }
+    return segment_zeros(at, len)
+               ? 0
+               : scan_damage(scan, offset, "the file ends inside a record's header", fault);
+}
+
 /* One record at `offset`, inside `limit`. *good false: there is none, and by itself that could be
  * the end of what arrived. -1: the bytes there can only be damage. */
 static int scan_record(struct segment_scan *scan, uint32_t offset, uint64_t limit, bool *good,
@@ -67,7 +87,7 @@ static int scan_record(struct segment_scan *scan, uint32_t offset, uint64_t limi
 
     *good = false;
     if (offset + SEGMENT_RECORD_HEADER > limit) {
-        return 0;
+        return scan_cut_header(scan, offset, limit, fault);
     }
     if (segment_window_get(scan->window, offset, SEGMENT_RECORD_HEADER, &at, fault) != 0) {
         return -1;

@@ -37,6 +37,9 @@ struct segment_scan {
     int (*each)(void *context, const struct segment_record *r, const uint8_t *payload,
                 struct fault *fault);
     void *context;
+#ifdef FLORIN_MUTANTS
+    enum mutant mutant;
+#endif
 
     /* The rest of the answer: what lies beyond the end of one that is not sealed. */
     uint64_t torn_bytes;

@@ -41,6 +41,7 @@ struct storage {
     int (*read)(void *impl, uint64_t index, struct log_entry *entry, struct bytes *data,
                 struct fault *fault);
     uint64_t (*reach)(void *impl, uint64_t index, uint64_t bytes); /* as log_reach */
+    uint64_t (*span)(void *impl, uint64_t first, uint64_t end);    /* as log_span */
 };
 
 /* Does one write on the log, as the writer thread and the simulator both do it. Entries are not

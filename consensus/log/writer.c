@@ -264,10 +264,18 @@ static uint64_t writer_reach(void *impl, uint64_t index, uint64_t bytes)
     return log_reach(((struct writer *)impl)->options.log, index, bytes);
 }
 
+static uint64_t writer_span(void *impl, uint64_t first, uint64_t end)
+{
+    return log_span(((struct writer *)impl)->options.log, first, end);
+}
+
 void writer_storage(struct writer *w, struct storage *storage)
 {
-    *storage = (struct storage){
-        .impl = w, .submit = writer_submit, .read = writer_read, .reach = writer_reach};
+    *storage = (struct storage){.impl = w,
+                                .submit = writer_submit,
+                                .read = writer_read,
+                                .reach = writer_reach,
+                                .span = writer_span};
 }
 
 struct storage_write *writer_drain_done(struct writer *w)

@@ -218,7 +218,7 @@ int driver_guard_history(struct driver *d, const struct raft_message *m, struct 
         return 0;
     }
     if (index <= committed && driver_entry(d, index, &ours, fault) != 0) {
-        return -1;
+        return driver_hold_drop_damaged(d, index, fault) ? 0 : -1;
     }
     if (ours.index == theirs.index ? ours.term == theirs.term : ours.term >= theirs.term) {
         return 0;

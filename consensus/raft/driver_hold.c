@@ -3,6 +3,9 @@
  * - While the member's copy, check or log advances, only disk space limits that hold.
  * - For a member that is absent or stuck, the limit is hold_bytes. Once that is too little, the
  *   member needs a copy anyway, and nothing is held for it.
+ * - A member that has not spoken since this node's start is taken to have this node's log as of
+ *   that start. So its hold ends once hold_bytes were written since.
+ * - A held entry that cannot be read ends the hold of every member that lacks it.
  *
  * Within hold_bytes, the hold begins at the member's last checkpoint. So whichever snapshot a
  * leader offers, the next leader's log continues it.
@@ -46,7 +49,7 @@ static struct hold *hold_of(struct driver *d, uint64_t peer)
     }
     if (unused != NULL) {
         *unused = (struct hold){peer, .recovers = d->options.hold_bytes > 0,
-                                .returning_until_ms = UINT64_MAX,
+                                .unheard_from = cache_last(d->cache),
                                 .advances_until_ms = d->now_ms + d->options.hold_ms};
     }
     return unused;
@@ -103,7 +106,10 @@ void driver_take_position(struct driver *d, uint64_t now_ms, uint64_t peer,
     if (copies || at.stored > h->at.stored || at.committed > h->at.committed) {
         h->advances_until_ms = now_ms + d->options.hold_ms;
     }
-    h->returning_until_ms = MIN(h->returning_until_ms, now_ms + d->options.hold_ms);
+    if (!h->heard) {
+        h->heard = true;
+        h->returning_until_ms = now_ms + d->options.hold_ms;
+    }
     h->recovers = install_bytes(&at) > 0 || at.committed + NEAR_ENTRIES < d->commit;
     h->at = at;
 }
@@ -114,6 +120,7 @@ void driver_hold_link(struct driver *d, uint64_t peer)
 
     if (h != NULL) {
         h->returning_until_ms = d->now_ms + d->options.hold_ms;
+        h->heard |= MUTANT(&d->options, MUTANT_LINK_IS_WORD);
     }
 }
 
@@ -143,6 +150,13 @@ bool driver_hold_serves_us(struct driver *d, uint64_t peer)
            !MUTANT(&d->options, MUTANT_STALE_OFFER);
 }
 
+/* How far the member's log is taken to reach. The entries that this node has skipped by a copy were
+ * not written here, so they use up no hold. */
+static uint64_t assumed_index(const struct driver *d, const struct hold *h)
+{
+    return h->heard ? h->at.committed : MAX(h->unheard_from, d->install_index);
+}
+
 /* The first entry to keep for a member, if hold_bytes reach back to `reach`; UINT64_MAX: none. */
 static uint64_t held_from(const struct driver *d, const struct hold *h, uint64_t reach)
 {
@@ -156,7 +170,8 @@ static uint64_t held_from(const struct driver *d, const struct hold *h, uint64_t
         (h->recovers || links->connected(links->impl, h->peer))) {
         return MIN(bounded, h->at.committed);
     }
-    const bool is_enough = h->at.committed + 1 >= MAX(reach, d->first_index);
+    const bool is_enough = assumed_index(d, h) + 1 >= MAX(reach, d->first_index) ||
+                           (!h->heard && MUTANT(&d->options, MUTANT_HOLD_UNHEARD));
 
     return (is_enough || d->now_ms < h->returning_until_ms) &&
                    !MUTANT(&d->options, MUTANT_FORGET_ABSENT)
@@ -166,34 +181,75 @@ static uint64_t held_from(const struct driver *d, const struct hold *h, uint64_t
 
 static void report_lost(const struct driver *d, uint64_t cut)
 {
+    const char *remedy = "start that member, or raise member_hold_bytes";
+
+    if (d->damaged_index >= d->first_index) {
+        remedy = "check this node's disk";
+    } else if (d->disk_low) {
+        remedy = "add disk space on this node";
+    }
     for (const struct hold *h = d->holds; h < d->holds + STATUS_MEMBERS_MAX; h++) {
-        if (is_other_member(d, h->peer) && h->at.committed >= d->first_index &&
-            h->at.committed < cut) {
+        if (is_other_member(d, h->peer) && assumed_index(d, h) >= d->first_index &&
+            assumed_index(d, h) < cut) {
             report(d->options.reporter, LEVEL_WARN, "consensus",
                    "discarded log entries held for a member; it may need a snapshot transfer",
-                   "member=%" PRIu64 " index=%" PRIu64 " remedy=\"%s\"", h->peer, h->at.committed,
-                   d->disk_low ? "add disk space on this node"
-                               : "start that member, or raise member_hold_bytes");
+                   "member=%" PRIu64 " index=%" PRIu64 " remedy=\"%s\"", h->peer,
+                   assumed_index(d, h), remedy);
         }
     }
 }
 
-void driver_hold_cut(struct driver *d, uint64_t index)
+/* The first entry that some member needs, or `end` if none needs an earlier one. */
+static uint64_t review_holds(struct driver *d, uint64_t end)
 {
     const struct storage *storage = &d->options.storage;
-    uint64_t cut = index - MIN(index, d->options.trailing);
-
-    if (cut <= d->first_index) {
-        return;
-    }
-    const uint64_t reach = storage->reach(storage->impl, cut, d->options.hold_bytes);
+    const uint64_t reach = storage->reach(storage->impl, end, d->options.hold_bytes);
+    uint64_t cut = end;
 
     for (unsigned i = 0; i < d->raft.configuration.n; i++) {
-        const struct hold *h = hold_of(d, d->raft.configuration.servers[i].id);
-        const uint64_t from = h == NULL ? UINT64_MAX : held_from(d, h, reach);
+        struct hold *h = hold_of(d, d->raft.configuration.servers[i].id);
 
-        cut = MIN(cut, from);
+        if (h != NULL) {
+            const uint64_t from = MAX(held_from(d, h, reach), d->first_index);
+
+            h->held_bytes = storage->span(storage->impl, from, end);
+            cut = MIN(cut, from);
+        }
     }
-    report_lost(d, cut);
-    d->first_index = MAX(d->first_index, cut);
+    return cut;
+}
+
+void driver_hold_cut(struct driver *d, uint64_t index)
+{
+    uint64_t cut = review_holds(d, index - MIN(index, d->options.trailing));
+
+    if (d->damaged_index != 0) {
+        cut = MAX(cut, d->damaged_index + 1);
+    }
+    if (cut > d->first_index) {
+        report_lost(d, cut);
+        d->first_index = cut;
+    }
+}
+
+bool driver_hold_drop_damaged(struct driver *d, uint64_t index, const struct fault *why)
+{
+    if (index >= d->snapshot.index || MUTANT(&d->options, MUTANT_FATAL_HOLD)) {
+        return false;
+    }
+    if (index > d->damaged_index) {
+        d->damaged_index = index;
+        log_report_dropped(d->options.reporter, index, why);
+    }
+    return true;
+}
+
+uint64_t driver_held_bytes(const struct driver *d, uint64_t peer)
+{
+    for (const struct hold *h = d->holds; h < d->holds + STATUS_MEMBERS_MAX; h++) {
+        if (h->peer == peer) {
+            return h->held_bytes;
+        }
+    }
+    return 0;
 }

@@ -209,7 +209,9 @@ void driver_status(const struct driver *d, struct cluster_status *status)
         if (raft_match_index(&d->raft, c->servers[i].id, &match) == 0) {
             status->members[i].match_index = match;
         }
+        status->members[i].held_bytes = driver_held_bytes(d, c->servers[i].id);
     }
+    status->hold_limit_bytes = d->options.hold_bytes;
     status->n_members = i;
     status->members_index = d->raft.configuration_committed_index;
     status->change_index = d->raft.configuration_uncommitted_index;

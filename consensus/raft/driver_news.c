@@ -24,10 +24,23 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     if (m->term != d->leader_heard_term) {
         d->leader_heard_term = m->term;
         d->leader_inherited = UINT64_MAX;
+        d->leader_waits_since_ms = 0;
+    }
+    if (m->leader_commit > d->leader_commit) {
+        d->leader_waits_since_ms = 0;
+    }
+    if (d->leader_waits_since_ms == 0 && m->prev_log_index + m->n_entries > m->leader_commit) {
+        d->leader_waits_since_ms = d->now_ms;
     }
     d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
     d->leader_heard_ms = d->now_ms;
     d->leader_commit = m->leader_commit;
+}
+
+bool driver_leader_cannot_commit(const struct driver *d)
+{
+    return d->leader_heard_term == driver_term(d) && d->leader_waits_since_ms != 0 &&
+           d->leader_heard_ms - d->leader_waits_since_ms >= d->options.election_timeout_ms / 2;
 }
 
 uint64_t driver_leader_commit(const struct driver *d)

@@ -36,6 +36,9 @@ struct hold {
     bool
         recovers; /* it copies or is far behind, so a broken link does not make it absent at once */
     uint64_t returning_until_ms; /* its link is new, so it may be about to take an offer */
+    bool heard;                  /* it has told its position since this node's start */
+    uint64_t unheard_from;       /* this log's last index when the hold was made */
+    uint64_t held_bytes;         /* beyond `trailing`, at the last cut */
 };
 
 /* A follower that goes on refusing what it has acknowledged. One at a time: its refusals end when
@@ -97,7 +100,8 @@ struct driver {
     uint64_t next_install_ms; /* the leader's snapshot offers are dropped until then */
 
     struct hold holds[STATUS_MEMBERS_MAX];
-    bool disk_low; /* no holds then */
+    bool disk_low;          /* no holds then */
+    uint64_t damaged_index; /* the last held entry that could not be read; the next cut takes it */
 
     struct forgetful forgetful;
     struct own_disk own_disk;
@@ -109,6 +113,8 @@ struct driver {
     uint64_t leader_seen;
     uint64_t leader_heard_ms; /* when it last sent entries or a heartbeat */
     uint64_t leader_heard_term;
+    /* Since when the leader has shown an uncommitted entry and no new commit; 0: it has not. */
+    uint64_t leader_waits_since_ms;
     /* No entry of an earlier term that is committed lies beyond this; UINT64_MAX: not known yet. */
     uint64_t leader_inherited;
     uint64_t leader_changes, elections_won;
@@ -140,6 +146,9 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault);
 
 /* driver_news.c: after the core has taken a message from the leader. */
 void driver_note_append(struct driver *d, const struct raft_append_entries *m);
+/* On a follower: the leader's messages have shown an uncommitted entry, and the same commit index,
+ * for half an election timeout. */
+bool driver_leader_cannot_commit(const struct driver *d);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);
@@ -192,5 +201,9 @@ void driver_hold_link(struct driver *d, uint64_t peer); /* it has come up */
 bool driver_hold_serves_us(struct driver *d, uint64_t peer);
 /* Moves first_index as far as the snapshot at `index` and the members allow. */
 void driver_hold_cut(struct driver *d, uint64_t index);
+/* The entry at `index` cannot be read. True if only other members could need it: the log is then
+ * held only after it. */
+bool driver_hold_drop_damaged(struct driver *d, uint64_t index, const struct fault *why);
+uint64_t driver_held_bytes(const struct driver *d, uint64_t peer);
 
 #endif

@@ -91,6 +91,20 @@ static void fit_inflight(struct driver *d, size_t entry_bytes)
     }
 }
 
+enum { ENTRY_GONE = 1 };
+
+/* 0, -1, or ENTRY_GONE if the log has let the entry go, or is about to. */
+static int entry_to_send(struct driver *d, uint64_t index, struct log_entry *e, struct fault *fault)
+{
+    if (index < d->first_index || index <= d->damaged_index) {
+        return ENTRY_GONE;
+    }
+    if (driver_entry(d, index, e, fault) == 0) {
+        return 0;
+    }
+    return driver_hold_drop_damaged(d, index, fault) ? ENTRY_GONE : -1;
+}
+
 /* Sends the entries after m->prev_log_index in as many messages as they need. Entries that the log
  * has already let go are simply not sent: the core's next try will be a snapshot.
  *
@@ -100,6 +114,7 @@ static void fit_inflight(struct driver *d, size_t entry_bytes)
 static int send_append(struct driver *d, uint64_t peer, const struct raft_append_entries *message,
                        struct fault *fault)
 {
+    const struct transport *links = &d->options.transport;
     struct raft_append_entries m = *message;
     uint64_t end = m.prev_log_index + m.n_entries;
     uint64_t first_withheld = withheld(d, peer);
@@ -110,6 +125,10 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
     struct log_entry e;
     int rv = 0;
 
+    /* The core repeats its entries with each heartbeat, and they may have to come from the disk. */
+    if (!links->connected(links->impl, peer) && !MUTANT(&d->options, MUTANT_READ_FOR_DOWN)) {
+        return 0;
+    }
     if (end >= first_withheld) {
         end = m.prev_log_index >= first_withheld ? m.prev_log_index : first_withheld - 1;
     }
@@ -124,10 +143,7 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
         append_begin(&encoder, &frame, &m);
         while (m.prev_log_index < end && frame.len < APPEND_BYTES &&
                encoder.count < MESSAGE_ENTRIES_MAX) {
-            if (m.prev_log_index + 1 < d->first_index) {
-                goto out;
-            }
-            rv = driver_entry(d, m.prev_log_index + 1, &e, fault);
+            rv = entry_to_send(d, m.prev_log_index + 1, &e, fault);
             if (rv != 0) {
                 goto out;
             }
@@ -152,7 +168,7 @@ static int send_append(struct driver *d, uint64_t peer, const struct raft_append
     } while (m.prev_log_index < end);
 out:
     bytes_release(&frame);
-    return rv;
+    return rv == ENTRY_GONE ? 0 : rv;
 }
 
 static void send_install(struct driver *d, struct raft_message *m)

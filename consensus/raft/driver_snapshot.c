@@ -251,6 +251,19 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
     return 0;
 }
 
+/* A copy may have taken hours, so it waits for its sender while the cluster commits without this
+ * node. The node's own role is no guide: its log may end before its promotion. */
+bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t idle_ms)
+{
+    const uint64_t leader = driver_leader(d);
+
+    if (leader == 0 || leader == sender || idle_ms < d->options.election_timeout_ms ||
+        MUTANT(&d->options, MUTANT_AWAIT_SENDER)) {
+        return false;
+    }
+    return driver_leader_cannot_commit(d) || MUTANT(&d->options, MUTANT_DROP_COPY);
+}
+
 /* The state is in place (or not): only now does the core hear of it. A delayed message is always
  * legal in Raft, and whatever changed meanwhile the core and the guards judge as of now. */
 int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fault)

@@ -193,15 +193,9 @@ void copy_maybe_done(struct copy *c)
 
 void copy_close(struct copy *c, void (*done)(void *context), void *context)
 {
-    size_t i;
-
     c->done = done;
     c->done_context = context;
-    for (i = 0; i < COPY_SENDERS_MAX; i++) {
-        if (c->senders[i].used) {
-            copy_sender_stop(&c->senders[i]);
-        }
-    }
+    copy_stop_sending(c, "this node is stopping");
     c->options.fetched = NULL; /* nobody listens any more */
     if (c->fetch.active) {
         copy_fetch_fail(c, "stopping");

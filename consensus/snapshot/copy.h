@@ -65,6 +65,13 @@ void copy_close(struct copy *c, void (*done)(void *context), void *context);
 /* Begins to fetch the state from `peer`; does nothing while another fetch is under way. */
 void copy_fetch(struct copy *c, uint64_t peer);
 
+/* The peer from which the fetch still awaits bytes, or 0. *idle_ms gets the time since the fetch
+ * last moved. */
+uint64_t copy_fetch_sender(const struct copy *c, uint64_t *idle_ms);
+
+/* Gives up the fetch under way: logs `why`, tells the sender, and calls `fetched`. */
+void copy_fetch_fail(struct copy *c, const char *why);
+
 /* From `fetched` until the next copy_fetch: what the sender said of the whole file. */
 struct copy_total copy_fetched_total(const struct copy *c);
 
@@ -76,9 +83,10 @@ void copy_link(struct copy *c, uint64_t peer, bool up);
  * breaks, or a queue is full, only one of the two nodes hears of it. */
 void copy_look(struct copy *c);
 
-/* Whether a thread may still be inside write_state; and how to have it end soon. */
+/* Whether a thread may still be inside write_state; and how to have it end soon. The receivers are
+ * told, and `why` is logged. */
 bool copy_sending(const struct copy *c);
-void copy_stop_sending(struct copy *c);
+void copy_stop_sending(struct copy *c, const char *why);
 
 /* The size of the last fetch, and how much of it has come. */
 struct status_install copy_fetch_progress(const struct copy *c);

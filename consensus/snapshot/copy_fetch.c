@@ -156,6 +156,14 @@ void copy_fetch_end(struct copy *c, uint64_t bytes, const uint8_t *sum)
     copy_file_finish(f->file);
 }
 
+uint64_t copy_fetch_sender(const struct copy *c, uint64_t *idle_ms)
+{
+    const struct copy_fetch_state *f = &c->fetch;
+
+    *idle_ms = copy_now_ms() - f->moved_ms;
+    return f->active && !f->ended ? f->peer : 0;
+}
+
 struct copy_total copy_fetched_total(const struct copy *c)
 {
     return c->fetch.total_sum;

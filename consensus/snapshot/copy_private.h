@@ -101,7 +101,6 @@ void copy_send_look(struct copy *c);
 void copy_fetch_begin(struct copy *c, uint64_t total, enum copy_sum_kind sum, bool resumes);
 void copy_fetch_chunk(struct copy *c, uint64_t offset, struct slice bytes);
 void copy_fetch_end(struct copy *c, uint64_t bytes, const uint8_t *sum);
-void copy_fetch_fail(struct copy *c, const char *why);
 void copy_fetch_look(struct copy *c);
 
 #endif

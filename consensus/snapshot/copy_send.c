@@ -343,13 +343,13 @@ bool copy_sending(const struct copy *c)
     return false;
 }
 
-void copy_stop_sending(struct copy *c)
+void copy_stop_sending(struct copy *c, const char *why)
 {
     size_t i;
 
     for (i = 0; i < COPY_SENDERS_MAX; i++) {
         if (c->senders[i].used && c->senders[i].pipe_open) {
-            give_up(&c->senders[i], "this node's own state is being replaced");
+            give_up(&c->senders[i], why);
         }
     }
 }

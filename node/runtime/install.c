@@ -373,12 +373,23 @@ void install_close(struct node *n)
     removal_end(&n->removal);
 }
 
+static void drop_copy_if_awaited(struct node *n)
+{
+    uint64_t idle_ms;
+    const uint64_t sender = copy_fetch_sender(n->copy, &idle_ms);
+
+    if (sender != 0 && driver_should_drop_copy(replica_driver(n->replica), sender, idle_ms)) {
+        copy_fetch_fail(n->copy, "the sender is silent, and the new leader cannot commit");
+    }
+}
+
 int install_advance(struct node *n, struct fault *fault)
 {
     struct fault why;
     int read;
 
     copy_look(n->copy);
+    drop_copy_if_awaited(n);
     begin_when_due(n);
     if (errand_done(&n->scrub)) {
         read = errand_end(&n->scrub, false, &why);
@@ -396,7 +407,8 @@ int install_advance(struct node *n, struct fault *fault)
         return 0;
     }
     if (copy_sending(n->copy)) {
-        copy_stop_sending(n->copy); /* its thread reads the state that is to go */
+        /* Its thread reads the state that is to go. */
+        copy_stop_sending(n->copy, "this node's own state is being replaced");
         return 0;
     }
     if (!vault_close(n->vault)) {

@@ -257,6 +257,8 @@ static void drain_when_wound_down(struct node *n)
     n->phase = PHASE_DRAINING;
     n->drain_until_ms = node_now_ms(n) + DRAIN_MS;
     gate_close(n->gate);
+    /* At the end of the stop, the links close without waiting for what is queued on them. */
+    copy_stop_sending(n->copy, "this node is stopping");
     if (replica_stop(n->replica, &fault) != 0) {
         node_fatal(n, &fault);
     }

@@ -101,6 +101,15 @@ enum mutant {
     MUTANT_LEADER_HOLDS,  /* hold the log only while leading */
     MUTANT_COPY_PER_TERM, /* forget a copy that was offered in an earlier term */
     MUTANT_STALE_OFFER,   /* take a copy from a leader whose log would do */
+    MUTANT_AWAIT_SENDER,  /* wait for a lost sender although commands wait for this node */
+    MUTANT_DROP_COPY,     /* give up a copy that stands still although the cluster commits */
+    MUTANT_HOLD_UNHEARD,  /* hold the log for ever for a member that has never spoken */
+    MUTANT_LINK_IS_WORD,  /* take a member that was connected and silent for one without a log */
+    MUTANT_HOLD_SEGMENTS, /* count a short segment as a full one */
+    MUTANT_READ_FOR_DOWN, /* read entries for a follower whose link is down */
+    MUTANT_FATAL_HOLD,    /* stop at a damaged entry that only another member needs */
+    MUTANT_FATAL_START,   /* refuse to open a log with a damaged segment that the snapshot covers */
+    MUTANT_CUT_HEADER,    /* take a file that ends inside a record header for a torn write */
 };
 
 #ifdef FLORIN_MUTANTS

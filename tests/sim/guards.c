@@ -464,21 +464,26 @@ int guards_run(enum mutant mutant)
         {"first_entries_come_once", first_entries_come_once},
         {"elections_end_on_slow_days", elections_end_on_slow_days},
     };
-    size_t n = sizeof scripts / sizeof scripts[0];
-    size_t reads_from = n + n_guards_member, lead_from = reads_from + n_guards_read;
-    size_t all = lead_from + n_guards_lead;
+    const struct {
+        const struct guard *first;
+        size_t n;
+    } sets[] = {{scripts, sizeof scripts / sizeof scripts[0]},
+                {guards_member, n_guards_member},
+                {guards_read, n_guards_read},
+                {guards_lead, n_guards_lead},
+                {guards_hold, n_guards_hold}};
+    size_t all = 0;
     int failed = 0;
-    size_t i;
 
-    for (i = 0; i < all; i++) {
-        const struct guard *g = i < n            ? &scripts[i]
-                                : i < reads_from ? &guards_member[i - n]
-                                : i < lead_from  ? &guards_read[i - reads_from]
-                                                 : &guards_lead[i - lead_from];
-        const char *wrong = g->play(mutant);
-        printf("guard %s %s%s\n", g->name,
-               wrong == NULL ? "ok" : "FAILED: ", wrong == NULL ? "" : wrong);
-        failed += wrong != NULL;
+    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+        for (const struct guard *g = sets[i].first; g < sets[i].first + sets[i].n; g++) {
+            const char *wrong = g->play(mutant);
+
+            printf("guard %s %s%s\n", g->name,
+                   wrong == NULL ? "ok" : "FAILED: ", wrong == NULL ? "" : wrong);
+            failed += wrong != NULL;
+            all++;
+        }
     }
     printf("%zu passed, %d failed\n", all - (size_t)failed, failed);
     return failed;

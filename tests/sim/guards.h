@@ -26,6 +26,10 @@ extern const size_t n_guards_read;
 extern const struct guard guards_lead[];
 extern const size_t n_guards_lead;
 
+/* Those of copies, held logs and damaged logs (guards_hold.c). */
+extern const struct guard guards_hold[];
+extern const size_t n_guards_hold;
+
 /* Plays all scripts and prints a line for each. Returns how many failed. */
 int guards_run(enum mutant mutant);
 

@@ -24,12 +24,18 @@ static int read_back(void *impl, uint64_t index, struct log_entry *entry, struct
 {
     struct rig *rig = impl;
 
+    rig->reads++;
     return log_read(rig->log, index, entry, data, fault);
 }
 
 static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
 {
     return log_reach(((struct rig *)impl)->log, index, bytes);
+}
+
+static uint64_t span(void *impl, uint64_t first, uint64_t end)
+{
+    return log_span(((struct rig *)impl)->log, first, end);
 }
 
 static bool send_frame(void *impl, uint64_t peer, enum frame_kind kind, struct slice frame)
@@ -52,9 +58,7 @@ static bool send_frame(void *impl, uint64_t peer, enum frame_kind kind, struct s
 
 static bool connected(void *impl, uint64_t peer)
 {
-    (void)impl;
-    (void)peer;
-    return true;
+    return peer != ((struct rig *)impl)->disconnected;
 }
 
 static void set_peers(void *impl, const uint64_t *ids, const char *const *addresses, size_t n)
@@ -128,13 +132,21 @@ void rig_init(struct rig *rig, uint64_t id, unsigned members, enum mutant mutant
     raft_free(buffer.base);
 }
 
-static void open_log(struct rig *rig)
+int rig_open_log(struct rig *rig)
 {
     struct log_identity me = identity(rig);
-    struct log_options options = {.segment_bytes = 8192};
+    struct log_options options = {.segment_bytes = RIG_SEGMENT_BYTES};
 
+#ifdef FLORIN_MUTANTS
+    options.mutant = rig->mutant;
+#endif
+    return log_open(&rig->log, &rig->files, &me, &options, rig->reporter, &rig->fault);
+}
+
+static void open_log(struct rig *rig)
+{
     if (rig->log == NULL) {
-        must(log_open(&rig->log, &rig->files, &me, &options, NULL, &rig->fault), &rig->fault);
+        must(rig_open_log(rig), &rig->fault);
     }
 }
 
@@ -172,7 +184,7 @@ struct driver_options rig_prepare(struct rig *rig)
     struct driver_options options = {
         .id = rig->id,
         .address = "127.0.0.1:1",
-        .storage = {rig, submit, read_back, reach},
+        .storage = {rig, submit, read_back, reach, span},
         .transport = {rig, send_frame, connected, set_peers},
         .installer = {rig, install, NULL},
         .reporter = rig->reporter,

@@ -8,7 +8,7 @@
 #include "consensus/raft/driver.h"
 #include "tests/sim/sim_disk.h"
 
-enum { RIG_FRAMES_MAX = 256, RIG_INSTALL_TIMEOUT_MS = 5000 };
+enum { RIG_FRAMES_MAX = 256, RIG_INSTALL_TIMEOUT_MS = 5000, RIG_SEGMENT_BYTES = 8192 };
 
 struct rig_frame {
     uint64_t peer;
@@ -27,6 +27,8 @@ struct rig {
     unsigned trailing, hold_ms;
     uint64_t hold_bytes;
     uint64_t now_ms;
+    uint64_t disconnected; /* the peer whose link is down, or 0 */
+    uint64_t reads;        /* of entries from the log */
 
     struct storage_write *writes, **writes_last; /* not yet done */
     struct rig_frame sent[RIG_FRAMES_MAX];
@@ -47,6 +49,8 @@ void rig_entries(struct rig *rig, const uint64_t *terms, size_t n, uint64_t chan
 void rig_term(struct rig *rig, uint64_t term);
 
 int rig_open(struct rig *rig);
+/* Before it, for a script in which the log may refuse to open. */
+int rig_open_log(struct rig *rig);
 /* In its place, for a script that opens the driver itself: opens only the log. */
 struct driver_options rig_prepare(struct rig *rig);
 /* The process ends, by a power cut; what is under way is lost. rig_open starts it again. */

@@ -127,7 +127,8 @@ enum sim_count {
     COUNT_ADOPTION,
     COUNT_DECISION, /* of a merge, or its reversal */
     COUNT_OFFSET,
-    COUNT_HELD_COPY, /* a long one, under the law of copies */
+    COUNT_HELD_COPY,    /* a long one, under the law of copies */
+    COUNT_DROPPED_COPY, /* for a leader that could not commit */
     COUNT_FAILOVER,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */

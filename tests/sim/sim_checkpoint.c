@@ -6,10 +6,13 @@
 #include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_filter.h"
+#include "tests/sim/sim_net.h"
 #include "tests/sim/sim_node.h"
 
 enum { ROOM_EVERY_US = 1000000 }; /* how often a checkpoint that waits for room tries again */
 enum { COPY_STEP_US = 100000 };
+enum { COPY_RESUME_US = 60000000 }; /* how long a transfer waits for its sender, as in copy.h */
+enum { HUNG_TIMEOUTS = 4 };         /* a disk that is slower than so many election timeouts hangs */
 
 static uint64_t disk_delay(struct node *n)
 {
@@ -131,6 +134,7 @@ static void fetched(struct node *n, bool ok)
     struct fault fault;
 
     n->fetching = false;
+    n->fetch_idle_us = 0;
     sim_store_free(n->fetch_store);
     n->fetch_store = NULL;
     if (!ok) {
@@ -195,19 +199,62 @@ static void move_in(struct world *w, struct node *n, struct sim_store *copied)
     fetched(n, true);
 }
 
+static bool reaches(struct node *n, const struct node *peer)
+{
+    return node_awake(peer) && net_carries(n->world, n->id, peer->id) &&
+           net_carries(n->world, peer->id, n->id);
+}
+
+static bool disk_hangs(const struct node *n)
+{
+    return n->slow_until_us > n->world->now_us &&
+           n->slow_us > HUNG_TIMEOUTS * UINT64_C(1000) * n->world->profile.election_timeout_ms;
+}
+
+/* A sender says so if it has restarted, is stopping, or no longer knows the receiver. */
+static bool sender_aborts(struct node *n, struct node *peer)
+{
+    return reaches(n, peer) && (peer->life != n->fetch_peer_life || peer->stopping ||
+                                !replica_copying(peer->replica, n->id, false));
+}
+
+/* The ends of the transfer and of the check move by the time that is lost. */
+static void await_sender(struct world *w, const struct event *e)
+{
+    struct node *n = e->node;
+    struct event later = *e;
+    const bool drops =
+        driver_should_drop_copy(replica_driver(n->replica), n->fetch_peer, n->fetch_idle_us / 1000);
+
+    w->counts[COUNT_DROPPED_COPY] += drops;
+    if (drops || n->fetch_idle_us >= COPY_RESUME_US || w->calm) {
+        world_say(w, "node %u gives up the copy from node %u", (unsigned)n->id,
+                  (unsigned)n->fetch_peer);
+        fetched(n, false);
+        return;
+    }
+    n->fetch_idle_us += COPY_STEP_US;
+    later.a += COPY_STEP_US;
+    later.b += COPY_STEP_US;
+    world_schedule(w, COPY_STEP_US, later);
+}
+
 /* The transfer lasts until e->a, and the check, which needs no sender, until e->b. */
 static void copy(struct world *w, const struct event *e)
 {
     struct node *n = e->node;
     struct node *peer = &w->nodes[n->fetch_peer - 1];
+    const bool transfers = w->now_us < e->a;
 
-    if (n->fetch_store == NULL ||
-        (w->now_us < e->a &&
-         (peer->life != n->fetch_peer_life || node_disk_full(n) ||
-          (node_awake(peer) && !replica_copying(peer->replica, n->id, false))))) {
+    if (n->fetch_store == NULL || (transfers && (node_disk_full(n) || sender_aborts(n, peer)))) {
         fetched(n, false);
         return;
     }
+    if (transfers && (!reaches(n, peer) || disk_hangs(peer))) {
+        await_sender(w, e);
+        return;
+    }
+    n->fetch_idle_us = 0;
     if (w->now_us < e->b && !w->calm) {
         n->fetch_steps++;
         world_schedule(w, COPY_STEP_US, *e);

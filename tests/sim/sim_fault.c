@@ -84,6 +84,7 @@ const char *count_name(enum sim_count c)
         [COUNT_DECISION] = "decision",
         [COUNT_OFFSET] = "offset",
         [COUNT_HELD_COPY] = "held copy",
+        [COUNT_DROPPED_COPY] = "dropped copy",
         [COUNT_FAILOVER] = "failover",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",

@@ -374,11 +374,16 @@ bool net_is_slow(struct world *w, uint64_t id)
     return false;
 }
 
-bool net_sound(struct world *w, uint64_t from, uint64_t to)
+bool net_carries(struct world *w, uint64_t from, uint64_t to)
 {
     const struct link *l = link_of(w, from, to);
 
-    return l->up && !l->blocked && !link_is_slow(w, l);
+    return l->up && !l->blocked;
+}
+
+bool net_sound(struct world *w, uint64_t from, uint64_t to)
+{
+    return net_carries(w, from, to) && !link_is_slow(w, link_of(w, from, to));
 }
 
 /* ---- partitions ---- */

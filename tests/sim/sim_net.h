@@ -30,6 +30,8 @@ void net_heal(struct world *w);
 void net_slow(struct world *w, uint64_t from, uint64_t to, uint64_t delay_us, uint64_t until_us);
 /* Whether any link to or from the node is slow. */
 bool net_is_slow(struct world *w, uint64_t id);
+/* Whether the link is up and not blocked. It may be slow. */
+bool net_carries(struct world *w, uint64_t from, uint64_t to);
 /* Whether the link is up, and neither blocked nor slow. */
 bool net_sound(struct world *w, uint64_t from, uint64_t to);
 /* The connection breaks now, and is set up again. */

@@ -377,6 +377,7 @@ static void forget_process(struct node *n)
     n->writing = NULL;
     n->checkpoint = CHECKPOINT_NONE;
     n->fetching = false;
+    n->fetch_idle_us = 0;
     n->applicable = 0;
     n->log = NULL;
     n->machine = NULL;

@@ -80,6 +80,7 @@ struct node {
     size_t fetch_manifest_len;
     struct sim_store *fetch_store; /* the sender's, as of the request; or NULL */
     uint64_t fetch_peer_life, fetch_steps;
+    uint64_t fetch_idle_us; /* for how long the transfer has waited for its sender */
 
     struct copy_account {
         bool owed[SIM_NODES_MAX];         /* nodes[i] must keep the log that this node lacks */

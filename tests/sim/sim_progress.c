@@ -14,6 +14,7 @@ enum {
     PROBE_PRINCIPAL = 1000,
     BOUND_US = 2000000, /* plus BOUND_TIMEOUTS election timeouts */
     BOUND_TIMEOUTS = 20,
+    OUTSIDER_TIMEOUTS = 4,     /* in place of BOUND_TIMEOUTS, since there is a leader already */
     PATIENCE_MIN_US = 2000000, /* as in replica_standing.c */
     PATIENCE_TIMEOUTS = 3,
     TERMS_MAX = 8, /* for split votes, and handovers by sick nodes that won */
@@ -36,6 +37,9 @@ struct progress {
     uint64_t waits_since_us; /* for an acknowledgement by one of these nodes */
     uint64_t n_indexes;      /* committed at the previous look */
     struct probe probes[SIM_NODES_MAX];
+
+    unsigned held_up; /* a majority with a leader, of which a member waits for an outsider; or 0 */
+    uint64_t held_up_since_us;
 
     uint64_t steady_since_us;
     uint64_t steady_term; /* which must last; 0: none */
@@ -151,8 +155,8 @@ static unsigned voters_of(const struct node *n)
     return voters;
 }
 
-/* The largest set of healthy nodes that is a majority, or 0. */
-static unsigned healthy_majority(struct world *w)
+/* The largest set of healthy nodes that is a majority without the `excluded` ones, or 0. */
+static unsigned healthy_majority(struct world *w, unsigned excluded)
 {
     unsigned voters[SIM_NODES_MAX] = {0};
     unsigned sound = 0, best = 0;
@@ -161,9 +165,9 @@ static unsigned healthy_majority(struct world *w)
         const struct node *n = &w->nodes[i];
 
         voters[i] = n->up && check_is_member(w->check, n->id) ? voters_of(n) : 0;
-        sound |= (unsigned)(runs_well(w, n) && !has(w->progress->recovering, n->id) &&
-                            n->slow_until_us <= w->now_us)
-                 << i;
+        sound |=
+            (unsigned)(runs_well(w, n) && !has(excluded, n->id) && n->slow_until_us <= w->now_us)
+            << i;
     }
     for (unsigned nodes = sound; nodes != 0; nodes = (nodes - 1) & sound) {
         if (__builtin_popcount(nodes) > __builtin_popcount(best) && is_majority(w, nodes, voters) &&
@@ -224,8 +228,9 @@ static void tend_probe(struct world *w, struct node *n)
         ticket_release(probe->ticket);
         probe->ticket = NULL;
     }
-    if (probe->ticket == NULL && has(p->healthy, n->id) &&
-        w->now_us - p->waits_since_us > PROBE_AFTER_US) {
+    const bool is_idle = has(p->healthy, n->id) && w->now_us - p->waits_since_us > PROBE_AFTER_US;
+
+    if (probe->ticket == NULL && (is_idle || has(p->held_up, n->id))) {
         send_probe(w, n, probe);
     }
 }
@@ -249,7 +254,7 @@ static const struct node *newest_leader(const struct world *w)
 static void check_commits(struct world *w)
 {
     struct progress *p = w->progress;
-    const unsigned healthy = healthy_majority(w);
+    const unsigned healthy = healthy_majority(w, p->recovering);
     const struct node *leader = newest_leader(w);
     /* A leader behind slow links keeps its term. It must commit, but its answers may come late. */
     const bool commits_slowly =
@@ -267,6 +272,40 @@ static void check_commits(struct world *w)
     if (w->now_us - p->waits_since_us > bound_us(w)) {
         world_fail(w, "no progress: a healthy majority (mask %#x) acknowledges nothing for %.1f s",
                    healthy, (double)bound_us(w) / 1e6);
+    }
+}
+
+/* ---- nobody waits for an outsider ---- */
+
+static bool waits_for_outsider(const struct world *w, unsigned nodes)
+{
+    for (const struct node *n = w->nodes; n < w->nodes + w->n_nodes; n++) {
+        if (has(nodes, n->id) && n->fetch_idle_us > 0 && !has(nodes, n->fetch_peer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Here a node that needs a copy counts as healthy. The copy has no bound, but it must not stand
+ * still for a node outside the majority while nothing commits. */
+static void check_outsiders(struct world *w)
+{
+    struct progress *p = w->progress;
+    const uint64_t limit_us = BOUND_US + OUTSIDER_TIMEOUTS * timeout_us(w);
+    const struct node *leader = newest_leader(w);
+    unsigned nodes = p->healthy == 0 ? healthy_majority(w, 0) : 0;
+
+    if (leader == NULL || !has(nodes, leader->id) || !waits_for_outsider(w, nodes)) {
+        nodes = 0;
+    }
+    if (nodes == 0 || nodes != p->held_up || w->check->n_indexes > p->n_indexes) {
+        p->held_up_since_us = w->now_us;
+    }
+    p->held_up = nodes;
+    if (w->now_us - p->held_up_since_us > limit_us) {
+        world_fail(w, "a healthy majority (mask %#x) waits for a node outside it for %.1f s", nodes,
+                   (double)limit_us / 1e6);
     }
 }
 
@@ -406,9 +445,13 @@ void progress_pumped(struct world *w, struct node *n)
 
 static void check_handover(struct world *w)
 {
-    const struct handover *h = &w->progress->handover;
+    struct handover *h = &w->progress->handover;
     const uint64_t limit_us = HANDOVER_STEPS * step_us(w) + slack_us(w);
 
+    /* The old leader has stopped, and its successor needs a node that copies or catches up. */
+    if (w->progress->healthy == 0 && w->progress->recovering != 0) {
+        *h = (struct handover){0};
+    }
     if (h->began_us != 0 && w->now_us - h->began_us > limit_us) {
         world_fail(w, "a planned handover pauses commands for over %.3f s", (double)limit_us / 1e6);
     }
@@ -457,6 +500,7 @@ static void look(struct world *w, const struct event *e)
     for (unsigned i = 0; i < w->n_nodes; i++) {
         note_recovering(w, &w->nodes[i]);
     }
+    check_outsiders(w);
     check_commits(w);
     check_leader_stays(w);
     check_terms(w);

@@ -3,6 +3,8 @@
  *
  * - While a majority of the voters is healthy, a healthy node acknowledges a command within a bound
  *   of simulated time, whatever the other nodes do.
+ * - While a healthy majority has a leader, commands wait for no timer of a node outside it: a
+ * member that the majority needs does not keep waiting for a copy from such a node.
  * - While nothing is wrong, or all disks are equally slow, the leader stays the same.
  * - A node that does not call itself behind (gate_is_behind) has applied every entry that was
  *   committed more than a few seconds ago.

@@ -136,9 +136,14 @@ static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
     return log_reach(((struct node *)impl)->log, index, bytes);
 }
 
+static uint64_t span(void *impl, uint64_t first, uint64_t end)
+{
+    return log_span(((struct node *)impl)->log, first, end);
+}
+
 void node_storage(struct node *n, struct storage *storage)
 {
-    *storage = (struct storage){n, submit, read_back, reach};
+    *storage = (struct storage){n, submit, read_back, reach, span};
 }
 
 /* It died somewhere in the middle of the batch, or, when it stopped in order, after all of it. */

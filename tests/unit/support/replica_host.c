@@ -108,6 +108,11 @@ static uint64_t reach(void *impl, uint64_t index, uint64_t bytes)
     return log_reach(((struct host *)impl)->log, index, bytes);
 }
 
+static uint64_t span(void *impl, uint64_t first, uint64_t end)
+{
+    return log_span(((struct host *)impl)->log, first, end);
+}
+
 static void coming(void *impl, uint64_t index, struct slice command)
 {
     struct host *h = impl;
@@ -255,7 +260,7 @@ void host_start(struct host *h, unsigned seed)
         .pressure = &h->pressure,
         .driver = {.id = 1,
                    .address = "127.0.0.1:1",
-                   .storage = {h, submit, read_back, reach},
+                   .storage = {h, submit, read_back, reach, span},
                    .transport = {h, send_frame, connected, set_peers},
                    .installer = {h, fetch, NULL},
                    .election_timeout_ms = 1000,
