@@ -335,6 +335,22 @@ static void write_members(const struct cluster_status *s, struct bytes *out)
     }
 }
 
+static void write_holds(const struct cluster_status *s, struct bytes *out)
+{
+    metrics_one(out, "florin_peer_held_log_limit_bytes", "gauge",
+                "member_hold_bytes: the most log that this node holds for an absent member.",
+                s->hold_limit_bytes);
+    series_header(out, "florin_peer_held_log_bytes", "gauge",
+                  "Raft log that this node holds for this member, beyond raft_trailing.");
+    for (uint32_t i = 0; i < s->n_members; i++) {
+        if (s->members[i].id != s->node_id) {
+            series_line(out, "florin_peer_held_log_bytes{peer=\"%llu\"} %llu",
+                        (unsigned long long)s->members[i].id,
+                        (unsigned long long)s->members[i].held_bytes);
+        }
+    }
+}
+
 static void write_stalls(const struct cluster_status *s, struct bytes *out)
 {
     metrics_one(out, "florin_stalled", "gauge",
@@ -465,6 +481,7 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
         write_raft(status, out);
         write_members(status, out);
         write_stalls(status, out);
+        write_holds(status, out);
         write_work(status, out);
     }
 }

@@ -18,6 +18,7 @@ enum {
     ARCHIVE_PROBLEM_S = 120,
     LAG_PROBLEM_ENTRIES = 10000,
     LAG_WARNING_ENTRIES = 1000,
+    HOLD_WARNING_PERCENT = 50,
     VOTERS_MIN = 3,
 };
 
@@ -210,6 +211,33 @@ static bool has_answered(const struct exam *e, json_int_t id)
     return false;
 }
 
+/* A member that receives a snapshot or keeps up is not bound by member_hold_bytes. */
+static void check_hold(struct exam *e, const json_t *member)
+{
+    const json_int_t id = ctl_number(member, "id");
+    const bool trails = ctl_number(member, "lag") > LAG_WARNING_ENTRIES &&
+                        json_object_get(member, "snapshot") == NULL;
+    uint64_t held, limit;
+    char label[40];
+
+    snprintf(label, sizeof label, "peer=\"%lld\"", id);
+    if ((ctl_is_true(member, "connected") && !trails) ||
+        !metric(e->witness, "florin_peer_held_log_limit_bytes", &limit) || limit == 0 ||
+        !prom_sum(slice_of(ctl_text(e->witness, "metrics")), "florin_peer_held_log_bytes", label,
+                  &held)) {
+        return;
+    }
+    const double percent = 100.0 * (double)held / (double)limit;
+
+    if (percent >= HOLD_WARNING_PERCENT) {
+        find(e, WARNING, "hold",
+             "Bring it back before it needs a copy of the whole store, or remove it." SEE(
+                 "membership.md"),
+             "the log that node %lld holds for node %lld takes %.0f%% of member_hold_bytes",
+             ctl_number(e->witness, "node"), id, percent);
+    }
+}
+
 static void check_member(struct exam *e, const json_t *member)
 {
     json_int_t id = ctl_number(member, "id"), lag = ctl_number(member, "lag");
@@ -255,6 +283,7 @@ static int check_members(struct exam *e)
     {
         voters += ctl_text_is(member, "role", "voter");
         check_member(e, member);
+        check_hold(e, member);
     }
     if (voters < VOTERS_MIN) {
         find(e, WARNING, "quorum", "Run three or five voters." SEE("membership.md"),
