@@ -14,7 +14,7 @@
 #include "node/datadir/unverified.h"
 #include "node/runtime/install_read.h"
 #include "node/runtime/node_private.h"
-#include "node/tasks/filter_file.h"
+#include "node/datadir/filter_file.h"
 #include "statemachine/base/failpoint.h"
 #include "statemachine/divergence.h"
 

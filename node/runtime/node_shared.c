@@ -7,7 +7,7 @@
 
 #include "node/datadir/format.h"
 #include "node/os/logfmt.h"
-#include "node/tasks/filter_file.h"
+#include "node/datadir/filter_file.h"
 
 /* So many at least, each synced before the next: all else that waits for the disk has its turn. */
 enum { CHECKPOINT_PARTS = 8 };

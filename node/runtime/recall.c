@@ -8,7 +8,7 @@
 
 #include "consensus/os/background.h"
 #include "node/runtime/node_private.h"
-#include "node/tasks/filter_file.h"
+#include "node/datadir/filter_file.h"
 #include "statemachine/saved_filter.h"
 
 enum { IDS_MOST_MS = 1000, PLAYERS_MOST_MS = 8000, LOOK_US = 100 }; /* of a start */

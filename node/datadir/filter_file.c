@@ -1,7 +1,7 @@
 /* renameat2 */
 #define _GNU_SOURCE
 
-#include "node/tasks/filter_file.h"
+#include "node/datadir/filter_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
