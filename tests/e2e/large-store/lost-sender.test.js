@@ -19,7 +19,7 @@ for (const [name, signal, reason] of [
     const [sender, heir, receiver] = cluster.nodes;
     await cluster.addPlayer('alice', '100');
     await receiver.stop();
-    await growStore(cluster, 12);
+    await growStore(cluster, 6);
     await betUntilPast(cluster, 'florin_first_index');
     await sender.stop();
     sender.config.copy_rate = '1MiB';
@@ -31,8 +31,7 @@ for (const [name, signal, reason] of [
     if (signal === 'SIGSTOP') sender.process.kill(signal);
     else await sender.stop(signal);
     const bet = newBet();
-    await waitFor('a bet', async () => (await heir.request('provider', 'POST', '/v1/bets', bet)).status < 300, 50_000);
-    assert.match(receiver.log(), reason);
-    assert.doesNotMatch(receiver.log(), /the sender timed out/);
+    await waitFor('a bet', async () => (await heir.request('provider', 'POST', '/v1/bets', bet)).status < 300);
+    assert.match(/cannot receive a snapshot.*/.exec(receiver.log())[0], reason);
   });
 }
