@@ -25,8 +25,12 @@ void arguments_print_usage(void)
           "      Run the node. SIGTERM stops it; SIGHUP reloads its certificates.\n"
           "  florind --config FILE --check\n"
           "      Validate the configuration and the files that it names, then exit.\n"
-          "  florind --config FILE --facts\n"
+          "  florind --config FILE --facts [--replayed TERM/INDEX]\n"
           "      Print what the data directory says about the node, as JSON. The node may run.\n"
+          "      --replayed skips the replay of a log that ends with that entry.\n"
+          "  florind --config FILE --log-files INDEX\n"
+          "      List the files of a stopped node's raft directory that --tail needs to continue\n"
+          "      a log after that entry.\n"
           "  florind --config FILE --format\n"
           "      Create the data directory of a founding member of a new cluster.\n"
           "  florind --config FILE --format --join\n"
@@ -122,6 +126,31 @@ static int take_tail(struct arguments *a, const char *text, struct fault *fault)
     return 0;
 }
 
+static int take_replayed(struct arguments *a, const char *text, struct fault *fault)
+{
+    struct facts_options *o = &a->inspection;
+    struct slice index = slice_of(text);
+    const struct slice term = slice_cut(&index, '/');
+
+    o->has_replayed = true;
+    if (slice_number(term, &o->replayed_term) != 0 ||
+        slice_number(index, &o->replayed_index) != 0) {
+        return fault_set(
+            fault, "--replayed is \"%.100s\"; expected TERM/INDEX of a log's last entry", text);
+    }
+    return 0;
+}
+
+static int take_log_files(struct arguments *a, const char *text, struct fault *fault)
+{
+    a->log_files = true;
+    if (slice_number(slice_of(text), &a->log_files_from) != 0) {
+        return fault_set(fault, "--log-files is \"%.100s\"; expected the index of a log entry",
+                         text);
+    }
+    return 0;
+}
+
 static int take_successor(struct arguments *a, const char *text, struct fault *fault)
 {
     uint64_t *generation = &a->recovery.replaced_by;
@@ -208,7 +237,13 @@ static const char *misfit(const struct arguments *a, int n_left)
         return "--config FILE is missing";
     }
     if (a->facts && modes > 0) {
-        return "--facts takes only --config";
+        return "--facts takes only --config and --replayed";
+    }
+    if (a->log_files && (a->facts || modes > 0)) {
+        return "--log-files takes only --config";
+    }
+    if (a->inspection.has_replayed && !a->facts) {
+        return "--replayed goes with --facts";
     }
     if (modes > 1) {
         return "--format, --check, --restore and --recover exclude each other";
@@ -266,6 +301,8 @@ int arguments_parse(int argc, char **argv, struct arguments *a)
         {"skip", .take = take_skip},
         {"tail", .take = take_tail},
         {"replaced-by", .take = take_successor},
+        {"replayed", .take = take_replayed},
+        {"log-files", .take = take_log_files},
         {"facts", .flag = &a->facts},
         {"format", .flag = &a->format, .letter = 'f'},
         {"join", .flag = &a->join, .letter = 'j'},

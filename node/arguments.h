@@ -2,6 +2,7 @@
 #ifndef FLORIN_ARGUMENTS_H
 #define FLORIN_ARGUMENTS_H
 
+#include "node/datadir/facts.h"
 #include "node/datadir/recover.h"
 #include "node/datadir/restore_archive.h"
 
@@ -16,6 +17,9 @@ struct arguments {
     bool strict;
     struct restore_options restoring;
     struct archive_options archive;
+    struct facts_options inspection;
+    bool log_files;
+    uint64_t log_files_from;
     bool recover;
     struct recover_options recovery;
     const char *other_configs[CONFIG_MEMBERS_MAX];

@@ -10,6 +10,7 @@
 #include "node/datadir/facts.h"
 #include "node/datadir/format.h"
 #include "node/os/crash.h"
+#include "node/os/descriptors.h"
 #include "node/os/logfmt.h"
 #include "node/runtime/node.h"
 #include "node/datadir/recover.h"
@@ -159,9 +160,21 @@ static int check(const char *path, const struct florin_config *config)
 
 static int act(struct arguments *a, const struct florin_config *configs)
 {
+    struct fault fault;
+    uint64_t spare;
+
+    /* An open log keeps each of its segments open. */
+    if ((a->facts || a->recover) && descriptors_reserve(0, &spare, &fault) != 0) {
+        return fail("node", &fault, EXIT_FATAL);
+    }
     if (a->facts) {
-        node_print_facts(&configs[0]);
+        node_print_facts(&configs[0], &a->inspection);
         return 0;
+    }
+    if (a->log_files) {
+        return node_print_log_files(&configs[0], a->log_files_from, &fault) == 0
+                   ? 0
+                   : fail("node", &fault, EXIT_FATAL);
     }
     node_warn_about_files(&configs[0]);
     if (a->check) {

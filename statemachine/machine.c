@@ -293,6 +293,9 @@ int machine_read_ids(struct machine *m, const atomic_bool *stop, struct fault *f
     struct store view;
     int rc;
 
+    if (store->view == NULL) { /* nothing writes to such a store, and it has one thread */
+        return seen_read(&m->state.layers.seen, store, skip, stop, fault);
+    }
     if (store->view(store->impl, &view, fault) != 0) {
         return -1;
     }

@@ -41,24 +41,34 @@ static bool take(void *context, struct slice key, struct slice value)
     return r->full(r->context);
 }
 
+static int read_tables(const struct store *store, struct reading *r, struct fault *fault)
+{
+    static const enum store_table tables[] = {TABLE_PLAYER, TABLE_BALANCE, TABLE_LIMIT};
+    int rc = 1;
+
+    for (size_t i = 0; i < sizeof tables / sizeof *tables && rc == 1; i++) {
+        r->table = tables[i];
+        rc = store->each(store->impl, tables[i], take, r, fault);
+    }
+    return rc;
+}
+
 int machine_read_players(const struct machine *m, struct bytes *part, bool (*full)(void *context),
                          void *context, struct fault *fault)
 {
-    static const enum store_table tables[] = {TABLE_PLAYER, TABLE_BALANCE, TABLE_LIMIT};
     const struct store *store = &m->state.layers.store;
     struct reading r = {.part = part, .full = full, .context = context};
     struct store view;
-    size_t i;
-    int rc = 1;
+    int rc;
 
-    if (store->view(store->impl, &view, fault) != 0) {
+    if (store->view == NULL) { /* nothing writes to such a store, and it has one thread */
+        rc = read_tables(store, &r, fault);
+    } else if (store->view(store->impl, &view, fault) != 0) {
         return 0; /* no more can look at the store now; players come as they play */
+    } else {
+        rc = read_tables(&view, &r, fault);
+        view.close(view.impl);
     }
-    for (i = 0; i < sizeof tables / sizeof *tables && rc == 1; i++) {
-        r.table = tables[i];
-        rc = view.each(view.impl, tables[i], take, &r, fault);
-    }
-    view.close(view.impl);
     return rc == 1 ? full(context) : rc;
 }
 

@@ -209,16 +209,18 @@ static void add_status(const struct host *h, const char *key, json_t *facts)
     json_decref(list);
 }
 
-static json_t *node_facts(const struct host *h, const char *key)
+/* `replayed` is the end of a log that need not be replayed, or NULL. */
+static json_t *node_facts(const struct host *h, const char *key, const char *replayed)
 {
     if (!h->has_node) {
         return json_pack("{ss}", "error", h->no_node.text);
     }
     int out = memfd_create("facts", MFD_CLOEXEC);
+    const char *const *command = WORDS("florind", "--config", h->path, "--facts",
+                                       replayed == NULL ? NULL : "--replayed", replayed);
     json_t *facts = NULL;
 
-    if (execute(h, true, out, WORDS("florind", "--config", h->path, "--facts")) == 0 &&
-        lseek(out, 0, SEEK_SET) == 0) {
+    if (execute(h, true, out, command) == 0 && lseek(out, 0, SEEK_SET) == 0) {
         facts = json_loadfd(out, 0, NULL);
     }
     close(out);
@@ -233,9 +235,9 @@ static json_t *node_facts(const struct host *h, const char *key)
     return facts;
 }
 
-static int print_facts(const struct host *h, const char *key)
+static int print_facts(const struct host *h, const char *key, const char *replayed)
 {
-    json_t *facts = node_facts(h, key);
+    json_t *facts = node_facts(h, key, replayed);
     bool stopped = json_integer_value(json_object_get(h->marks, "node")) == node_id(h) &&
                    !true_at(facts, "running") && is_off(h, "florind");
 
@@ -252,7 +254,7 @@ int host_facts(const char *config, const char *key, struct fault *fault)
 {
     struct host h = {.path = config, .idle_s = FACTS_IDLE_S, .fault = fault};
 
-    return close_host(&h, open_host(&h, false) != 0 ? -1 : print_facts(&h, key));
+    return close_host(&h, open_host(&h, false) != 0 ? -1 : print_facts(&h, key, NULL));
 }
 
 /* --- steps --- */
@@ -292,6 +294,29 @@ static int drop(const struct host *h, const char *name)
     char path[PATH_BYTES];
 
     return as_florin(h, WORDS("rm", "-rf", in_data(h, name, path)));
+}
+
+/* Writes the folder to this process's output. With `from`, the folder is the node's own log, and
+ * only the files that continue another log after that entry are taken. */
+static int pack(const struct host *h, const char *name, const char *from)
+{
+    static const char compressor[] = "gzip -1"; /* a failover waits for it */
+    char path[PATH_BYTES];
+
+    in_data(h, name, path);
+    if (from == NULL) {
+        return as_florin(h, WORDS("tar", "-C", path, "-I", compressor, "-c", "."));
+    }
+    const int names = memfd_create("names", MFD_CLOEXEC);
+    int rc = execute(h, true, names, WORDS("florind", "--config", h->path, "--log-files", from));
+
+    if (rc == 0 && (lseek(names, 0, SEEK_SET) != 0 || dup2(names, STDIN_FILENO) < 0)) {
+        rc = fault_set(h->fault, "cannot list the files of %s: %s", path, strerror(errno));
+    }
+    close(names);
+    return rc != 0 ? -1
+                   : as_florin(h, WORDS("tar", "-C", path, "-I", compressor, "-c",
+                                        "--verbatim-files-from", "-T", "-"));
 }
 
 /* Makes the folder from this process's input. */
@@ -357,10 +382,10 @@ static int switch_unit(struct host *h, bool archiver, bool on)
 
 static int run_step(struct host *h, struct slice name, const char *const *arguments)
 {
-    char path[PATH_BYTES], key[KEY_BYTES];
+    char key[KEY_BYTES];
 
     if (slice_is(name, "peek") || slice_is(name, "claim") || slice_is(name, "look")) {
-        return print_facts(h, fgets(key, sizeof key, stdin));
+        return print_facts(h, fgets(key, sizeof key, stdin), arguments[0]);
     }
     if (slice_is(name, "stop") || slice_is(name, "stop-archiver")) {
         return switch_unit(h, !slice_is(name, "stop"), false);
@@ -400,7 +425,7 @@ static int run_step(struct host *h, struct slice name, const char *const *argume
         return recover(h, WORDS("--replaced-by"), arguments);
     }
     if (arguments[0] != NULL && slice_is(name, "pack")) {
-        return as_florin(h, WORDS("tar", "-C", in_data(h, arguments[0], path), "-cz", "."));
+        return pack(h, arguments[0], arguments[1]);
     }
     return fault_set(h->fault, "unknown step; install the same version on every host");
 }

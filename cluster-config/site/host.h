@@ -19,7 +19,8 @@ int host_facts(const char *config, const char *key, struct fault *fault);
  * killed after SECONDS without reading or writing. Returns 0, or -1 with the fault.
  *
  * Three steps print the facts, and read the key from their input: `peek` belongs to no run, `claim`
- * gives the host to RUN, and `look` is an ordinary step of RUN. */
+ * gives the host to RUN, and `look` is an ordinary step of RUN. Their ARGUMENT, if any, goes to
+ * `florind --facts --replayed`. */
 int host_step(const char *config, char *const *words, struct fault *fault);
 
 #endif

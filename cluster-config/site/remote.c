@@ -281,6 +281,7 @@ void remotes_release(struct remotes *remotes)
             close(host->output);
         }
         json_decref(host->facts);
+        json_decref(host->replay);
         free(host);
     }
 }

@@ -23,6 +23,7 @@ struct remote {
     enum remote_state state;
     char error[REMOTE_ERROR_BYTES]; /* the end of the last command's messages */
     json_t *facts;                  /* owned; NULL if it has not told them */
+    json_t *replay;                 /* owned; what this run knows of its log (replay.h), or NULL */
     bool changed;                   /* by a step, since it told them */
 
     /* The next command: remotes_run takes each host that has one. */

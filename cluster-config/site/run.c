@@ -10,6 +10,7 @@
 
 #include "cluster-config/site/explain.h"
 #include "cluster-config/site/fetch.h"
+#include "cluster-config/site/replay.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/types/shard/shard.h"
 
@@ -83,6 +84,7 @@ static bool ask(struct run *run, const char *how, bool (*is_due)(const struct re
         if (is_due(run->remotes.all[i])) {
             due[n++] = run->remotes.all[i];
             set_step(run, run->remotes.all[i], how, run->key_file);
+            words_add(&run->remotes.all[i]->command, WORDS(replay_end(run->remotes.all[i])));
         }
     }
     remotes_run(&run->remotes, limit_s);
@@ -100,6 +102,7 @@ static bool ask(struct run *run, const char *how, bool (*is_due)(const struct re
             json_decref(host->facts);
             host->facts = NULL;
         }
+        replay_take_facts(host);
     }
     return n > 0;
 }
@@ -313,21 +316,53 @@ static struct remote *source_of(const struct run *run, unsigned s)
     return reads && m->source != 0 ? run->survey.shards[s].hosts[set_first(m->source)] : NULL;
 }
 
+/* The lead needs an old member's log only after its own state. A lead of 0.8.0 does not say where
+ * that ends, and gets the whole log. */
+static void add_tail_options(const struct run *run, unsigned s, struct words *w, json_t *texts)
+{
+    const struct remote *lead = run->survey.shards[s].hosts[set_first(run->plan.shards[s].nodes)];
+
+    words_add(w, WORDS("raft", keep(texts, json_sprintf("%" PRIu64,
+                                                        number_at(lead->facts, "applied_index")))));
+}
+
 static bool fetch_logs(struct run *run)
 {
+    json_t *texts = json_array();
+
     for (unsigned s = 0; s < run->survey.site.n_shards; s++) {
         struct remote *source = source_of(run, s);
 
-        if (source != NULL) {
-            const char *folder =
-                run->plan.step == STEP_LEAD ? "raft" : text_at(source->facts, "lead_log");
+        if (source == NULL) {
+            continue;
+        }
+        const char *lead_log = text_at(source->facts, "lead_log");
 
-            printf("copying a log from %s\n", source->name);
-            set_step(run, source, "pack", -1);
-            words_add(&source->command, WORDS(remote_is_word(folder) ? folder : NULL));
+        printf("copying a log from %s\n", source->name);
+        set_step(run, source, "pack", -1);
+        if (run->plan.step == STEP_LEAD) {
+            add_tail_options(run, s, &source->command, texts);
+        } else {
+            words_add(&source->command, WORDS(remote_is_word(lead_log) ? lead_log : NULL));
         }
     }
-    return run_commands(run);
+    bool done = run_commands(run);
+
+    json_decref(texts);
+    return done;
+}
+
+/* Each recovery that has read a source's log has replayed that log on its own state. */
+static void inherit_replays(const struct run *run)
+{
+    for (unsigned s = 0; s < run->survey.site.n_shards; s++) {
+        const struct remote *source = source_of(run, s);
+
+        each_node(n, source != NULL ? run->plan.shards[s].nodes : 0)
+        {
+            replay_inherit(run->survey.shards[s].hosts[n], source);
+        }
+    }
 }
 
 static void order_step(struct run *run, const struct roll *roll, const struct site_move *m,
@@ -373,6 +408,9 @@ static bool run_step(struct run *run)
     bool done = run_commands(run);
 
     json_decref(texts);
+    if (done) {
+        inherit_replays(run);
+    }
     if (done && step == STEP_LEAD) {
         explain_leads(run);
     }

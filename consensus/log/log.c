@@ -113,6 +113,11 @@ uint64_t log_first_index(const struct log *log)
     return get(log, &log->first);
 }
 
+uint64_t log_oldest_index(const struct log *log)
+{
+    return log->unopened_from != 0 ? log->unopened_from : log_first_index(log);
+}
+
 uint64_t log_last_index(const struct log *log)
 {
     return get(log, &log->last);

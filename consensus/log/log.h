@@ -61,6 +61,10 @@ struct log;
 struct log_options {
     size_t segment_bytes;   /* 0: 64 MiB */
     void (*progress)(void); /* log_open and log_walk call it for each segment; or NULL */
+    /* For a tool that only reads and appends: the log is opened from the segment that has this
+     * entry, or the snapshot's if that is earlier. Older segments are neither read nor checked.
+     * 0: all are. */
+    uint64_t needed_from;
 #ifdef FLORIN_MUTANTS
     enum mutant mutant;
 #endif
@@ -76,6 +80,15 @@ int log_format(struct disk *disk, const struct log_identity *identity,
 int log_open(struct log **log, struct disk *disk, const struct log_identity *identity,
              const struct log_options *options, struct reporter *reporter, struct fault *fault);
 void log_close(struct log *log);
+
+/* Names the files that a copy of the log needs to have the entries from `index` on, or from the
+ * snapshot's if that is earlier: those segments, and every file that is no segment. The log must
+ * not change meanwhile. */
+int log_files(struct disk *disk, uint64_t index, void (*each)(void *context, const char *name),
+              void *context, struct fault *fault);
+
+/* The first index in the folder. It is below log_first_index if `needed_from` left segments out. */
+uint64_t log_oldest_index(const struct log *log);
 
 /* As of log_open or the last change. */
 uint64_t log_term(const struct log *log);

@@ -5,6 +5,8 @@
  * as it is after, and files that log_open removes. */
 #include "consensus/log/log_private.h"
 
+#include <assert.h>
+
 #include "consensus/os/disk_io.h"
 #include "statemachine/base/failpoint.h"
 
@@ -14,6 +16,7 @@ static int remove_segment(struct log *log, struct log_segment *s, struct fault *
     char name[DISK_NAME_MAX];
     int rv;
 
+    assert(log->unopened_from == 0); /* the removal would leave a gap after those segments */
     memcpy(name, s->name, sizeof name);
     log_segment_drop(log, s);
     rv = log->disk->remove(log->disk->impl, name);

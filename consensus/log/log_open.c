@@ -151,6 +151,18 @@ static int missing_segment(struct log *log, uint64_t number, struct fault *fault
     return disk_damage(fault, log->disk, name, 0, "the segment is missing");
 }
 
+/* Returns how many of the oldest segments stay unopened, and notes where they begin. */
+static size_t leave_out(struct log *log, const struct log_numbers *numbers)
+{
+    const size_t n = log_segments_before(log->disk, &log->manifest, numbers, log->needed_from);
+
+    log->unopened_from = 0;
+    for (size_t i = 0; i < n && log->unopened_from == 0; i++) {
+        log->unopened_from = log_segment_begins_at(log->disk, &log->manifest, numbers->base[i]);
+    }
+    return n;
+}
+
 /* Opens all segments that count, in order and without gaps, and removes those that don't. */
 static int load_segments(struct opening *o, const struct log_numbers *numbers, struct fault *fault)
 {
@@ -160,7 +172,7 @@ static int load_segments(struct opening *o, const struct log_numbers *numbers, s
     bool dropped;
     size_t i;
 
-    for (i = 0; i < numbers->n; i++) {
+    for (i = leave_out(log, numbers); i < numbers->n; i++) {
         uint64_t number = numbers->base[i];
         if (number < log->manifest.first_segment) { /* a restart was interrupted */
             segment_name(number, name);
@@ -366,51 +378,25 @@ out:
     return rv;
 }
 
-/* The first index after the segment, as the next segment's header gives it; 0: not known. */
-static uint64_t index_after(struct log *log, uint64_t number)
-{
-    uint8_t sector[SEGMENT_HEADER] = {0};
-    char name[DISK_NAME_MAX];
-    struct segment_header next;
-    struct fault ignored;
-    size_t got;
-
-    segment_name(number + 1, name);
-    const int handle = log->disk->open(log->disk->impl, name, 0);
-
-    if (handle < 0) {
-        return 0;
-    }
-    const int rv =
-        disk_read_upto(log->disk, handle, name, sector, sizeof sector, 0, &got, &ignored);
-
-    log->disk->close(log->disk->impl, handle);
-    if (rv != 0 || segment_header_decode(sector, &next) != SEGMENT_OK ||
-        next.number != number + 1 || next.restart) {
-        return 0;
-    }
-    return next.next_index;
-}
-
 /* Closes every segment, and removes those up to `last`. Oldest first, each durably before the
  * next: a crash must not leave a gap. */
 static int remove_through(struct log *log, uint64_t last, struct fault *fault)
 {
-    const uint64_t oldest = log->segments[0]->number;
+    struct log_numbers numbers;
     char name[DISK_NAME_MAX];
 
     while (log->n_segments > 0) {
         log_segment_drop(log, log_newest(log));
     }
     log->last_term = 0;
-    for (uint64_t number = oldest; number <= last; number++) {
-        segment_name(number, name);
-        if (log_remove_file(log->disk, name, fault) != 0 ||
-            disk_sync_names(log->disk, fault) != 0) {
-            return -1;
-        }
+    int rv = log_numbers_list(&numbers, log->disk, fault);
+
+    for (size_t i = 0; rv == 0 && i < numbers.n && numbers.base[i] <= last; i++) {
+        segment_name(numbers.base[i], name);
+        rv = log_remove_file(log->disk, name, fault) != 0 ? -1 : disk_sync_names(log->disk, fault);
     }
-    return 0;
+    free(numbers.base);
+    return rv;
 }
 
 static int open_segments(struct log *log, struct fault *fault)
@@ -418,7 +404,8 @@ static int open_segments(struct log *log, struct fault *fault)
     uint64_t damaged;
 
     while (try_segments(log, &damaged, fault) != 0) {
-        const uint64_t next = damaged == 0 ? 0 : index_after(log, damaged);
+        const uint64_t next =
+            damaged == 0 ? 0 : log_segment_begins_at(log->disk, &log->manifest, damaged + 1);
 
         /* The snapshot's own entry stays, so that check_snapshot can compare its term. */
         if (next == 0 || next > log->manifest.snapshot.index || MUTANT(log, MUTANT_FATAL_START)) {
@@ -457,6 +444,7 @@ int log_open(struct log **out, struct disk *disk, const struct log_identity *ide
     log->disk = disk;
     log->reporter = reporter;
     log->progress = options == NULL ? NULL : options->progress;
+    log->needed_from = options == NULL ? 0 : options->needed_from;
     log->segment_bytes = segment_size(options);
 #ifdef FLORIN_MUTANTS
     log->mutant = options == NULL ? MUTANT_NONE : options->mutant;

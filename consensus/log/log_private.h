@@ -27,6 +27,8 @@ struct log {
     struct reporter *reporter;
     uint32_t segment_bytes;
     void (*progress)(void);
+    uint64_t needed_from;   /* of log_options */
+    uint64_t unopened_from; /* the first index in the segments that were left out; 0: none were */
     struct vote_file vote;
     struct manifest manifest; /* snapshot.index 0: there is none */
 
@@ -95,6 +97,12 @@ struct log_numbers {
     bool others; /* files that an interrupted log_format can't have left */
 };
 int log_numbers_list(struct log_numbers *numbers, struct disk *disk, struct fault *fault);
+
+/* The index with which a segment begins; 0 if its header can't be read, or it does not count. */
+uint64_t log_segment_begins_at(struct disk *disk, const struct manifest *manifest, uint64_t number);
+/* How many of the oldest segments have only entries before both `index` and the snapshot's. */
+size_t log_segments_before(struct disk *disk, const struct manifest *manifest,
+                           const struct log_numbers *numbers, uint64_t index);
 
 /* 0 also when there is no such file. */
 int log_remove_file(struct disk *disk, const char *name, struct fault *fault);

@@ -61,31 +61,48 @@ static void put_shards(struct writer *w, const struct trial_findings *tried)
     writer_close_list(w);
 }
 
-/* The place of a pending log leaves out the entry that the recovery wrote, so that it compares with
- * the logs of the generation before. */
-static int put_log(struct writer *w, struct survivor *s, struct fault *fault)
+/* What only a replay of the log can tell. */
+static int put_replay(struct writer *w, struct survivor *s, struct fault *fault)
 {
-    bool pending = recovery_is_pending(s);
-    uint64_t index = s->last_index - pending, term = s->last_term;
     unsigned level = machine_feature_level(s->machine);
     char time[ARCHIVE_TIME_BYTES];
 
+    if (survivor_try(s, fault) != 0) {
+        return -1;
+    }
     if (!s->tried.applies || s->tried.divergence.index != 0) {
         return fault_set(fault, "its log does not apply, or differs from its leader's; run "
                                 "`florinctl recover` there");
     }
-    if (pending && log_term_at(s->log, index, &term, fault) != 0) {
-        return -1;
-    }
-    put_members(w, s);
-    writer_put_bool(w, "pending", pending);
-    writer_put_u64(w, "first_index", log_first_index(s->log));
-    writer_put_u64(w, "last_index", index);
-    writer_put_u64(w, "last_term", term);
     writer_put_u64(w, "feature_level",
                    s->tried.feature_level > level ? s->tried.feature_level : level);
     writer_put_string(w, "clock", archive_time(s->tried.clock_ms, time));
     put_shards(w, &s->tried);
+    return 0;
+}
+
+/* The place of a pending log leaves out the entry that the recovery wrote, so that it compares with
+ * the logs of the generation before. */
+static int put_log(struct writer *w, struct survivor *s, const struct facts_options *o,
+                   struct fault *fault)
+{
+    bool pending = recovery_is_pending(s);
+    uint64_t index = s->last_index - pending, term = s->last_term;
+
+    if (pending && log_term_at(s->log, index, &term, fault) != 0) {
+        return -1;
+    }
+    writer_put_u64(w, "last_index", index);
+    writer_put_u64(w, "last_term", term);
+    if (o->has_replayed && o->replayed_index == index && o->replayed_term == term) {
+        writer_put_bool(w, "replay_skipped", true);
+    } else if (put_replay(w, s, fault) != 0) {
+        return -1;
+    }
+    put_members(w, s);
+    writer_put_bool(w, "pending", pending);
+    writer_put_u64(w, "first_index", log_oldest_index(s->log));
+    writer_put_u64(w, "applied_index", s->applied_index);
     return 0;
 }
 
@@ -134,7 +151,8 @@ static void put_recovery(struct writer *w, const struct florin_config *config, u
     }
 }
 
-static int put_data(struct writer *w, const struct florin_config *config, struct fault *fault)
+static int put_data(struct writer *w, const struct florin_config *config,
+                    const struct facts_options *o, struct fault *fault)
 {
     char raft[SURVIVOR_PATH_BYTES];
     struct lineage lineage = {0};
@@ -170,12 +188,12 @@ static int put_data(struct writer *w, const struct florin_config *config, struct
     if (survivor_open(&s, config, "raft", true, fault) != 0) {
         return -1;
     }
-    rc = put_log(w, &s, fault);
+    rc = put_log(w, &s, o, fault);
     survivor_close(&s);
     return rc;
 }
 
-void node_print_facts(const struct florin_config *config)
+void node_print_facts(const struct florin_config *config, const struct facts_options *o)
 {
     struct bytes out = {0};
     struct writer w;
@@ -186,10 +204,33 @@ void node_print_facts(const struct florin_config *config)
     writer_put_string(&w, "cluster_id", config->cluster_id);
     writer_put_u64(&w, "node_id", config->node_id);
     writer_put_string(&w, "data_dir", config->data_dir);
-    if (put_data(&w, config, &fault) != 0) {
+    if (put_data(&w, config, o, &fault) != 0) {
         writer_put_string(&w, "error", fault.text);
     }
     writer_close_map(&w);
     printf("%.*s\n", (int)out.len, (const char *)out.base);
     bytes_release(&out);
+}
+
+static void print_name(void *unused, const char *name)
+{
+    (void)unused;
+    puts(name);
+}
+
+int node_print_log_files(const struct florin_config *config, uint64_t index, struct fault *fault)
+{
+    char raft[SURVIVOR_PATH_BYTES];
+    struct disk disk;
+
+    node_folder(config, "raft", raft, sizeof raft);
+    int rc = disk_posix_open(&disk, raft);
+
+    if (rc != 0) {
+        return fault_set(fault, "cannot open the folder %s: %s%s", raft, strerror(-rc),
+                         rc == -EBUSY ? ": this node runs; stop it first" : "");
+    }
+    rc = log_files(&disk, index, print_name, NULL, fault);
+    disk.release(disk.impl);
+    return rc;
 }

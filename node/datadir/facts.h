@@ -8,7 +8,18 @@
 
 #include "cluster-config/config/config.h"
 
+/* The end of a log whose replay the caller knows. If this node's log ends there, it is not
+ * replayed, and the fields that come from the replay are left out. */
+struct facts_options {
+    bool has_replayed;
+    uint64_t replayed_term, replayed_index;
+};
+
 /* Prints to stdout. What cannot be read is left out, and the field `error` says why. */
-void node_print_facts(const struct florin_config *config);
+void node_print_facts(const struct florin_config *config, const struct facts_options *options);
+
+/* `florind --log-files`: prints a line for each file in `raft` that `recover --tail` needs to
+ * continue a log after entry `index`. The node must be stopped. Returns 0, or -1 with the fault. */
+int node_print_log_files(const struct florin_config *config, uint64_t index, struct fault *fault);
 
 #endif

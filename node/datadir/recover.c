@@ -323,6 +323,14 @@ static int choose_and_recover(struct survivor *s, const struct recover_options *
     struct recover_options options = *asked;
     const struct recover_options *o = &options;
 
+    for (size_t i = 0; o->lead && i < o->n_others; i++) {
+        if (survivor_reach_back(s, o->others[i].index, o->others[i].term, fault) != 0) {
+            return -1;
+        }
+    }
+    if (survivor_try(s, fault) != 0) {
+        return -1;
+    }
     choice_print_survivor(s);
     if (recover_append(s, o, scratch, copy, fault) != 0) {
         return -1;
@@ -354,6 +362,7 @@ static int act(struct survivor *s, const struct recover_options *o, const char *
         return recovery_undo(s, fault);
     }
     if (!is_repeat(s, o)) {
+        /* A follower replays the lead's log, and so needs no trial of its own. */
         return o->follow != NULL ? do_it(s, o, fault)
                                  : choose_and_recover(s, o, scratch, copy, fault);
     }

@@ -20,11 +20,31 @@ struct search {
     bool is_related;
 };
 
+struct copying {
+    const char *from, *to;
+    int rc;
+    struct fault *fault;
+};
+
+static void copy_file(void *context, const char *name)
+{
+    struct copying *c = context;
+
+    if (c->rc == 0) {
+        c->rc = folder_copy_file(c->from, c->to, name, c->fault);
+    }
+}
+
+/* The copy has only the segments that the survivor has opened. */
 static int copy_log(struct search *s, struct fault *fault)
 {
     const struct seed seed = survivor_seed(s->survivor);
+    struct disk *own = &s->survivor->disk;
+    struct copying c = {own->where(own->impl), s->folder, .fault = fault};
 
-    if (folder_copy(s->survivor->disk.where(s->survivor->disk.impl), s->folder, fault) != 0) {
+    if (folder_make(s->folder, fault) != 0 ||
+        log_files(own, log_first_index(s->survivor->log), copy_file, &c, fault) != 0 || c.rc != 0 ||
+        folder_sync(s->folder, fault) != 0) {
         return -1;
     }
     if (disk_posix_open(s->copy, s->folder) != 0) {
@@ -167,8 +187,12 @@ static int read_archive(struct search *s, const char *dir, struct fault *fault)
     return rc;
 }
 
-static int take_log(struct search *s, struct log *log, struct fault *fault)
+static int take_log(struct search *s, struct survivor *tail, struct fault *fault)
 {
+    if (survivor_reach_back(tail, s->agreed + 1, UINT64_MAX, fault) != 0) {
+        return -1;
+    }
+    struct log *log = tail->log;
     struct bytes data = {0};
     struct log_entry entry;
     int rc = 0;
@@ -211,7 +235,7 @@ static int read_tail(struct search *s, const struct recover_options *o, struct f
         rc = fault_set(fault, "%s is a log of cluster %s, and this node belongs to %s", o->tail,
                        tail.cluster_name, s->survivor->cluster_name);
     } else if (tail.last_term > term || (tail.last_term == term && tail.last_index > index)) {
-        rc = take_log(s, tail.log, fault);
+        rc = take_log(s, &tail, fault);
         printf(s->agreed == tail.last_index
                    ? "\nThe log of node %" PRIu64 " continues this log to entry %" PRIu64 ".\n"
                    : "\nThe log of node %" PRIu64 " cannot continue this log. Keep that node's "

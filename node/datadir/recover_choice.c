@@ -174,7 +174,7 @@ void choice_print_survivor(const struct survivor *s)
            s->verify_later ? "not verified yet" : "it verifies");
     printf("  log       term %" PRIu64 ", entries %" PRIu64 " to %" PRIu64 ", snapshot at %" PRIu64
            "\n",
-           log_term(s->log), log_first_index(s->log), log_last_index(s->log),
+           log_term(s->log), log_oldest_index(s->log), log_last_index(s->log),
            log_snapshot(s->log)->index);
     printf("  to apply  %" PRIu64 " entries behind the state\n", s->last_index - s->applied_index);
     printf("  last      entry at %s\n", archive_time(s->tried.clock_ms, time));

@@ -11,17 +11,25 @@
 #include "node/datadir/restore.h"
 #include "node/os/fatal.h"
 #include "node/os/logfmt.h"
+#include "node/datadir/filter_file.h"
+
+static int open_log_from(struct survivor *s, uint64_t index, struct fault *fault)
+{
+    const struct log_options options = {.needed_from = index};
+    struct log_identity identity = {.node_id = s->config->node_id};
+
+    snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", s->config->cluster_id);
+    return log_open(&s->log, &s->disk, &identity, &options, &s->reporter, fault);
+}
 
 static int open_survivor_log(struct survivor *s, const struct florin_config *config,
                              const char *folder, bool verify_later, struct fault *fault)
 {
-    struct log_identity identity = {.node_id = config->node_id};
     char path[SURVIVOR_PATH_BYTES];
     int rv;
 
     *s = (struct survivor){.config = config, .verify_later = verify_later};
     logfmt_init(&s->reporter, LEVEL_WARN);
-    snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", config->cluster_id);
     node_folder(config, folder, path, sizeof path);
     rv = disk_posix_open(&s->disk, path);
     if (rv != 0) {
@@ -29,11 +37,34 @@ static int open_survivor_log(struct survivor *s, const struct florin_config *con
                          rv == -EBUSY ? ": this node runs; stop it first" : "");
     }
     if (lineage_read(&s->disk, &s->lineage, fault) != 0 ||
-        log_open(&s->log, &s->disk, &identity, NULL, &s->reporter, fault) != 0) {
+        open_log_from(s, verify_later ? UINT64_MAX : 0, fault) != 0) {
         s->disk.release(s->disk.impl);
         return -1;
     }
     generation_name(config->cluster_id, s->lineage.generation, s->cluster_name);
+    return 0;
+}
+
+int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struct fault *fault)
+{
+    while (log_oldest_index(s->log) < log_first_index(s->log)) {
+        const uint64_t first = log_first_index(s->log);
+        uint64_t first_term;
+
+        if (log_term_at(s->log, first, &first_term, fault) != 0) {
+            return -1;
+        }
+        if (first <= index && first_term <= term) {
+            break;
+        }
+        /* No header tells where a term begins, so an earlier term needs the whole log. */
+        const uint64_t from = first > index ? index : 0;
+
+        log_close(s->log);
+        if (open_log_from(s, from, fault) != 0) {
+            return -1;
+        }
+    }
     return 0;
 }
 
@@ -122,7 +153,11 @@ static int open_state(struct survivor *s, struct fault *fault)
 {
     const struct log_snapshot *snapshot = log_snapshot(s->log);
     char folder[SURVIVOR_PATH_BYTES - 16];
-    struct machine_options options = {.changes_bytes_hard = 1};
+    struct machine_options options = {.changes_bytes_hard = 1,
+                                      .filter_bytes_max = s->config->id_filter_bytes,
+                                      .read_filter = filter_file_read,
+                                      .filter_context = (void *)s->config->data_dir,
+                                      .resident_bytes = s->config->players_bytes};
     struct store store;
     atomic_bool never = false;
     struct fault why;
@@ -166,22 +201,30 @@ static int audit_state(struct survivor *s, struct fault *fault)
     return 0;
 }
 
-int survivor_examine(struct survivor *s, struct fault *fault)
+static int find_places(struct survivor *s, struct fault *fault)
 {
     if (find_last(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
-        audit_state(s, fault) != 0 || find_address(s, fault) != 0) {
+        audit_state(s, fault) != 0) {
         return -1;
     }
+    return find_address(s, fault);
+}
+
+int survivor_try(struct survivor *s, struct fault *fault)
+{
     return trial_examine(s->machine, s->log, s->last_index, &s->tried, fault);
+}
+
+int survivor_examine(struct survivor *s, struct fault *fault)
+{
+    return find_places(s, fault) != 0 ? -1 : survivor_try(s, fault);
 }
 
 int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault)
 {
     log_close(s->log);
     s->log = log;
-    return find_last(s, fault) != 0
-               ? -1
-               : trial_examine(s->machine, s->log, s->last_index, &s->tried, fault);
+    return find_last(s, fault) != 0 ? -1 : survivor_try(s, fault);
 }
 
 int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
@@ -190,7 +233,7 @@ int survivor_open(struct survivor *s, const struct florin_config *config, const 
     if (open_survivor_log(s, config, log_folder, verify_later, fault) != 0) {
         return -1;
     }
-    if (open_state(s, fault) != 0 || survivor_examine(s, fault) != 0) {
+    if (open_state(s, fault) != 0 || find_places(s, fault) != 0) {
         survivor_close(s);
         return -1;
     }

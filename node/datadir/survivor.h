@@ -14,7 +14,7 @@ enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
 struct survivor {
     const struct florin_config *config; /* borrowed */
-    bool verify_later;                  /* its state is neither scrubbed nor verified */
+    bool verify_later;                  /* its state and its held log are not checked */
     struct reporter reporter;
     struct disk disk;
     struct log *log;
@@ -31,17 +31,25 @@ struct survivor {
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
-/* Also tries the log, and verifies the state unless `verify_later`. `log_folder` is within the
- * data directory. After a failure there is nothing to close. */
+/* Verifies the state, unless `verify_later`; then the log is opened only from its snapshot on.
+ * `log_folder` is within the data directory. After a failure there is nothing to close. */
 int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
                   bool verify_later, struct fault *fault);
 void survivor_close(struct survivor *s);
 
-/* Opens only the log, and finds its end and its members. Close it with survivor_close. */
+/* Replays the log after the state, and fills s->tried. */
+int survivor_try(struct survivor *s, struct fault *fault);
+
+/* Opens the log as far back as an entry that is at most `index` and of at most `term`, or else
+ * whole. It must precede survivor_adopt_log. */
+int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struct fault *fault);
+
+/* Opens only the log, from its snapshot on, and finds its end and its members. Close it with
+ * survivor_close. */
 int survivor_open_log(struct survivor *s, const struct florin_config *config,
                       const char *log_folder, struct fault *fault);
 
-/* The part of survivor_open that follows the opening of the log and the machine. */
+/* For a log and a machine that are open already: the rest of survivor_open, and survivor_try. */
 int survivor_examine(struct survivor *s, struct fault *fault);
 
 /* Closes s->log, and examines in its place this one, which has the same entries up to the state. */

@@ -162,27 +162,15 @@ out:
     return rv;
 }
 
-int folder_copy(const char *from, const char *to, struct fault *fault)
+int folder_copy_file(const char *from, const char *to, const char *name, struct fault *fault)
 {
     char source[PATH_MAX], target[PATH_MAX];
-    DIR *folder = opendir(from);
-    struct dirent *entry;
     struct stat at;
 
-    if (folder == NULL) {
-        return fault_set(fault, "can't look into %s: %s", from, strerror(errno));
+    snprintf(source, sizeof source, "%s/%s", from, name);
+    snprintf(target, sizeof target, "%s/%s", to, name);
+    if (stat(source, &at) != 0) {
+        return fault_set(fault, "can't look at %s/%s: %s", from, name, strerror(errno));
     }
-    int rv = folder_make(to, fault);
-
-    while (rv == 0 && (entry = readdir(folder)) != NULL) {
-        snprintf(source, sizeof source, "%s/%s", from, entry->d_name);
-        snprintf(target, sizeof target, "%s/%s", to, entry->d_name);
-        if (stat(source, &at) != 0) {
-            rv = fault_set(fault, "can't look at %s/%s: %s", from, entry->d_name, strerror(errno));
-        } else if (S_ISREG(at.st_mode)) {
-            rv = file_copy(source, target, (uint64_t)at.st_size, fault);
-        }
-    }
-    closedir(folder);
-    return rv != 0 ? -1 : folder_sync(to, fault);
+    return S_ISREG(at.st_mode) ? file_copy(source, target, (uint64_t)at.st_size, fault) : 0;
 }

@@ -20,8 +20,9 @@ int folder_remove(const char *path, struct fault *fault);
 /* The names in it. */
 int folder_sync(const char *path, struct fault *fault);
 
-/* Makes `to`, with a copy of each regular file in `from`. */
-int folder_copy(const char *from, const char *to, struct fault *fault);
+/* Copies one file of the folder `from` into the folder `to`, unless it is no regular file. Its new
+ * name is durable after folder_sync. */
+int folder_copy_file(const char *from, const char *to, const char *name, struct fault *fault);
 
 /* The first `bytes` bytes of a file become a new file, mode 600. */
 int file_copy(const char *from, const char *to, uint64_t bytes, struct fault *fault);

@@ -13,7 +13,7 @@ failover-model: $(EXPLORE) ## check the failover's decision in every state of sm
 
 TWO_WARM_SHARDS := install haproxy warm-standby second-shard second-warm-shard warm-haproxy
 
-failover-test: $(EXPLORE) $(BINARIES) $(SITE) $(NPM_TOOLS) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20
-	@BUILD=$(BUILD) SEEDS=$(SEEDS) TEST_LIMIT=1800 TEST_JOBS=2 TEST_SHOW=1 tests/run.sh failover \
+failover-test: $(EXPLORE) $(BINARIES) $(SITE) $(NPM_TOOLS) $(OLD_VOTERS:%=$(BUILD)/release-%/.built) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20 OLD_VOTERS=0.8.0
+	@BUILD=$(BUILD) OLD_VOTERS=$(OLD_VOTERS) SEEDS=$(SEEDS) TEST_LIMIT=1800 TEST_JOBS=2 TEST_SHOW=1 tests/run.sh failover \
 	    "$(EXPLORE) five shards" "$(EXPLORE) three lies twice" $(wildcard tests/failover/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) $(TWO_WARM_SHARDS) first-site-dies warm-failover first-site-returns returning switchover second-failover returning"

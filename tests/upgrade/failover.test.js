@@ -1,5 +1,5 @@
 // A generation of this build beside nodes of 0.5.0, which stop for any later one that is proved,
-// and florin-site in the middle of an upgrade from 0.6.0.
+// and florin-site in the middle of an upgrade from 0.6.0 or 0.8.0.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { startCluster } from '../e2e/support/cluster.js';
 import { addStandbys, hostOf, siteOf } from '../e2e/support/site.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, statusOf, treeOf, until, V5, V6 } from './support.js';
+import { NEW, statusOf, treeOf, until, V5, V6, V8 } from './support.js';
 
 test('an old voter stops only once the lead has committed with an old follower', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V5, config: { http_threads: 16 } });
@@ -54,3 +54,23 @@ test('a host with the package of 0.6.0 never passes for a lost one', async (t) =
   await voter.start().exits(3);
   await cluster.ok('platform', 'GET', '/v1/players/ann');
 });
+
+for (const earlier of ['old voter', 'standbys']) {
+  test(`a tail is saved with the package of 0.8.0 on the ${earlier}`, async (t) => {
+    const cluster = await startCluster({ nodes: 1, binary: V8, config: { http_threads: 16 } });
+    t.after(() => cluster.stop());
+    const [voter] = cluster.founders;
+    const standbys = [cluster.newNode(), cluster.newNode()];
+    for (const node of earlier === 'standbys' ? [voter] : standbys) node.binary = NEW;
+    for (const node of earlier === 'standbys' ? standbys : [voter]) node.tools = join(V8, '..');
+    await addStandbys(cluster, standbys);
+    await Promise.all(standbys.map((node) => node.stop()));
+    await cluster.ok('platform', 'POST', '/v1/players', { id: 'ann' });
+    await voter.kill();
+
+    const { code, stdout, stderr } = await (await siteOf(cluster))('failover', ...standbys.map(hostOf), '--yes');
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /the log of node 1 continues this log/);
+    await cluster.ok('platform', 'GET', '/v1/players/ann');
+  });
+}

@@ -1,7 +1,7 @@
 // Runs florin-site against a test's nodes, with stand-ins for ssh, sudo, runuser and systemctl.
 // A node's host is that of its peer address; of nodes that share one, the others are `nodeN`.
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
@@ -40,6 +40,7 @@ const FAILURES = {
  * Returns a function that runs florin-site. `before(host, step, command)` sees each remote step:
  * it returns true, a name in FAILURES, or a script to run in the step's place; false is `refused`.
  * `command()` runs a failed step at any later time. A node is enabled unless its `disabled` is set; `archiving` is its host's archiver.
+ * A node's `tools` is a folder whose florind and florin-site its host uses in place of this build's.
  */
 export async function siteOf(clusters, before = () => true) {
   const [home] = [clusters].flat();
@@ -48,7 +49,8 @@ export async function siteOf(clusters, before = () => true) {
   const nodeAt = (host) => [clusters].flat().flatMap(({ nodes }) => nodes)
     .find((node) => hostOf(node) === host || node.peerAddress.startsWith(`${host}:`));
   const configOf = (node) => node.configPath ?? node.cluster.path(`node${node.id}.conf`);
-  const execute = (node, [program, ...words], input) => run(program, words, { env: { ...env(), SITE_HOST: hostOf(node) }, input });
+  const pathOf = (node) => (node.tools ? `${node.tools}:${env().PATH}` : env().PATH);
+  const execute = (node, [program, ...words], input) => run(program, words, { env: { ...env(), PATH: pathOf(node), SITE_HOST: hostOf(node) }, input });
   let logins = 0;
 
   async function login([target, ...given]) {
@@ -58,7 +60,7 @@ export async function siteOf(clusters, before = () => true) {
     const words = given.slice(given.indexOf('florin-site')).map((word) => word.replace('/etc/florin/florin.conf', configOf(node)));
     const input = home.path(`input-${++logins}`);
     const verdict = await before(hostOf(node), words[3], () => execute(node, words, readFileSync(input)));
-    return verdict === true ? `SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : `cat >${input}; ${FAILURES[verdict || 'refused'] ?? verdict}`;
+    return verdict === true ? `PATH='${pathOf(node)}' SITE_HOST=${hostOf(node)} exec ${words.join(' ')}` : `cat >${input}; ${FAILURES[verdict || 'refused'] ?? verdict}`;
   }
 
   async function systemctl(node, [verb, , unit]) {
@@ -86,6 +88,27 @@ export async function siteOf(clusters, before = () => true) {
   site.facts = async (node) => JSON.parse((await execute(node, ['florin-site', 'facts', '--config', configOf(node)])).stdout);
   return site;
 }
+
+/**
+ * Makes the node's host record each run of florind, under `prefix` if one is given.
+ * Returns a function that yields the runs so far, as { args, stdout }.
+ * @param {object} node @param {string} [prefix] @returns {() => {args: string, stdout: string}[]}
+ */
+export function recordRuns(node, prefix = '') {
+  const runs = node.cluster.path(`runs-${node.id}`);
+  rmSync(runs, { recursive: true, force: true });
+  mkdirSync(runs);
+  node.tools = runs;
+  const script = `set -o pipefail; { echo "$*" >&3; ${prefix} ${BUILD}/florind "$@" | tee -a /dev/fd/3; } 3>>${runs}/$(date +%s%N).run`;
+  writeFileSync(join(runs, 'florind'), `#!/bin/bash\n${script}\n`, { mode: 0o700 });
+  return () => readdirSync(runs).filter((name) => name.endsWith('.run')).sort().map((name) => {
+    const [args, ...lines] = readFileSync(join(runs, name), 'utf8').split('\n');
+    return { args, stdout: lines.join('\n') };
+  });
+}
+
+/** Whether a run of florind was an inspection that replayed the log. @param {{args: string, stdout: string}} run */
+export const isReplay = ({ args, stdout }) => args.includes('--facts') && /"last_index"/.test(stdout) && !/"replay_skipped"/.test(stdout);
 
 const applied = async (node) => (await node.request('operator', 'GET', '/v1/cluster')).body.applied_index;
 
