@@ -46,7 +46,7 @@ want_group() {
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
             ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
-            pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace)
+            pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site
         want_group monitoring
         command -v npm >/dev/null || wanted+=(nodejs npm)

@@ -5,11 +5,11 @@
 import { rmSync, statfsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { addStandbys, hostOf, siteOf } from '../../e2e/support/site.js';
 import { waitFor } from '../../e2e/support/util.js';
 import { median, timed } from '../reports/support.js';
 import { evict, limitCache } from './cache.js';
 import { BATCHES, DAY_MS, SINGLE, must, openLedger } from './ledger.js';
+import { site } from './site.js';
 
 const WARM_SECONDS = 3;
 const CACHE_BYTES_MIN = 512 << 20;
@@ -77,33 +77,6 @@ async function failover(ledger, note) {
   });
   // A verification would run beside the next measurement.
   for (const name of ['before-recovery', 'unverified']) remove(join(node.dataDir, name));
-}
-
-// Three warm standbys take over from a copy of the ledger's node, so the disk needs room for four more.
-async function site(ledger, note) {
-  const { cluster, node } = ledger;
-  const scratch = join(ledger.folder, 'scratch');
-  const original = node.dataDir;
-  const standbys = [cluster.newNode(), cluster.newNode(), cluster.newNode()];
-  remove(scratch);
-  await must('mkdir', scratch);
-  for (const each of cluster.nodes) each.dataDir = join(scratch, hostOf(each));
-  await must('cp', '-a', original, node.dataDir);
-  await node.start().ready();
-  await addStandbys(cluster, standbys, DAY_MS);
-  for (const standby of standbys) await reportAnswered({ node: standby });
-  await ledger.send(SINGLE, WARM_SECONDS);
-  await node.kill();
-
-  const florinSite = await siteOf(cluster);
-  note('florin-site failover until resending begins (s)', await secondsOf(async () => {
-    const { code, stderr } = await florinSite('failover', ...standbys.map(hostOf), '--yes');
-    if (code !== 0) throw new Error(stderr);
-    await cluster.ctlOk('cluster', 'open', '--resend');
-  }));
-  await Promise.all(cluster.nodes.splice(1).map((standby) => standby.kill()));
-  node.dataDir = original;
-  remove(scratch);
 }
 
 async function restoreWith(ledger, backup, flags, note) {
