@@ -164,7 +164,8 @@ static int act(struct arguments *a, const struct florin_config *configs)
     uint64_t spare;
 
     /* An open log keeps each of its segments open. */
-    if ((a->facts || a->recover) && descriptors_reserve(0, &spare, &fault) != 0) {
+    if ((a->facts || a->recover || a->restore != NULL) &&
+        descriptors_reserve(0, &spare, &fault) != 0) {
         return fail("node", &fault, EXIT_FATAL);
     }
     if (a->facts) {
