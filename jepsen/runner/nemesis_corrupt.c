@@ -40,8 +40,8 @@ struct damage {
     bool seen_later; /* it may be noticed only when it is met */
 };
 
-/* The oldest segment of the log: what it holds was synced long ago. */
-static void oldest_segment(const struct run *run, int i, char name[static NAME_MAX_])
+/* The newest segment of the log. A node would drop an old one that is damaged, and start. */
+static void newest_segment(const struct run *run, int i, char name[static NAME_MAX_])
 {
     char path[RUN_PATH_MAX];
     const struct dirent *entry;
@@ -53,7 +53,7 @@ static void oldest_segment(const struct run *run, int i, char name[static NAME_M
     while (folder != NULL && (entry = readdir(folder)) != NULL) {
         const char *end = strstr(entry->d_name, ".seg");
         if (end != NULL && end[4] == '\0' && strlen(entry->d_name) < NAME_MAX_ - 8 &&
-            (name[0] == '\0' || strcmp(entry->d_name, name + 5) < 0)) {
+            (name[0] == '\0' || strcmp(entry->d_name, name + 5) > 0)) {
             snprintf(name, NAME_MAX_, "raft/%.50s", entry->d_name);
         }
     }
@@ -96,7 +96,7 @@ static int open_damaged(const struct run *run, int i, const struct damage *d)
 static void choose_place(struct run *run, int i, struct damage *d)
 {
     static const struct {
-        const char *name; /* NULL: the oldest segment of the log */
+        const char *name; /* NULL: the newest segment of the log */
         off_t within;     /* the place is before this; 0: anywhere */
         off_t copy_after; /* there is a second copy at this distance */
         bool seen_later;
@@ -110,7 +110,7 @@ static void choose_place(struct run *run, int i, struct damage *d)
     while (size == 0) {
         unsigned k = chance_below(&run->chance, sizeof places / sizeof *places);
         if (places[k].name == NULL) {
-            oldest_segment(run, i, d->name);
+            newest_segment(run, i, d->name);
         } else {
             snprintf(d->name, sizeof d->name, "%s", places[k].name);
         }

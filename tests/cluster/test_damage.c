@@ -273,8 +273,6 @@ static const char rebuild[] = "replace this node under a new node id";
 
 static void damage_segments(struct test *t)
 {
-    flip(t, t->first_segment, record(t, t->first_segment, 3) + 60);
-    refuses(t, "a flipped bit in a closed segment", t->first_segment, restore);
     flip(t, t->newest_segment, record(t, t->newest_segment, 1) + 60);
     refuses(t, "a flipped bit in an acknowledged record of the open segment", t->newest_segment,
             restore);
@@ -282,10 +280,8 @@ static void damage_segments(struct test *t)
     refuses(t, "a flipped bit in the last record of all", t->newest_segment, restore);
     flip(t, t->newest_segment, record(t, t->newest_segment, -1) + 9);
     refuses(t, "a flipped bit in the last record's header", t->newest_segment, restore);
-    flip(t, t->first_segment, 17);
-    refuses(t, "a flipped bit in a segment's header", t->first_segment, restore);
-    cut(t, t->first_segment, 2);
-    refuses(t, "a closed segment cut off", t->first_segment, restore);
+    flip(t, t->newest_segment, 17);
+    refuses(t, "a flipped bit in the open segment's header", t->newest_segment, restore);
     cut(t, t->newest_segment, 0);
     refuses(t, "the open segment cut off", t->newest_segment, restore);
     drop(t, t->newest_segment);
@@ -449,6 +445,30 @@ static void stop_whole(struct test *t)
     cluster_reap(c, BAD);
 }
 
+/* Adds segments in place of a dropped one, and stops the node. Returns its oldest segment. */
+static const char *stop_with_old_segment(struct test *t)
+{
+    for (int i = 0; i < 40; i++) {
+        place(t, BAD);
+    }
+    stop_whole(t);
+    find_segments(t);
+    return t->first_segment;
+}
+
+/* The store has the entries of the oldest segment, so only another member could need them. */
+static void damage_old_segments(struct test *t)
+{
+    const char *oldest = stop_with_old_segment(t);
+
+    flip(t, oldest, record(t, oldest, 1) + 60);
+    goes_on(t, "a flipped bit in an old segment", "dropped damaged log entries");
+    flip(t, stop_with_old_segment(t), 17);
+    goes_on(t, "a flipped bit in an old segment's header", "header has a wrong checksum\" remedy");
+    cut(t, stop_with_old_segment(t), 2);
+    goes_on(t, "an old segment cut off", "the file is too short\" remedy");
+}
+
 int main(int argc, char **argv)
 {
     static struct test t;
@@ -490,6 +510,7 @@ int main(int argc, char **argv)
     /* From here on the node takes part: what it acknowledged must not be taken back. */
     flip(&t, "raft/vote", 20);
     goes_on(&t, "a flipped bit in one copy of the vote", "one copy of the Raft vote was corrupt");
+    damage_old_segments(&t);
     stop_whole(&t);
     damage_id(&t);
     goes_on(&t, "the damaged id whole again", "florind is up");
