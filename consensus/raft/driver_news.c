@@ -29,7 +29,10 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     if (m->leader_commit > d->leader_commit) {
         d->leader_waits_since_ms = 0;
     }
-    if (d->leader_waits_since_ms == 0 && m->prev_log_index + m->n_entries > m->leader_commit) {
+    /* The heartbeats to a node that copies name the snapshot, so only the leader's position shows
+     * where its log ends. */
+    if (d->leader_waits_since_ms == 0 &&
+        driver_hold_stored(d, driver_leader(d)) > m->leader_commit) {
         d->leader_waits_since_ms = d->now_ms;
     }
     d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));

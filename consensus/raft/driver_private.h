@@ -146,7 +146,7 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault);
 
 /* driver_news.c: after the core has taken a message from the leader. */
 void driver_note_append(struct driver *d, const struct raft_append_entries *m);
-/* On a follower: the leader's messages have shown an uncommitted entry, and the same commit index,
+/* On a follower: the leader has had an uncommitted entry, and has sent the same commit index,
  * for half an election timeout. */
 bool driver_leader_cannot_commit(const struct driver *d);
 
@@ -199,6 +199,8 @@ int driver_manifest_read(const struct bytes *manifest, uint64_t *highest_id, str
 void driver_hold_link(struct driver *d, uint64_t peer); /* it has come up */
 /* Whether the peer has said that its log reaches back to this node's. */
 bool driver_hold_serves_us(struct driver *d, uint64_t peer);
+/* Where the peer has last said that its log ends; UINT64_MAX if it has not said so. */
+uint64_t driver_hold_stored(struct driver *d, uint64_t peer);
 /* Moves first_index as far as the snapshot at `index` and the members allow. */
 void driver_hold_cut(struct driver *d, uint64_t index);
 /* The entry at `index` cannot be read. True if only other members could need it: the log is then

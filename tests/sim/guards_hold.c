@@ -108,13 +108,18 @@ static int ask_for_held_log(struct scene *s)
 
 /* ---- copies ---- */
 
-/* Node 2 leads for a second. Its log ends ten entries after its commit index. */
-static void hear_leader(struct scene *s, uint64_t *commit, unsigned commits_per_beat)
+/* Node 2 leads for a second, with so many entries uncommitted. Its heartbeats name its snapshot. */
+static void hear_leader(struct scene *s, uint64_t *commit, unsigned commits_per_beat,
+                        unsigned uncommitted)
 {
+    enum { SNAPSHOT_INDEX = 100 };
+
     for (unsigned beat = 0; beat < 10; beat++) {
         s->rig.now_ms += 100;
         *commit += commits_per_beat;
-        must(rig_append(&s->rig, 2, 3, *commit + 10, 3, 0, 0, *commit));
+        driver_take_position(s->rig.driver, s->rig.now_ms, 2,
+                             &(struct member_position){true, .stored = *commit + uncommitted});
+        must(rig_append(&s->rig, 2, 3, SNAPSHOT_INDEX, 3, 0, 0, *commit));
         rig_write_all(&s->rig);
     }
 }
@@ -128,9 +133,12 @@ static const char *a_copy_is_dropped_only_for_a_waiting_leader(enum mutant mutan
     const struct driver *d = s.rig.driver;
 
     expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped without another source");
-    hear_leader(&s, &commit, 1);
+    hear_leader(&s, &commit, 1, 10);
     expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped while the cluster commits");
-    hear_leader(&s, &commit, 0);
+    commit += 10;
+    hear_leader(&s, &commit, 0, 0);
+    expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped for an idle leader");
+    hear_leader(&s, &commit, 0, 1);
     expect(&s, !driver_should_drop_copy(d, 3, 100), "a copy is dropped although it moves");
     expect(&s, !driver_should_drop_copy(d, 2, 5000), "the leader's own copy is dropped");
     expect(&s, driver_should_drop_copy(d, 3, 1000), "commands wait for a lost sender");

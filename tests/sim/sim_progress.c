@@ -14,7 +14,8 @@ enum {
     PROBE_PRINCIPAL = 1000,
     BOUND_US = 2000000, /* plus BOUND_TIMEOUTS election timeouts */
     BOUND_TIMEOUTS = 20,
-    OUTSIDER_TIMEOUTS = 4,     /* in place of BOUND_TIMEOUTS, since there is a leader already */
+    OUTSIDER_US = 3000000, /* for two reports of the leader's position */
+    OUTSIDER_TIMEOUTS = 2,
     PATIENCE_MIN_US = 2000000, /* as in replica_standing.c */
     PATIENCE_TIMEOUTS = 3,
     TERMS_MAX = 8, /* for split votes, and handovers by sick nodes that won */
@@ -292,7 +293,7 @@ static bool waits_for_outsider(const struct world *w, unsigned nodes)
 static void check_outsiders(struct world *w)
 {
     struct progress *p = w->progress;
-    const uint64_t limit_us = BOUND_US + OUTSIDER_TIMEOUTS * timeout_us(w);
+    const uint64_t limit_us = OUTSIDER_US + OUTSIDER_TIMEOUTS * timeout_us(w);
     const struct node *leader = newest_leader(w);
     unsigned nodes = p->healthy == 0 ? healthy_majority(w, 0) : 0;
 
