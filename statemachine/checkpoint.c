@@ -83,7 +83,7 @@ uint64_t machine_copy_bytes(const struct machine *m)
 {
     const struct store *store = &m->state.layers.store;
 
-    return store->bytes(store->impl);
+    return store->bytes == NULL ? 0 : store->bytes(store->impl);
 }
 
 int machine_scrub(const struct machine *m, struct store_watch watch, struct fault *fault)
