@@ -205,8 +205,10 @@ int machine_invariants(const struct machine *m, struct fault *fault);
  * balance and every sum. For tests and verification; its time grows with the state. The key of
  * its checksums is the hash key of the machine's options. */
 int machine_audit(struct machine *m, struct fault *fault);
-/* The same, but what is only an audit_report's warning passes, and is left in *warning. */
-int machine_audit_lenient(struct machine *m, struct fault *warning, struct fault *fault);
+/* The same, but what is only an audit_report's warning passes, and is left in *warning. `threads`
+ * is as in that struct. */
+int machine_audit_lenient(struct machine *m, unsigned threads, struct fault *warning,
+                          struct fault *fault);
 
 /* What a currency's accounts hold together; house is all that is none of the others. */
 struct audit_total {
@@ -227,6 +229,10 @@ struct audit_report {
     /* Looks up every id, which is slow. The audit sets it and starts again if a checksum differs.
      */
     bool by_lookup;
+    /* For a machine that nothing else uses: how many threads read it (base/pool.h). Any number from
+     * 1 gives the same result. With 0, or with changes that no checkpoint holds, the caller's
+     * thread reads alone. */
+    unsigned threads;
 
     struct fault warning; /* names records with a known, harmless flaw; or empty */
     uint64_t records, actions, players, balances;

@@ -12,6 +12,7 @@
 #include "node/datadir/format.h"
 #include "node/datadir/seed.h"
 #include "node/datadir/unverified.h"
+#include "statemachine/base/pool.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
 
@@ -190,7 +191,7 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
 int node_restore_audit(struct machine *m, struct fault *fault)
 {
     struct fault warning;
-    int rc = machine_audit_lenient(m, &warning, fault);
+    int rc = machine_audit_lenient(m, pool_threads_wanted(), &warning, fault);
 
     if (rc == 0 && warning.text[0] != '\0') {
         fprintf(stderr, "florind: warning: %s\n", warning.text);

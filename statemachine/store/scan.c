@@ -75,6 +75,12 @@ void scan_seek(struct scan *scan, struct slice prefix)
     }
 }
 
+void scan_skip_to(struct scan *scan, struct slice key)
+{
+    scan_seek(scan, key);
+    scan->prefix = slice_of("");
+}
+
 static bool begins_with(struct slice key, struct slice prefix)
 {
     return key.len >= prefix.len &&

@@ -49,6 +49,8 @@ void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_ta
 /* The same for the last checkpoint alone. */
 void scan_open_stored(struct scan *scan, const struct layers *l, enum store_table table);
 void scan_seek(struct scan *scan, struct slice prefix);
+/* Continues with the first key that is not below `key`, and goes on to the table's end. */
+void scan_skip_to(struct scan *scan, struct slice key);
 
 /* 1 and the next pair (borrowed), 0 at the end, -1 the store failed. */
 int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct fault *fault);

@@ -103,6 +103,17 @@ struct store {
      */
     int (*view)(void *impl, struct store *view, struct fault *fault);
 
+    /* Any thread, while nothing is committed: a view of exactly what this store shows, which checks
+     * its pages as strictly. 1, 0 if a later commit is in the way, or -1. NULL in a view. */
+    int (*share)(void *impl, struct store *view, struct fault *fault);
+
+    /* Loop thread, in a store that has `share`. Finds a key above `from`, such that the rows
+     * between the two fill at least about `pages` pages. It reads no row, and the key need not be a
+     * row's. The key borrows until the next renew. False if there is no such key, or a page is
+     * damaged. */
+    bool (*split)(void *impl, enum store_table table, struct slice from, unsigned pages,
+                  struct slice *key);
+
     /* A view's: has the disk read where this key stands or would stand, so that whoever asks for it
      * soon need not wait. Returns as get, but may miss a key or find an older value. */
     int (*fetch)(void *impl, enum store_table table, struct slice key, struct slice *value,
@@ -144,8 +155,8 @@ void store_lmdb_on_damage(struct store *store,
                           void *context);
 
 /* Opens one file that `copy` has written, or the `data.mdb` of a folder that no process has open,
- * to read only: get, seek, each, copy, scrub and close work. Nothing is changed or left beside the
- * file, and what stands behind the state in it is not looked at. */
+ * to read only: get, seek, each, copy, share, split, scrub and close work. Nothing is changed or
+ * left beside the file, and what stands behind the state in it is not looked at. */
 int store_lmdb_open_file(struct store *store, const char *path, struct fault *fault);
 
 /* Opens such a file and scrubs it, on a thread of its own for which this waits: so the process goes

@@ -5,9 +5,11 @@
  * and then holds every stored balance, player and transaction against all that (audit_tables.c,
  * audit_ids.c). Tables that grow with the ledger are read in order and compared by an audit_sum.
  *
- * Memory: one entry for each account, player, bonus, settle and refunded payment, and at most
- * 48 MiB beside them. */
-#include "statemachine/verify/audit_private.h"
+ * The ledger and the tables are read in pieces, which other threads can take (audit_pieces.h).
+ *
+ * Memory: one entry for each account, player, bonus, settle and refunded payment, a bit for each
+ * record, 16 MiB for recent bets, and a few MiB for each thread. */
+#include "statemachine/verify/audit_pieces.h"
 
 #include <assert.h>
 #include <sodium.h>
@@ -15,18 +17,23 @@
 
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/huge.h"
+#include "statemachine/base/pool.h"
 
 enum {
     LOOK_EVERY = 256, /* so often the caller is asked whether to go on: within a millisecond */
     RECENT_BETS_MAX = 1 << 20,
-    MARKS_BYTES_MAX = 32 << 20,
 };
 
 int audit_go_on(struct audit_watch *w, struct fault *fault)
 {
+    return ++w->looked % LOOK_EVERY != 0 ? 0 : audit_ask_watcher(w, fault);
+}
+
+int audit_ask_watcher(const struct audit_watch *w, struct fault *fault)
+{
     const struct audit_report *r = w->report;
 
-    if (++w->looked % LOOK_EVERY != 0 || r->go_on == NULL) {
+    if (r->go_on == NULL || w->looked == 0) {
         return 0;
     }
     /* The number of rows is not known in advance, so they add to the total as they come. */
@@ -158,19 +165,21 @@ static size_t size_for(uint64_t wanted, size_t most)
 }
 
 /* 0, -1 or AUDIT_SUM_DIFFERS. */
-static int audit_all(struct state *s, struct audit_report *report, struct fault *fault)
+static int audit_all(struct state *s, struct pool *pool, struct audit_report *report,
+                     struct fault *fault)
 {
     struct audit a = {
         .state = s,
         .watch = {.report = report, .work = s->seq * (AUDIT_RECORD_WORK + AUDIT_ID_WORK)},
+        .pool = pool,
         .books = changes_new(),
+        .currency_books = changes_new(),
         .n_bets = size_for(s->seq, RECENT_BETS_MAX),
-        .marks_bytes = size_for(s->seq / 8 + 1, MARKS_BYTES_MAX),
         .by_lookup = report->by_lookup,
     };
 
     a.bets = xcalloc(a.n_bets, sizeof *a.bets);
-    a.marks = xcalloc(a.marks_bytes, 1);
+    a.marks = xcalloc(s->seq / 8 + 1, 1);
     huge_advise(a.bets, a.n_bets * sizeof *a.bets);
     int rc = audit_index_begin(&a, fault);
 
@@ -208,6 +217,7 @@ static int audit_all(struct state *s, struct audit_report *report, struct fault 
     free(a.marks);
     free(a.sums);
     changes_free(a.books);
+    changes_free(a.currency_books);
     return rc;
 }
 
@@ -218,18 +228,21 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
     if (machine_invariants(m, fault) != 0 || make_filter(&m->state.layers, report, fault) != 0) {
         return -1;
     }
-    int rc = audit_all(&m->state, report, fault);
+    struct pool *pool = audit_start_pool(m, report->threads);
+    int rc = audit_all(&m->state, pool, report, fault);
 
     if (rc == AUDIT_SUM_DIFFERS) {
         report->by_lookup = true;
-        rc = audit_all(&m->state, report, fault);
+        rc = audit_all(&m->state, pool, report, fault);
     }
+    pool_stop(pool);
     return rc;
 }
 
-int machine_audit_lenient(struct machine *m, struct fault *warning, struct fault *fault)
+int machine_audit_lenient(struct machine *m, unsigned threads, struct fault *warning,
+                          struct fault *fault)
 {
-    struct audit_report report = {0};
+    struct audit_report report = {.threads = threads};
 
     memcpy(report.key, m->options.hash_key, sizeof report.key);
     int rc = machine_audit_report(m, &report, fault);
@@ -243,7 +256,7 @@ int machine_audit(struct machine *m, struct fault *fault)
 {
     struct fault warning;
 
-    if (machine_audit_lenient(m, &warning, fault) != 0) {
+    if (machine_audit_lenient(m, 0, &warning, fault) != 0) {
         return -1;
     }
     return warning.text[0] == '\0' ? 0 : fault_set(fault, "audit: %s", warning.text);

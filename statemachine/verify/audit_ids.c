@@ -13,14 +13,17 @@ static audit_sum hash_of_row(const struct audit *a, struct id_space ids, struct 
     return audit_hash_names(a, names, seq);
 }
 
+/* A damaged row can name any seq. Such a row is always checked, so it needs no mark. */
 void audit_ids_mark(struct audit *a, uint64_t seq)
 {
-    a->marks[seq / 8 & (a->marks_bytes - 1)] |= (uint8_t)(1 << seq % 8);
+    if (seq <= a->state->seq) {
+        a->marks[seq / 8] |= (uint8_t)(1 << seq % 8);
+    }
 }
 
 static bool is_marked(const struct audit *a, uint64_t seq)
 {
-    return (a->marks[seq / 8 & (a->marks_bytes - 1)] >> seq % 8 & 1) != 0;
+    return seq > a->state->seq || (a->marks[seq / 8] >> seq % 8 & 1) != 0;
 }
 
 void audit_ids_record(struct audit *a, struct id_space ids, const struct record *r)
@@ -29,10 +32,6 @@ void audit_ids_record(struct audit *a, struct id_space ids, const struct record 
 
     ids.derived = record_id_suffix(r) != NULL;
     a->ids_sum -= hash_of_row(a, ids, transaction_place(r, place), r->seq);
-    /* The row of a refused atomic call looks like that of the record that refused it. */
-    if (!verdict_is_success(r->verdict)) {
-        audit_ids_mark(a, r->seq);
-    }
 }
 
 static bool belongs(const struct record *r, const struct id_space *ids)

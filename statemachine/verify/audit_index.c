@@ -85,13 +85,22 @@ static int note_currencies(struct audit *a, struct slice key, struct slice value
 
 int audit_index_begin(struct audit *a, struct fault *fault)
 {
+    /* The entries of INDEX_ONE_CURRENCY go into the books, which the later kinds read. */
+    static const char kinds[] = {INDEX_ONE_CURRENCY, INDEX_ONE_CURRENCY + 1};
+    const struct slice first = {&kinds[0], 1}, end = {&kinds[1], 1};
+    const struct audit_rows players = {TABLE_PLAYER, .each = note_currencies};
+    const struct audit_rows earlier = {TABLE_INDEX, add_stored, .until = first};
+    const struct audit_rows one_currency = {TABLE_INDEX, add_stored, first, end};
+    const struct audit_rows later = {TABLE_INDEX, add_stored, .from = end};
     uint64_t n;
 
     if (index_progress(a->state, &a->backfill, fault) != 0 ||
-        audit_each(a, TABLE_PLAYER, note_currencies, &n, fault) != 0) {
+        audit_rows_in_order(a, &players, &n, fault) != 0 ||
+        audit_rows_in_pieces(a, &earlier, &n, fault) != 0 ||
+        audit_rows_in_order(a, &one_currency, &n, fault) != 0) {
         return -1;
     }
-    return audit_each(a, TABLE_INDEX, add_stored, &n, fault);
+    return audit_rows_in_pieces(a, &later, &n, fault);
 }
 
 static int check_currency_indexed(struct audit *a, const struct record *r, struct fault *fault)
@@ -149,10 +158,13 @@ audit_sum audit_bet_hash(const struct audit *a, const struct record *r)
 {
     const struct slice names[] = {r->principal, r->player, r->type == COMMAND_BET ? r->id : r->bet,
                                   r->currency};
-    audit_sum hash = audit_hash_names(a, names, 0);
 
-    __builtin_prefetch(recent_bet(a, hash));
-    return hash;
+    return audit_hash_names(a, names, 0);
+}
+
+void audit_prefetch_bet(const struct audit *a, audit_sum bet_hash)
+{
+    __builtin_prefetch(recent_bet(a, bet_hash));
 }
 
 /* Adds `change` to the count of the bet that `r` settles, if it is such a win. */
@@ -178,22 +190,34 @@ static int count_win(struct audit *a, struct id_space ids, const struct record *
     return rc < 0 ? -1 : 0;
 }
 
-int audit_index_record(struct audit *a, struct id_space ids, struct record *r, audit_sum bet_hash,
-                       struct fault *fault)
+static bool is_indexed(const struct audit *a, const struct record *r)
+{
+    return r->seq > a->backfill.records_left && r->player.len > 0;
+}
+
+int audit_index_record(struct audit *a, struct id_space ids, struct record *r, struct fault *fault)
 {
     index_person_keys(a->state, r, (struct index_sink){expect, a});
-    if (r->seq <= a->backfill.records_left || r->player.len == 0) {
+    if (!is_indexed(a, r)) {
+        return 0;
+    }
+    if (index_inherit_round(a->state, r, fault) != 0 || expect_repeat(a, ids, r, fault) != 0) {
+        return -1;
+    }
+    index_record_keys(r, ids, (struct index_sink){expect, a});
+    return check_currency_indexed(a, r, fault);
+}
+
+int audit_index_bet(struct audit *a, struct id_space ids, const struct record *r,
+                    audit_sum bet_hash, struct fault *fault)
+{
+    if (!is_indexed(a, r)) {
         return 0;
     }
     if (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED) {
         *recent_bet(a, bet_hash) = (struct audit_bet){(uint64_t)bet_hash, r->seq};
     }
-    if (index_inherit_round(a->state, r, fault) != 0 || expect_repeat(a, ids, r, fault) != 0 ||
-        count_win(a, ids, r, bet_hash, -1, fault) != 0) {
-        return -1;
-    }
-    index_record_keys(r, ids, (struct index_sink){expect, a});
-    return check_currency_indexed(a, r, fault);
+    return count_win(a, ids, r, bet_hash, -1, fault);
 }
 
 int audit_index_reversed(struct audit *a, struct id_space ids, const struct record *r,

@@ -98,10 +98,29 @@ static int check_settle(const struct audit *a, const struct record *r, struct fa
                              "its round has another provisional win than the ledger");
 }
 
+static bool takes_back(const struct record *r)
+{
+    return r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND ||
+           r->type == COMMAND_WITHDRAW_RETURN;
+}
+
+int audit_link_to_original(const struct audit *a, const struct record *r, struct fault *fault)
+{
+    struct transaction t = {0};
+
+    if (r->verdict != VERDICT_APPLIED || !(reverses(r) || r->type == COMMAND_WIN_RELEASE) ||
+        r->held || counted_by(r).len > 0) {
+        return 0;
+    }
+    if (state_transaction_of(a->state, r, &t, fault) < 0) {
+        return -1;
+    }
+    /* If `r` was undone itself, the table scan verifies that. */
+    return t.rolled_by != 0 ? 0 : check_original(a, r, fault);
+}
+
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault)
 {
-    bool takes_back = r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND ||
-                      r->type == COMMAND_WITHDRAW_RETURN;
     char buffer[STORE_KEY_MAX];
     struct transaction t = {0};
 
@@ -121,8 +140,7 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
                    r->requested_minor);
         return rc < 0 ? -1 : 0;
     }
-    if (r->verdict != VERDICT_APPLIED ||
-        !(takes_back || r->held || reverses(r) || r->type == COMMAND_WIN_RELEASE)) {
+    if (r->verdict != VERDICT_APPLIED || !(takes_back(r) || r->held)) {
         return 0;
     }
     if (state_transaction_of(a->state, r, &t, fault) < 0) {
@@ -131,18 +149,15 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
     if (t.rolled_by != 0) { /* undone; the table scan verifies that */
         return 0;
     }
-    if (takes_back) {
+    if (takes_back(r)) {
         add_to_row(a, t.deposit_seq, r->requested_minor - t.taken_minor);
         return 0;
     }
-    if (r->held) {
-        int64_t held_minor = 0;
-        int rc = state_held_minor(a->state, r, &t, &held_minor, fault);
+    int64_t held_minor = 0;
+    int rc = state_held_minor(a->state, r, &t, &held_minor, fault);
 
-        audit_book_add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer), held_minor);
-        return rc;
-    }
-    return check_original(a, r, fault);
+    audit_book_add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer), held_minor);
+    return rc;
 }
 
 bool audit_row_has_links(const struct transaction *t)

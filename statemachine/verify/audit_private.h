@@ -17,6 +17,8 @@ enum { AUDIT_RECORD_WORK = 7, AUDIT_ID_WORK = 2 };
 
 /* One more record or row is done: 0, or -1 because the watcher wants no more. */
 int audit_go_on(struct audit_watch *w, struct fault *fault);
+/* The same question, at once. */
+int audit_ask_watcher(const struct audit_watch *w, struct fault *fault);
 
 static inline void audit_advance(struct audit_watch *w, unsigned work)
 {
@@ -39,18 +41,24 @@ struct audit_sums {
     wide_sum of[ACCOUNT_BONUS + 1];
 };
 
+/* A piece of the work (audit_pieces.h) has a struct audit of its own. It borrows the books, the
+ * bets and the marks, and only reads them. Its sums and counts start at zero, and are added at its
+ * end. */
 struct audit {
     struct state *state;
     struct audit_watch watch;
+    struct pool *pool; /* NULL: every piece runs on this struct and this thread */
     /* TABLE_BALANCE      account, currency: the balance
      * TABLE_PLAYER       player: the last seq
      * TABLE_HOLD         as a balance: wins under review
      * TABLE_TRANSACTION  seq of a deposit or settle: what was taken back, or is left
-     * TABLE_BONUS        player, id: a struct bonus_tally
+     * TABLE_BONUS        player, id: a struct bonus_tally */
+    struct changes *books;
+    /* More books. They are complete before the replay, so a piece may read them during it.
      * TABLE_CURRENCY     player: the number of currencies, if it is above one
      * TABLE_INDEX        player: the position of INDEX_ONE_CURRENCY
      * TABLE_REFERENCE    the same, by the index's hash of the player */
-    struct changes *books;
+    struct changes *currency_books;
     struct audit_sums *sums; /* of the stored balances, in the order of the currencies' codes */
     size_t n_sums;
     uint8_t chain[HASH_BYTES];
@@ -66,11 +74,10 @@ struct audit {
     struct index_progress backfill;
     audit_sum ids_sum, index_sum, currencies_sum, wins_sum, repeats_sum;
 
-    /* Both sizes are powers of two. An entry that shares its place only costs a lookup. */
-    struct audit_bet *bets; /* the recent ones, so that a win rarely looks up its bet */
+    /* The recent bets, so that a win rarely looks up its bet. Their number is a power of two. */
+    struct audit_bet *bets;
     size_t n_bets;
     uint8_t *marks; /* a bit for each seq whose rows are checked against the record */
-    size_t marks_bytes;
 
     bool unseen;    /* the filter of seen ids lacks the row that audit_each is passing */
     bool by_lookup; /* checks each id and currency entry by itself, to name the wrong one */
@@ -95,34 +102,57 @@ wide_sum audit_book(const struct audit *a, enum store_table table, struct slice 
 wide_sum audit_book_put(struct audit *a, enum store_table table, struct slice key, wide_sum number);
 wide_sum audit_book_add(struct audit *a, enum store_table table, struct slice key, wide_sum change);
 
+/* The sums of a currency, which are zero at first. The pointer holds until the next call. */
+struct audit_sums *audit_sums_of(struct audit *a, struct slice currency);
+
 /* Links between transactions: that a record's effects are in the rows, while the ledger is
  * replayed; and afterwards, that the row `t` of record `r` claims nothing more. */
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault);
+/* The part of audit_links_of_record that needs no books, for any piece. */
+int audit_link_to_original(const struct audit *a, const struct record *r, struct fault *fault);
 int audit_links_of_row(const struct audit *a, const struct record *r, const struct transaction *t,
                        struct fault *fault);
 /* False if the row has no field that is checked against a record. */
 bool audit_row_has_links(const struct transaction *t);
 
-/* The idempotency table: pass every record, and mark each seq for which audit_links_of_row expects
- * something of a row without links. audit_ids then returns 0, -1 or AUDIT_SUM_DIFFERS. */
+/* The idempotency table: pass every record, in any piece. The replay marks each seq whose row
+ * must be checked even if it has no links. audit_ids then returns 0, -1 or AUDIT_SUM_DIFFERS. */
 void audit_ids_record(struct audit *a, struct id_space ids, const struct record *r);
 void audit_ids_mark(struct audit *a, uint64_t seq);
 int audit_ids(struct audit *a, struct fault *fault);
 
-/* Calls `each` for all of one table; *n counts them. `each` may put only into the books. */
-int audit_each(struct audit *a, enum store_table table,
-               int (*each)(struct audit *a, struct slice key, struct slice value,
-                           struct fault *fault),
-               uint64_t *n, struct fault *fault);
+/* Checks one row. Returns 0 or -1. */
+typedef int audit_row_fn(struct audit *a, struct slice key, struct slice value,
+                         struct fault *fault);
 
-/* Of `r` if it is a bet, or else of the bet that it names. Starts loading its place in `bets`. */
+/* The rows of a table from the key `from` on and below `until`. An empty key is no bound. */
+struct audit_rows {
+    enum store_table table;
+    audit_row_fn *each;
+    struct slice from, until;
+};
+
+/* Each of these calls `each` for the rows, and sets *n to their number. Only audit_rows_in_order
+ * lets `each` put into the books. The other two work in pieces. */
+int audit_rows_in_order(struct audit *a, const struct audit_rows *rows, uint64_t *n,
+                        struct fault *fault);
+int audit_rows_in_pieces(struct audit *a, const struct audit_rows *rows, uint64_t *n,
+                         struct fault *fault);
+int audit_each(struct audit *a, enum store_table table, audit_row_fn *each, uint64_t *n,
+               struct fault *fault);
+
+/* Of `r` if it is a bet, or else of the bet that it names. */
 audit_sum audit_bet_hash(const struct audit *a, const struct record *r);
+void audit_prefetch_bet(const struct audit *a, audit_sum bet_hash);
 
 /* The secondary indexes and the bets' win counts: begin, pass every record, session and
  * transaction row, and end. */
 int audit_index_begin(struct audit *a, struct fault *fault);
-int audit_index_record(struct audit *a, struct id_space ids, struct record *r, audit_sum bet_hash,
-                       struct fault *fault);
+/* In any piece. It may give `r` the round of its original. */
+int audit_index_record(struct audit *a, struct id_space ids, struct record *r, struct fault *fault);
+/* During the replay, in the ledger's order. */
+int audit_index_bet(struct audit *a, struct id_space ids, const struct record *r,
+                    audit_sum bet_hash, struct fault *fault);
 /* Pass a record again if its row says that it was reversed. */
 int audit_index_reversed(struct audit *a, struct id_space ids, const struct record *r,
                          struct fault *fault);

@@ -3,44 +3,6 @@
 #include "statemachine/verify/audit_private.h"
 
 #include "statemachine/base/alloc.h"
-#include "statemachine/store/scan.h"
-
-/* Rows that wait for the filter's cache lines. */
-enum { ROWS_AHEAD = 16 };
-
-int audit_each(struct audit *a, enum store_table table,
-               int (*each)(struct audit *a, struct slice key, struct slice value,
-                           struct fault *fault),
-               uint64_t *n, struct fault *fault)
-{
-    const struct layers *l = &a->state->layers;
-    struct {
-        struct slice key, value;
-        uint64_t hash;
-    } rows[ROWS_AHEAD], *row;
-    struct scan scan;
-    int rc = 1;
-
-    scan_open(&scan, l, table);
-    for (*n = 0; rc == 1; scan_release(&scan)) {
-        size_t n_read = 0;
-
-        for (row = rows;
-             n_read < ROWS_AHEAD && (rc = scan_next(&scan, &row->key, &row->value, fault)) == 1;
-             row++, n_read++) {
-            row->hash = seen_has_filter(table) ? changes_hash(l->hash_key, table, row->key) : 0;
-            seen_prefetch(&l->seen, table, row->hash);
-        }
-        for (row = rows; row < rows + n_read && rc >= 0; row++, ++*n) {
-            a->unseen = seen_never(&l->seen, table, row->hash);
-            if (each(a, row->key, row->value, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
-                rc = -1;
-            }
-        }
-    }
-    scan_close(&scan);
-    return rc;
-}
 
 /* A player's holds are open withdrawals of its own, and no more than its balance. */
 static int audit_purse(struct audit *a, struct slice player, struct slice currency,
@@ -85,7 +47,7 @@ static int audit_purse(struct audit *a, struct slice player, struct slice curren
     return 0;
 }
 
-static struct audit_sums *sums_of(struct audit *a, struct slice currency)
+struct audit_sums *audit_sums_of(struct audit *a, struct slice currency)
 {
     struct audit_sums *sums;
     size_t i;
@@ -117,7 +79,7 @@ static int audit_balance(struct audit *a, struct slice key, struct slice value, 
             fault, "audit: the balance of %.*s in %.*s is not what the ledger adds up to",
             (int)account.name.len, account.name.base, (int)currency.len, currency.base);
     }
-    sums_of(a, currency)->of[account.kind] += minor;
+    audit_sums_of(a, currency)->of[account.kind] += minor;
     return account.kind == ACCOUNT_PLAYER ? audit_purse(a, account.name, currency, fault) : 0;
 }
 

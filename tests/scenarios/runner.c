@@ -166,10 +166,12 @@ static bool invariants(struct run *r)
 
 static bool end_of_file(struct run *r)
 {
+    enum { AUDIT_THREADS = 8 };
     struct fixture *a = &r->memory, *b = &r->checkpoint;
     uint8_t digest_a[HASH_BYTES], digest_b[HASH_BYTES];
 
     if (fixture_reopen(b) != 0 || machine_audit(b->machine, &b->fault) != 0 ||
+        machine_audit_lenient(b->machine, AUDIT_THREADS, &(struct fault){0}, &b->fault) != 0 ||
         machine_digest(b->machine, digest_b, &b->fault) != 0) {
         return run_fail(r, "reopened: %s", b->fault.text);
     }

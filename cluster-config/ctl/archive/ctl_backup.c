@@ -9,6 +9,7 @@
 
 #include "cluster-config/archive/meter.h"
 #include "cluster-config/ctl/client/ctl_view.h"
+#include "statemachine/base/pool.h"
 
 enum { HEX_BYTES = 2 * HASH_BYTES + 1 };
 enum { SILENCE_S = 90 }; /* longer than a node takes to begin a backup */
@@ -188,7 +189,8 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
                     struct fault *fault)
 {
     struct stage_meter meter = stage_meter_begin("verifying the books");
-    struct audit_report report = {.go_on = show_progress, .context = &meter};
+    struct audit_report report = {
+        .go_on = show_progress, .context = &meter, .threads = pool_threads_wanted()};
 
     randombytes_buf(report.key, sizeof report.key);
     stage_meter_show(&meter, 0, 100);

@@ -1,5 +1,7 @@
 #include "statemachine/store/lmdb/lmdb_page.h"
 
+#include "statemachine/store/changes.h"
+
 #include <lmdb.h>
 
 _Static_assert(MDB_VERSION_MAJOR == 0 && MDB_VERSION_MINOR == 9, "another layout of pages?");
@@ -88,4 +90,21 @@ struct lmdb_node lmdb_page_node(const uint8_t *page, unsigned i)
     node.key = (struct slice){(const char *)at + sizeof node.head, node.head.key_len};
     node.behind = at + sizeof node.head + node.head.key_len;
     return node;
+}
+
+unsigned lmdb_page_choose_child(const uint8_t *branch, struct slice key, bool just_below)
+{
+    unsigned low = 0, high = lmdb_page_nodes(branch);
+
+    while (high - low > 1) {
+        const unsigned middle = (low + high) / 2;
+        const int order = key_compare(lmdb_page_node(branch, middle).key, key);
+
+        if (order < 0 || (order == 0 && !just_below)) {
+            low = middle;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
 }

@@ -92,4 +92,8 @@ static inline bool lmdb_tree_is_sane(const struct lmdb_tree *tree)
            (tree->depth == 0) == (tree->entries == 0);
 }
 
+/* The child that holds `key`, or with `just_below` the keys just below it. A branch's first key
+ * means nothing. */
+unsigned lmdb_page_choose_child(const uint8_t *branch, struct slice key, bool just_below);
+
 #endif

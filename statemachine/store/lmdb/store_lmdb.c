@@ -21,6 +21,7 @@
 #include <stdlib.h>
 
 #include "statemachine/store/changes.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 #include "statemachine/store/lmdb/store_hints.h"
 #include "statemachine/store/lmdb/store_lmdb_early.h"
@@ -267,11 +268,11 @@ static void lmdb_close(void *impl)
         store_tree_release(&s->trees[t]);
     }
     store_runs_release(s);
-    free_pages_release(&s->free);
     free_pages_release(&s->base_free);
     mdb_txn_abort(s->base); /* NULL is fine */
     mdb_txn_abort(s->read);
     if (!s->borrowed) {
+        free_pages_release(&s->free);
         mdb_env_close(s->env);
     }
     free(s);
@@ -314,19 +315,13 @@ static int lmdb_fetch(void *impl, enum store_table table, struct slice key, stru
     return rc;
 }
 
-static int lmdb_view(void *impl, struct store *view, struct fault *fault)
+/* A reader of the same databases as `s`, without a transaction. */
+static struct store_lmdb *new_view(const struct store_lmdb *s)
 {
-    struct store_lmdb *s = impl;
-    struct store_lmdb *v = calloc(1, sizeof *v);
-    int rc, t;
+    struct store_lmdb *v = xcalloc(1, sizeof *v);
 
-    if (v == NULL) {
-        return fault_set(fault, "store %s: out of memory", s->folder);
-    }
     v->env = s->env;
-    pthread_mutex_lock(&s->tables_lock);
-    store_lmdb_set_visible(v, s->n_tables);
-    for (t = 0; t < TABLE_COUNT; t++) {
+    for (int t = 0; t < TABLE_COUNT; t++) {
         v->trees[t].dbi = s->trees[t].dbi;
     }
     store_runs_share(v, s);
@@ -336,7 +331,19 @@ static int lmdb_view(void *impl, struct store *view, struct fault *fault)
     memcpy(v->folder, s->folder, sizeof v->folder);
     memcpy(v->file, s->file, sizeof v->file);
     v->borrowed = true;
-    rc = mdb_txn_begin(v->env, NULL, MDB_RDONLY, &v->read);
+    return v;
+}
+
+static int lmdb_view(void *impl, struct store *view, struct fault *fault)
+{
+    struct store_lmdb *s = impl;
+
+    pthread_mutex_lock(&s->tables_lock);
+    struct store_lmdb *v = new_view(s);
+
+    store_lmdb_set_visible(v, s->n_tables);
+    int rc = mdb_txn_begin(v->env, NULL, MDB_RDONLY, &v->read);
+
     pthread_mutex_unlock(&s->tables_lock);
     if (rc != 0 || (rc = free_pages_count(&v->free, v->env)) != 0) {
         store_lmdb_fault(v, "begin a view", rc, fault);
@@ -349,6 +356,28 @@ static int lmdb_view(void *impl, struct store *view, struct fault *fault)
     view->fetch = lmdb_fetch;
     view->scrub_part = store_lmdb_scrub_part;
     return 0;
+}
+
+int store_lmdb_share(void *impl, struct store *view, struct fault *fault)
+{
+    const struct store_lmdb *s = impl;
+    struct store_lmdb *v = new_view(s);
+    int rc = mdb_txn_begin(v->env, NULL, MDB_RDONLY, &v->read);
+
+    memcpy(v->absent, s->absent, sizeof v->absent);
+    v->free = s->free; /* borrowed */
+    if (rc != 0) {
+        store_lmdb_fault(v, "begin a view", rc, fault);
+    } else if (mdb_txn_id(v->read) != mdb_txn_id(s->read)) {
+        lmdb_close(v);
+        return 0;
+    }
+    if (rc != 0 || store_lmdb_look(v, s->format, fault) != 0) {
+        lmdb_close(v);
+        return -1;
+    }
+    store_lmdb_bind_reads(v, view);
+    return 1;
 }
 
 void store_lmdb_bind(struct store_lmdb *s, struct store *store)
@@ -365,6 +394,8 @@ void store_lmdb_bind(struct store_lmdb *s, struct store *store)
         .copy = store_lmdb_copy,
         .bytes = lmdb_bytes,
         .view = lmdb_view,
+        .share = store_lmdb_share,
+        .split = store_lmdb_split,
         .renew = lmdb_renew,
         .close = lmdb_close,
     };

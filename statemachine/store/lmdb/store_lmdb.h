@@ -6,6 +6,7 @@
  * store_lmdb_pour.c (writing and merging them), store_lmdb_early.c (long commits in parts),
  * store_hints.c (which runs may have a key),
  * store_lmdb_open.c, store_lmdb_copy.c, store_lmdb_file.c (one file, to read only),
+ * store_lmdb_split.c (dividing a table among readers),
  * store_lmdb_scrub.c and store_lmdb_pages.c (reading all of it), store_lmdb_proof.c (checking the
  * pages around one key). */
 #ifndef FLORIN_STORE_LMDB_H
@@ -165,6 +166,7 @@ struct store_lmdb {
      * transaction, so a reader has a handle for every table in its snapshot. Unused in views. */
     pthread_mutex_t tables_lock;
     int n_tables; /* in the file's newest commit */
+    int format;   /* of the file, as of `read` */
     size_t map_bytes;
     uint64_t run_least;   /* RUN_LEAST_KEYS */
     uint64_t spare_pages; /* STORE_SPARE_PAGES */
@@ -390,6 +392,11 @@ int store_lmdb_scrub_part(void *impl, struct store_scrub_position *at, uint64_t 
 int store_lmdb_each(void *impl, enum store_table table,
                     bool (*take)(void *context, struct slice key, struct slice value),
                     void *context, struct fault *fault);
+
+/* As struct store says. */
+int store_lmdb_share(void *impl, struct store *view, struct fault *fault);
+bool store_lmdb_split(void *impl, enum store_table table, struct slice from, unsigned pages,
+                      struct slice *key);
 
 /* A descriptor of the same file as `fd` that reads past the page cache, or -1. */
 int store_lmdb_open_direct(int fd, size_t page_bytes);

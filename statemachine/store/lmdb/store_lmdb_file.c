@@ -28,6 +28,16 @@ static void end_thread(MDB_env *env, const char *message)
     pthread_exit(NULL);
 }
 
+/* Other transactions can use the handles that one has opened only after its commit. LMDB's error.
+ */
+static int publish_handles(struct store_lmdb *s)
+{
+    int rc = mdb_txn_commit(s->read);
+
+    s->read = NULL;
+    return rc != 0 ? rc : mdb_txn_begin(s->env, NULL, MDB_RDONLY, &s->read);
+}
+
 /* Binds the tables that the file has. */
 static int find_tables(struct store_lmdb *s, struct fault *fault)
 {
@@ -48,7 +58,7 @@ static int find_tables(struct store_lmdb *s, struct fault *fault)
             rc = store_runs_open(s, s->read, t, format, false);
         }
     }
-    if (rc != 0 || (rc = store_proof_open(s)) != 0) {
+    if (rc != 0 || (rc = publish_handles(s)) != 0 || (rc = store_proof_open(s)) != 0) {
         rc = rc == MDB_NOTFOUND || rc == MDB_INCOMPATIBLE ? MDB_CORRUPTED : rc;
         return store_lmdb_fault(s, "open", rc, fault);
     }
@@ -98,6 +108,8 @@ static int open_file(struct store *store, const char *path, struct scrubbing *sc
         goto fail_env;
     }
     store_lmdb_bind_reads(s, store);
+    store->share = store_lmdb_share;
+    store->split = store_lmdb_split;
     return 0;
 
 fail_env:

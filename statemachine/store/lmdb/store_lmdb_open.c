@@ -344,6 +344,7 @@ void store_lmdb_set_part(struct store *store, size_t bytes)
 
 int store_lmdb_look(struct store_lmdb *s, int format, struct fault *fault)
 {
+    s->format = format;
     return store_runs_renew(s, format, fault) != 0 ? -1 : store_early_renew(s, format, fault);
 }
 

@@ -85,25 +85,6 @@ static struct slice last_key(const uint8_t *leaf)
     return lmdb_page_node(leaf, lmdb_page_nodes(leaf) - 1).key;
 }
 
-/* The child that holds `key`, or with `just_below` the keys just below it. A branch's first key
- * means nothing. */
-static unsigned choose_child(const uint8_t *branch, struct slice key, bool just_below)
-{
-    unsigned low = 0, high = lmdb_page_nodes(branch);
-
-    while (high - low > 1) {
-        const unsigned middle = (low + high) / 2;
-        const int order = key_compare(lmdb_page_node(branch, middle).key, key);
-
-        if (order < 0 || (order == 0 && !just_below)) {
-            low = middle;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
-
 /* A writer also needs the keys in order: only then does LMDB's search choose the same child. */
 static const char *check_branch(const struct descent *d, uint64_t number, unsigned level)
 {
@@ -144,7 +125,7 @@ static const char *descend(struct descent *d, struct slice key, bool just_below)
             return wrong;
         }
         const uint8_t *branch = page_at(d->s, number);
-        const unsigned i = choose_child(branch, key, just_below);
+        const unsigned i = lmdb_page_choose_child(branch, key, just_below);
         const struct lmdb_node child = lmdb_page_node(branch, i);
 
         d->low = i > 0 ? child.key : d->low;

@@ -1,6 +1,6 @@
 /* Actions: what a change of the configuration leaves in the ledger, byte by byte and step by step.
  */
-#include "tests/unit/support/machine_fixture.h"
+#include "tests/unit/support/audit_threads.h"
 
 #include "tests/unit/support/command_fixture.h"
 
@@ -280,7 +280,7 @@ static void tampered(struct fixture *f, enum store_table table, const char *key,
     bytes_append(&bad, value.base, value.len);
     bad.base[at] ^= 1;
     layers_put(&s->layers, table, name, (struct slice){(const char *)bad.base, bad.len});
-    assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
     if (strstr(f->fault.text, word) == NULL) {
         fail_msg("'%s' does not say '%s'", f->fault.text, word);
     }
@@ -337,7 +337,7 @@ static void test_what_was_changed_is_found(void **state)
     }
     s->seq = seq;
     memcpy(s->hash, hash, HASH_BYTES);
-    assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
     if (strstr(f->fault.text, "does not hold it") == NULL) {
         fail_msg("%s", f->fault.text);
     }

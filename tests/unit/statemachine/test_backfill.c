@@ -1,5 +1,5 @@
 /* The rules and the audit while level 1 data is being backfilled, and afterwards. */
-#include "tests/unit/support/machine_fixture.h"
+#include "tests/unit/support/audit_threads.h"
 
 #include "statemachine/state/index.h"
 #include "statemachine/types/dialect/play.h"
@@ -46,7 +46,7 @@ static struct command set_policy(uint32_t sets)
 
 static void expect_audit_error(struct fixture *f, const char *words)
 {
-    assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
     assert_non_null(strstr(f->fault.text, words));
 }
 

@@ -1,5 +1,5 @@
 /* The expiry queue under load, and the audit of bonuses. tests/scenarios has the money rules. */
-#include "tests/unit/support/machine_fixture.h"
+#include "tests/unit/support/audit_threads.h"
 
 #include "statemachine/features/bonus/bonus.h"
 
@@ -139,7 +139,7 @@ static void a_grant_books_its_players_expiry_first(void **state)
 
 static void expect_audit_error(struct fixture *f, const char *words)
 {
-    assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
     assert_non_null(strstr(f->fault.text, words));
 }
 

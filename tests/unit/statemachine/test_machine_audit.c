@@ -1,5 +1,5 @@
 /* What the audit and the invariants find: tampering, forgery, marks that are missing. */
-#include "tests/unit/support/machine_fixture.h"
+#include "tests/unit/support/audit_threads.h"
 
 /* Every way of tampering with one stored value is found by the audit. */
 static void tampered(struct fixture *f, enum store_table table, struct slice key, size_t at,
@@ -18,7 +18,7 @@ static void tampered(struct fixture *f, enum store_table table, struct slice key
     assert_int_equal(machine_audit(m, &f->fault), 0);
     layers_put(&m->state.layers, table, key,
                (struct slice){(const char *)changed.base, changed.len});
-    assert_int_equal(machine_audit(m, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(m, &f->fault), -1);
     if (strstr(f->fault.text, word) == NULL) {
         fail_msg("'%s' does not say '%s'", f->fault.text, word);
     }
@@ -139,7 +139,7 @@ static void forged(void (*change)(struct record *r), const char *word)
         state_put_balance(s, r.postings[i].credit, eur, 0, r.postings[i].credit_balance_minor);
         eur->sum = 0;
     }
-    assert_int_equal(machine_audit(f->machine, &f->fault), change == NULL ? 0 : -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), change == NULL ? 0 : -1);
     if (change != NULL && strstr(f->fault.text, word) == NULL) {
         fail_msg("'%s' does not say '%s'", f->fault.text, word);
     }
@@ -166,7 +166,7 @@ static void misplaced(const char *provider, const char *player, const char *word
     assert_int_equal(machine_audit(f->machine, &f->fault), 0);
     t.seq = f->machine->state.seq;
     state_put_transaction(&f->machine->state, ids, slice_of("w1"), &t);
-    assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+    assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
     if (strstr(f->fault.text, word) == NULL) {
         fail_msg("'%s' does not say '%s'", f->fault.text, word);
     }

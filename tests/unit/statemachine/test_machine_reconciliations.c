@@ -3,7 +3,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/features/reconciliation/reconciliation.h"
-#include "tests/unit/support/machine_fixture.h"
+#include "tests/unit/support/audit_threads.h"
 
 static const struct slice one_difference = {"\1\0\0\0x", 5};
 
@@ -53,7 +53,7 @@ static void the_verifier_finds_an_altered_difference(void **state)
     send_step(f, COMMAND_RECONCILIATION_SAVE, "a");
     for (size_t i = 0; i < sizeof altered / sizeof *altered; i++) {
         state_put_difference(&f->machine->state, slice_of("a"), 1, &altered[i]);
-        assert_int_equal(machine_audit(f->machine, &f->fault), -1);
+        assert_int_equal(audit_also_on_threads(f->machine, &f->fault), -1);
         assert_non_null(strstr(f->fault.text, "reconciliation a"));
     }
     state_put_difference(&f->machine->state, slice_of("a"), 1,
