@@ -11,7 +11,7 @@
 #include "statemachine/base/pool.h"
 
 enum {
-    NICE = 15, /* eight such threads together get less of a busy CPU than the indexer's own */
+    NICE = 15,       /* eight such threads together get less of a busy CPU than the indexer's own */
     SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
     STEPS_PER_LOOK = 16,
     REST_US = 5000,

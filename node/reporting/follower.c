@@ -3,6 +3,7 @@
  * 1. Open the database, and check that its last entry is in this ledger. If it lacks most of the
  *    ledger, replace it with a copy of another member's that passes the same check.
  * 2. Index each checkpoint's entries in memory, while their rounds are in the store's newest run.
+ *    While the database is far behind, other threads read those entries (feed_ahead.h).
  * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
  * passed.
  * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
@@ -20,6 +21,7 @@
 #include "consensus/os/background.h"
 #include "consensus/os/pace.h"
 #include "node/os/folders.h"
+#include "node/reporting/feed_ahead.h"
 #include "node/reporting/indexer.h"
 #include "node/reporting/player_indexer.h"
 #include "node/reporting/read_model_private.h"
@@ -34,6 +36,9 @@ enum {
     SEGMENTS_MAX = 1 << 17, /* players */
     PAGE_ENTRIES_MIN = 100,
     AHEAD_ENTRIES_MIN = 2000,
+    READERS = 8, /* more than the cores, because each waits for one disk read at a time */
+    READERS_LEDGER_MIN = 50000, /* entries; a shorter ledger is rebuilt within a second or two */
+    READERS_RETRY_MS = 10000,
     LOGGED_LAG_ENTRIES = 400000,
     STEPS_PER_YIELD = 16, /* a step is as short as a comparison, or as long as a disk read */
     BATCH_EVERY_MS = 30000,
@@ -51,13 +56,14 @@ struct follower {
     struct read_model *model;
     struct database *db;
     struct rollup *rollup;
-    struct changes *segments; /* see feed_scan */
+    struct changes *segments;   /* see feed_scan */
+    struct feed_ahead *readers; /* NULL while this thread reads by itself */
     struct bytes buffer;
     struct fault fault;
     struct work_pace pace;
     unsigned n_steps;
     unsigned retry_ms; /* 0 until an attempt has failed */
-    uint64_t batch_due_us, progress_due_us, copy_due_us;
+    uint64_t batch_due_us, progress_due_us, copy_due_us, readers_due_us;
     unsigned copy_retry_ms;
     char copy_directory[PATH_MAX + sizeof "/copy"];
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
@@ -201,6 +207,51 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
     return !f->page_cut;
 }
 
+static bool wants_readers(const struct follower *f)
+{
+    const uint64_t now_us = time_steady_us();
+    const bool begins_rebuild =
+        database_position(f->db)->seq == 0 && applied_seq(f) >= READERS_LEDGER_MIN;
+
+    return (f->far_behind || begins_rebuild) && now_us >= f->readers_due_us &&
+           !pressure_is_on(f->model->pressure, monotonic_us());
+}
+
+static void start_readers(struct follower *f, uint64_t first_seq)
+{
+    const struct feed_ahead_options options = {
+        .source = &f->model->source,
+        .pressure = f->model->pressure,
+        .stopping = &f->model->stopping,
+        .first_seq = first_seq,
+        .page_entries = PAGE_ENTRIES,
+        .threads = READERS,
+    };
+
+    f->readers = feed_ahead_start(&options);
+    report(f->model->reporter, LEVEL_INFO, "reports", "reading the ledger on more threads",
+           "seq=%" PRIu64 " threads=%u", first_seq, options.threads);
+}
+
+static void stop_readers(struct follower *f)
+{
+    feed_ahead_stop(f->readers);
+    f->readers = NULL;
+}
+
+/* False if this thread must read the entries by itself. */
+static bool scan_with_readers(struct follower *f, const struct feed_scan *scan)
+{
+    if (f->readers == NULL && wants_readers(f)) {
+        start_readers(f, scan->seq);
+    }
+    if (f->readers != NULL && !feed_ahead_scan(f->readers, scan)) {
+        stop_readers(f);
+        f->readers_due_us = in_ms(READERS_RETRY_MS);
+    }
+    return f->readers != NULL;
+}
+
 /* Returns 1, 0 if there are no entries to be had now, or -1. */
 static int index_page(struct follower *f, bool from_checkpoint_only)
 {
@@ -208,14 +259,16 @@ static int index_page(struct follower *f, bool from_checkpoint_only)
     const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, f,
                                    proceed,           f->segments};
     struct feed_source *source = &f->model->source;
+    int rc = 1;
 
     if (changes_count(f->segments) > SEGMENTS_MAX) {
         changes_clear(f->segments);
     }
     f->page_cut = false;
-    int rc = from_checkpoint_only ? feed_source_scan_checkpoint(source, &scan, &f->fault)
+    if (!scan_with_readers(f, &scan)) {
+        rc = from_checkpoint_only ? feed_source_scan_checkpoint(source, &scan, &f->fault)
                                   : feed_source_scan(source, &scan, &f->fault);
-
+    }
     if (f->page_cut || position->seq >= f->reduced_seq + PAGE_ENTRIES / 2) {
         rollup_make_room(f->rollup); /* too slow for a visitor */
         f->reduced_seq = position->seq;
@@ -410,6 +463,7 @@ static int follow(struct follower *f)
 
 static void close_database(struct follower *f)
 {
+    stop_readers(f);
     if (f->db != NULL) {
         rollup_free(f->rollup);
         database_close(f->db);

@@ -18,8 +18,8 @@ enum { BUCKET_MS = 15 * 60 * 1000 };
 
 #define DATABASE_FILE "reports.db"
 
-/* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of another
- * version is rebuilt. */
+/* A file of another version is rebuilt, which takes hours. Raise this only if the tables or a
+ * stored enum change, or an ordinary month's totals were wrong. */
 enum { SCHEMA_VERSION = 15 };
 
 struct database;

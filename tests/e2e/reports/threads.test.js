@@ -9,8 +9,8 @@ import { seededRandom, waitFor } from '../support/util.js';
 import { allRows, reportMetric } from './support.js';
 import { Traffic } from './traffic.js';
 
-const STEPS = 17;
-const FILLERS_A_STEP = 3000; // a ledger of fewer than 50,000 entries is rebuilt on one thread
+const STEPS = 12;
+const FILLERS_A_STEP = 6000; // a ledger of fewer than 50,000 entries is rebuilt on one thread
 const PATIENCE_MS = 300_000;
 const REPORTS = {
   ggr: { group_by: 'provider,game,segment,currency' },
@@ -77,7 +77,7 @@ await cluster.addPlayer('filler', '1000000');
 for (let step = 0; step < STEPS; step++) {
   const imported = { type: 'bet', id: `old-${step}`, round: `old-${step}`, provider: 'demo', player: 'filler', currency: 'EUR', amount: '3' };
   await cluster.ok('platform', 'POST', '/v1/imports/transactions', { transactions: [imported] });
-  await traffic.play(12);
+  await traffic.play(15);
   await addFillers(step);
   await allRows(node, 'ggr');
 }
@@ -120,13 +120,18 @@ test('a rebuild goes on after a snapshot has replaced the store', async () => {
   await reportsOf(standby);
 
   // Its threads begin on the old store, and the leader then sends it another.
+  const statusOf = async (member) => (await member.request('operator', 'GET', '/v1/cluster')).body;
+  const { last_index: lastIndex } = await statusOf(standby);
   await standby.stop();
-  for (const player of ['late-1', 'late-2']) await cluster.addPlayer(player);
-  await restartLeader();
+  for (let n = 0; (await statusOf(node)).first_index <= lastIndex + 1; n++) {
+    assert.ok(n < 20, 'the leader keeps its log');
+    await cluster.addPlayer(`late-${n}`);
+    await restartLeader();
+  }
   const installs = () => standby.log().split('installed the fetched state').length;
   const before = installs();
   await beginRebuild(standby);
-  await waitFor('the snapshot', () => installs() > before, PATIENCE_MS);
+  await waitFor('the snapshot', () => installs() > before);
   assert.deepEqual(await reportsOf(standby), expected);
   assert.equal(await reportMetric(standby, 'failures_total'), 0);
 });
