@@ -18,7 +18,7 @@ test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t
   await finds(cluster, [/^warning version home: the feature level is 6, and every member supports 8/], { usual });
 });
 
-for (const { version, binary } of RELEASES.slice(1, -1)) {
+for (const { version, binary } of RELEASES.slice(1)) {
   test(`${version}: a healthy node has no problem`, async (t) => {
     const cluster = await startCluster({ binary, nodes: 1, seed: false });
     t.after(() => cluster.stop());

@@ -119,6 +119,7 @@ async function exerciseClient(cluster, client) {
 
 for (const { version, binary, level } of RELEASES) {
   const [hasReports, hasArchive, hasClient] = [level >= 2, level >= 3, level >= 4];
+  const keepsReports = level >= 8;
 
   test(`a rolling upgrade from ${version}`, async (t) => {
     const cluster = await startCluster({ binary, config: { request_timeout: '30s' } });
@@ -160,7 +161,7 @@ for (const { version, binary, level } of RELEASES) {
       assert.equal(rolling.due(), undefined);
       const first = await held[0]();
       await rolling.next();
-      assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
+      assert.equal(await reportMetric(first, 'rebuilds_total'), keepsReports ? 0 : 1);
       await report();
       await held[1]();
     } else {

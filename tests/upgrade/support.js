@@ -27,6 +27,7 @@ export const RELEASES = [
   { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
   { version: '0.6.0', binary: V6, level: 6, everyKey: 'florin.conf.example' },
   { version: '0.7.0', binary: V7, level: 7, everyKey: 'florin.conf.example' },
+  { version: '0.8.0', binary: V8, level: 8, everyKey: 'florin.conf.example' },
 ];
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */
