@@ -104,7 +104,7 @@ SECURITY_PARTS   := $(filter-out $(SECURITY_TESTS:=.o),$(call objects,tests/secu
 SECURITY_SCRIPTS := $(wildcard tests/security/test_*.sh)
 BENCHES         := $(call programs,tests/bench/bench_*.c)
 FAILPOINTS      := $(BUILD)/asan/tests/failpoints/failpoints
-BENCH_PARTS     := $(filter-out $(BENCHES:=.o),$(call objects,tests/bench))
+BENCH_PARTS     := $(filter-out $(BENCHES:=.o) %/slow_file.o,$(call objects,tests/bench))
 FUZZ_TARGETS    := $(call programs,tests/fuzz/fuzz_*.c)
 SIM             := $(BUILD)/tests/sim/sim
 SCENARIOS       := $(BUILD)/tests/scenarios/runner

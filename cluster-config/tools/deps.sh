@@ -49,6 +49,7 @@ want_group() {
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site
         want_group monitoring
+        want_group aged # make lint reads its sources
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     site) wanted+=(mkdocs python3-pymdownx) ;;
@@ -62,6 +63,7 @@ want_group() {
         ;;
     broker) wanted+=(rabbitmq-server) ;; # for make publish-test and bench-publish
     peers) wanted+=(postgresql etcd-server nodejs) ;; # what make bench-peers compares with
+    aged) wanted+=(libfuse3-dev) ;; # the slow disk of make bench-aged
     profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;
     coverage) wanted+=(gcovr) ;;

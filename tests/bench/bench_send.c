@@ -1,9 +1,11 @@
 /* Sends a load to local nodes, for benchmarks that are scripts, and prints the result as JSON.
  * A BATCH of 0 sends single bets, and any other sends rounds (LOAD_ROUNDS). The KEY "etcd" sends
  * single bets to etcd. With a RATE of requests a second the loop is open, with random arrivals like
- * those of pgbench. Otherwise it is closed.
+ * those of pgbench. Otherwise it is closed. With --mishaps, some bets of the rounds are refused
+ * or rolled back.
  *
- * usage: bench_send PORT[,PORT...] KEY PLAYERS CONNECTIONS BATCH SECONDS REQUESTS [RATE] */
+ * usage: bench_send [--mishaps] PORT[,PORT...] KEY PLAYERS CONNECTIONS BATCH SECONDS REQUESTS
+ * [RATE] */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,9 +32,13 @@ static void on_warmed(void *context)
 
 int main(int argc, char **argv)
 {
+    const bool with_mishaps = argc > 1 && strcmp(argv[1], "--mishaps") == 0;
+
+    argc -= with_mishaps;
+    argv += with_mishaps;
     if (argc != 8 && argc != 9) {
-        fprintf(stderr, "usage: bench_send PORT[,PORT...] KEY PLAYERS CONNECTIONS BATCH SECONDS "
-                        "REQUESTS [RATE]\n");
+        fprintf(stderr, "usage: bench_send [--mishaps] PORT[,PORT...] KEY PLAYERS CONNECTIONS "
+                        "BATCH SECONDS REQUESTS [RATE]\n");
         return 2;
     }
     uint16_t ports[LOAD_PORTS_MAX];
@@ -41,6 +47,7 @@ int main(int argc, char **argv)
                         .connections = (int)number(argv[4]),
                         .work = work_of(argv[2], number(argv[5])),
                         .batch = (int)number(argv[5]),
+                        .with_mishaps = with_mishaps,
                         .seconds = number(argv[6]),
                         .requests = number(argv[7]),
                         .rate_per_s = argc == 9 ? number(argv[8]) : 0,

@@ -7,7 +7,7 @@ import { BUILD, createCluster } from '../../e2e/support/cluster.js';
 import { run, waitFor } from '../../e2e/support/util.js';
 import { importPlayers } from '../reports/support.js';
 
-const PLAYERS = 100_000;
+export const PLAYERS = 100_000;
 const GROWTH_STEP = 5_000_000;
 export const DAY_MS = 86_400_000;
 export const SINGLE = { connections: 64, batch: 0 };
@@ -48,7 +48,7 @@ class Ledger {
   /** Resolves to { entries, seconds, p99Ms }. */
   async send({ connections, batch }, seconds, requests = 0) {
     const args = [this.node.port, this.cluster.keys.provider, PLAYERS, connections, batch, seconds, requests];
-    return JSON.parse(await must(join(BUILD, 'tests/bench/bench_send'), ...args));
+    return JSON.parse(await must(join(BUILD, 'tests/bench/bench_send'), '--mishaps', ...args));
   }
 
   async grow(entries) {

@@ -36,6 +36,7 @@ struct load {
     enum load_work work;
     int connections;
     int batch;         /* bets a request; 0: single ones */
+    bool with_mishaps; /* LOAD_ROUNDS: 2% of the bets are refused, and 1% are rolled back */
     bool msgpack;      /* else JSON */
     double rate_per_s; /* requests; 0: closed loop */
     bool at_random;    /* open loop: Poisson arrivals instead of even ones */

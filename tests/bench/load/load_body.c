@@ -93,28 +93,58 @@ static void put_uuid(struct bytes *out, const char digits[static LOAD_ID_LEN])
     out->len += UUID_LEN;
 }
 
-/* A bet and its win. Both halves of each id are random. */
-static void json_round(struct load_body *b, struct bytes *out)
+enum { REFUSED_PERCENT = 2, ROLLED_BACK_PERCENT = 1 }; /* of the bets */
+
+enum round_end { ROUND_WON, ROUND_ROLLED_BACK, ROUND_REFUSED };
+
+static enum round_end draw_round_end(struct load_body *b)
+{
+    const uint64_t percent = b->load->with_mishaps ? load_body_random(b) % 100 : 100;
+
+    if (percent < REFUSED_PERCENT) {
+        return ROUND_REFUSED;
+    }
+    return percent < REFUSED_PERCENT + ROLLED_BACK_PERCENT ? ROUND_ROLLED_BACK : ROUND_WON;
+}
+
+/* A bet and what follows it. Both halves of each id are random. Returns the number of items. */
+static int json_round(struct load_body *b, struct bytes *out)
 {
     uint64_t player = load_body_random(b) % b->load->players, game = load_body_random(b) % GAMES;
+    const enum round_end end = draw_round_end(b);
+    const int n_items = end == ROUND_REFUSED ? 1 : 2;
     char ids[3][LOAD_ID_LEN];
 
     for (int i = 0; i < 3; i++) {
         load_body_id(b, ids[i]);
         put_hex(ids[i] + ID_DIGITS, load_body_random(b));
     }
-    for (int i = 0; i < 2; i++) {
-        put(out, i == 0 ? "{\"type\":\"bet\",\"amount\":\"1.00\",\"id\":\""
-                        : ",{\"type\":\"win\",\"amount\":\"0.95\",\"id\":\"");
+    for (int i = 0; i < n_items; i++) {
+        const bool is_rollback = i == 1 && end == ROUND_ROLLED_BACK;
+
+        if (i == 0) {
+            put(out, "{\"type\":\"bet\",\"amount\":");
+            put(out, end == ROUND_REFUSED ? "\"100000000\"" : "\"1.00\"");
+        } else {
+            put(out,
+                is_rollback ? ",{\"type\":\"rollback\"" : ",{\"type\":\"win\",\"amount\":\"0.95\"");
+        }
+        put(out, ",\"id\":\"");
         put_uuid(out, ids[i]);
-        put(out, "\",\"round\":\"");
-        put_uuid(out, ids[2]);
+        if (is_rollback) {
+            put(out, "\",\"original\":\"");
+            put_uuid(out, ids[0]);
+        } else {
+            put(out, "\",\"round\":\"");
+            put_uuid(out, ids[2]);
+            put(out, "\",\"game\":\"game-");
+            bytes_append_decimal(out, game);
+        }
         put(out, "\",\"player\":\"p");
         bytes_append_decimal(out, player);
-        put(out, "\",\"game\":\"game-");
-        bytes_append_decimal(out, game);
         put(out, "\",\"currency\":\"EUR\"}");
     }
+    return n_items;
 }
 
 static void pack_text(struct bytes *out, const char *text, size_t len)
@@ -180,9 +210,8 @@ static void make_batch(struct load_body *b, struct bytes *out)
         if (i > 0 && !b->load->msgpack) {
             put(out, ",");
         }
-        if (b->load->work == LOAD_ROUNDS) {
-            json_round(b, out);
-            i++;
+        if (b->load->work == LOAD_ROUNDS && i + 1 < b->load->batch) {
+            i += json_round(b, out) - 1;
         } else {
             make_bet(b, out, true);
         }
