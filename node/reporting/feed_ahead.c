@@ -11,7 +11,6 @@
 #include "statemachine/base/pool.h"
 
 enum {
-    NICE = 15,       /* eight such threads together get less of a busy CPU than the indexer's own */
     SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
     STEPS_PER_LOOK = 16,
     REST_US = 5000,
@@ -94,7 +93,7 @@ static void read_page(void *context)
 
     if (!pthread_equal(pthread_self(), page->ahead->owner)) {
         pthread_setname_np(pthread_self(), "reports-ahead");
-        background_begin(NICE);
+        background_begin(BACKGROUND_NICE);
     }
     page->began_us = monotonic_us();
     if (proceed(page)) {

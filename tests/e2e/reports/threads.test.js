@@ -107,12 +107,10 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
 }
 
 test('a rebuild goes on after a snapshot has replaced the store', async () => {
-  const restartLeader = async () => {
-    await node.stop();
-    await node.start().ready();
-  };
-  node.config.reports = 'no'; // or the standby would copy its database
-  await restartLeader();
+  // With reports on the leader, the standby would copy that database.
+  Object.assign(node.config, { reports: 'no', checkpoint_interval: '100ms' });
+  await node.stop();
+  await node.start().ready();
   const standby = cluster.newNode();
   await standby.format('--join');
   standby.start();
@@ -123,11 +121,10 @@ test('a rebuild goes on after a snapshot has replaced the store', async () => {
   const statusOf = async (member) => (await member.request('operator', 'GET', '/v1/cluster')).body;
   const { last_index: lastIndex } = await statusOf(standby);
   await standby.stop();
-  for (let n = 0; (await statusOf(node)).first_index <= lastIndex + 1; n++) {
-    assert.ok(n < 20, 'the leader keeps its log');
-    await cluster.addPlayer(`late-${n}`);
-    await restartLeader();
-  }
+  await waitFor('the leader to drop that part of its log', async () => {
+    await addFillers(0); // a repeat fills the log, and adds no entry to the ledger
+    return (await statusOf(node)).first_index > lastIndex + 1;
+  });
   const installs = () => standby.log().split('installed the fetched state').length;
   const before = installs();
   await beginRebuild(standby);

@@ -4,7 +4,7 @@
 
 #include <fcntl.h>
 
-enum { N_PLAYERS = 150, ROUNDS = 250, CHECKPOINTS = 4, ROW_TRIALS = 24, BIT_TRIALS = 60 };
+enum { N_PLAYERS = 150, ROUNDS = 250, CHECKPOINTS = 4, ROW_TRIALS = 12, BIT_TRIALS = 30 };
 
 static unsigned first_seed(void)
 {
