@@ -230,11 +230,12 @@ static int read_whole(const struct audit *a, uint64_t seq, struct slice *sealed,
     uint8_t hash[HASH_BYTES];
     int rc = state_sealed(a->state, seq, sealed, fault);
 
-    if (rc != 1) {
-        return rc < 0 ? -1 : audit_wrong(fault, seq, "it is missing");
+    if (rc < 0) {
+        return -1;
     }
-    if (record_unseal(sealed->base, sealed->len, r, fault) != 0) {
-        return audit_wrong(fault, seq, "it can't be read");
+    if (rc == 0 || record_unseal(sealed->base, sealed->len, r, fault) != 0) {
+        audit_wrong(fault, seq, rc == 0 ? "it is missing" : "it can't be read");
+        return -1;
     }
     record_hash(r->prev_hash, sealed->base, sealed->len - 2 * HASH_BYTES, hash);
     if (r->seq != seq || memcmp(r->hash, hash, HASH_BYTES) != 0) {

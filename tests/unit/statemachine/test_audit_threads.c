@@ -8,12 +8,14 @@ enum { N_PLAYERS = 150, ROUNDS = 250, CHECKPOINTS = 4, ROW_TRIALS = 12, BIT_TRIA
 
 static unsigned first_seed(void)
 {
-    return getenv("SEED") == NULL ? 1 : 1000 * (unsigned)strtoul(getenv("SEED"), NULL, 10);
+    const char *seed = getenv("SEED");
+
+    return seed == NULL ? 1 : 1000 * (unsigned)strtoul(seed, NULL, 10);
 }
 
 static unsigned draw(unsigned *seed, size_t n)
 {
-    return (unsigned)((size_t)rand_r(seed) % n);
+    return n == 0 ? 0 : (unsigned)((size_t)rand_r(seed) % n);
 }
 
 static void pay(struct fixture *f, struct command c)
