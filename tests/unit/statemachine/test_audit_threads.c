@@ -101,6 +101,13 @@ static bool is_sound(struct fault verdict)
     return strncmp(verdict.text, "sound", strlen("sound")) == 0;
 }
 
+static void flip_one_bit(struct bytes *bytes, unsigned *seed)
+{
+    if (bytes->base != NULL) {
+        bytes->base[draw(seed, bytes->len)] ^= (uint8_t)(1 << draw(seed, 8));
+    }
+}
+
 /* Flips a bit of a row's value, or adds a row beside one of the index, which has no values. */
 static void damage_row(struct layers *l, unsigned *seed)
 {
@@ -117,9 +124,7 @@ static void damage_row(struct layers *l, unsigned *seed)
 
     bytes_append(&key, row->key, row->key_len);
     bytes_append(&value, row->value, row->value_len);
-    struct bytes *damaged = value.len > 0 ? &value : &key;
-
-    damaged->base[draw(seed, damaged->len)] ^= (uint8_t)(1 << draw(seed, 8));
+    flip_one_bit(value.len > 0 ? &value : &key, seed);
     layers_put(l, table, slice_of_bytes(&key), slice_of_bytes(&value));
     bytes_release(&key);
     bytes_release(&value);
