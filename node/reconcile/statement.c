@@ -18,6 +18,7 @@ static int open_table(struct statement *s, const struct reconcile_request *reque
     if (settings_read(&s->settings, request, fault) != 0) {
         return -1;
     }
+    s->settings.csv.own_footers = true;
     return csv_table_open(&s->table, request->statement, &s->settings.csv, fault);
 }
 

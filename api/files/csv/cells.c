@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "statemachine/base/split.h"
+
 enum { EXCERPT_MAX = 40, UTF8_CELLS_ENOUGH = 100 };
 
 int csv_excerpt(struct slice text, size_t max)
@@ -168,13 +170,17 @@ int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fau
     return 0;
 }
 
+static const char *const labels[] = {
+    "total",  "totals", "subtotal", "sub-total", "gesamtergebnis", "grand total", "sum",
+    "summe",  "gesamt", "totale",   "totaal",    "итого",          "Итого",       "Общий итог",
+    "합계",   "합 계",  "총합계",   "총 합계",   "총계",           "소계",        "合計",
+    "総合計", "総計",   "小計",     "合计",      "总计",           "小计",        "總計"};
+
+/* Excel labels its subtotals "EUR Total", with these words. */
+#define SUBTOTAL_WORDS "total|요약|합계|集計|汇总|合計"
+
 static int first_label(const struct csv_table *t, bool with_dropped)
 {
-    static const char *const labels[] = {
-        "total",  "totals", "subtotal", "sub-total", "gesamtergebnis", "grand total", "sum",
-        "summe",  "gesamt", "totale",   "totaal",    "итого",          "Итого",       "Общий итог",
-        "합계",   "합 계",  "총합계",   "총 합계",   "총계",           "소계",        "合計",
-        "総合計", "総計",   "小計",     "合计",      "总计",           "小计",        "總計"};
     int column = 0;
 
     while (column < t->row.n_cells - 1 && (t->row.cells[column].len == 0 || t->merged[column] ||
@@ -190,12 +196,44 @@ static int first_label(const struct csv_table *t, bool with_dropped)
             return column;
         }
     }
-    /* Excel labels its subtotals "EUR Total". */
     const char *last_word = strrchr(text, ' ');
-    bool subtotal =
-        last_word != NULL && csv_name_in(slice_of(last_word), "total|요약|합계|集計|汇总|合計");
+    bool subtotal = last_word != NULL && csv_name_in(slice_of(last_word), SUBTOTAL_WORDS);
 
     return subtotal && !t->options.literal_ids ? column : CSV_NO_COLUMN;
+}
+
+static bool ends_in_word(struct slice text, struct slice word)
+{
+    static const char no_break_space[] = "\xC2\xA0";
+    const size_t len = word.len;
+
+    if (text.len < len || strncasecmp(text.base + text.len - len, word.base, len) != 0) {
+        return false;
+    }
+    const size_t before = text.len - len;
+
+    return before == 0 || text.base[before - 1] == ' ' ||
+           (before >= 2 && memcmp(text.base + before - 2, no_break_space, 2) == 0);
+}
+
+bool csv_ends_in_total(struct slice text)
+{
+    struct slice words = slice_of(SUBTOTAL_WORDS);
+
+    if (text.len > 0 && text.base[text.len - 1] == ':') {
+        text.len--;
+    }
+    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+        if (ends_in_word(text, slice_of(labels[i]))) {
+            return true;
+        }
+    }
+    while (words.len > 0) {
+        if (ends_in_word(text, slice_cut(&words, '|'))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 int csv_total_label(const struct csv_table *t)

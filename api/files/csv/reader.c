@@ -326,3 +326,8 @@ int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fau
     row->lacks_line_end = more == 0;
     return more < 0 ? -1 : row->n_cells > 0;
 }
+
+bool csv_reader_is_too_wide(const struct csv_reader *r)
+{
+    return r->too_wide;
+}

@@ -36,6 +36,9 @@ void csv_reader_close(struct csv_reader *r); /* accepts NULL */
 /* Skips empty rows. Returns 1, 0 at the end, or -1, after which the reader can only be closed. */
 int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fault);
 
+/* Whether the reader has failed at a row of more than CSV_COLUMNS_MAX cells. */
+bool csv_reader_is_too_wide(const struct csv_reader *r);
+
 /* The encoding of what has been read so far. */
 const char *csv_reader_encoding(const struct csv_reader *r);
 const struct csv_evidence *csv_reader_evidence(const struct csv_reader *r);

@@ -204,6 +204,8 @@ static int header_score(const struct csv_options *o, const struct csv_row *row)
 static int find_header(struct csv_table *t, const char *separators, uint64_t line,
                        struct fault *fault)
 {
+    struct fault too_wide = {""};
+    bool is_one_cell = false;
     int best = 0;
 
     fault_set(fault, "%s",
@@ -223,9 +225,18 @@ static int find_header(struct csv_table *t, const char *separators, uint64_t lin
                 best = score;
                 t->separator = *separators;
                 t->header.line = t->row.line;
+                is_one_cell = t->row.n_cells == 1;
             }
         }
+        if (csv_reader_is_too_wide(r)) {
+            too_wide = *fault;
+        }
         csv_reader_close(r);
+    }
+    /* A header with too many columns can be read only with a wrong separator, as one long cell. */
+    if (too_wide.text[0] != '\0' && (best == 0 || is_one_cell)) {
+        *fault = too_wide;
+        return -1;
     }
     return best > 0 ? 0 : -1;
 }
@@ -355,14 +366,58 @@ static void take_marks(struct csv_table *t)
     }
 }
 
+/* A line of dashes under the header, or a line of a box around the table. */
+static bool is_rule(const struct csv_table *t)
+{
+    bool has_dashes = false;
+
+    for (int i = 0; i < t->row.n_cells; i++) {
+        const struct slice cell = t->row.cells[i];
+
+        if (strspn(cell.base, "-+=: ") < cell.len) {
+            return false;
+        }
+        has_dashes |= strstr(cell.base, "---") != NULL;
+    }
+    return has_dashes && (t->row.line == t->header.line + 1 || t->row.cells[0].base[0] == '+');
+}
+
+/* How psql, sqlcmd, SQL*Plus and mysql end a result, such as "(2 rows)". */
+static bool is_row_count(const struct csv_table *t)
+{
+    static const char *const forms[] = {"(%*[0-9] row%n", "%*[0-9] row%n"};
+    static const char *const endings[] = {")",          "s)",          " affected)", "s affected)",
+                                          " selected.", "s selected.", " in set (",  "s in set ("};
+    const char *text = t->row.cells[0].base;
+
+    for (size_t form = 0; t->row.n_cells == 1 && form < sizeof forms / sizeof *forms; form++) {
+        int len = 0;
+
+        (void)sscanf(text, forms[form], &len);
+        for (size_t i = 0; len > 0 && i < sizeof endings / sizeof *endings; i++) {
+            if (strncmp(text + len, endings[i], strlen(endings[i])) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* What the program that printed the table has put between its rows. */
+static bool is_decoration(const struct csv_table *t)
+{
+    return repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```")) ||
+           (!t->options.literal_ids &&
+            (is_rule(t) || (is_row_count(t) && !t->options.own_footers)));
+}
+
 int csv_table_next(struct csv_table *t, struct fault *fault)
 {
     int rc;
 
     do {
         rc = csv_reader_next(t->reader, &t->row, fault);
-    } while (rc == 1 &&
-             (repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```"))));
+    } while (rc == 1 && is_decoration(t));
     t->has_short_line |= rc == 1 && !t->row.lacks_line_end && t->row.n_fields < t->header.n_cells;
     if (rc == 1 && t->options.spreadsheet) {
         take_marks(t);

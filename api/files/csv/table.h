@@ -28,6 +28,7 @@ struct csv_options {
     const char *header_line;
     bool literal_ids; /* take ids exactly as written, even 1.23E+17, null or Total */
     bool spreadsheet; /* the file holds a workbook's raw values */
+    bool own_footers; /* the caller counts lines such as "(2 rows)", so they are not skipped */
     int64_t now_ms;   /* Unix time */
 
     /* For a file of past events, the Unix times between which they are expected; else 0. */
@@ -153,6 +154,9 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
 /* The column of the row's first own value if that is a label such as "Total", else CSV_NO_COLUMN.
  * A dropped column's value hides no label. Its own label must not decide about a valid row. */
 int csv_total_label(const struct csv_table *t);
+
+/* Whether the text is a total's word, or ends in one as a separate word, as "North Total" does. */
+bool csv_ends_in_total(struct slice text);
 
 /* Fails if the cell is a spreadsheet's error, such as #REF!. */
 int csv_check_formula(const struct csv_table *t, int column, struct fault *fault);

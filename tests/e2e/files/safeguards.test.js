@@ -54,6 +54,43 @@ test('a placeholder for a missing date lifts no restriction', async () => {
   assert.match((await cluster.request('platform', 'POST', '/v1/imports/players', { players })).body.detail, /would lift/);
 });
 
+test('a placeholder locks no player out under a rule set that waits for a request to return', async () => {
+  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'waits', return_wait_s: 86400 });
+  const file = (date, rules) => ['players', `player,currency,balance,self_excluded_until,rule_set\np,EUR,10.50,${date},${rules}\n`];
+  for (const date of ['1970-01-01', '1970-01-01 01:00:00', '2000-01-01']) {
+    await refused(/line 2.*missing date.*lock the player out/, ...file(date, 'waits'));
+    assert.equal((await accepted(...file(date, 'gb'))).self_excluded, 0);
+  }
+  for (const date of ['', '2020-05-06']) await accepted(...file(date, 'waits'));
+});
+
+test('a subtotal that names its group is refused wherever it stands', async () => {
+  const file = (label) => ['players', `brand,player,currency,balance\nnorth,${label},EUR,30.75\nnorth,a1,EUR,10.25\nnorth,a2,EUR,20.50\nsouth,b1,EUR,12.10\n`, '--map', 'segment=brand'];
+  for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total']) {
+    for (const flags of [[], ['--strict']]) await refused(/line 2.*--literal-ids/, ...file(label), ...flags);
+  }
+  assert.equal((await accepted(...file('North Total'), '--literal-ids')).currencies[0].total, '73.60000');
+  for (const player of ['totalwar99', 'Total Fan', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
+});
+
+test("what a database client prints around a result is no player", async () => {
+  for (const text of [
+    ' player | currency | balance\n--------+----------+--------\n a1     | EUR      |   10.25\n a2     | EUR      |   20.50\n(2 rows)\n',
+    'player,currency,balance\n------,--------,-------\na1,EUR,10.25\na2,EUR,20.50\n\n(2 rows affected)\n',
+    'player|currency|balance\na1|EUR|10.25\na2|EUR|20.50\n(2 rows)\n',
+  ]) {
+    const { players, currencies } = await accepted('players', text);
+    assert.deepEqual([players, currencies[0].total], [2, '30.75000']);
+  }
+});
+
+test('a header with too many columns is refused with the limit', async () => {
+  for (const separator of [',', ';', '\t']) {
+    const header = ['player', 'currency', 'balance', ...Array.from({ length: 300 }, (_, i) => `c${i}`)];
+    await refused(/256/, 'players', `${header.join(separator)}\n${['p', 'EUR', '1'].join(separator)}\n`);
+  }
+});
+
 test('--strict does not read an ignored column; otherwise a warning says that it is read', async () => {
   const file = ['players', 'player,currency,amount\np,USD,500.50\n'];
   assert.equal((await accepted(...file, ...ignoring('amount'))).currencies[0].total, '0.00');

@@ -162,20 +162,27 @@ const char *player_file_known(struct player_file *f, int field, const char *thin
         if (f->request_error == CTL_OK && reply.status != 200 && reply.status != 404) {
             f->request_error = ctl_call(f->ctl, path, NULL, &reply); /* prints the error */
         }
-        json_object_set_new(
-            f->known, path,
-            reply.status == 200
-                ? json_string(ctl_text(json_object_get(reply.body, "dialect"), "name"))
-                : json_null());
+        json_object_set(f->known, path,
+                        reply.status == 200 && reply.body != NULL ? reply.body : json_null());
         ctl_reply_release(&reply);
     }
-    const char *dialect = json_string_value(json_object_get(f->known, path));
+    const json_t *found = json_object_get(f->known, path);
 
-    if (dialect == NULL) {
+    if (!json_is_object(found)) {
         csv_cell_error(&f->table, f->columns[field], fault, "is not a %s; see `florinctl %s list`",
                        noun, thing);
+        return NULL;
     }
-    return dialect;
+    return ctl_text(json_object_get(found, "dialect"), "name");
+}
+
+bool player_file_exclusion_lasts(const struct player_file *f)
+{
+    const struct slice id = player_file_text(f, IMPORT_RULE_SET);
+    char path[128];
+
+    snprintf(path, sizeof path, "/v1/rule-sets/%.*s", (int)id.len, id.base);
+    return ctl_number(json_object_get(f->known, path), "return_wait_s") > 0;
 }
 
 /* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */

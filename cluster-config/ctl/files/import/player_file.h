@@ -105,7 +105,7 @@ struct player_file {
     const char *pending_words[CSV_COLUMNS_MAX]; /* of each unread column, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
-    json_t *known;           /* by path: what player_file_known returns, or null */
+    json_t *known;           /* by path: what player_file_known has read, or null */
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     struct csv_unit unit;
@@ -152,5 +152,9 @@ int player_file_amount(struct player_file *f, int field, const struct import_cur
                        nanos *out, struct fault *fault);
 const char *player_file_known(struct player_file *f, int field, const char *thing,
                               struct fault *fault);
+
+/* Whether the row's rule set has return_wait_s, so that a self-exclusion outlasts its end until the
+ * player asks to return. player_file_known must have read that rule set. */
+bool player_file_exclusion_lasts(const struct player_file *f);
 
 #endif

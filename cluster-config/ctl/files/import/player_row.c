@@ -40,6 +40,12 @@ static int read_until(struct player_file *f, int field, struct player_row *row, 
                               "may stand for a missing date, and would lift the restriction; write "
                               "its real end or 'permanent'");
     }
+    if (date.ms < PLACEHOLDERS_END_MS && player_file_exclusion_lasts(f)) {
+        return csv_cell_error(
+            &f->table, f->columns[field], fault,
+            "may stand for a missing date, and under the row's rule set it would "
+            "lock the player out; empty the cell if the player was never excluded");
+    }
     if (f->table.options.spreadsheet && !date.absolute && date.ms % ZONE_DAY_MS == 0) {
         date.has_time = false; /* a workbook stores a date as its midnight */
     }
@@ -159,32 +165,21 @@ static int read_total(struct player_file *f, struct player_row *row, struct faul
                                  : 0;
 }
 
-int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
+/* Reads a row that is no total, and whose id and currency have been read. */
+static int read_player(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
-    int label = csv_total_label(t), column = f->columns[IMPORT_PLAYER];
+    const bool has_balance = player_file_text(f, IMPORT_BALANCE).len > 0;
+    int column = f->columns[IMPORT_PLAYER];
 
-    *row = (struct player_row){0};
-    if (player_file_id(f, IMPORT_PLAYER, &row->player, fault) != 0) {
-        return -1;
-    }
-    bool has_balance = player_file_text(f, IMPORT_BALANCE).len > 0;
-    row->is_total = !csv_has_own_value(t, f->columns[IMPORT_STATUS]) &&
-                    !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
-                    (label == column ||
-                     (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
-    row->resembles_total = row->is_total && label == column && follows_value(t, column);
-    row->is_total &= !row->resembles_total;
-    if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
-        player_file_currency(f, &row->currency, fault) != 0) {
-        return -1;
-    }
-    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
-    if (row->is_total) {
-        return read_total(f, row, fault);
-    }
     if (csv_check_complete(t, fault) != 0 || check_dropped(f, row, fault) != 0) {
         return -1;
+    }
+    /* A subtotal can stand above its rows, or name its group, so that no sum gives it away. */
+    if (!t->options.literal_ids && csv_ends_in_total(row->player)) {
+        return csv_cell_error(t, column, fault,
+                              "could be a total; remove the row, or use --literal-ids if it is a "
+                              "player");
     }
     if (!long_id_valid(row->player)) {
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
@@ -220,4 +215,27 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                               "is not a time zone; expected a name such as Europe/Malta");
     }
     return read_amounts(f, row, fault) != 0 ? -1 : read_status(f, row, fault);
+}
+
+int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    int label = csv_total_label(t), column = f->columns[IMPORT_PLAYER];
+
+    *row = (struct player_row){0};
+    if (player_file_id(f, IMPORT_PLAYER, &row->player, fault) != 0) {
+        return -1;
+    }
+    row->is_total = !csv_has_own_value(t, f->columns[IMPORT_STATUS]) &&
+                    !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
+                    (label == column ||
+                     (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
+    row->resembles_total = row->is_total && label == column && follows_value(t, column);
+    row->is_total &= !row->resembles_total;
+    if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
+        player_file_currency(f, &row->currency, fault) != 0) {
+        return -1;
+    }
+    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
+    return row->is_total ? read_total(f, row, fault) : read_player(f, row, fault);
 }
