@@ -81,7 +81,8 @@ SITE_OBJECTS := $(call objects,cluster-config/site)
 CTL_OBJECTS := $(filter-out $(SITE_OBJECTS),$(CONFIG_OBJECTS)) $(STATEMACHINE_OBJECTS) \
                $(BUILD)/consensus/replica/entry.o \
                $(BUILD)/consensus/os/resolver.o $(BUILD)/consensus/os/monotonic.o \
-               $(BUILD)/api/http/resolve.o $(BUILD)/api/codec/writer.o $(call objects,api/files)
+               $(BUILD)/api/http/resolve.o $(BUILD)/api/codec/writer.o $(call objects,api/files) \
+               $(BUILD)/api/tls/certificate_path.o
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
 SITE     := $(BUILD)/florin-site

@@ -240,7 +240,8 @@ static void write_https(const struct metrics *m, struct bytes *out)
         "Steps of client TLS handshakes that waited 250 ms or more behind other handshakes.",
         read_counter(&m->https_delayed));
     metrics_one(out, "florin_https_certificate_end_seconds", "gauge",
-                "Expiry of the HTTPS certificate, in Unix time.", (uint64_t)end_s);
+                "Expiry of the HTTPS certificate or a needed intermediate, in Unix time.",
+                (uint64_t)end_s);
 }
 
 static void write_level_and_clock(const struct cluster_status *s, struct bytes *out)

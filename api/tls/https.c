@@ -338,7 +338,7 @@ int https_open(struct https **https, const struct https_options *options, struct
                "certificate; see docs/operating/tls.md\"",
                options->files.certificate, why);
     }
-    metrics_set_https_end(options->metrics, https_tls_ends_s(h->context));
+    metrics_set_https_end(options->metrics, https_tls_path_ends_s(h->context));
     return 0;
 }
 
@@ -361,7 +361,7 @@ int https_reload(struct https *h, const struct https_files *files, struct fault 
     if (fresh == NULL) {
         return -1;
     }
-    metrics_set_https_end(h->options.metrics, https_tls_ends_s(fresh));
+    metrics_set_https_end(h->options.metrics, https_tls_path_ends_s(fresh));
     pthread_mutex_lock(&h->lock);
     old = h->context;
     h->context = fresh;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "api/tls/certificate_path.h"
 #include "statemachine/base/private_file.h"
 
 const char *https_tls_why(void)
@@ -105,4 +106,12 @@ int64_t https_tls_begins_s(const SSL_CTX *context)
 int64_t https_tls_ends_s(const SSL_CTX *context)
 {
     return unix_s(X509_get0_notAfter(SSL_CTX_get0_certificate(context)));
+}
+
+int64_t https_tls_path_ends_s(SSL_CTX *context)
+{
+    STACK_OF(X509) *intermediates = NULL;
+
+    SSL_CTX_get0_chain_certs(context, &intermediates);
+    return certificate_path_end_s(SSL_CTX_get0_certificate(context), intermediates, NULL);
 }

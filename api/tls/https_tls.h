@@ -14,6 +14,9 @@ SSL_CTX *https_tls_open(const struct https_files *files, struct fault *fault);
 int64_t https_tls_begins_s(const SSL_CTX *context);
 int64_t https_tls_ends_s(const SSL_CTX *context);
 
+/* When the certificate or an intermediate that clients need ends, in Unix seconds. */
+int64_t https_tls_path_ends_s(SSL_CTX *context);
+
 /* Why OpenSSL's last call failed, for this thread; never NULL. Forgets it. */
 const char *https_tls_why(void);
 

@@ -28,7 +28,7 @@ statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
 api/                $wallet consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
 api/files/          statemachine/base/
-cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h
+cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h api/tls/certificate_path.h
 cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/os/ cluster-config/site/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/

@@ -73,6 +73,9 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'probe_ssl_earliest_cert_expiry{job="florin-public",instance="p1"}', values: '1210000x20'}
+      # The certificate that ends first at p2 is on no needed path.
+      - {series: 'probe_ssl_earliest_cert_expiry{job="florin-public",instance="p2"}', values: '1000x20'}
+      - {series: 'probe_ssl_last_chain_expiry_timestamp_seconds{job="florin-public",instance="p2"}', values: '9000000x20'}
     alert_rule_test:
       - eval_time: 5m
         alertname: FlorinPublicCertificateExpiring

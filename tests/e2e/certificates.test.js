@@ -40,6 +40,25 @@ test('peer certificates may be followed by their intermediate', async (t) => {
   assert.match(stderr, /fails verification/);
 });
 
+test("the certificate's metric ends with the needed intermediate, and passes over any other", async (t) => {
+  const cluster = await createCluster({ nodes: 1 });
+  t.after(() => cluster.stop());
+  const openssl = (command) => run('openssl', `req -x509 -newkey ed25519 -nodes ${command}`.split(' '), { cwd: cluster.dir });
+  await issue(cluster, 'root');
+  await openssl('-days 5 -subj /CN=middle -keyout middle.key -out middle.crt -CA root.crt -CAkey root.key');
+  await openssl('-days 1 -subj /CN=stray -keyout stray.key -out stray.crt');
+  await issue(cluster, 'api', 'middle');
+  const [node] = cluster.nodes;
+  Object.assign(node.config, {
+    https_listen: `127.0.0.1:${node.port + 20}`,
+    https_certificate_file: cluster.write('chain.crt', joined(cluster, 'api.crt', 'middle.crt', 'stray.crt')),
+    https_key_file: 'api.key',
+  });
+  await cluster.start();
+  const [, end] = /^florin_https_certificate_end_seconds (\d+)/m.exec(await cluster.ok('operator', 'GET', '/metrics'));
+  assert.equal(Math.round((end - Date.now() / 1000) / 86400), 5);
+});
+
 test('a running archiver follows a replaced authority', async (t) => {
   const cluster = await createCluster({ nodes: 1 });
   const [node] = cluster.nodes;

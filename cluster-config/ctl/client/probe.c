@@ -1,8 +1,10 @@
 #include "cluster-config/ctl/client/probe.h"
 
+#include <openssl/pem.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "api/tls/certificate_path.h"
 #include "cluster-config/os/http.h"
 
 enum { HANDSHAKE_MS = 3000, CONNECT_MS = 1000 };
@@ -72,22 +74,38 @@ bool ctl_probe_port(const struct ctl *ctl, const char *url)
     return open;
 }
 
-static int64_t earliest_end_s(const struct curl_certinfo *chain)
+/* NULL if libcurl's description holds no certificate. */
+static X509 *certificate_in(const struct curl_slist *line)
 {
-    static const char field[] = "Expire date:";
-    int64_t earliest_s = 0;
+    static const char field[] = "Cert:";
 
-    for (int i = 0; i < chain->num_of_certs; i++) {
-        for (const struct curl_slist *line = chain->certinfo[i]; line != NULL; line = line->next) {
-            bool is_end = strncmp(line->data, field, sizeof field - 1) == 0;
-            int64_t end_s = is_end ? curl_getdate(line->data + sizeof field - 1, NULL) : 0;
+    while (line != NULL && strncmp(line->data, field, sizeof field - 1) != 0) {
+        line = line->next;
+    }
+    BIO *pem = line == NULL ? NULL : BIO_new_mem_buf(line->data + sizeof field - 1, -1);
+    X509 *certificate = pem == NULL ? NULL : PEM_read_bio_X509(pem, NULL, NULL, NULL);
 
-            if (end_s > 0 && (earliest_s == 0 || end_s < earliest_s)) {
-                earliest_s = end_s;
-            }
+    BIO_free(pem);
+    return certificate;
+}
+
+static int64_t path_end_s(const struct curl_certinfo *chain, const char *ca_file)
+{
+    STACK_OF(X509) *served = sk_X509_new_null();
+
+    for (int i = 0; served != NULL && i < chain->num_of_certs; i++) {
+        X509 *certificate = certificate_in(chain->certinfo[i]);
+
+        if (certificate != NULL && sk_X509_push(served, certificate) <= 0) {
+            X509_free(certificate);
         }
     }
-    return earliest_s;
+    int64_t end_s = sk_X509_num(served) > 0
+                        ? certificate_path_end_s(sk_X509_value(served, 0), served, ca_file)
+                        : 0;
+
+    sk_X509_pop_free(served, X509_free);
+    return end_s;
 }
 
 int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char *name)
@@ -100,7 +118,7 @@ int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char
                  curl_easy_setopt(p.curl, CURLOPT_CERTINFO, 1L) == CURLE_OK &&
                  connects(&p, HANDSHAKE_MS) &&
                  curl_easy_getinfo(p.curl, CURLINFO_CERTINFO, &chain) == CURLE_OK;
-    int64_t end_s = found ? earliest_end_s(chain) : 0;
+    int64_t end_s = found ? path_end_s(chain, ctl->options.ca) : 0;
 
     probe_close(&p);
     return end_s;

@@ -9,8 +9,8 @@
 /* Whether the port accepts a TCP connection, as that of a frozen process still does. */
 bool ctl_probe_port(const struct ctl *ctl, const char *url);
 
-/* The Unix time at which the first certificate of the served chain expires, or 0 without a
- * handshake. The chain is not verified. */
+/* The Unix time at which the first certificate on the needed path of the served chain expires, or 0
+ * without a handshake. The chain need not be trusted. */
 int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char *name);
 
 enum ctl_probe { PROBE_READY, PROBE_UNTRUSTED, PROBE_FAILED };

@@ -64,6 +64,17 @@ test('a certificate or intermediate that ends tomorrow, and one for another name
   await finds(cluster, [/^problem certificate -: .*florin.example/], { usual });
 });
 
+test('a cross-signed copy of the trusted root may end tomorrow', async () => {
+  await serve();
+  await issue('old-root', 900);
+  const command = 'req -x509 -key root.key -days 1 -subj /CN=root -CA old-root.crt -CAkey old-root.key';
+  const { stdout: crossSigned } = await run('openssl', command.split(' '), { cwd: cluster.dir });
+  const read = (name) => readFileSync(cluster.path(name), 'utf8');
+  proxy.setSecureContext({ key: read('api.key'), cert: read('api.crt') + read('middle.crt') + crossSigned });
+  await finds(cluster, [], { usual });
+  await finds(cluster, [/^problem certificate -: .* expires in [01] days/], { usual, args: ['--ca', 'old-root.crt'] });
+});
+
 test("the system's authorities count beside --ca", { skip: !canMount && 'needs a mount namespace' }, async () => {
   await serve();
   await issue('own', 900);

@@ -384,7 +384,11 @@ groups:
           runbook: "docs/monitoring/README.md#florinproxyrefusing"
 
       - alert: FlorinPublicCertificateExpiring
-        expr: probe_ssl_earliest_cert_expiry{job="florin-public"} - time() < 14 * 86400
+        expr: |
+          (
+            probe_ssl_last_chain_expiry_timestamp_seconds{job="florin-public"} > 0
+            or probe_ssl_earliest_cert_expiry{job="florin-public"}
+          ) - time() < 14 * 86400
         labels: {severity: warn}
         annotations:
           summary: "The public certificate at {{ $labels.instance }} expires within 14 days."
