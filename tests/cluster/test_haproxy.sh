@@ -125,7 +125,7 @@ nodes=$("$florinctl" --endpoints "$(tls_endpoints node_port)" cluster status --j
 expect "each address is one node" "1,2,3," "$nodes"
 doctor_passes() {
     "$florinctl" doctor --json --endpoints "$(tls_endpoints api_port),$(tls_endpoints node_port)" >"$dir/doctor.json" &&
-        ! grep -q '"severity": "unchecked"' "$dir/doctor.json"
+        ! grep -qE '"severity": "unchecked"|"check": "proxy"' "$dir/doctor.json"
 }
 wait_for "the doctor reads everything through the proxies" doctor_passes
 expect "certificates that the doctor has seen" 6 "$(grep -c '"certificate_end_seconds"' "$dir/doctor.json")"
@@ -350,4 +350,6 @@ expect "node 1 is asked once" $((before + 1)) "$(refusals)"
 none_passes() { answers "$(node_port 1)" /haproxy-metrics 200 && ! grep -qE '"nodes",server="(own|node.)",state="(UP|DRAIN)"} 1' "$answer"; }
 wait_for "no node passes its check" none_passes
 expect "a request while no node is ready" "200 1" "$(https 2 "$(api_port 1)" /healthz) $(header florin-node)"
+"$florinctl" doctor --endpoints "https://127.0.0.1:$(node_port 1)" >"$dir/doctor.out" && fail "the doctor finds nothing"
+grep -q "the proxy at .* reaches 0 of the 2 hosts" "$dir/doctor.out" || fail "$(cat "$dir/doctor.out")"
 echo "haproxy: all as it should be; under load: $statuses"

@@ -12,7 +12,9 @@ outages=0 # how often the second law applied
 
 start_dns() {
     local host records=
-    for host in "${door_hosts[@]}"; do records+=" --host-record=node${host##*.}.site.example,$host"; done
+    for host in "${door_hosts[@]}"; do
+        records+=" --host-record=node${host##*.}.site.example,$host${ipv6_prefix:+,$ipv6_prefix${host##*.}}"
+    done
     on "$WORKSTATION" "systemd-run -q --unit dns dnsmasq -k --no-resolv --no-hosts --local=/#/ $records"
 }
 
@@ -34,8 +36,11 @@ install_door() {
     draw root.crt secrets/ca.crt && authority=$drawn
     draw yes no && blackbox=$drawn
     draw keep-alive close && connection=$drawn
-    say "  hosts like ${naming/\\1/1}, the CA $authority, connection: $connection, blackbox: $blackbox"
+    draw 2001:db8:: 2001:db8:: '' && ipv6_prefix=$drawn
+    say "  hosts like ${naming/\\1/1}, IPv6: ${ipv6_prefix:-no}, the CA $authority, connection: $connection, blackbox: $blackbox"
     bare_hosts "${door_hosts[@]}"
+    # A resolver puts a name's IPv6 address first only on a host that has one itself.
+    for host in ${ipv6_prefix:+"${door_hosts[@]}"}; do ip -n "$host" address add "$ipv6_prefix${host##*.}/64" dev eth0 nodad; done
     start_dns
     for host in "$WORKSTATION" "${door_hosts[@]}"; do
         printf '%s\n' "nameserver $WORKSTATION" 'search site.example' >"$(root_of "$host")/etc/resolv.conf"
@@ -106,7 +111,7 @@ draw_victims() {
     for i in 0 1 2; do (((drawn >> i & 1) == 0)) || victims+=("${door_hosts[i]}"); done
 }
 
-lose_address() { ip -n "$1" address flush dev eth0; }
+lose_address() { ip -4 -n "$1" address flush dev eth0; }
 regain_address() { ip -n "$1" address add "$1/8" dev eth0; }
 lose_mount() { mv "$(root_of "$1")"/var/lib/{florin,unmounted}; }
 regain_mount() { on "$1" 'until mv -T /var/lib/unmounted /var/lib/florin; do rm -r /var/lib/florin; done'; }
@@ -173,7 +178,7 @@ reboot_stops_at_a_closed_port() {
 
 front_door() {
     # shellcheck disable=SC2034 # for operator.sh
-    local site=door bets=$work/door-bets connection blackbox victims watcher unit state
+    local site=door bets=$work/door-bets connection blackbox ipv6_prefix victims watcher unit state
     # shellcheck disable=SC2034 # for draw, whose first choices would be alike for small seeds
     state=$(cksum <<<"$SEED" | cut -d' ' -f1)
     say "the front door"

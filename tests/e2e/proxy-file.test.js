@@ -29,7 +29,7 @@ test('a proxy reaches its own node only over loopback, and a node for reports no
   assert.equal(await serversOf(first), 'own own_alone node2');
   assert.equal(await serversOf(second), 'own own_alone node1');
   assert.equal(await serversOf(reports), 'node1 node2');
-  assert.match(first, /server node2 localhost:8444 init-addr libc,127.0.0.1 .*node-1.pem .* verifyhost node-2 /);
+  assert.match(first, /server node2 ipv4@localhost:8444 init-addr libc,127.0.0.1 .*node-1.pem .* verifyhost node-2 /);
   assert.match(first, /acl trusted src -- 192.0.2.0\/24 +2001:db8::\/32\n/);
 });
 

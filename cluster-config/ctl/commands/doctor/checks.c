@@ -42,6 +42,21 @@ static void check_expiry(struct exam *e, const char *subject, json_int_t end_s, 
     }
 }
 
+/* Such a proxy serves as long as its own node does, so nothing else shows the fault. */
+static void check_proxy(struct exam *e, const json_t *endpoint)
+{
+    const json_t *proxy = json_object_get(endpoint, "proxy");
+    const json_int_t peers = ctl_number(proxy, "peers"), up = ctl_number(proxy, "peers_up");
+
+    if (up < peers) {
+        find(e, up == 0 ? PROBLEM : WARNING, "proxy",
+             "If the other hosts are ready, correct the addresses in this proxy's `server` lines, "
+             "or run the playbook install." SEE("haproxy.md"),
+             "the proxy at %s reaches %lld of the %lld hosts that take over when its node stops",
+             ctl_text(endpoint, "url"), up, peers);
+    }
+}
+
 static void check_endpoint(struct exam *e, const json_t *endpoint, bool is_public)
 {
     const char *error = ctl_text_or(endpoint, "error", NULL);
@@ -493,6 +508,7 @@ json_t *doctor_check(const json_t *facts)
     json_array_foreach(json_object_get(facts, "endpoints"), i, item)
     {
         check_endpoint(&e, item, false);
+        check_proxy(&e, item);
     }
     json_array_foreach(json_object_get(facts, "public_endpoints"), i, item)
     {

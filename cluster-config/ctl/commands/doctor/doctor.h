@@ -8,7 +8,8 @@
  *   endpoints      each URL that was tried: url, given, certificate_end_seconds, and either node
  *                  and shard, or error. With an error comes http_status if there was a response,
  *                  or untrusted if a handshake succeeded only without verification, or hung if the
- *                  port is open and the node behind it does not answer
+ *                  port is open and the node behind it does not answer. Behind the sample proxy,
+ *                  proxy has the number of its peers, and peers_up
  *   public_endpoints      each URL that was asked as a provider would: url,
  *                  certificate_end_seconds, and perhaps generation, or error and untrusted
  *   public_name    name; resolves; and elsewhere, which has each of the name's addresses that is no

@@ -8,6 +8,7 @@
 
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/probe.h"
+#include "statemachine/base/split.h"
 
 enum { ENDPOINTS_MAX = 1024, PAGES_MAX = 100 };
 
@@ -120,6 +121,29 @@ static void read_metrics(struct survey *s, const char *url, json_t *node)
     }
 }
 
+/* The sample proxy serves its own metrics beside the node's. Any other server has no such page. */
+static void read_proxy(struct survey *s, const char *url, json_t *endpoint)
+{
+    static const char peers[] = "proxy=\"nodes\",server=\"node";
+    static const char peer_up[] = "\",state=\"UP\"} 1";
+    json_int_t n = 0, n_up = 0;
+
+    if (!get(s, url, "/haproxy-metrics?scope=server")) {
+        return;
+    }
+    for (struct slice text = ctl_http_answer(&s->ctl); text.len > 0;) {
+        char line[256];
+        const struct slice next = slice_cut(&text, '\n');
+
+        snprintf(line, sizeof line, "%.*s", (int)next.len, next.base);
+        if (strstr(line, "haproxy_server_status{") == line && strstr(line, peers) != NULL) {
+            n += strstr(line, "state=\"UP\"") != NULL;
+            n_up += strstr(line, peer_up) != NULL;
+        }
+    }
+    json_object_set_new(endpoint, "proxy", json_pack("{sI sI}", "peers", n, "peers_up", n_up));
+}
+
 /* Adds the URL to the list, with its certificate's end. NULL if it is listed already. */
 static json_t *add_endpoint(struct survey *s, json_t *list, const char *url, const char *name)
 {
@@ -184,6 +208,9 @@ static void visit(struct survey *s, const char *url, bool given)
         json_object_set(endpoint, "node", json_object_get(node, "node"));
         json_object_set(endpoint, "shard", json_object_get(node, "shard"));
         read_metrics(s, url, node);
+        if (is_https(url)) {
+            read_proxy(s, url, endpoint);
+        }
         return;
     }
     put_fault(s, endpoint, "error");

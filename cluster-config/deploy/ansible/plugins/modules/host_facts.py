@@ -114,7 +114,7 @@ def gather() -> dict[str, Any]:
 def look_up(names: list[str]) -> dict[str, str]:
     """While DNS is down, a name keeps the address that HAProxy's file has for it."""
     proxy_config = read(PROXY / "haproxy.cfg").decode(errors="replace")
-    addresses = dict(re.findall(r"(\S+):\d+ init-addr libc,([\d.]+)", proxy_config))
+    addresses = dict(re.findall(r"([^\s@]+):\d+ init-addr libc,([\d.]+)", proxy_config))
     for name in names:
         with suppress(OSError, UnicodeError):
             addresses[name] = min(socket.gethostbyname_ex(name)[2])
