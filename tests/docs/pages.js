@@ -31,7 +31,7 @@ export const blocks = (page) =>
 /** The commands of `florinctl --help`, each with its usage and description. */
 export function ctlCommands() {
   const list = help('florinctl').split('commands:\n')[1].split('\noptions:')[0];
-  const oneLine = (text) => text.trim().replace(/\s+/g, ' ');
+  const oneLine = (text) => text.trim().replace(/(?<=\S\|)\n +/g, '').replace(/\s+/g, ' ');
   return [...list.matchAll(/^ {2}(\S.*\n(?: {8}.*\n)*)((?: {6}\S.*\n)+)/gm)].map((match) => ({
     name: match[1].match(/^[a-z-]+( [a-z][a-z-]*(?=\s))?/)[0],
     usage: oneLine(match[1]),

@@ -1,42 +1,52 @@
 /* Help and usage errors. docs/man/page.sh and florinctl.bash read this output: a command's line is
- * indented by two spaces, its description by six. */
+ * indented by two spaces and continues at eight, and its description is indented by six. */
 #include "cluster-config/ctl/cli/cli.h"
 
 #include <string.h>
+#include <unistd.h>
 
-enum { TEXT_WIDTH = 92 };
+enum { SCREEN_COLUMNS = 80, TOPIC_COLUMNS = 12 };
 
 static const char general_help[] =
-    "\noptions:\n"
+    "options:\n"
     "  --endpoints URL[,URL...]  The nodes to contact. Default: $FLORIN_ENDPOINTS.\n"
-    "  --key KEYID.SECRET        The API key. Default: $FLORIN_KEY, then, depending on the\n"
-    "                            command, $FLORIN_PROVIDER_KEY, $FLORIN_PLATFORM_KEY or\n"
-    "                            $FLORIN_OPERATOR_KEY. Other users can see a command line,\n"
-    "                            so prefer these variables or a key file.\n"
+    "  --key KEYID.SECRET        The API key. Default: $FLORIN_KEY, then, depending\n"
+    "                            on the command, $FLORIN_PROVIDER_KEY,\n"
+    "                            $FLORIN_PLATFORM_KEY or $FLORIN_OPERATOR_KEY. Other\n"
+    "                            users can see a command line, so prefer these\n"
+    "                            variables or a key file.\n"
     "  --key-file FILE           Read the API key from a file with mode 600.\n"
-    "  --as ROLE                 Use the key variable of provider, platform or operator.\n"
-    "  --ca FILE                 CA certificate for https endpoints. Default: $FLORIN_CA,\n"
-    "                            then the system's trust store.\n"
+    "  --as ROLE                 Use the key variable of provider, platform or\n"
+    "                            operator.\n"
+    "  --ca FILE                 CA certificate for https endpoints. Default:\n"
+    "                            $FLORIN_CA, then the system's trust store.\n"
     "  --json                    Print JSON instead of a table.\n"
-    "  --timeout TIME            Time limit of a request, such as 500ms. Default: 10s.\n"
+    "  --timeout TIME            Time limit of a request, such as 500ms.\n"
+    "                            Default: 10s.\n"
     "  --shard ID                The shard, for commands that work on one.\n"
-    "  --wait TIME               Total time for a node to catch up or restart. Default: no limit.\n"
-    "  --max-idle TIME           Time without progress. Default: 10min unless --wait; verify: "
-    "24h.\n"
-    "  --help                    Show this text. `florinctl help COMMAND` shows one command.\n"
+    "  --wait TIME               Total time for a node to catch up or restart.\n"
+    "                            Default: no limit.\n"
+    "  --max-idle TIME           Time without progress. Default: 10min unless --wait;\n"
+    "                            verify: 24h.\n"
+    "  --help                    Show the help. `florinctl help COMMAND` shows one\n"
+    "                            command.\n"
     "  --version                 Show the version.\n"
     "\n"
-    "If a node is unreachable or returns 503 or 504, the request is retried on the next node\n"
-    "with the same id. This is safe because an id is applied at most once.\n"
+    "If a node is unreachable or returns 503 or 504, the request is retried on the\n"
+    "next node with the same id. This is safe because an id is applied at most once.\n"
     "\n"
     "exit codes:\n"
     "  0  Success.\n"
-    "  1  Rejected by a business rule, not found, or a verification or comparison failed.\n"
+    "  1  Rejected by a business rule, not found, or a verification or comparison\n"
+    "      failed.\n"
     "  2  Invalid command line or input.\n"
-    "  3  No node was available. Nothing was applied.\n"
-    "  4  Outcome unknown. The request may have been applied; repeat it with the same id.\n"
+    "  3  No node was available, or the output failed. Nothing was applied. A command\n"
+    "      that takes --wait also exits with 3 when its wait ends; repeat it.\n"
+    "  4  The request may have been applied, or was applied and the command failed\n"
+    "      afterwards. Repeat it with the same id.\n"
     "  5  The key is missing, invalid or not allowed to do this.\n"
-    "  6  The operation is above the key's allowance and waits for approval. Nothing has moved.\n"
+    "  6  The operation is above the key's allowance and waits for approval. Nothing\n"
+    "      has moved.\n"
     "  70  `restore` or `recover` failed and changed nothing.";
 
 /* The second word of the command's name ("" if it has none), or NULL if the first differs. */
@@ -57,36 +67,83 @@ static bool matches(const struct ctl_command *c, char **words, int n)
     return second != NULL && (n < 2 || second[0] == '\0' || strcmp(second, words[1]) == 0);
 }
 
-/* The length of the longest line that ends before `separator`. */
-static size_t line_length(const char *text, size_t width, const char *separator)
+/* The length of the first line. A usage breaks before an option if it can, any text at a space, and
+ * a long list of choices after a bar. */
+static size_t line_length(const char *text, size_t width, bool is_usage)
 {
-    size_t len = strcspn(text, "\n");
+    static const char *const breaks[] = {" [", " ", "|"};
+    const size_t len = strcspn(text, "\n");
 
-    for (size_t at = width; len > width && at > 0; at--) {
-        if (strncmp(text + at, separator, strlen(separator)) == 0) {
-            return at;
+    for (size_t kind = is_usage ? 0 : 1; len > width && kind < 3; kind++) {
+        const size_t kept = breaks[kind][0] == '|';
+
+        for (size_t at = width - kept; at > 0; at--) {
+            if (strncmp(text + at, breaks[kind], strlen(breaks[kind])) == 0) {
+                return at + kept;
+            }
         }
     }
     return len;
 }
 
-static void print_wrapped(const char *text, int indent, const char *separator)
+/* The cursor is at `column`, and each further line starts at `indent`. */
+static void print_wrapped(const char *text, int column, int indent, bool is_usage)
 {
-    while (*(text += strspn(text, " \n")) != '\0') {
-        size_t len = line_length(text, TEXT_WIDTH, separator);
+    for (;; column = printf("%*s", indent, "")) {
+        size_t len = line_length(text, (size_t)(SCREEN_COLUMNS - column), is_usage);
 
-        printf("%*s%.*s\n", indent, "", (int)len, text);
+        printf("%.*s\n", (int)len, text);
         text += len;
+        text += strspn(text, " \n");
+        if (*text == '\0') {
+            return;
+        }
     }
 }
 
 static void print_command(const struct ctl_command *c)
 {
-    size_t len = line_length(c->usage, TEXT_WIDTH - strlen(c->name), " [");
+    print_wrapped(c->usage, printf("  %s%s", c->name, c->usage[0] != '\0' ? " " : ""), 8, true);
+    print_wrapped(c->help, printf("      "), 6, false);
+}
 
-    printf("  %s%s%.*s\n", c->name, len > 0 ? " " : "", (int)len, c->usage);
-    print_wrapped(c->usage + len, 8, " [");
-    print_wrapped(c->help, 6, " ");
+/* Whether an earlier command begins with the same word. */
+static bool is_listed(size_t index, const char *group)
+{
+    while (index-- > 0) {
+        if (subcommand(cli_command_at(index), group) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* One screen: the first word of each command, by topic. */
+static void print_overview(void)
+{
+    const struct ctl_command *c;
+    int column = 0;
+
+    puts("usage: florinctl [OPTIONS] COMMAND");
+    for (size_t i = 0; (c = cli_command_at(i)) != NULL; i++) {
+        char group[CTL_OPTION_NAME_MAX];
+        const int len = snprintf(group, sizeof group, "%.*s", (int)strcspn(c->name, " "), c->name);
+
+        if (cli_topic_starting_at(c) != NULL) {
+            column = printf("\n  %-*s", TOPIC_COLUMNS - 2, cli_topic_starting_at(c)) - 1;
+        }
+        if (is_listed(i, group)) {
+            continue;
+        }
+        if (column + 1 + len > SCREEN_COLUMNS) {
+            column = printf("\n%*s", TOPIC_COLUMNS, "") - 1;
+        }
+        column += printf(" %s", group);
+    }
+    puts("\n\n"
+         "florinctl help WORD      the commands that begin with one of these words\n"
+         "florinctl help options   the general options, and the exit codes\n"
+         "florinctl help | less    everything");
 }
 
 int cli_help(char **words, int n_words)
@@ -94,6 +151,14 @@ int cli_help(char **words, int n_words)
     const struct ctl_command *c;
     int shown = 0;
 
+    if (n_words == 0 && isatty(STDOUT_FILENO) == 1) {
+        print_overview();
+        return CTL_OK;
+    }
+    if (n_words == 1 && strcmp(words[0], "options") == 0) {
+        puts(general_help);
+        return CTL_OK;
+    }
     for (size_t i = 0; (c = cli_command_at(i)) != NULL; i++) {
         if (!matches(c, words, n_words)) {
             continue;
@@ -104,7 +169,7 @@ int cli_help(char **words, int n_words)
         print_command(c);
     }
     if (n_words == 0) {
-        puts(general_help);
+        printf("\n%s\n", general_help);
     }
     return shown > 0 ? CTL_OK : cli_unknown_command(words, n_words);
 }

@@ -63,3 +63,20 @@ const struct ctl_command *cli_command_at(size_t index)
     }
     return NULL;
 }
+
+const char *cli_topic_starting_at(const struct ctl_command *command)
+{
+    static const struct {
+        const struct ctl_command *first;
+        const char *heading;
+    } topics[] = {{ctl_cluster_commands, "Cluster"}, {ctl_money_commands, "Money"},
+                  {ctl_lookup_commands, "Players"},  {ctl_catalogue_commands, "Set-up"},
+                  {ctl_ledger_commands, "Books"},    {ctl_backup_commands, "Operation"}};
+
+    for (size_t i = 0; i < sizeof topics / sizeof *topics; i++) {
+        if (topics[i].first == command) {
+            return topics[i].heading;
+        }
+    }
+    return NULL;
+}
