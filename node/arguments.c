@@ -2,6 +2,7 @@
 
 #include <getopt.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "statemachine/base/generation.h"
 #include "statemachine/base/split.h"
@@ -292,6 +293,23 @@ static int take_option(struct arguments *a, const struct option_row *row)
     return 0;
 }
 
+/* getopt takes whatever follows an option as its value, also another option. */
+static bool swallows_option(const struct option_row *rows, int n_rows, const char *last_word)
+{
+    if (optarg == NULL || optarg != last_word || strncmp(optarg, "--", 2) != 0) {
+        return false;
+    }
+    const size_t len = strcspn(optarg + 2, "=");
+
+    for (int i = 0; len > 0 && i < n_rows; i++) {
+        if (strncmp(rows[i].name, optarg + 2, len) == 0) {
+            fprintf(stderr, "florind: an option lacks its value, just before --%s\n", rows[i].name);
+            return true;
+        }
+    }
+    return false;
+}
+
 int arguments_parse(int argc, char **argv, struct arguments *a)
 {
     const struct option_row rows[] = {
@@ -348,7 +366,8 @@ int arguments_parse(int argc, char **argv, struct arguments *a)
         while (i < ROWS && options[i].val != c) {
             i++;
         }
-        if (i == ROWS || take_option(a, &rows[i]) != 0) {
+        if (i == ROWS || swallows_option(rows, ROWS, argv[optind - 1]) ||
+            take_option(a, &rows[i]) != 0) {
             return -1;
         }
     }

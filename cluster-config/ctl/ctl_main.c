@@ -40,6 +40,22 @@ static void exit_on_signal(int number)
     _exit(128 + number);
 }
 
+/* Exit code 3 promises that nothing was applied, and a script may rely on that to send the request
+ * again under a new id. A command that waits for a job is different: there, 3 also ends the wait.
+ */
+static int own_up_to_write(const struct ctl *ctl, const struct ctl_command *c, int rc)
+{
+    const bool wait_ended = strstr(c->usage, "--wait") != NULL && !ferror(stdout);
+
+    if (rc != CTL_UNAVAILABLE || !ctl->has_written || ctl_flag(ctl, "dry-run") || wait_ended) {
+        return rc;
+    }
+    return ctl_fail(CTL_UNKNOWN,
+                    "%s before that failure. Repeat the same command with the same id to see the "
+                    "result",
+                    ferror(stdout) ? "the request was booked" : "a request may have been booked");
+}
+
 static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_args)
 {
     int rc;
@@ -62,7 +78,7 @@ static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_
         rc = ctl_http_open(ctl);
     }
     if (rc == CTL_OK) {
-        rc = ctl_run_on_shards(ctl, c, args, n_args);
+        rc = own_up_to_write(ctl, c, ctl_run_on_shards(ctl, c, args, n_args));
         ctl_http_close(ctl);
     }
     sodium_memzero(ctl->key, sizeof ctl->key);

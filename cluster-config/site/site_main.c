@@ -181,9 +181,14 @@ static int parse(struct arguments *a, int argc, char **argv)
     optind = 0;
     a->command = NULL;
     while (rc == 0 && (option = getopt_long(argc, argv, "-h", options, &n)) != -1) {
-        rc = option != OPERAND && optarg != NULL && optarg[0] == '\0'
-                 ? fault_set(&a->fault, "--%s needs a value", options[n].name)
-                 : take_option(a, option, optarg);
+        /* After an empty variable, as in `--archiver $HOST --dry-run`, getopt takes the next option
+         * for the value. No host, file or command begins with two hyphens. */
+        const bool lacks_value =
+            option != OPERAND && optarg != NULL &&
+            (optarg[0] == '\0' || (optarg == argv[optind - 1] && strncmp(optarg, "--", 2) == 0));
+
+        rc = lacks_value ? fault_set(&a->fault, "--%s needs a value", options[n].name)
+                         : take_option(a, option, optarg);
     }
     return rc == 0 && optind < argc ? fault_set(&a->fault, "unknown option --") : rc;
 }

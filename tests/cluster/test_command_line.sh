@@ -33,9 +33,18 @@ for ask in "help cluster add" "cluster add --help" "--help cluster add"; do
 done
 says 0 "Restore a stopped node" "$florinctl" restore --help
 says 2 "unknown command nonsense" "$florinctl" help nonsense
+says 0 "exit codes:" "$florinctl" help options
+! "$florinctl" --help | grep '.\{81\}' || fail "these lines of the help are wider than a terminal"
+
+overview=$(script -qec "'$florinctl' --help" /dev/null </dev/null | tr -d '\r')
+[ "$(wc -l <<<"$overview")" -le 24 ] || fail "a terminal gets more than one screen: $overview"
+for group in $("$florinctl" --help | awk '/^options:/ { done = 1 } !done && /^  [a-z]/ { print $1 }' | uniq); do
+    grep -qE " $group( |$)" <<<"$overview" || fail "the overview does not lead to $group"
+done
 
 # --- mistakes -------------------------------------------------------------------------------------
 
+says 2 "lacks its value, just before --check" "$florind" --config --check
 says 2 "no command" "$florinctl"
 says 2 "unknown command nonsense" "$florinctl" nonsense
 says 2 "florinctl withdrawal add|confirm|cancel" "$florinctl" withdrawal
@@ -69,7 +78,11 @@ completes "florinctl wi" "win withdrawal"
 completes "florinctl withdrawal c" "confirm cancel"
 completes "florinctl --key-file operator.key clu" "cluster"
 completes "florinctl --json --endpoints http://127.0.0.1:1 cluster p" "promote"
-completes "florinctl --if" "--if-missing --if-seq"
+completes "florinctl currency add EUR 2 --if" "--if-missing"
+completes "florinctl --if" ""
+completes "florinctl correction add c1 ann EUR 5 --r" "--reason"
+completes "florinctl report gg" "ggr"
+completes "florinctl report ggr --format x" "xlsx"
 completes "florinctl help key l" "list link"
 completes "florinctl backup " ""
 

@@ -65,6 +65,7 @@ struct ctl {
     const char *shard;     /* the selected shard (shard/select.h), or NULL */
     bool patient;          /* an attempt may take as long as a node allows */
     bool unparsed;         /* the body of a 2xx response is left to ctl_http_answer */
+    bool has_written;      /* a node has accepted a request that changes something */
     struct ctl_http *http;
 };
 

@@ -175,6 +175,33 @@ static void add_word(struct cli_invocation *out, char *word)
     out->words[out->n_words++] = word;
 }
 
+/* Whether the word is one of the command's options, or an abbreviation of one. */
+static bool names_option(const struct option_table *t, const char *word)
+{
+    char name[CTL_OPTION_NAME_MAX];
+
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
+    return strcmp(word, "-h") == 0 ||
+           (strncmp(name, "--", 2) == 0 && name[2] != '\0' && lookup(t, name + 2) != NULL);
+}
+
+/* getopt takes whatever follows an option as its value. So with an empty variable,
+ * `--reason $TICKET --dry-run` would book, with the reason "--dry-run". */
+static int take_option(struct ctl *ctl, const struct option_table *t, int id, const char *last_word)
+{
+    const char *name = t->names[id - FIRST_OPTION_ID];
+
+    if (optarg == last_word && names_option(t, optarg)) {
+        const int len = (int)strcspn(optarg, "="); /* what follows may be a secret */
+
+        return ctl_fail(CTL_USAGE,
+                        "--%s needs a value, but the option %.*s follows it; nothing was done. If "
+                        "that is the value, write --%s=%.*s",
+                        name, len, optarg, name, len, optarg);
+    }
+    return remember(ctl, name, optarg);
+}
+
 /* An identity provider chooses a SUBJECT, which may start with a hyphen. So the last argument of
  * such a command is an option only if it names one. */
 static void take_subject(const struct option_table *t, int argc, char **argv,
@@ -186,11 +213,7 @@ static void take_subject(const struct option_table *t, int argc, char **argv,
         out->n_words != out->n_name_words + c->max_args - 1) {
         return;
     }
-    const char *word = argv[optind];
-    char name[CTL_OPTION_NAME_MAX];
-
-    snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
-    if (strcmp(word, "-h") != 0 && (strncmp(name, "--", 2) != 0 || lookup(t, name + 2) == NULL)) {
+    if (!names_option(t, argv[optind]) && strcmp(argv[optind], "--") != 0) {
         add_word(out, argv[optind++]);
     }
 }
@@ -208,7 +231,7 @@ int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out
     while (rc == CTL_OK && (id = getopt_long(argc, argv, "-h0::1::2::3::4::5::6::7::8::9::",
                                              table.options, NULL)) != -1) {
         if (id >= FIRST_OPTION_ID) {
-            rc = remember(ctl, table.names[id - FIRST_OPTION_ID], optarg);
+            rc = take_option(ctl, &table, id, argv[optind - 1]);
         } else if (id == 'h') {
             rc = remember(ctl, "help", NULL);
         } else if (id == 1 || isdigit(id)) {

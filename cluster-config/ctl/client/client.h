@@ -31,6 +31,9 @@ struct ctl_request {
 struct ctl_reply {
     int status;   /* HTTP */
     json_t *body; /* owned; NULL if it was not JSON, or went to a sink */
+    /* curl lost a connection and sent the request again by itself. The response is then that to
+     * the last send, and an earlier send may have been applied. */
+    bool was_resent;
 };
 
 void ctl_reply_release(struct ctl_reply *r);

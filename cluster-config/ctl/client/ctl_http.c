@@ -143,6 +143,9 @@ int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const c
     if (!attempts(ctl, &request, reply, &r)) {
         return no_answer(ctl, &r.fault, r.maybe_applied && strcmp(method, "GET") != 0);
     }
+    if (reply->status / 100 == 2 && strcmp(method, "GET") != 0) {
+        ctl->has_written = true;
+    }
     return reply->status >= 200 && reply->status < 300
                ? accepted(ctl, reply)
                : refused(ctl, method, reply, r.maybe_applied);

@@ -47,7 +47,7 @@ bool ctl_pager_next(struct ctl *ctl, struct ctl_pager *p)
 void ctl_pager_collect(const struct ctl_pager *p, struct ctl_reply *all)
 {
     if (all->body == NULL) {
-        *all = (struct ctl_reply){p->reply.status, json_incref(p->reply.body)};
+        *all = (struct ctl_reply){.status = p->reply.status, .body = json_incref(p->reply.body)};
     } else {
         json_array_extend(json_object_get(all->body, p->member), p->rows);
         json_object_set(all->body, "next", json_object_get(p->reply.body, "next"));

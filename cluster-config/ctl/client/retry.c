@@ -57,6 +57,7 @@ bool ctl_retry(struct ctl *ctl, const struct ctl_request *request, struct ctl_re
         enum ctl_try t =
             ctl_http_try(ctl, r->endpoint, request, attempt_timeout(r, request), reply, &fault);
         if (t == TRY_ANSWERED) {
+            r->maybe_applied = r->maybe_applied || reply->was_resent;
             ctl_reply_fault(ctl, r->endpoint, reply, &fault);
             final = r->is_final(r, reply, &fault);
         }

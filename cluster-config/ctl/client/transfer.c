@@ -30,8 +30,8 @@ struct transfer {
     const struct ctl_request *request;
     uint64_t saved_bytes, flushed_bytes;
     unsigned endpoint;
-    int file_error; /* an errno */
-    bool reached;   /* there was a connection, so the request may have been sent */
+    int file_error;   /* an errno */
+    unsigned n_sends; /* how often curl had a connection, and so may have sent the request */
 };
 
 static void print_line(struct reporter *r, enum level level, const char *room, const char *message,
@@ -170,13 +170,13 @@ static void ctl_http_fault(const struct ctl *ctl, unsigned endpoint, CURLcode cu
 /* curl calls this when a connection is there, right before the request goes out on it. */
 static int reached(void *context, char *to_ip, char *from_ip, int to_port, int from_port)
 {
-    bool *was_reached = context;
+    unsigned *n_sends = context;
 
     (void)to_ip;
     (void)from_ip;
     (void)to_port;
     (void)from_port;
-    *was_reached = true;
+    ++*n_sends;
     return CURL_PREREQFUNC_OK;
 }
 
@@ -256,7 +256,7 @@ static bool set_up(struct transfer *t, uint64_t timeout_ms, struct curl_slist *h
            curl_easy_setopt(c, CURLOPT_CUSTOMREQUEST, t->request->method) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_PREREQFUNCTION, reached) == CURLE_OK &&
-           curl_easy_setopt(c, CURLOPT_PREREQDATA, &t->reached) == CURLE_OK &&
+           curl_easy_setopt(c, CURLOPT_PREREQDATA, &t->n_sends) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, waiting) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_XFERINFODATA, t) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_NOPROGRESS, (long)(t->request->waiting == NULL)) ==
@@ -342,9 +342,10 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
         ctl_http_fault(ctl, endpoint, rc, fault);
         /* The error alone does not tell: when a kept connection breaks off, curl sends the request
          * once more on a new one, and says of that one that it was refused. */
-        return t.reached ? TRY_LOST : TRY_UNREACHED;
+        return t.n_sends > 0 ? TRY_LOST : TRY_UNREACHED;
     }
     reply->status = status_of(&t);
+    reply->was_resent = t.n_sends > 1;
     bool parses = h->answer.len > 0 && !(ctl->unparsed && reply->status / 100 == 2);
 
     reply->body = !parses ? NULL

@@ -18,16 +18,17 @@ struct table {
 
 static const char *const balance_columns[] = {"currency",       "balance",   "available", "debt",
                                               "?bonus_balance", "?playable", NULL};
-static const char *const entry_columns[] = {
-    "seq",     "at",       "type",  "id",        "amount",        "currency",  "balance",
-    "outcome", "provider", "round", "requested", "?bonus_amount", "?imported", NULL};
-static const char *const found_columns[] = {"seq",     "at",        "type",      "id",
-                                            "player",  "provider",  "amount",    "currency",
-                                            "outcome", "lifecycle", "?imported", NULL};
+static const char *const entry_columns[] = {"seq",       "at",         "type",      "id",
+                                            "amount",    "currency",   "balance",   "outcome",
+                                            "provider",  "round",      "requested", "?bonus_amount",
+                                            "?imported", "?direction", NULL};
+static const char *const found_columns[] = {
+    "seq",      "at",      "type",      "id",        "player",     "provider", "amount",
+    "currency", "outcome", "lifecycle", "?imported", "?direction", NULL};
 static const char *const related_columns[] = {
-    "seq",       "at",        "type",          "id",        "amount",
-    "currency",  "balance",   "outcome",       "provider",  "round",
-    "requested", "lifecycle", "?bonus_amount", "?imported", NULL};
+    "seq",           "at",        "type",       "id",    "amount",    "currency",
+    "balance",       "outcome",   "provider",   "round", "requested", "lifecycle",
+    "?bonus_amount", "?imported", "?direction", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
 static const char *const player_columns[] = {
     "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", "?locked_by_compliance",
@@ -136,6 +137,31 @@ static void print_next(const json_t *body, const char *seq_option)
     }
 }
 
+static bool is_players(const char *account)
+{
+    return strncmp(account, "player:", strlen("player:")) == 0 ||
+           strncmp(account, "bonus:", strlen("bonus:")) == 0;
+}
+
+/* An amount has no sign, and a correction or a rollback can go either way. So each ledger entry in
+ * a table says whether it paid the player or charged the player. */
+static int show_rows(const json_t *list, const char *const *columns)
+{
+    json_t *row;
+    size_t i;
+
+    json_array_foreach(list, i, row)
+    {
+        const bool pays = is_players(ctl_text(row, "credit"));
+        const char *amount = ctl_text(row, "amount");
+
+        if (pays != is_players(ctl_text(row, "debit")) && strspn(amount, "0.") < strlen(amount)) {
+            json_object_set_new(row, "direction", json_string(pays ? "to player" : "from player"));
+        }
+    }
+    return ctl_show_rows(list, columns);
+}
+
 static int show_list(struct ctl *ctl, const char *path, const char *member,
                      const char *const *columns)
 {
@@ -146,7 +172,7 @@ static int show_list(struct ctl *ctl, const char *path, const char *member,
     if (rc == CTL_OK && ctl->options.json) {
         rc = ctl_show_json(reply.body);
     } else if (rc == CTL_OK) {
-        rc = ctl_show_rows(list, columns);
+        rc = show_rows(list, columns);
         print_next(reply.body, "before");
     }
     ctl_reply_release(&reply);
@@ -201,7 +227,7 @@ static int print_object(json_t *body, const struct table tables[static TABLES_MA
 
         if (json_array_size(list) > 0) {
             printf("%s%s:\n", printed ? "\n" : "", tables[i].member);
-            rc = ctl_show_rows(list, tables[i].columns);
+            rc = show_rows(list, tables[i].columns);
             printed = true;
         }
     }

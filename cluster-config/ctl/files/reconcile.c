@@ -179,6 +179,9 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
     if (ctl_retry(ctl, &request, &r, &reply)) {
         rc = reply.status / 100 == 2 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
     }
+    if (ctl_option(ctl, "save") != NULL && (rc == CTL_OK || r.maybe_applied)) {
+        ctl->has_written = true;
+    }
     if (reply.status == 400 && ctl_text(reply.body, "detail")[0] != '\0') {
         /* ctl_fail would cut a list of unread columns. */
         fprintf(stderr, "florinctl: %s\n", ctl_text(reply.body, "detail"));

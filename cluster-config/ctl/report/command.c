@@ -166,6 +166,19 @@ static int save(struct ctl *ctl, const char *path, enum format format, const cha
     return CTL_OK;
 }
 
+/* A report on a mistyped player is empty, and in a workbook nobody sees that until later. */
+static void warn_of_unknown_player(struct ctl *ctl, const char *player)
+{
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX] = "/v1/players/";
+
+    ctl_path_escape(path, sizeof path, player);
+    if (ctl_look(ctl, path, &reply) == CTL_OK && ctl_is_problem(&reply, "unknown_player")) {
+        ctl_fail(CTL_OK, "warning: the ledger has no player %s, so the report is empty", player);
+    }
+    ctl_reply_release(&reply);
+}
+
 static int run_report(struct ctl *ctl, char **args, int n_args)
 {
     const char *file = ctl_option(ctl, "output");
@@ -177,8 +190,13 @@ static int run_report(struct ctl *ctl, char **args, int n_args)
         build_path(ctl, args[0], format, path) != CTL_OK) {
         return CTL_USAGE;
     }
-    return file != NULL ? save(ctl, path, format, file)
-                        : fetch_into(ctl, path, format, tmpfile(), true);
+    int rc = file != NULL ? save(ctl, path, format, file)
+                          : fetch_into(ctl, path, format, tmpfile(), true);
+
+    if (rc == CTL_OK && ctl->options.player != NULL && !ctl->options.stale) {
+        warn_of_unknown_player(ctl, ctl->options.player);
+    }
+    return rc;
 }
 
 const struct ctl_command ctl_report_commands[] = {

@@ -231,7 +231,11 @@ export const acceptSilentLosses = (provider) => perform({
 /** @param {Principal} principal */
 export const rotateCredential = async (principal) => perform({
   title: 'Rotate credential',
-  effect: 'The new credential works at once. Keep the old one until the other side has switched.',
+  effect: principal.dialect?.overlap_until
+    ? 'The new credential works at once, and the credential from before the last rotation ends at once. ' +
+      'If the other side still uses that one, first rotate back to it, and then rotate to the new one.'
+    : 'The new credential works at once. Keep the old one until the other side has switched.',
+  danger: Boolean(principal.dialect?.overlap_until),
   success: 'Credential rotated.',
   fields: [
     credentialField((await listDialects()).find(({ name }) => name === principal.dialect?.name)),

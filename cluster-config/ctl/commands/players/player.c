@@ -1,4 +1,6 @@
 /* Commands that show or change one player or session. */
+#include "api/files/csv/date.h"
+#include "cluster-config/archive/layout.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
@@ -68,20 +70,79 @@ static int ctl_player_show(struct ctl *ctl, char **args, int n_args)
     return request(ctl, args[0], NULL);
 }
 
+/* Reads the player for a command that changes it. A key that may not read gets no body. */
+static int look_at(struct ctl *ctl, const char *id, struct ctl_reply *player)
+{
+    char path[CTL_PATH_MAX];
+
+    return ctl_path_of(path, "/v1/players/", id, "") ? ctl_look(ctl, path, player) : CTL_USAGE;
+}
+
+static bool is_date(const char *text)
+{
+    static const char shape[] = "0000-00-00";
+
+    for (size_t i = 0; i < sizeof shape; i++) {
+        if (shape[i] == '0' ? text[i] < '0' || text[i] > '9' : text[i] != shape[i]) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A date includes its whole day in the player's time zone, as it does in the console. */
+static int end_of_day(struct ctl *ctl, const char *id, const char *day,
+                      char until[static ARCHIVE_TIME_BYTES])
+{
+    struct ctl_reply player = {0};
+    struct csv_date date;
+    char path[CTL_PATH_MAX];
+
+    if (csv_date_parse(day, CSV_YMD, &date) != 0) {
+        return ctl_fail(CTL_USAGE, "--until %s is no date", day);
+    }
+    int rc =
+        ctl_path_of(path, "/v1/players/", id, "") ? ctl_call(ctl, path, NULL, &player) : CTL_USAGE;
+    const char *zone_text = ctl_text_or(player.body, "time_zone", "UTC");
+    struct zone *zone = rc == CTL_OK ? zone_open(slice_of(zone_text)) : NULL;
+
+    if (zone != NULL) {
+        archive_time((uint64_t)(csv_date_end_ms(date, zone) - 1), until);
+        ctl_fail(CTL_OK, "--until %s is the end of that day in %s: %s", day, zone_text, until);
+    } else if (rc == CTL_OK) {
+        rc = ctl_fail(CTL_USAGE,
+                      "this machine does not know the player's time zone %s; give a time such as "
+                      "%sT23:59:59Z",
+                      zone_text, day);
+    }
+    zone_close(zone);
+    ctl_reply_release(&player);
+    return rc;
+}
+
 /* A self-exclusion cannot be ended or shortened, so a permanent one has to be asked for. */
 static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
 {
     const char *status = args[1], *until = ctl->options.until;
     bool never = until != NULL && strcmp(until, "never") == 0;
+    char day_end[ARCHIVE_TIME_BYTES];
 
     (void)n_args;
     if (strcmp(status, "self_excluded") == 0 && until == NULL) {
-        return ctl_fail(
-            CTL_USAGE, "self_excluded needs --until TIME, such as 2027-01-31T00:00:00Z, or --until "
-                       "never; nobody can end or shorten it afterwards");
+        return ctl_fail(CTL_USAGE,
+                        "self_excluded needs --until TIME, such as 2027-01-31, or --until "
+                        "never; nobody can end or shorten it afterwards");
     }
     if (strcmp(status, "active") == 0 && until != NULL) {
         return ctl_fail(CTL_USAGE, "--until goes with blocked and self_excluded");
+    }
+    if (until != NULL && is_date(until)) {
+        int rc = end_of_day(ctl, args[0], until, day_end);
+
+        if (rc != CTL_OK) {
+            return rc;
+        }
+        until = day_end;
     }
     if (ctl_flag(ctl, "lapses")) {
         return update(ctl, args[0],
@@ -164,6 +225,29 @@ static int set_time_zone(struct ctl *ctl, char **args, int n_args)
     return update(ctl, args[0], json_pack("{ss}", "time_zone", args[1]));
 }
 
+/* Takes over `pairs`. They replace all metadata, which is easy to take for adding one pair. */
+static int replace_metadata(struct ctl *ctl, const char *id, json_t *pairs)
+{
+    struct ctl_reply before = {0};
+    int rc = look_at(ctl, id, &before);
+    const char *key;
+    json_t *value;
+
+    if (rc == CTL_OK) {
+        rc = update(ctl, id, json_pack("{sO}", "metadata", pairs));
+    }
+    json_object_foreach(json_object_get(before.body, "metadata"), key, value)
+    {
+        if (ctl->has_written && json_object_get(pairs, key) == NULL) {
+            ctl_fail(CTL_OK, "warning: dropped the key %s, because the given pairs replace all",
+                     key);
+        }
+    }
+    json_decref(pairs);
+    ctl_reply_release(&before);
+    return rc;
+}
+
 static int set_metadata(struct ctl *ctl, char **args, int n_args)
 {
     json_t *pairs;
@@ -181,7 +265,8 @@ static int set_metadata(struct ctl *ctl, char **args, int n_args)
             return ctl_fail(CTL_USAGE, "\"%s\" is not KEY=VALUE", args[i]);
         }
     }
-    return update(ctl, args[0], json_pack("{so}", "metadata", pairs));
+    return n_args > 1 ? replace_metadata(ctl, args[0], pairs)
+                      : update(ctl, args[0], json_pack("{so}", "metadata", pairs));
 }
 
 static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
@@ -227,9 +312,9 @@ static int ctl_session_show(struct ctl *ctl, char **args, int n_args)
 static int ctl_session_open(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
-    return ctl_named_call(
-        ctl, "POST", "/v1", "sessions",
-        json_pack("{ssssss}", "player", args[0], "provider", args[1], "game", args[2]));
+    return ctl_named_call(ctl, "POST", "/v1", "sessions",
+                          json_pack("{ss ss ss ss*}", "player", args[0], "provider", args[1],
+                                    "game", args[2], "currency", ctl_option(ctl, "currency")));
 }
 
 static int ctl_session_close(struct ctl *ctl, char **args, int n_args)
@@ -249,10 +334,10 @@ const struct ctl_command ctl_player_commands[] = {
     {"player status", "ID STATUS [--until TIME|never] [--lapses] [--reason TEXT]", 2, 2,
      CTL_PLATFORM, ctl_player_status,
      "Set the status to active, blocked, self_excluded or closed. A self-exclusion requires "
-     "--until, such "
-     "as 2027-01-31T00:00:00Z, and cannot be ended or shortened. Closing requires zero balances "
+     "--until, and cannot be ended or shortened. Closing requires zero balances "
      "and erases the password, the metadata and the texts of notes. --lapses makes a "
-     "self-exclusion of up to 42 days a break, which ends by itself."},
+     "self-exclusion of up to 42 days a break, which ends by itself. TIME is a time such as "
+     "2027-01-31T12:00:00Z, or a date, which includes its whole day in the player's time zone."},
     {"player link", "ID OTHER [--reason TEXT]", 2, 2, CTL_PLATFORM, set_person,
      "Record that two accounts belong to one person. A self-exclusion then covers both."},
     {"player unlink", "ID --reason TEXT", 1, 1, CTL_PLATFORM, set_person,
@@ -279,9 +364,11 @@ const struct ctl_command ctl_player_commands[] = {
     {"player time-zone", "ID ZONE [--reason TEXT]", 2, 2, CTL_PLATFORM, set_time_zone,
      "Reset the player's limits at midnight in an IANA time zone, such as Asia/Seoul."},
     {"player metadata", "ID [KEY=VALUE...] [--erase] [--reason TEXT]", 1, 17, CTL_PLATFORM,
-     set_metadata, "Replace or erase the player's metadata."},
-    {"session open", "PLAYER PROVIDER GAME", 3, 3, CTL_PLATFORM, ctl_session_open,
-     "Open a session, and show its token once."},
+     set_metadata,
+     "Replace all of the player's metadata by these pairs, or erase it. A key that you leave out "
+     "is dropped, so repeat the pairs that are to stay."},
+    {"session open", "PLAYER PROVIDER GAME [--currency CODE]", 3, 3, CTL_PLATFORM, ctl_session_open,
+     "Open a session, and show its token once. Hub88 and QTech need --currency."},
     {"session show", "ID", 1, 1, CTL_PLATFORM, ctl_session_show,
      "Show a session's player, start and expiry."},
     {"session close", "ID", 1, 1, CTL_PLATFORM, ctl_session_close,

@@ -1,0 +1,123 @@
+// florinctl forgives a slip: it books nothing unasked, and says what a command has really done.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { BUILD, startCluster } from './support/cluster.js';
+import { run } from './support/util.js';
+
+const cluster = await startCluster({ nodes: 1 });
+after(() => cluster.stop());
+await cluster.addPlayer('ann', '100');
+
+const entries = async () => (await cluster.ledger()).length;
+const player = (id) => cluster.ok('platform', 'GET', `/v1/players/${id}`);
+const intoFullDisk = (...args) =>
+  run('sh', ['-c', 'exec "$0" "$@" >/dev/full', join(BUILD, 'florinctl'), ...args], { env: cluster.env, cwd: cluster.dir });
+
+test('an option is never the value of the option before it', async () => {
+  const before = await entries();
+  for (const slip of [
+    'correction add c1 ann EUR 500 --reason --dry-run',
+    'correction add c1 ann EUR 500 --reason --dry',
+    'correction add c1 ann EUR 500 --reason ticket --category --dry-run',
+    'player status ann blocked --reason --help',
+    'player status ann blocked --reason --key=id.hidden',
+  ]) {
+    const { code, stderr } = await cluster.ctl(...slip.split(' '));
+    assert.equal(code, 2, slip);
+    assert.match(stderr, /needs a value, but the option --/);
+    assert.doesNotMatch(stderr, /hidden/);
+  }
+  assert.equal(await entries(), before);
+
+  await cluster.ctlOk('correction', 'add', 'c1', 'ann', 'EUR', '5', '--reason=--dry-run');
+  await cluster.ctlOk('correction', 'add', 'c2', 'ann', 'EUR', '5', '--reason', '--see ticket 7');
+  assert.deepEqual((await cluster.ledger()).slice(before).map(({ reason }) => reason), ['--dry-run', '--see ticket 7']);
+});
+
+test('a write whose output is lost exits with 4, and a read or a dry run with 3', async () => {
+  for (const write of ['correction add c3 ann EUR 5 --reason r', 'bet b1 ann EUR 1', 'win w1 ann EUR 2']) {
+    const before = await entries();
+    const { code, stderr } = await intoFullDisk(...write.split(' '));
+    assert.equal(code, 4, `${write}: ${stderr}`);
+    assert.match(stderr, /was booked/);
+    assert.equal(await entries(), before + 1);
+  }
+  for (const read of ['player show ann', 'correction add c4 ann EUR 5 --reason r --dry-run']) {
+    assert.equal((await intoFullDisk(...read.split(' '))).code, 3, read);
+  }
+});
+
+test('a 503 after a send that curl has repeated by itself leaves the outcome unknown', async (t) => {
+  let requests = 0;
+  let dropped;
+  const server = createServer((request, response) => {
+    if (++requests === dropped) return request.socket.destroy();
+    response.writeHead(503, { 'content-type': 'application/problem+json' }).end('{"status":503,"code":"unavailable"}');
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const bet = () => cluster.ctl('bet', 'b2', 'ann', 'EUR', 1, '--timeout', '3s', '--endpoints', `http://127.0.0.1:${server.address().port}`);
+
+  assert.equal((await bet()).code, 3);
+  // curl repeats only a request on a connection that it has used before.
+  dropped = requests + 2;
+  assert.equal((await bet()).code, 4);
+});
+
+test('a second rotation says that it has ended the secret in use', async () => {
+  const secret = (name) => ['--secret-file', cluster.write(name, `${name}-`.repeat(8))];
+  const rotate = async (name) => (await cluster.ctl('provider', 'dialect', 'acme', ...secret(name))).stderr;
+  await cluster.ctlOk('provider', 'add', 'acme', '--dialect', 'beexar', ...secret('first'));
+  assert.doesNotMatch(await rotate('typo'), /ends it/);
+  assert.match(await rotate('right'), /ends it NOW.*bring it back/);
+  await cluster.ctlOk('provider', 'dialect', 'acme', '--overlap', '0');
+  assert.doesNotMatch(await rotate('later'), /ends it/);
+});
+
+test('new metadata names the keys that it drops, but not their values', async () => {
+  await cluster.ctlOk('player', 'metadata', 'ann', 'name=Ann', 'email=ann@example.com', 'phone=0');
+  const { stderr } = await cluster.ctl('player', 'metadata', 'ann', 'phone=1');
+  assert.deepEqual(stderr.match(/(?<=dropped the key )\w+/g).sort(), ['email', 'name']);
+  assert.doesNotMatch(stderr, /example/);
+  assert.equal((await cluster.ctl('player', 'metadata', 'ann', 'phone=2', 'name=Ann')).stderr, '');
+});
+
+test('the history shows which way each amount went', async () => {
+  await cluster.addPlayer('cy', '100');
+  await cluster.ctlOk('correction', 'add', 'down', 'cy', 'EUR', '-30', '--reason', 'r');
+  await cluster.ctlOk('correction', 'add', 'up', 'cy', 'EUR', '30', '--reason', 'r');
+  await cluster.ctlOk('bet', 'stake', 'cy', 'EUR', '30');
+  const table = await cluster.ctlOk('history', 'cy');
+  for (const row of [/ down .* from player/, / up .* to player/, / stake .* from player/]) assert.match(table, row);
+});
+
+test('a session takes a currency', async () => {
+  const session = JSON.parse(await cluster.ctlOk('session', 'open', 'ann', 'demo', 'slots', '--currency', 'EUR', '--json'));
+  assert.equal(session.currency, 'EUR');
+});
+
+test("a date includes its whole day in the player's time zone", async () => {
+  const year = new Date().getUTCFullYear() + 1;
+  for (const [id, zone, end] of [['dee', 'Asia/Tokyo', '06-01T14:59:59'], ['eve', 'America/Lima', '06-02T04:59:59']]) {
+    await cluster.ok('platform', 'POST', '/v1/players', { id, time_zone: zone });
+    const { code, stderr } = await cluster.ctl('player', 'status', id, 'self_excluded', '--until', `${year}-06-01`);
+    assert.equal(code, 0, stderr);
+    assert.ok(stderr.includes(`${zone}: ${year}-${end}`), stderr);
+    assert.match(JSON.stringify(await player(id)), new RegExp(`until":"${year}-${end}`));
+  }
+  assert.equal((await cluster.ctl('player', 'status', 'ann', 'self_excluded', '--until', `${year}-02-30`)).code, 2);
+  assert.equal((await player('ann')).status, 'active');
+});
+
+test('a statement of a mistyped player comes with a warning', async () => {
+  const statement = (id, format) =>
+    cluster.ctl('report', 'statement', '--player', id, '--from', '2020-01-01', '--to', '2020-01-31', '--output', `${id}.${format}`);
+  for (const format of ['xlsx', 'csv']) {
+    assert.match((await statement('anne', format)).stderr, /no player anne/);
+    assert.doesNotMatch((await statement('ann', format)).stderr, /warning/);
+  }
+});
