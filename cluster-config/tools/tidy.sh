@@ -34,7 +34,7 @@ version=$(clang-format --version 2>/dev/null | sed -n 's/.*version \([0-9]*\).*/
 if [ "$version" = 14 ]; then
     # All at once: it takes longer to start than to look at a file.
     said=$(clang-format --dry-run -Werror "${sources[@]}" 2>&1) ||
-        found "clang-format -i has something to do:" \
+        found "the formatting is off; to mend it, run: clang-format -i" \
             "$(sed -n 's/^\([^:]*\):[0-9]*:[0-9]*: error:.*/\1/p' <<<"$said" | sort -u | paste -sd' ')"
 else
     skipped+=("formatting (needs clang-format 14, found ${version:-none})")
