@@ -56,5 +56,13 @@ for (const page of new Set(['README.md', 'docs/integrating/launch-flow.md', ...p
   });
 }
 
+// This comes last, because the other pages expect three nodes.
+test("the README's bet is booked after the leader is killed", async () => {
+  symlinkSync(BUILD, join(cwd, 'build'));
+  const { text } = blocks('README.md').find(({ info }) => info === 'sh last');
+  assert.match(await succeed('bash', '--norc', '-euo', 'pipefail', '-c', text), /bet-2/);
+  assert.match((await run(join(ROOT, 'cluster-config/status.sh'), [], { cwd, env })).stdout, /node \d: stopped/);
+});
+
 test('the books balance after all examples', () =>
   succeed('bash', '--norc', '-c', '. run/demo.env && florinctl ledger --verify'));
