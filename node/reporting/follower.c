@@ -269,6 +269,10 @@ static int index_page(struct follower *f, bool from_checkpoint_only)
         rc = from_checkpoint_only ? feed_source_scan_checkpoint(source, &scan, &f->fault)
                                   : feed_source_scan(source, &scan, &f->fault);
     }
+    /* An idle ledger has no next page that would end the readers and free their memory. */
+    if (f->readers != NULL && position->seq >= applied_seq(f)) {
+        stop_readers(f);
+    }
     if (f->page_cut || position->seq >= f->reduced_seq + PAGE_ENTRIES / 2) {
         rollup_make_room(f->rollup); /* too slow for a visitor */
         f->reduced_seq = position->seq;

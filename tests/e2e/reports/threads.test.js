@@ -1,7 +1,7 @@
 // A rebuild on several threads gives the reports that one thread built as the entries arrived,
 // however it is interrupted. The tests run in order. SEED=n chooses other traffic.
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { createCluster } from '../support/cluster.js';
@@ -93,6 +93,12 @@ test('the reports have bonuses, debts and imports, and one thread has built them
 test('threads rebuild the same reports', async () => {
   await beginRebuild(node);
   assert.deepEqual(await reportsOf(node), expected);
+});
+
+test('the threads end with the rebuild, although no further entry arrives', async () => {
+  const tasks = `/proc/${node.process.pid}/task`;
+  const isReader = (task) => readFileSync(`${tasks}/${task}/comm`, 'utf8') === 'reports-ahead\n';
+  await waitFor('the threads to end', () => !readdirSync(tasks).some(isReader));
 });
 
 for (const signal of ['SIGTERM', 'SIGKILL']) {
