@@ -191,5 +191,5 @@ test('a page reads as much of a long statement as of a short one', async () => {
   const short = await readsOfAllPages(1000);
   await playHours(5, 50);
   const long = await readsOfAllPages(10_000);
-  assert.ok(long <= 20 * short, `${short} reads for 1,000 entries, and ${long} for 10,000`);
+  assert.ok(long <= 15 * short, `${short} reads for 1,000 entries, and ${long} for 10,000`);
 });
