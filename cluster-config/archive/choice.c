@@ -231,6 +231,17 @@ static void list_histories(const struct archive_target *t, const struct archive_
     }
 }
 
+void choice_list_histories(const struct archive_target *target)
+{
+    struct archive_bases bases;
+    struct fault ignored;
+
+    if (archive_list_bases(target->shard_dir, NULL, &bases, &ignored) == 0) {
+        list_histories(target, &bases);
+    }
+    free(bases.files);
+}
+
 int choice_check_opened(struct replay *r, struct fault *fault)
 {
     struct archive_bases bases;

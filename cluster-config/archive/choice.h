@@ -14,6 +14,9 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
  * archive's end, it warns of a newer history that has no base. */
 int choice_check_point(struct replay *r, struct fault *fault);
 
+/* Prints each history of the target's shard on stderr, with the time at which it ends. */
+void choice_list_histories(const struct archive_target *target);
+
 /* Fails if the finished replay ends in a restore that has not opened, although the target names no
  * history and an earlier cluster has one. That restore may have been a mistake, and its point would
  * be repeated unnoticed. It then lists the histories on stderr. */

@@ -118,6 +118,54 @@ static const char *history_of(const struct planner *p, const char *shard)
     return found;
 }
 
+static uint64_t generation_of_history(const char *history)
+{
+    const char *cluster = archive_history_cluster(history);
+
+    return cluster == NULL ? 0 : generation_of(slice_of(cluster));
+}
+
+/* Whether the shard's archive has that generation, and --history names an earlier one for it. */
+static bool has_passed_over(const struct planner *p, const char *shard, uint64_t generation)
+{
+    const char *named = history_of(p, shard);
+    struct archive_listing histories;
+    char path[ARCHIVE_PATH_MAX];
+    struct fault ignored;
+    bool found = false;
+
+    if (named == NULL || generation_of_history(named) >= generation) {
+        return false;
+    }
+    archive_list_histories(archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%s", p->source, shard),
+                           &histories, &ignored);
+    for (size_t i = 0; i < histories.n; i++) {
+        found |= generation_of_history(histories.entries[i]->d_name) == generation;
+    }
+    archive_listing_release(&histories);
+    return found;
+}
+
+/* A shard that has booked nothing since a rehearsal began shows no overlap, so its newest history
+ * is the rehearsal's. One restore gives all shards the same generation. A generation that the
+ * operator has rejected for one shard is therefore never taken for another by default. */
+static int check_default_history(struct planner *p, const struct replay *r)
+{
+    const uint64_t generation = generation_of_history(r->base.history);
+
+    for (unsigned i = 0; r->target->history == NULL && i < p->held.n; i++) {
+        if (has_passed_over(p, p->held.all[i], generation)) {
+            choice_list_histories(r->target);
+            return fault_set(&p->fault,
+                             "the history %s has the generation that --history passes over for "
+                             "shard %s, so it may be a rehearsal's. Choose this shard's history "
+                             "too, with --history ID=NAME",
+                             r->base.history, p->held.all[i]);
+        }
+    }
+    return 0;
+}
+
 static int add_archived_shard(struct planner *p, const char *shard)
 {
     struct archive_options options = p->options;
@@ -137,6 +185,9 @@ static int add_archived_shard(struct planner *p, const char *shard)
 
     if (point.replay.warning.text[0] != '\0') {
         ctl_fail(CTL_OK, "warning: shard %s: %s", shard, point.replay.warning.text);
+    }
+    if (rc == 0) {
+        rc = check_default_history(p, &point.replay);
     }
     if (rc == 0 && (rc = choice_check_opened(&point.replay, &p->fault)) == 0) {
         rc = add_point(p, &point, shard, point.replay.base.history);
