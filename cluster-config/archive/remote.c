@@ -12,6 +12,9 @@
  * shard-ID/HISTORY/log/BUCKET. A month's segments, one level deeper, are over a million files. */
 enum { PLACEHOLDER_DEPTH = 4 };
 
+/* The directory, below the download's, in which a base or a bucket lies until it is whole. */
+#define INCOMING ".incoming"
+
 static int make_placeholder(const char *dir, const char *name, bool is_directory,
                             struct fault *fault)
 {
@@ -130,14 +133,38 @@ static bool is_placeholder(const char *path)
     return entry == NULL;
 }
 
+/* A placeholder is replaced whole or not at all. Half a bucket would pass for the end of the log.
+ */
+static void fill_placeholder(struct archive_remote *remote, const char *path, const char *stage)
+{
+    const char *name = path + strlen(remote->dir);
+    char incoming[ARCHIVE_PATH_MAX], arrived[ARCHIVE_PATH_MAX];
+    struct fault ignored;
+
+    archive_path(incoming, "%s/" INCOMING, remote->dir);
+    archive_path(arrived, "%s%s", incoming, name);
+    archive_remove_tree(incoming, &ignored);
+    if (rclone_copy(remote->name, name, incoming, stage, &remote->failure) == 0 &&
+        rename(arrived, path) != 0) {
+        if (errno == ENOENT) {
+            /* A bucket that is empty on the remote too must not pass for a placeholder. */
+            (void)rmdir(path);
+        } else {
+            fault_set(&remote->failure, "cannot replace %s: %s", path, strerror(errno));
+        }
+    }
+    archive_remove_tree(incoming, &ignored);
+}
+
 static void download(struct archive_remote *remote, const char *path)
 {
     const char *name = path + strlen(remote->dir);
     const char *stage = strstr(name, "/base/") != NULL ? "downloading the base backup" : NULL;
 
-    /* A bucket that is empty on the remote too must not pass for a placeholder. */
-    if (rclone_copy(remote->name, name, remote->dir, stage, &remote->failure) == 0) {
-        (void)rmdir(path);
+    if (is_placeholder(path)) {
+        fill_placeholder(remote, path, stage);
+    } else {
+        rclone_copy(remote->name, name, remote->dir, stage, &remote->failure);
     }
 }
 
@@ -151,7 +178,8 @@ int archive_remote_fetch(struct archive_remote *remote, const char *path, struct
     } else if (remote->failure.text[0] == '\0' && is_placeholder(path)) {
         fault_set(&remote->failure,
                   "%s is a partial download, and lacks %s. Complete it with `rclone copy REMOTE "
-                  "%s`, or give restore-plan --remote again",
+                  "%s`, or give restore-plan --remote again. If the remote has expired that "
+                  "file, use an empty directory",
                   remote->dir, path + strlen(remote->dir) + 1, remote->dir);
     }
     if (remote->failure.text[0] == '\0') {

@@ -124,13 +124,25 @@ test('a download that has every base backup but lacks the end of the log is part
 });
 
 /** Plans with these variables. `script` runs in a shell before each rclone. */
-async function planWith(variables, remote, script = '') {
+async function planWith(variables, remote, script = '', dir = fresh()) {
   const bin = fresh();
   fs.mkdirSync(bin);
   fs.writeFileSync(join(bin, 'rclone'), `#!/bin/sh\n${script}\nPATH=\${PATH#*:} exec rclone "$@"\n`, { mode: 0o700 });
   const env = { ...process.env, ...variables, PATH: `${bin}:${process.env.PATH}` };
-  return run(join(BUILD, 'florinctl'), ['--json', 'restore-plan', fresh(), '--out', fresh(), ...from(remote)], { env });
+  return run(join(BUILD, 'florinctl'), ['--json', 'restore-plan', dir, '--out', fresh(), ...from(remote)], { env });
 }
+
+test('a download that was interrupted within a bucket is partial too', async () => {
+  const [remote, dir] = [newRemote(), fresh()];
+  const [previous, last] = files(remote, 'log').slice(-2);
+  fs.renameSync(last, join(dirname(previous), basename(last)));
+  fs.rmdirSync(dirname(last));
+  const interrupted = `case "$*" in *log/${basename(dirname(previous))}/*)
+    PATH=\${PATH#*:} rclone "$@"; find ${dir} -name ${basename(last)} -delete; echo offline >&2; exit 1;; esac`;
+  await assertFails(planWith({}, remote, interrupted, dir), /offline/);
+  await planFails(dir, ['--identity', identity], /is a partial download, and lacks .*\/log\//);
+  assert.equal((await plan(cluster, dir, ...from(remote))).shards[0].seq, bets.at(-1).seq);
+});
 
 test("the operator's rclone settings apply, and none of them hides a file", async () => {
   const calls = fresh();
