@@ -344,7 +344,7 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
     /* A replay can take hours, so an overlap is looked for before it too. The time of a seq is not
      * known yet; it is no earlier than that of its base. */
     int rc =
-        base == NULL
+        base == NULL || list.chosen == NULL
             ? 0
             : check_overlap(target, &list,
                             target->seq == UINT64_MAX ? target->time_ms : base->clock_ms, fault);
