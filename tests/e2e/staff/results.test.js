@@ -10,7 +10,7 @@ import { correction, hire, payment } from './desk.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
-const { send, read, play, hold, correct, money, funds } = moneyOf(cluster);
+const { send, read, play, hold, correct, money, funds, terms } = moneyOf(cluster);
 const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '0', { scopes: ['read', 'approve'] })];
 const why = { provider: 'demo', reason: 'Malfunction' };
 
@@ -85,6 +85,27 @@ test('florinctl warns the approver of a payout of a write-off, and still approve
     const { code, stderr } = await as(boss, ...args);
     assert.equal(code, 0);
     assert.match(stderr, /has written off 450.00000 EUR, and the player's corrections add up to 15.00000; ask a supervisor/);
+  }
+});
+
+test('florinctl calls a release a release, also if it repays a debt', async () => {
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  await cluster.addPlayer('will', '10');
+  await lapsedBesideDebt('wyn');
+  for (const player of ['will', 'wyn']) {
+    const id = await agent.ask(`wins/${(await play('wins', player, '2000')).id}/release`, why);
+    assert.equal(resultOf(await as(boss, 'show', id)), 'releases a held win of 2000.00000 EUR to the player');
+    assert.equal(resultOf(await as(boss, 'approve', id, '--reason', 'Seen')), 'released a held win of 2000.00000 EUR to the player');
+  }
+});
+
+test('florinctl does not say that a payout took money from the player', async () => {
+  await cluster.addPlayer('xan', '100');
+  await send('platform', 'bonuses', terms('xan', '20'));
+  for (const request of [['withdrawals', payment('xan', '30', 'out')], ['withdrawals/out/confirm', { gateway: 'bank' }]]) {
+    const approved = await as(boss, 'approve', await agent.ask(...request), '--reason', 'Seen');
+    assert.match(approved.stdout, /^status +approved/m);
+    assert.equal(resultOf(approved), undefined);
   }
 });
 

@@ -36,23 +36,46 @@ static bool is_void(const json_t *approval)
     return is_of_type(approval, "void") || is_of_type(approval, "round_void");
 }
 
+static bool has_preview(const json_t *approval)
+{
+    return is_void(approval) || is_of_type(approval, "win_release") ||
+           is_of_type(approval, "settle") || is_of_type(approval, "correction") ||
+           is_of_type(approval, "bonus_grant");
+}
+
+/* Sums would misname the other requests: a payout of 30 does not "take" 30, and a withdrawal of 30
+ * that forfeits a bonus of 20 does not take 20. */
+static bool is_told_by_sums(const json_t *approval)
+{
+    return has_preview(approval) || is_of_type(approval, "refund") ||
+           is_of_type(approval, "chargeback") || is_of_type(approval, "bonus_end");
+}
+
 /* ---- The result ---- */
 
-/* `change` is an element of a preview's `effects`, or of an approval's `posted`. */
-static json_t *describe_change(const json_t *change, bool is_posted)
+/* What the player gains. `change` is an element of a preview's `effects`, or of an approval's
+ * `posted`. */
+static struct amount net_of(const json_t *change)
 {
-    static const char *const verbs[][4] = {{"gives", "takes", "loses", "gets back"},
-                                           {"gave", "took", "lost", "got back"}};
     static const char *const funds[] = {"available", "held", "cash", "bonus"};
-    const char *const *verb = verbs[is_posted];
-    const char *currency = ctl_text(change, "currency");
-    struct amount net = {0}, lost = {0};
-    char text[AMOUNT_TEXT_MAX], loss[AMOUNT_TEXT_MAX + 64] = "";
+    struct amount net = {0};
 
     for (size_t i = 0; i < sizeof funds / sizeof *funds; i++) {
         add_member(&net, 1, change, funds[i]);
     }
     add_member(&net, -1, change, "debt");
+    return net;
+}
+
+static json_t *describe_change(const json_t *change, bool is_posted)
+{
+    static const char *const verbs[][4] = {{"gives", "takes", "loses", "gets back"},
+                                           {"gave", "took", "lost", "got back"}};
+    const char *const *verb = verbs[is_posted];
+    const char *currency = ctl_text(change, "currency");
+    struct amount net = net_of(change), lost = {0};
+    char text[AMOUNT_TEXT_MAX], loss[AMOUNT_TEXT_MAX + 64] = "";
+
     add_member(&lost, 1, change, "written_off");
     if (lost.minor != 0) {
         snprintf(loss, sizeof loss, "; the casino %s %s %s", verb[lost.minor > 0 ? 2 : 3],
@@ -66,26 +89,25 @@ static json_t *describe_change(const json_t *change, bool is_posted)
                         loss);
 }
 
-/* Whether the entries only move money between the player's available and held cash. */
+/* Whether the entries only move money among the player's own funds and debt. */
 static bool changes_nothing(const json_t *change)
 {
-    static const char *const funds[] = {"bonus", "debt", "written_off"};
-    struct amount cash = {0};
-    bool is_zero = true;
+    struct amount lost = {0};
 
-    add_member(&cash, 1, change, "available");
-    add_member(&cash, 1, change, "held");
-    add_member(&cash, 1, change, "cash");
-    for (size_t i = 0; i < sizeof funds / sizeof *funds; i++) {
-        struct amount other = {0};
-
-        add_member(&other, 1, change, funds[i]);
-        is_zero &= other.minor == 0;
-    }
-    return is_zero && cash.minor == 0;
+    add_member(&lost, 1, change, "written_off");
+    return lost.minor == 0 && net_of(change).minor == 0;
 }
 
-static json_t *describe_changes(const json_t *changes, bool is_posted)
+/* A held win is in the balance already, so its release adds up to zero. */
+static json_t *describe_release(const json_t *approval, bool is_posted)
+{
+    const json_t *value = json_array_get(json_object_get(approval, "amounts"), 0);
+
+    return json_sprintf("%s a held win of %s %s to the player", is_posted ? "released" : "releases",
+                        ctl_text(value, "amount"), ctl_text(value, "currency"));
+}
+
+static json_t *describe_changes(const json_t *approval, const json_t *changes, bool is_posted)
 {
     json_t *all = NULL;
     const json_t *each;
@@ -104,6 +126,9 @@ static json_t *describe_changes(const json_t *changes, bool is_posted)
         json_decref(earlier);
         json_decref(own);
     }
+    if (all == NULL && json_array_size(changes) > 0 && is_of_type(approval, "win_release")) {
+        return describe_release(approval, is_posted);
+    }
     return all != NULL ? all : json_string("no money enters or leaves the player's account");
 }
 
@@ -119,7 +144,7 @@ static json_t *preview(struct ctl *ctl, const json_t *approval)
     int status = ctl_consult(ctl, path, "{\"reason\":\"preview\",\"dry_run\":true}", &reply);
 
     if (status == 200) {
-        result = describe_changes(json_object_get(reply.body, "effects"), false);
+        result = describe_changes(approval, json_object_get(reply.body, "effects"), false);
     } else if ((status == 409 || status == 422) && !ctl_is_problem(&reply, "upgrade_required")) {
         result = json_sprintf("cannot be applied now (%s)", ctl_text(reply.body, "code"));
     } else if (is_void(approval)) {
@@ -135,8 +160,8 @@ json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval)
     const json_t *effects = json_object_get(approval, "effects");
     const json_t *posted = json_object_get(approval, "posted");
 
-    if (effects != NULL || posted != NULL) {
-        return describe_changes(effects != NULL ? effects : posted, effects == NULL);
+    if (effects != NULL || (posted != NULL && is_told_by_sums(approval))) {
+        return describe_changes(approval, effects != NULL ? effects : posted, effects == NULL);
     }
     if (ctl_text_is(approval, "status", "approved")) {
         return is_void(approval) ? json_string("may have taken less than its amount from the "
@@ -146,11 +171,7 @@ json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval)
     if (!ctl_text_is(approval, "status", "pending")) {
         return json_string("this request moved no money");
     }
-    bool has_preview = is_void(approval) || is_of_type(approval, "win_release") ||
-                       is_of_type(approval, "settle") || is_of_type(approval, "correction") ||
-                       is_of_type(approval, "bonus_grant");
-
-    return has_preview ? preview(ctl, approval) : NULL;
+    return has_preview(approval) ? preview(ctl, approval) : NULL;
 }
 
 /* ---- Warnings ---- */
