@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { correction, hire } from '../staff/desk.js';
+import { openAdyen } from '../dialects/adyen-support.js';
+import { correction, hire, payment } from '../staff/desk.js';
 import { moneyOf } from '../support/money.js';
+import { payment as adyenPayment } from '../support/providers/adyen.js';
 import { Slotegrator } from '../support/providers/slotegrator.js';
 import { openDesk, Reason } from './desk.js';
 
@@ -41,6 +43,37 @@ test('the second of two payouts shows that a colleague has made up for the write
   await boss.look('payouts-write-off');
   await boss.lookNarrow('payouts-write-off');
   assert.equal(await warningsOn(boss, ...payoutPage(first)), '');
+});
+
+test('a payout that a colleague has ended meanwhile is not offered for payment', async () => {
+  await cluster.addPlayer('abe', '30');
+  const [confirmed, cancelled, late] = [await hold('abe', '10'), await hold('abe', '10'), await hold('abe', '10')];
+  const colleague = await hire(cluster, '100');
+  const end = async (id, how) => assert.equal((await colleague.post(`withdrawals/${id}/${how}`, { gateway: 'bank' })).status, 200);
+  const review = (id) => anna.prepare('Confirm', { Reason }, anna.main.getByRole('row', { name: id }));
+  await anna.open('attention', { queue: 'withdrawals' });
+  for (const [id, how, text] of [[confirmed, 'confirm', /already been confirmed.*Do not pay it again/], [cancelled, 'cancel', /cancelled, so do not pay/]]) {
+    await end(id, how);
+    await review(id);
+    await anna.see(text, anna.dialog.locator('form > .slot .notice'));
+    await anna.button('Cancel', anna.dialog).click();
+  }
+
+  const confirm = await review(late);
+  await confirm.waitFor();
+  await end(late, 'confirm');
+  await confirm.click();
+  await anna.see(/^Nothing was changed.*Do not pay it again/, anna.dialog);
+});
+
+test('a refund that a colleague has recorded meanwhile is not to be made again', async () => {
+  const adyen = await openAdyen(cluster);
+  await adyen.deliver(adyenPayment('stray', 'nobody', 17_00));
+  await anna.open('attention', { queue: 'unallocated' });
+  const colleague = await hire(cluster, '100');
+  assert.equal((await colleague.post('unallocated/stray/refund', { gateway: adyen.gateway, reason: 'Asked for' })).status, 200);
+  await anna.prepare('Refund', { Reason });
+  await anna.see('Do not refund it at the gateway.', anna.dialog.locator('form > .slot .notice'));
 });
 
 test('a payout says when its history was not checked', async () => {
@@ -87,6 +120,7 @@ test('a void that takes nothing says so before and after its approval', async ()
   await boss.perform('Approve', { Reason });
   assert.equal(await resultFor(anna), 'This took 0.00 EUR from the player; the casino lost 500.00 EUR.');
   await anna.look('request-approved');
+  await anna.see('Further bets and wins do not count', anna.card('Request'));
 
   await anna.open('round', { id: 'r', provider: 'demo', player: 'tom' });
   assert.match(await anna.stat('Net for the player').innerText(), /\s490.00 EUR/);
@@ -119,6 +153,8 @@ test('a void says that the provider has already reversed its win', async () => {
 test('a history shows cash and bonus funds apart', async () => {
   await cluster.addPlayer('val');
   await send('platform', 'bonuses', terms('val', '25', { wagering: 1, max_conversion: '100' }));
+  await anna.open('player', { id: 'val' });
+  await anna.see('Bonus funds cannot be withdrawn.', anna.card('Restrictions and holds'));
   await play('bets', 'val', '15');
   await play('wins', 'val', '15');
   await play('bets', 'val', '10', { round: 'last' });
@@ -138,6 +174,24 @@ test('a released win is called released in every list', async () => {
     await anna.open(...page);
     await anna.main.locator('.badge', { hasText: 'Released' }).waitFor();
     assert.doesNotMatch(await anna.main.innerText(), /Sent for review/);
+  }
+});
+
+test('a release that repays a debt does not say that it takes nothing', async () => {
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  for (const [player, debt, expected] of [
+    ['xia', '50', 'This makes 1,950.00 EUR of held money available to the player, and repays 50.00 EUR of debt with the rest.'],
+    ['yan', '3000', 'This repays 2,000.00 EUR of the player’s debt with held money.'],
+  ]) {
+    await cluster.addPlayer(player);
+    const deposit = await send('gateway', 'deposits', payment(player, debt));
+    await play('bets', player, debt);
+    await send('gateway', 'chargebacks', { ...payment(player, debt), original: deposit.id });
+    const id = await agent.ask(`wins/${(await play('wins', player, '2000')).id}/release`, { provider: 'demo' });
+    await boss.open('approval', { id });
+    assert.equal((await boss.verdict(boss.main)).result, expected);
+    await boss.perform('Approve', { Reason });
+    assert.equal((await boss.verdict(boss.main)).result, 'This released a held win of 2,000.00 EUR.');
   }
 });
 

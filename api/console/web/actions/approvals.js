@@ -3,7 +3,7 @@
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Approval, Warning} from '../lib/types.js' */
 import { accountName } from '../lib/accounts.js';
-import { atScaleOf, formatMoney, isZero, toUnits } from '../lib/amount.js';
+import { atScaleOf, formatMoney, isZero, negate, sum, toUnits } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
 import { describe, readSubject, resultOf } from '../lib/operation.js';
@@ -76,7 +76,7 @@ const UNREAD = 'What this request concerns could not be read, so its effect is n
 function pastResult(approval, operation) {
   const { type } = operation;
   const posted = approval.posted ?? [];
-  const hasMoved = posted.some(({ cash, bonus, debt }) => [cash, bonus, debt].some((change) => !isZero(change)));
+  const hasMoved = posted.some(({ cash, bonus, debt }) => !isZero(sum([cash, bonus, negate(debt)])));
   const mayDiffer = hasPreview(type) || ['refund', 'chargeback', 'bonus_end'].includes(type);
   if (posted.length > 0 && (isVoid(type) || (mayDiffer && hasMoved))) return postedResult(posted);
   return resultOf(operation, {}, atScale(approval, statedAmount(approval)), 'past');

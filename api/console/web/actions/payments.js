@@ -8,7 +8,7 @@ import { readCluster } from '../lib/health.js';
 import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
-import { actionWarnings } from '../lib/warnings.js';
+import { Obstacle, PAID_ALREADY, actionWarnings, endedWarning, resolvedWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
 import { warningNotice } from '../ui/effects.js';
 import {
@@ -76,12 +76,15 @@ const owner = ({ gateway, player }) => ({ gateway, player });
  * Reads the entry again, because the page or queue that shows it may be old.
  * @param {string} type
  * @param {Entry} entry
+ */
+const readAgain = (type, entry) => readSubject({ type, original: entry.id, ...scopeOf(entry) });
+
+/**
+ * @param {string} type
+ * @param {Entry} entry
  * @param {object} fields
  */
-async function describeOn(type, entry, fields) {
-  const operation = { type, original: entry.id, ...fields };
-  return describe(operation, await readSubject({ type, original: entry.id, ...scopeOf(entry) }));
-}
+const describeOn = async (type, entry, fields) => describe({ type, original: entry.id, ...fields }, await readAgain(type, entry));
 
 /**
  * For the form, so that staff read them before they type.
@@ -106,6 +109,7 @@ export const confirmWithdrawal = async (hold) => perform({
   effect: 'Books the payout. Florin sends no money: unless the gateway has paid already, pay it out ' +
     'there once this has succeeded.',
   success: 'Withdrawal confirmed.',
+  repeated: PAID_ALREADY,
   errors: {
     ...NOT_SHARED,
     player_frozen: 'The player is frozen. Confirm the withdrawal again after the freeze.',
@@ -122,12 +126,15 @@ export const confirmWithdrawal = async (hold) => perform({
   ],
   async prepare({ amount: typed, reason }) {
     const paid = amountUpTo(typed, requestedOf(hold), hold.currency, 'on hold');
+    const subject = await readAgain('withdrawal_confirm', hold);
+    const ended = endedWarning(subject.entry);
+    if (ended) throw new Obstacle(ended);
     const body = { ...owner(hold), reason, ...((await readCluster()).feature_level >= 7 && { check_debt: true }) };
     // Without an amount, the gateway's own confirmation of the whole is the same request.
     const part = toUnits(paid) < toUnits(requestedOf(hold)) && { amount: paid };
     return {
       call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body: { ...body, ...part } },
-      ...await describeOn('withdrawal_confirm', hold, { ...body, ...(part && { paid }) }),
+      ...await describe({ type: 'withdrawal_confirm', original: hold.id, ...body, ...(part && { paid }) }, subject),
     };
   },
 });
@@ -296,13 +303,27 @@ export const assignPayment = (payment) => perform({
   },
 });
 
-/** @param {Unallocated} payment */
-export const refundPayment = (payment) => withReason({
+/**
+ * The ledger answers a second refund like the first, so this reads the payment again.
+ * @param {Unallocated} payment
+ */
+export const refundPayment = ({ id, gateway }) => perform({
   title: 'Record refund',
   effect: 'Books the payment as returned. Florin sends no money: also refund it at the gateway.',
   success: 'Refund recorded.',
-}, path`/unallocated/${payment.id}/refund`, { gateway: payment.gateway },
-  { type: 'unallocated_refund', ...paymentFields(payment) });
+  movesMoney: true,
+  fields: reasonField(),
+  async prepare({ reason }) {
+    /** @type {Unallocated} */
+    const payment = await get(path`/unallocated/${id}`, { gateway });
+    const resolved = resolvedWarning(payment);
+    if (resolved) throw new Obstacle(resolved);
+    return {
+      call: { method: 'POST', path: path`/unallocated/${id}/refund`, body: { gateway, reason } },
+      ...await describe({ type: 'unallocated_refund', ...paymentFields(payment), reason }, {}),
+    };
+  },
+});
 
 /**
  * @param {Unallocated} payment

@@ -138,6 +138,16 @@ async function subjectFacts(operation, subject) {
 }
 
 /**
+ * @param {Operation} operation One with `if_seq`.
+ * @param {Subject} subject
+ */
+function roundCondition({ type }, { entry }) {
+  const unchanged = 'The round has not changed since the request';
+  if (type !== 'void' || entry?.type === 'bet') return unchanged;
+  return `${unchanged}. Further bets and wins do not count while the void of a win awaits approval`;
+}
+
+/**
  * @param {Operation} operation
  * @param {Subject} subject
  * @param {string | undefined} amount
@@ -181,7 +191,7 @@ export async function describe(operation, subject) {
       ['Stated', operation.not_paid && 'It was reported as paid, but was not'],
       ['Stated', operation.resent && 'It was accepted before a restore'],
       ['Only if', operation.check_debt && 'The player has no debt'],
-      ['Only if', operation.if_seq !== undefined && 'The round has not changed since the request'],
+      ['Only if', operation.if_seq !== undefined && roundCondition(operation, subject ?? {})],
       ['Category', operation.category],
       ['Reason', operation.reason],
       ...Object.entries(operation.metadata ?? {}).map(([name, value]) =>

@@ -7,7 +7,8 @@ import { plural } from './text.js';
 
 const PAST = new Map(Object.entries({
   allows: 'allowed', books: 'booked', closes: 'closed', drops: 'dropped', gets: 'got', gives: 'gave', holds: 'held',
-  lets: 'let', loses: 'lost', makes: 'made', moves: 'moved', releases: 'released', reverses: 'reversed', takes: 'took',
+  lets: 'let', loses: 'lost', makes: 'made', moves: 'moved', releases: 'released', repays: 'repaid', reverses: 'reversed',
+  takes: 'took',
 }));
 
 /**
@@ -32,6 +33,13 @@ function changeText(currency, funds, lost, tense) {
     if (names === '') return `This ${verb('moves')} no money to or from the player.`;
     if (names === 'available,held' && toUnits(funds.held) < 0n) {
       return `This ${verb('makes')} ${money(funds.held)} of held money available to the player.`;
+    }
+    if (names === 'held,debt' && toUnits(funds.held) < 0n) {
+      return `This ${verb('repays')} ${money(funds.debt)} of the player’s debt with held money.`;
+    }
+    if (names === 'available,held,debt' && toUnits(funds.available) > 0n && toUnits(funds.debt) < 0n) {
+      return `This ${verb('makes')} ${money(funds.available)} of held money available to the player, and ` +
+        `${verb('repays')} ${money(funds.debt)} of debt with the rest.`;
     }
   }
   const whole = toUnits(net) > 0n ? `${verb('gives')} the player ${money(net)}` : `${verb('takes')} ${money(net)} from the player`;

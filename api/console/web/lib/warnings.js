@@ -3,7 +3,7 @@
 //
 // A warning states facts. It tells staff to move money only if it disappears once someone has done so.
 /** @import {Subject} from './operation.js' */
-/** @import {Approval, Entry, Operation, Player, Principal, Round, Warning} from './types.js' */
+/** @import {Approval, Entry, Operation, Player, Principal, Round, Unallocated, Warning} from './types.js' */
 import { isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { forfeitWarnings } from './bonus.js';
@@ -38,7 +38,7 @@ export const asWarning = (warning) => (typeof warning === 'string' ? { text: war
 export const distinct = (found) =>
   [...new Map(found.flatMap((each) => (each ? [asWarning(each)] : [])).map((each) => [each.text, each])).values()];
 
-/* ---- Payouts ---- */
+/* ---- Payouts and refunds ---- */
 
 /**
  * Staff may pay before they confirm, and a refused confirmation would tell them of a lock too late.
@@ -95,6 +95,32 @@ export async function payoutWarnings(hold, approval) {
   const [account, writeOffs] = await Promise.all([accountWarnings(hold), writeOffWarnings(hold)]);
   return distinct([paidWarning(hold, approval), ...account, ...writeOffs, !approval && allowanceWarning(hold)]);
 }
+
+export const PAID_ALREADY = 'This withdrawal has already been confirmed, by a colleague or by the gateway. ' +
+  'Do not pay it again: check with the gateway.';
+
+/**
+ * A queue or page can be older than a colleague's decision. The ledger would accept a second confirmation
+ * as a repeat, and staff pay out once a confirmation has succeeded.
+ * @param {Entry | undefined} hold As it is now.
+ * @returns {Warning | undefined}
+ */
+export function endedWarning(hold) {
+  if (!hold?.state || hold.state === 'pending') return undefined;
+  const links = [{ text: 'Open the withdrawal', href: href('transaction', { id: hold.id, gateway: hold.gateway, player: hold.player }) }];
+  if (hold.state === 'confirmed') return { text: PAID_ALREADY, links };
+  const end = hold.state === 'expired' ? 'has expired' : 'has been cancelled';
+  return { text: `This withdrawal ${end}, so do not pay it out. If it has been paid, tell a supervisor.`, links };
+}
+
+/**
+ * @param {Unallocated} payment As it is now.
+ * @returns {Warning | undefined}
+ */
+export const resolvedWarning = ({ id, gateway, status }) => (status === 'open' ? undefined : {
+  text: 'This payment has been assigned or returned in the meantime. Do not refund it at the gateway.',
+  links: [{ text: 'Open the payment', href: href('unallocated', { id, gateway }) }],
+});
 
 /* ---- Bets and wins ---- */
 

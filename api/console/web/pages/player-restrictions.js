@@ -102,8 +102,10 @@ export function restrictionsCard(player, balances, reads) {
   return card('Restrictions and holds', load(read, ([holds, approvals]) => {
     const lines = [...statusLines(player, balances), ...fundsLines(balances, holds), limitLine(player.limits),
       approvalLine(player.id, approvals)].filter(Boolean);
-    const list = h('ul', 'restrictions',
-      lines.length > 0 ? lines : h('li', 'good', div('muted', 'Nothing restricts this account or holds its funds.')));
+    const allClear = balances.some((funds) => !isZero(funds.bonus_balance))
+      ? 'Nothing restricts this account or holds its cash. Bonus funds cannot be withdrawn.'
+      : 'Nothing restricts this account or holds its funds.';
+    const list = h('ul', 'restrictions', lines.length > 0 ? lines : h('li', 'good', div('muted', allClear)));
     // A report can be slow or off, and the other lines must not wait for it.
     reads.openRounds().then(({ rounds }) => list.append(roundLine(rounds) || ''), () => {});
     return list;

@@ -19,6 +19,7 @@ import { button, facts, fold, notice, toast } from './widgets.js';
  * @property {Child} [fields]
  * @property {(values: Params) => Change | Promise<Change>} prepare Changes nothing; may throw.
  * @property {string | ((result: any) => string)} success
+ * @property {string} [repeated] A warning to acknowledge if someone else had booked the same already.
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
  * @property {boolean} [danger]
@@ -70,6 +71,11 @@ function announce(action, result) {
       h('p', {}, 'It is applied when a colleague approves it, within seven days. ' +
         'Do not make it again.'),
       h('a', { href: href('approval', { id: result.approval }) }, 'Open the request'));
+    return;
+  }
+  if (result.replayed && action.repeated) {
+    refresh();
+    inform('Nothing was changed', notice('warn', action.repeated));
     return;
   }
   const repeated = action.movesMoney
