@@ -74,6 +74,15 @@ test('a refund that a colleague has recorded meanwhile is not to be made again',
   assert.equal((await colleague.post('unallocated/stray/refund', { gateway: adyen.gateway, reason: 'Asked for' })).status, 200);
   await anna.prepare('Refund', { Reason });
   await anna.see('Do not refund it at the gateway.', anna.dialog.locator('form > .slot .notice'));
+  await anna.button('Cancel', anna.dialog).click();
+
+  await adyen.deliver(adyenPayment('late', 'nobody', 18_00));
+  await anna.open('unallocated', { id: 'late', gateway: adyen.gateway });
+  const confirm = await anna.prepare('Refund', { Reason });
+  await confirm.waitFor();
+  assert.equal((await colleague.post('unallocated/late/refund', { gateway: adyen.gateway, reason: 'Asked for' })).status, 200);
+  await confirm.click();
+  await anna.see(/^Nothing was changed.*Do not refund it again/, anna.dialog);
 });
 
 test('a payout says when its history was not checked', async () => {

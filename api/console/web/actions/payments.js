@@ -7,6 +7,7 @@ import { div } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
 import { Obstacle, PAID_ALREADY, actionWarnings, endedWarning, resolvedWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
@@ -304,15 +305,22 @@ export const assignPayment = (payment) => perform({
 });
 
 /**
- * The ledger answers a second refund like the first, so this reads the payment again.
+ * The ledger answers a second refund like the first, so this reads the payment again, before and after.
  * @param {Unallocated} payment
  */
 export const refundPayment = ({ id, gateway }) => perform({
   title: 'Record refund',
   effect: 'Books the payment as returned. Florin sends no money: also refund it at the gateway.',
   success: 'Refund recorded.',
+  repeated: 'A colleague or the gateway has already recorded this refund. Do not refund it again: check with the gateway.',
   movesMoney: true,
   fields: reasonField(),
+  async wasRepeat() {
+    /** @type {{entries?: Entry[]}} */
+    const { entries = [] } = await get(path`/unallocated/${id}`, { gateway });
+    const refund = entries.findLast((entry) => entry.debit === 'house:unallocated');
+    return refund !== undefined && refund.actor !== session()?.principal;
+  },
   async prepare({ reason }) {
     /** @type {Unallocated} */
     const payment = await get(path`/unallocated/${id}`, { gateway });

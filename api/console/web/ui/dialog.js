@@ -20,6 +20,7 @@ import { button, facts, fold, notice, toast } from './widgets.js';
  * @property {(values: Params) => Change | Promise<Change>} prepare Changes nothing; may throw.
  * @property {string | ((result: any) => string)} success
  * @property {string} [repeated] A warning to acknowledge if someone else had booked the same already.
+ * @property {() => Promise<boolean>} [wasRepeat] Finds that out afterwards, for a response that has no `replayed`.
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
  * @property {boolean} [danger]
@@ -169,8 +170,10 @@ function review(action, dialog, change, back) {
     try {
       const result =
         await (action.movesMoney ? sendOnce(action.title, change) : sendAll(change));
+      // The change is booked by now, so a read that fails must not look like its failure.
+      const isRepeat = await action.wasRepeat?.().catch(() => false);
       dialog.close();
-      announce(action, result);
+      announce(action, isRepeat ? { ...result, replayed: true } : result);
     } catch (error) {
       if (closeIfStale(error, dialog)) return;
       const uncertain = error instanceof ApiError && error.uncertain;
