@@ -407,8 +407,10 @@ static int open_segments(struct log *log, struct fault *fault)
         const uint64_t next =
             damaged == 0 ? 0 : log_segment_begins_at(log->disk, &log->manifest, damaged + 1);
 
-        /* The snapshot's own entry stays, so that check_snapshot can compare its term. */
-        if (next == 0 || next > log->manifest.snapshot.index || MUTANT(log, MUTANT_FATAL_START)) {
+        /* The snapshot's own entry stays, so that check_snapshot can compare its term. A tool that
+         * has named the entries that it needs must not go on with fewer. */
+        if (next == 0 || next > log->manifest.snapshot.index || log->needed_from != 0 ||
+            MUTANT(log, MUTANT_FATAL_START)) {
             return -1;
         }
         log_report_dropped(log->reporter, next - 1, fault);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "cluster-config/archive/packed.h"
@@ -189,8 +190,15 @@ static int read_archive(struct search *s, const char *dir, struct fault *fault)
 
 static int take_log(struct search *s, struct survivor *tail, struct fault *fault)
 {
-    if (survivor_reach_back(tail, s->agreed + 1, UINT64_MAX, fault) != 0) {
-        return -1;
+    struct fault why;
+
+    /* An inspection does not read the held log, so another member may have a sound one. */
+    if (survivor_reach_back(tail, s->agreed + 1, UINT64_MAX, &why) != 0) {
+        return fault_set(fault,
+                         "the log of node %" PRIu64 " cannot be used (%.*s); nothing was done. "
+                         "Repeat without that log: give florin-site --fenced=HOST, or "
+                         "change recover's --tail",
+                         tail->config->node_id, (int)strcspn(why.text, ";"), why.text);
     }
     struct log *log = tail->log;
     struct bytes data = {0};
@@ -211,6 +219,15 @@ static int take_log(struct search *s, struct survivor *tail, struct fault *fault
     }
     bytes_release(&data);
     return rc;
+}
+
+static void say_taken(const struct search *s, const struct survivor *tail)
+{
+    printf(s->agreed == tail->last_index
+               ? "\nThe log of node %" PRIu64 " continues this log to entry %" PRIu64 ".\n"
+               : "\nThe log of node %" PRIu64 " cannot continue this log. Keep that node's "
+                 "data, which has entries up to %" PRIu64 ".\n",
+           tail->config->node_id, tail->last_index);
 }
 
 /* A log that ends later, by term and then by index, has every committed entry of the other one. So
@@ -236,11 +253,9 @@ static int read_tail(struct search *s, const struct recover_options *o, struct f
                        tail.cluster_name, s->survivor->cluster_name);
     } else if (tail.last_term > term || (tail.last_term == term && tail.last_index > index)) {
         rc = take_log(s, &tail, fault);
-        printf(s->agreed == tail.last_index
-                   ? "\nThe log of node %" PRIu64 " continues this log to entry %" PRIu64 ".\n"
-                   : "\nThe log of node %" PRIu64 " cannot continue this log. Keep that node's "
-                     "data, which has entries up to %" PRIu64 ".\n",
-               o->tail_node, tail.last_index);
+        if (rc == 0) {
+            say_taken(s, &tail);
+        }
     }
     survivor_close(&tail);
     return rc;

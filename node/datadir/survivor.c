@@ -58,7 +58,7 @@ int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struc
             break;
         }
         /* No header tells where a term begins, so an earlier term needs the whole log. */
-        const uint64_t from = first > index ? index : 0;
+        const uint64_t from = first > index && index > 0 ? index : 1;
 
         log_close(s->log);
         if (open_log_from(s, from, fault) != 0) {

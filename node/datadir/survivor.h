@@ -41,7 +41,7 @@ void survivor_close(struct survivor *s);
 int survivor_try(struct survivor *s, struct fault *fault);
 
 /* Opens the log as far back as an entry that is at most `index` and of at most `term`, or else
- * whole. It must precede survivor_adopt_log. */
+ * whole. Damage in that part is a failure. It must precede survivor_adopt_log. */
 int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struct fault *fault);
 
 /* Opens only the log, from its snapshot on, and finds its end and its members. Close it with

@@ -4,22 +4,22 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { copiesOf } from '../e2e/large-store/support.js';
+import { copiesOf, flipHeldBit } from '../e2e/large-store/support.js';
 import { balance, money } from '../e2e/reopening/support.js';
 import { BUILD } from '../e2e/support/cluster.js';
 import { fillLog, metric } from '../e2e/support/log.js';
 import { hostOf, isReplay, recordRuns } from '../e2e/support/site.js';
 import { run, waitFor } from '../e2e/support/util.js';
-import { startSites, succeeds } from './support.js';
+import { refuses, startSites, succeeds } from './support.js';
 
 const isSegment = (name) => name.endsWith('.seg');
 const filesOf = (node) => readdirSync(join(node.dataDir, 'raft')).sort();
 const florind = (node, ...args) => run(join(BUILD, 'florind'), ['--config', node.writeConfig(), ...args]);
 
 /** The third standby is dead from the start. */
-async function startHolding(t, config = {}) {
-  const prepare = ({ nodes }) => nodes.forEach((node) => Object.assign(node.config, { raft_trailing: 2, checkpoint_interval: '200ms', ...config }));
-  const sites = await startSites(t, { prepare, release: null });
+async function startHolding(t, layout = {}) {
+  const prepare = ({ nodes }) => nodes.forEach((node) => Object.assign(node.config, { raft_trailing: 2, checkpoint_interval: '200ms' }));
+  const sites = await startSites(t, { ...layout, prepare, release: null });
   const dead = sites.standbys.pop();
   await sites.cluster.addPlayer('alice', '100');
   await dead.kill();
@@ -39,7 +39,7 @@ async function betTenAndDie({ cluster, old: [voter] }) {
   await voter.kill();
 }
 
-const failOver = (sites) => succeeds(sites.run('failover', ...sites.standbys.map(hostOf), '--yes'));
+const failOver = (sites, ...options) => succeeds(sites.run('failover', ...sites.standbys.map(hostOf), '--yes', ...options));
 
 test('ten bets travel without the held log, and no inspection repeats a replay', async (t) => {
   const sites = await startHolding(t);
@@ -104,4 +104,24 @@ test('--facts and recover raise the limit of open files', async (t) => {
   assert.ok(filesOf(voter).length > 24);
   assert.equal(JSON.parse(await succeeds(limited('--facts'))).error, undefined);
   await succeeds(limited('--recover'));
+});
+
+test('damage in the held log of one old voter loses no bet that another one has', async (t) => {
+  const sites = await startHolding(t, { voters: 3 });
+  const { cluster, old, standbys } = sites;
+  await Promise.all(standbys.map((node) => node.stop()));
+  await fillAndCheckpoint(sites, 6);
+  await cluster.ok('provider', 'POST', '/v1/bets', money('in-the-gap', 'ann', '10'));
+  const end = Math.max(...(await Promise.all(old.map((node) => metric(node, 'florin_commit_index')))));
+  for (const node of old) await waitFor('the last bet', async () => (await metric(node, 'florin_commit_index')) >= end);
+  await Promise.all(old.map((node) => node.kill()));
+  // The failover prefers the log that ends last, and then the lowest id.
+  const facts = await Promise.all(old.map(sites.run.facts));
+  const [first, second] = facts.sort((a, b) => b.last_term - a.last_term || b.last_index - a.last_index).map(({ node_id: id }) => id);
+  const damaged = old.find(({ id }) => id === first);
+  flipHeldBit(damaged);
+
+  await refuses(sites.run('failover', ...standbys.map(hostOf), '--yes'), /cannot be used.*wrong checksum.*--fenced/);
+  assert.match(await failOver(sites, `--fenced=${hostOf(damaged)}`), new RegExp(`the log of node ${second} continues this log`));
+  assert.equal(await balance(cluster, 'ann'), 990);
 });

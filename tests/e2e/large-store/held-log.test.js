@@ -1,14 +1,12 @@
 // What an operator sees of the log that is held for a dead member, and what damage to it costs.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { doctor } from '../doctor/support.js';
 import { startCluster } from '../support/cluster.js';
 import { fillLog, metric } from '../support/log.js';
 import { waitFor } from '../support/util.js';
-import { COMPACTING, bet, betUntilPast, copiesOf, lead } from './support.js';
+import { COMPACTING, bet, betUntilPast, copiesOf, flipHeldBit, lead } from './support.js';
 
 const MIB = 2 ** 20;
 const heldFor = (node, member) => metric(node, `florin_peer_held_log_bytes\\{peer="${member.id}"\\}`);
@@ -25,14 +23,6 @@ async function withDeadMember(t, config) {
 async function fill(cluster, megabytes) {
   await fillLog(cluster, megabytes);
   await betUntilPast(cluster, 'florin_checkpoint_index');
-}
-
-function flipHeldBit(node) {
-  const folder = join(node.dataDir, 'raft');
-  const path = join(folder, readdirSync(folder).filter((name) => name.endsWith('.seg')).sort()[2]);
-  const bytes = readFileSync(path);
-  bytes[100_000] ^= 1;
-  writeFileSync(path, bytes, { flag: 'r+' });
 }
 
 test('a metric shows the hold, and the doctor warns from half of it until it is released', async (t) => {

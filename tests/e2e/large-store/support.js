@@ -1,5 +1,7 @@
 // Clusters whose logs are short and whose copies are slow.
 import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { metric } from '../support/log.js';
 import { waitFor } from '../support/util.js';
@@ -32,3 +34,12 @@ export async function betUntilPast(cluster, name) {
 
 export const lead = (cluster, node) =>
   waitFor(`node ${node.id} to lead`, async () => (await cluster.ctlOk('cluster', 'transfer', node.id), (await cluster.leader()) === node));
+
+/** Damages the node's third oldest log segment. @param {{dataDir: string}} node */
+export function flipHeldBit(node) {
+  const folder = join(node.dataDir, 'raft');
+  const path = join(folder, readdirSync(folder).filter((name) => name.endsWith('.seg')).sort()[2]);
+  const bytes = readFileSync(path);
+  bytes[100_000] ^= 1;
+  writeFileSync(path, bytes, { flag: 'r+' });
+}
