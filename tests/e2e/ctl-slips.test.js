@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 
 import { BUILD, startCluster } from './support/cluster.js';
+import { startShards } from './support/shards.js';
 import { run } from './support/util.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -14,8 +16,8 @@ await cluster.addPlayer('ann', '100');
 
 const entries = async () => (await cluster.ledger()).length;
 const player = (id) => cluster.ok('platform', 'GET', `/v1/players/${id}`);
-const intoFullDisk = (...args) =>
-  run('sh', ['-c', 'exec "$0" "$@" >/dev/full', join(BUILD, 'florinctl'), ...args], { env: cluster.env, cwd: cluster.dir });
+const intoFullDisk = ({ env, dir }, ...args) =>
+  run('sh', ['-c', 'exec "$0" "$@" >/dev/full', join(BUILD, 'florinctl'), ...args], { env, cwd: dir });
 
 test('an option is never the value of the option before it', async () => {
   const before = await entries();
@@ -41,13 +43,13 @@ test('an option is never the value of the option before it', async () => {
 test('a write whose output is lost exits with 4, and a read or a dry run with 3', async () => {
   for (const write of ['correction add c3 ann EUR 5 --reason r', 'bet b1 ann EUR 1', 'win w1 ann EUR 2']) {
     const before = await entries();
-    const { code, stderr } = await intoFullDisk(...write.split(' '));
+    const { code, stderr } = await intoFullDisk(cluster, ...write.split(' '));
     assert.equal(code, 4, `${write}: ${stderr}`);
     assert.match(stderr, /was booked/);
     assert.equal(await entries(), before + 1);
   }
   for (const read of ['player show ann', 'correction add c4 ann EUR 5 --reason r --dry-run']) {
-    assert.equal((await intoFullDisk(...read.split(' '))).code, 3, read);
+    assert.equal((await intoFullDisk(cluster, ...read.split(' '))).code, 3, read);
   }
 });
 
@@ -66,6 +68,44 @@ test('a 503 after a send that curl has repeated by itself leaves the outcome unk
   // curl repeats only a request on a connection that it has used before.
   dropped = requests + 2;
   assert.equal((await bet()).code, 4);
+});
+
+/** Passes every request on to the node, but replaces the response to a write. */
+async function failingAfterWrite(t, status, text) {
+  const server = createServer(async (request, response) => {
+    const body = request.method === 'GET' ? undefined : await json(request);
+    const key = request.headers.authorization.replace('Bearer ', '');
+    const answer = await cluster.nodes[0].request(key, request.method, request.url, body);
+    if (body) response.writeHead(status).end(text);
+    else response.writeHead(answer.status, { 'content-type': 'application/json' }).end(answer.text);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return ['--endpoints', `http://127.0.0.1:${server.address().port}`];
+}
+
+test("a server's or a proxy's error after a write leaves the outcome unknown", async (t) => {
+  const errors = [[500, '{"code":"internal"}'], [502, '<h1>Bad Gateway</h1>'], [502, '{"code":"provider_error"}']];
+  for (const [i, error] of errors.entries()) {
+    const failing = await failingAfterWrite(t, ...error);
+    const before = await entries();
+    const { code, stderr } = await cluster.ctl('correction', 'add', `lost-${i}`, 'ann', 'EUR', 5, '--reason', 'r', ...failing);
+    assert.deepEqual([code, await entries()], [4, before + 1], stderr);
+    assert.match(stderr, /same id/);
+    assert.equal((await cluster.ctl('game', 'launch', 'demo', 'slots', 'ann', 'EUR', ...failing)).code, 3);
+  }
+});
+
+// The command that repeats such a write finds the keys and the secret gone, and so cannot warn.
+test('a write with an unknown outcome warns of what it may have ended', async (t) => {
+  const failing = await failingAfterWrite(t, 500, '{"code":"internal"}');
+  await cluster.ctlOk('player', 'metadata', 'ann', 'name=Ann');
+  assert.match((await cluster.ctl('player', 'metadata', 'ann', 'phone=1', ...failing)).stderr, /may have dropped the key name/);
+
+  const secret = (name) => ['--secret-file', cluster.write(name, `${name}-`.repeat(8))];
+  await cluster.ctlOk('provider', 'add', 'flaky', '--dialect', 'beexar', ...secret('first'));
+  await cluster.ctlOk('provider', 'dialect', 'flaky', ...secret('typo'));
+  assert.match((await cluster.ctl('provider', 'dialect', 'flaky', ...secret('right'), ...failing)).stderr, /ends it NOW/);
 });
 
 test('a second rotation says that it has ended the secret in use', async () => {
@@ -120,4 +160,13 @@ test('a statement of a mistyped player comes with a warning', async () => {
     assert.match((await statement('anne', format)).stderr, /no player anne/);
     assert.doesNotMatch((await statement('ann', format)).stderr, /warning/);
   }
+});
+
+test("a change of one shard's members whose output is lost exits with 4", async (t) => {
+  const site = await startShards(2, { nodes: 1 });
+  t.after(() => site.stop());
+  const { peerAddress } = site.shards.s2.newNode();
+  const add = ['cluster', 'add', '2', peerAddress, '--shard', 's2', '--json'];
+  const { code, stderr } = await intoFullDisk(site.home, ...add);
+  assert.equal(code, 4, stderr);
 });

@@ -134,6 +134,14 @@ int ctl_consult(struct ctl *ctl, const char *path, const char *body, struct ctl_
     return ctl_retry(ctl, &request, &r, reply) ? reply->status : 0;
 }
 
+/* A failed launch or sign-on leaves nothing that a second one would duplicate. */
+static bool may_book(const struct ctl_request *request)
+{
+    return strcmp(request->method, "GET") != 0 && strcmp(request->path, "/v1/launches") != 0 &&
+           strcmp(request->path, "/v1/sso/start") != 0 &&
+           strcmp(request->path, "/v1/sso/finish") != 0;
+}
+
 int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
                   struct ctl_reply *reply)
 {
@@ -143,12 +151,19 @@ int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const c
     if (!attempts(ctl, &request, reply, &r)) {
         return no_answer(ctl, &r.fault, r.maybe_applied && strcmp(method, "GET") != 0);
     }
-    if (reply->status / 100 == 2 && strcmp(method, "GET") != 0) {
+    const bool succeeded = reply->status / 100 == 2;
+    int rc = succeeded ? accepted(ctl, reply) : refused(ctl, method, reply, r.maybe_applied);
+
+    if ((succeeded || (rc == CTL_OK && r.maybe_applied)) && strcmp(method, "GET") != 0) {
         ctl->has_written = true;
     }
-    return reply->status >= 200 && reply->status < 300
-               ? accepted(ctl, reply)
-               : refused(ctl, method, reply, r.maybe_applied);
+    /* A node's 500 and a foreign proxy's 502 can follow the booking. So does the 502 of free rounds
+     * that the game provider has not confirmed. */
+    if (rc == CTL_UNAVAILABLE && (reply->status >= 500 || r.maybe_applied) && may_book(&request)) {
+        return ctl_fail(CTL_UNKNOWN, "outcome unknown: it may have been applied; repeat the same "
+                                     "command with the same id");
+    }
+    return rc;
 }
 
 int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,

@@ -69,7 +69,8 @@ bool ctl_retry(struct ctl *ctl, const struct ctl_request *request, struct ctl_re
         if (final || t == TRY_NOT_KEPT) {
             return final;
         }
-        r->maybe_applied = r->maybe_applied || t == TRY_LOST || reply->status == 504;
+        r->maybe_applied =
+            r->maybe_applied || t == TRY_LOST || (reply->status >= 500 && reply->status != 503);
         if (round_ended && !r->once) {
             ctl_pause_ms(at_most(pause_ms, time_left(r)));
             pause_ms = at_most(2 * pause_ms, PAUSE_MAX_MS);

@@ -32,7 +32,8 @@ static int rotate(struct ctl *ctl, const char *path, json_t *body)
     } else if ((rc = ctl_send(ctl, "PATCH", path, body, &after)) == CTL_OK) {
         rc = ctl_dialect_show(ctl, after.body);
     }
-    if (after.status == 200 && overlap_end(&before)[0] != '\0' &&
+    /* A repeat after an unknown outcome may change nothing, and so could not warn. */
+    if ((after.status == 200 || rc == CTL_UNKNOWN) && overlap_end(&before)[0] != '\0' &&
         strcmp(overlap_end(&before), overlap_end(&after)) != 0) {
         ctl_fail(CTL_OK,
                  "warning: the credential from before the last rotation was to work until %s. A "

@@ -101,8 +101,8 @@ static bool addresses_nodes(const struct ctl *ctl, const struct ctl_command *com
     return STARTS_WITH(command->name, "cluster", "top") || ctl_flag(ctl, "replicas");
 }
 
-static int run_on_each(const struct ctl *ctl, const json_t *shards,
-                       const struct ctl_command *command, char **args, int n_args)
+static int run_on_each(struct ctl *ctl, const json_t *shards, const struct ctl_command *command,
+                       char **args, int n_args)
 {
     bool found = false;
     int worst = CTL_OK;
@@ -120,6 +120,7 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
             keep_endpoints(&one, shards, json_array_get(shards, i));
         }
         int rc = command->run(&one, args, n_args);
+        ctl->has_written = one.has_written;
         worst = worst != CTL_OK ? worst : rc;
         found = true;
     }

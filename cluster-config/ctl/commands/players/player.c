@@ -238,9 +238,9 @@ static int replace_metadata(struct ctl *ctl, const char *id, json_t *pairs)
     }
     json_object_foreach(json_object_get(before.body, "metadata"), key, value)
     {
-        if (ctl->has_written && json_object_get(pairs, key) == NULL) {
-            ctl_fail(CTL_OK, "warning: dropped the key %s, because the given pairs replace all",
-                     key);
+        if ((ctl->has_written || rc == CTL_UNKNOWN) && json_object_get(pairs, key) == NULL) {
+            ctl_fail(CTL_OK, "warning: %s the key %s, because the given pairs replace all",
+                     ctl->has_written ? "dropped" : "may have dropped", key);
         }
     }
     json_decref(pairs);
