@@ -202,26 +202,38 @@ static int first_label(const struct csv_table *t, bool with_dropped)
     return subtotal && !t->options.literal_ids ? column : CSV_NO_COLUMN;
 }
 
-static bool ends_in_word(struct slice text, struct slice word)
+/* Removes the ending, in any case, if the text has it. */
+static bool cut_ending(struct slice *text, struct slice ending)
 {
-    static const char no_break_space[] = "\xC2\xA0";
-    const size_t len = word.len;
-
-    if (text.len < len || strncasecmp(text.base + text.len - len, word.base, len) != 0) {
+    if (text->len < ending.len ||
+        strncasecmp(text->base + text->len - ending.len, ending.base, ending.len) != 0) {
         return false;
     }
-    const size_t before = text.len - len;
+    text->len -= ending.len;
+    return true;
+}
 
-    return before == 0 || text.base[before - 1] == ' ' ||
-           (before >= 2 && memcmp(text.base + before - 2, no_break_space, 2) == 0);
+/* Removes an ordinary, a no-break or an ideographic space. */
+static bool cut_space(struct slice *text)
+{
+    return cut_ending(text, slice_of(" ")) || cut_ending(text, slice_of("\xC2\xA0")) ||
+           cut_ending(text, slice_of("\xE3\x80\x80"));
+}
+
+static bool ends_in_word(struct slice text, struct slice word)
+{
+    const bool in_brackets = cut_ending(&text, slice_of(")"));
+
+    return cut_ending(&text, word) && (!in_brackets || cut_ending(&text, slice_of("("))) &&
+           (text.len == 0 || cut_space(&text));
 }
 
 bool csv_ends_in_total(struct slice text)
 {
     struct slice words = slice_of(SUBTOTAL_WORDS);
 
-    if (text.len > 0 && text.base[text.len - 1] == ':') {
-        text.len--;
+    if (cut_ending(&text, slice_of(":"))) {
+        cut_space(&text);
     }
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
         if (ends_in_word(text, slice_of(labels[i]))) {

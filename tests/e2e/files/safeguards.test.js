@@ -64,13 +64,28 @@ test('a placeholder locks no player out under a rule set that waits for a reques
   for (const date of ['', '2020-05-06']) await accepted(...file(date, 'waits'));
 });
 
+test('a placeholder locks out no player who has such a rule set already, and lifts no exclusion', async () => {
+  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'earlier', return_wait_s: 86400 });
+  for (const id of ['free', 'barred']) await cluster.ok('platform', 'POST', '/v1/players', { id, rule_set: 'earlier' });
+  await cluster.ctlOk('player', 'status', 'barred', 'self_excluded', '--until', 'never');
+  await cluster.ctlOk('import', 'players', cluster.write('known.csv', 'player,self_excluded_until\nfree,1970-01-01\nbarred,1970-01-01\n'));
+  const statusOf = async (id) => (await cluster.ok('platform', 'GET', `/v1/players/${id}`)).status;
+  assert.deepEqual([await statusOf('free'), await statusOf('barred')], ['active', 'self_excluded']);
+});
+
 test('a subtotal that names its group is refused wherever it stands', async () => {
   const file = (label) => ['players', `brand,player,currency,balance\nnorth,${label},EUR,30.75\nnorth,a1,EUR,10.25\nnorth,a2,EUR,20.50\nsouth,b1,EUR,12.10\n`, '--map', 'segment=brand'];
-  for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total']) {
+  for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total', 'Nord Total :', 'North (Total)', '北\u3000合計']) {
     for (const flags of [[], ['--strict']]) await refused(/line 2.*--literal-ids/, ...file(label), ...flags);
   }
   assert.equal((await accepted(...file('North Total'), '--literal-ids')).currencies[0].total, '73.60000');
   for (const player of ['totalwar99', 'Total Fan', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
+});
+
+test('--last-row total still skips an exact sum whose label ends in a total\'s word', async () => {
+  const text = 'player,currency,balance\na1,EUR,10.25\na2,EUR,20.50\nGrand Totals,EUR,30.75\n';
+  assert.equal((await accepted('players', text, '--last-row', 'total')).currencies[0].total, '30.75000');
+  await refused(/line 4.*--literal-ids/, 'players', text, '--last-row', 'player');
 });
 
 test("what a database client prints around a result is no player", async () => {

@@ -29,6 +29,20 @@ static void check_total_row(struct import *im, const struct player_row *row)
     import_report_error(im);
 }
 
+static void refuse_as_total(struct import *im)
+{
+    csv_cell_error(&im->file.table, im->file.columns[IMPORT_PLAYER], &im->fault,
+                   "could be a total; remove the row, or use --literal-ids if it is a player");
+    import_report_error(im);
+}
+
+/* A subtotal can stand above its rows, or name its group, so that no sum gives it away. The survey
+ * must not apply this rule, because --last-row total may yet skip the row. */
+static bool has_total_label(const struct player_file *f, const struct player_row *row)
+{
+    return !row->is_total && !f->table.options.literal_ids && csv_ends_in_total(row->player);
+}
+
 /* An ignored cell must not decide whether "Total Fan" is a player, so the balance has to. */
 static void check_not_total(struct import *im, const struct player_row *row)
 {
@@ -36,9 +50,7 @@ static void check_not_total(struct import *im, const struct player_row *row)
 
     if (row->currency == NULL || !csv_has_own_value(&f->table, f->columns[IMPORT_BALANCE]) ||
         row->balance == row->currency->balances.in_file) {
-        csv_cell_error(&f->table, f->columns[IMPORT_PLAYER], &im->fault,
-                       "could be a total; remove the row, or use --literal-ids if it is a player");
-        import_report_error(im);
+        refuse_as_total(im);
     }
 }
 
@@ -110,12 +122,17 @@ static int spool_player(struct import *im, const struct player_row *row)
     writer_put_given(&w, "balance",
                      slice_of(row->balance > 0 ? nanos_format(row->balance, 0, amount) : ""));
     writer_put_given(&w, "debt", slice_of(row->debt > 0 ? nanos_format(row->debt, 0, amount) : ""));
-    writer_put_string(&w, "status", player_status_name(row->status));
     writer_put_given(&w, "segment", row->segment);
     writer_put_given(&w, "rule_set", row->rule_set);
     writer_put_given(&w, "time_zone", row->time_zone);
     writer_put_given(&w, "same_person_as", row->same_person_as);
-    import_put_time(&w, "until", row->until_ms);
+    /* A player may already have a rule set under which even an ended exclusion locks them out. */
+    if (row->has_placeholder) {
+        writer_put_string(&w, "status", player_status_name(PLAYER_ACTIVE));
+    } else {
+        writer_put_string(&w, "status", player_status_name(row->status));
+        import_put_time(&w, "until", row->until_ms);
+    }
     for (unsigned i = 0; i < IMPORT_LIMITS; i++) {
         limited |= row->limits[i] >= 0;
         used |= row->used[i] >= 0;
@@ -147,6 +164,10 @@ static int check_rows(struct import *im, struct sorter *keys)
                 break;
             }
             import_report_error(im);
+            continue;
+        }
+        if (has_total_label(&im->file, &row)) {
+            refuse_as_total(im);
             continue;
         }
         if (totals_check(&im->totals, &im->file, &row, &im->fault) != 0) {

@@ -85,6 +85,7 @@ struct import_currency {
 struct player_row {
     bool is_total;        /* a total row, of which only currency and balance are set */
     bool resembles_total; /* only an ignored cell before the id makes the row a player's */
+    bool has_placeholder; /* until_ms stands for a missing date, as 1970-01-01 does */
     struct slice player, segment, rule_set, time_zone,
         same_person_as;               /* valid until the next row */
     struct import_currency *currency; /* NULL if the row has none */

@@ -35,12 +35,13 @@ static int read_until(struct player_file *f, int field, struct player_row *row, 
     if (csv_date(&f->table, f->columns[field], &date, fault) != 0) {
         return -1;
     }
-    if (date.ms < PLACEHOLDERS_END_MS && row->status != PLAYER_ACTIVE) {
+    row->has_placeholder = date.ms < PLACEHOLDERS_END_MS;
+    if (row->has_placeholder && row->status != PLAYER_ACTIVE) {
         return csv_cell_error(&f->table, f->columns[field], fault,
                               "may stand for a missing date, and would lift the restriction; write "
                               "its real end or 'permanent'");
     }
-    if (date.ms < PLACEHOLDERS_END_MS && player_file_exclusion_lasts(f)) {
+    if (row->has_placeholder && player_file_exclusion_lasts(f)) {
         return csv_cell_error(
             &f->table, f->columns[field], fault,
             "may stand for a missing date, and under the row's rule set it would "
@@ -174,12 +175,6 @@ static int read_player(struct player_file *f, struct player_row *row, struct fau
 
     if (csv_check_complete(t, fault) != 0 || check_dropped(f, row, fault) != 0) {
         return -1;
-    }
-    /* A subtotal can stand above its rows, or name its group, so that no sum gives it away. */
-    if (!t->options.literal_ids && csv_ends_in_total(row->player)) {
-        return csv_cell_error(t, column, fault,
-                              "could be a total; remove the row, or use --literal-ids if it is a "
-                              "player");
     }
     if (!long_id_valid(row->player)) {
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
