@@ -40,7 +40,11 @@ install_door() {
     say "  hosts like ${naming/\\1/1}, IPv6: ${ipv6_prefix:-no}, the CA $authority, connection: $connection, blackbox: $blackbox"
     bare_hosts "${door_hosts[@]}"
     # A resolver puts a name's IPv6 address first only on a host that has one itself.
-    for host in ${ipv6_prefix:+"${door_hosts[@]}"}; do ip -n "$host" address add "$ipv6_prefix${host##*.}/64" dev eth0 nodad; done
+    for host in ${ipv6_prefix:+"${door_hosts[@]}"}; do
+        # Linux would drop the address when the host is off and its link goes down.
+        ip netns exec "$host" sh -c 'echo 1 >/proc/sys/net/ipv6/conf/eth0/keep_addr_on_down'
+        ip -n "$host" address replace "$ipv6_prefix${host##*.}/64" dev eth0 nodad
+    done
     start_dns
     for host in "$WORKSTATION" "${door_hosts[@]}"; do
         printf '%s\n' "nameserver $WORKSTATION" 'search site.example' >"$(root_of "$host")/etc/resolv.conf"

@@ -33,6 +33,12 @@ test('a proxy reaches its own node only over loopback, and a node for reports no
   assert.match(first, /acl trusted src -- 192.0.2.0\/24 +2001:db8::\/32\n/);
 });
 
+test('proxies that listen on IPv6 may ask each other there', async () => {
+  const [text] = await renderProxyFiles({ hosts: ['127.0.0.2', 'localhost'], florin_listen: '[::]' });
+  assert.equal(await serversOf(text), 'own own_alone node2');
+  assert.match(text, /server node2 localhost:8444 /);
+});
+
 test('a sample that was edited for host 1, as its comment says, still reaches the other hosts', async () => {
   const sample = readFileSync(join(ROOT, SAMPLE), 'utf8').replace(/^ +server node1 .*\n/gm, '');
   const [, text] = await renderProxyFiles({ hosts: ['127.0.0.5', '127.0.0.6'], sample });
