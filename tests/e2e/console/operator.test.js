@@ -41,6 +41,9 @@ test('an operator adds a provider, sets its policies and rotates its credentials
   }
 
   await tab.perform('Rotate credential', { Secret: 'second' });
+  await tab.prepare('Rotate credential', { Secret: 'third' });
+  await tab.see('the credential from before the last rotation ends at once', tab.dialog);
+  await tab.page.keyboard.press('Escape');
   await tab.perform('Revoke now');
   for (const secret of ['first', 'second', 'second', 'second']) {
     const body = { userId: 'nobody', sid: 'none', currency: 'EUR', uuid: 'u' };
