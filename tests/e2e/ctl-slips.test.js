@@ -55,7 +55,7 @@ test('a write whose output is lost exits with 4, and a read or a dry run with 3'
 
 test('a 503 after a send that curl has repeated by itself leaves the outcome unknown', async (t) => {
   let requests = 0;
-  let dropped;
+  let dropped = 0;
   const server = createServer((request, response) => {
     if (++requests === dropped) return request.socket.destroy();
     response.writeHead(503, { 'content-type': 'application/problem+json' }).end('{"status":503,"code":"unavailable"}');
