@@ -62,6 +62,7 @@ test('a rolling restart says at once that it cannot restart a sole voter, and re
   await standby.format('--join');
   standby.start();
   await cluster.ctlOk('cluster', 'add', standby.id, standby.peerAddress);
+  await standby.ready(); // a standby that is not yet connected would be skipped as down
   const beside = await roll(cluster, '--timeout', '30s');
   assert.deepEqual([beside.code, beside.restarted], [1, [2]]);
   assert.match(beside.stderr, /node 1 is the only voter/);

@@ -37,7 +37,8 @@ function restart(t, marker, stateAt) {
     if (request.method === 'POST') leader = 2; // the handover
     if (request.url === '/v1/cluster' && existsSync(cluster.path(marker))) looks++;
     const { ready, snapshot, ...indexes } = looks ? stateAt(looks) : { ready: true };
-    const members = [{ id: 1, address: '127.0.0.1:1', role: 'voter', connected: true, snapshot }];
+    // The one member is no voter, because a sole voter is never restarted.
+    const members = [{ id: 1, address: '127.0.0.1:1', role: 'standby', connected: true, snapshot }];
     response.statusCode = request.url === '/readyz' && !ready ? 503 : 200;
     response.end(JSON.stringify({ node: 1, leader, state: 'leader', started_at: looks ? 'new' : 'old', members, ...indexes }));
   };
