@@ -143,7 +143,7 @@ int list_history(struct step *step)
 int list_history_ahead(struct step *step)
 {
     const int wanted = (int)(step->query->limit / INDEX_SAMPLE_EVERY) + 1;
-    uint64_t first, last;
+    uint64_t first = 0, last = 0;
     struct record r;
     struct walk w;
 
