@@ -162,7 +162,7 @@ static void refusals_have_their_codes(void **state)
         int code;
     } cases[] = {{400, CTL_USAGE},   {401, CTL_CREDENTIALS}, {403, CTL_CREDENTIALS},
                  {404, CTL_REFUSED}, {409, CTL_REFUSED},     {413, CTL_USAGE},
-                 {422, CTL_REFUSED}, {500, CTL_UNAVAILABLE}};
+                 {422, CTL_REFUSED}, {500, CTL_UNKNOWN}};
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
