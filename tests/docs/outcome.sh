@@ -95,6 +95,7 @@ warm-standby)
 warm-failover)
     get /v1/cluster '.phase == "closed" and [.members[] | select(.role == "voter").id] == [4, 5, 6]'
     get /v1/shards '[.shards[] | .status, .phase] == ["up", "closed", "up", "closed"]'
+    may_exit 3 # the old nodes find that they have been replaced
     for n in 1 2 3 11 12 13; do HOST=$n systemctl start florind; done
     for host in ../host{,1}[123]; do
         eventually grep "has replaced this node's cluster: it exits" "$host/florind.log"

@@ -21,6 +21,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/florin-docs.XXXXXX")
 net=127.$((RANDOM % 250 + 2)).$((RANDOM % 250 + 2))
 units=$PWD/cluster-config/deploy/systemd
 export work new units
+may_exit() { echo "$1" >>"$EXPECTED_EXITS"; } # CODE, with which a scene expects a node to end
+export -f may_exit
 PATH+=:/usr/sbin # for haproxy, when the user is not root
 # The rclone remote of the archive's page.
 mkdir "$work/offsite"
