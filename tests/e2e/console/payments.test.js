@@ -229,7 +229,8 @@ test('a queue whose search was cut short does not look empty or complete', async
   await tab.page.route(/v1\/withdrawals\?/, (route) =>
     route.fulfill({ json: { withdrawals: route.request().url().includes('after=') ? withdrawals : [], next: 'more' } }));
   await tab.open('overview');
-  await tab.follow(/Pending withdrawals.*Open to check/);
+  await tab.page.reload(); // the counts are read only every 30 seconds
+  await tab.follow(/Pending withdrawals.*Not checked/);
   await tab.see(/More may be waiting.*patient/);
   await tab.page.unrouteAll();
 });
