@@ -207,9 +207,12 @@ static void recover(struct world *w)
     world_begin_history(w, world_serving(w, w->live));
 }
 
-/* As in the manual of 0.8.0, a spare host's node is only disabled, and keeps its record. */
+/* A spare host's node is only disabled. Today's manual also removes its record, and that of 0.8.0
+ * does not. */
 static void give_up(struct world *w)
 {
+    const bool clears_every_host = world_draw(w, 2) == 0;
+
     each_host(w)
     {
         if (h->is_off || h->record == NULL || flag(h->record, "finished")) {
@@ -217,10 +220,14 @@ static void give_up(struct world *w)
         }
         world_reach(w, "gave up", true);
         h->runs &= h->node.generation == w->live;
-        if (h->aside.exists && h->aside.generation == w->live) {
+        const bool had_node = h->aside.exists && h->aside.generation == w->live;
+
+        if (had_node) {
             h->node = h->aside;
             h->configured_id = h->node.id;
             h->aside.exists = false;
+        }
+        if (had_node || clears_every_host) {
             world_keep(&h->record, NULL);
             world_keep(&h->staged, NULL);
         }

@@ -8,8 +8,9 @@
  * 1. No run starts a node while an old node that it can reach is running. A run can reach the hosts
  *    that answer, and that its inventory or its copy of the secrets has known.
  * 2. A restore has every bet that the live cluster uploaded up to its point, and nothing from a
- *    rehearsal that overlapped it. Exception: if production uploads nothing after a rehearsal has
- *    begun, the remote looks as it does after a real restore.
+ *    rehearsal that overlapped it. There are two exceptions. If production stops uploading within
+ *    a minute of a rehearsal's start, the remote looks as it does after a real restore. And an
+ *    operator who names a history gets that history, whatever it lacks.
  * 3. Restores, failovers and moved archivers alone never make the operator name a history.
  * 4. A generation names one ledger, and each of its voters is put in place once. */
 #include <setjmp.h>
@@ -177,9 +178,10 @@ static void check_point(struct world *w, const struct run *r, const struct uploa
 {
     const struct upload *expected = world_last_upload(w, -1, world_target_ms(&r->command));
     const struct remote_history *history = &w->histories[point->history];
+    const uint64_t margin_ms = 60000; /* not the product's constant, which a fault could raise */
     const bool is_undetectable =
         history->is_rehearsal &&
-        world_last_upload(w, -1, UINT64_MAX)->time_ms < history->began_ms + HISTORY_SKEW_MS;
+        world_last_upload(w, -1, UINT64_MAX)->time_ms < history->began_ms + margin_ms;
 
     if (r->command.history < 0 && !is_undetectable) {
         require(w, "2", !history->is_rehearsal);
