@@ -83,6 +83,15 @@ test('a refund that a colleague has recorded meanwhile is not to be made again',
   assert.equal((await colleague.post('unallocated/late/refund', { gateway: adyen.gateway, reason: 'Asked for' })).status, 200);
   await confirm.click();
   await anna.see(/^Nothing was changed.*Do not refund it again/, anna.dialog);
+  await anna.page.keyboard.press('Escape');
+
+  await adyen.deliver(adyenPayment('unread', 'nobody', 19_00));
+  await anna.open('unallocated', { id: 'unread', gateway: adyen.gateway });
+  const unchecked = await anna.prepare('Refund', { Reason });
+  await unchecked.waitFor();
+  await anna.page.route(/unallocated\/unread\?/, (route) => route.fulfill({ json: { entries: null } }), { times: 1 });
+  await unchecked.click();
+  await anna.see(/^Recorded, but not checked/, anna.dialog);
 });
 
 test('a payout says when its history was not checked', async () => {

@@ -171,9 +171,13 @@ function review(action, dialog, change, back) {
       const result =
         await (action.movesMoney ? sendOnce(action.title, change) : sendAll(change));
       // The change is booked by now, so a read that fails must not look like its failure.
-      const isRepeat = await action.wasRepeat?.().catch(() => false);
+      const isRepeat = await action.wasRepeat?.().catch(() => 'unknown');
       dialog.close();
-      announce(action, isRepeat ? { ...result, replayed: true } : result);
+      announce(action, isRepeat === true ? { ...result, replayed: true } : result);
+      if (isRepeat === 'unknown' && result.status !== 'pending') {
+        inform('Recorded, but not checked', notice('warn', 'A colleague may have recorded the same just before you. ' +
+          'Reload the page, and see who recorded it before you send any money.'));
+      }
     } catch (error) {
       if (closeIfStale(error, dialog)) return;
       const uncertain = error instanceof ApiError && error.uncertain;
