@@ -1,8 +1,10 @@
-/* Each principal's share of the work under way, counted in commands. A query counts as one.
+/* Each principal's share of the work under way, counted in commands. A query counts as one. The
+ * shares keep one busy principal from locking the others out of an overloaded node.
  *
- * The gate asks only when it is full: alone, a principal may use all of it. A principal that is
- * below its share is admitted even then, and so the others are refused until they are down to
- * theirs. Principals whose hashes fall into the same slot count as one.
+ * The gate consults the shares only when it is full, so a principal that is alone may use the whole
+ * gate. A full gate still admits a principal that is below its share, and refuses the other
+ * principals until they are down to their shares. Principals whose hashes fall into the same slot
+ * count as one.
  *
  * Any thread; no lock. A zeroed struct is empty. */
 #ifndef FLORIN_SHARES_H

@@ -1,7 +1,8 @@
-/* Which segments hold a log from some entry on, judged by their headers alone.
+/* Finds the segments that hold the log from a given entry on, by reading only their headers.
  *
- * A header gives the log's next index at the time when its segment was made. So no entry from that
- * index on counts in an older segment. */
+ * A segment's header gives the log's next index at the time when the segment was made. An older
+ * segment may still contain records with that index or a higher one, but those records are
+ * superseded. A reader that starts at that index therefore needs no older segment. */
 #include "consensus/log/log_private.h"
 
 #include <stdlib.h>

@@ -1,4 +1,8 @@
-/* Sequential reads of many entries, from any thread. */
+/* Sequential reads of many entries, from any thread.
+ *
+ * The scan proceeds run by run. A run is a stretch of consecutive entries in one segment. The log's
+ * lock is held only to find a run and to count the scan among the readers of its segment, and not
+ * during the reads from disk. */
 #include "consensus/log/log_private.h"
 
 #include "consensus/log/segment_scan.h"
@@ -11,7 +15,8 @@ struct scan {
     bool stopped;
 };
 
-/* Superseded records may follow a run in its file, so the scan must end at `run_last`. */
+/* Reads one run, starting at `mark`, which may lie before the first wanted entry. Records that a
+ * truncation has superseded may follow the run in its file, so the scan must end at `run_last`. */
 static int scan_run(struct scan *scan, struct segment_window *w, uint64_t segment,
                     struct log_mark mark, uint64_t run_last, struct fault *fault)
 {

@@ -1,16 +1,20 @@
-/* The rule by which compaction, report indexing, backups, verification and snapshot transfers yield
- * to bets.
+/* Decides when background work yields to bets: compaction, report indexing, backups, verification
+ * and snapshot transfers. Thread priorities alone are not enough, because they do not apply to the
+ * disk, and a worker that wakes up does not preempt a running thread.
  *
- * A log write or a commit is slow if it takes PRESSURE_MARGIN_US more than twice its quiet latency,
- * which is that of the fastest one in the last minute or two. The node is then under pressure for
- * PRESSURE_FACTOR times the excess. Those times add up to at most PRESSURE_MS, and end when the
- * node has been idle for PRESSURE_IDLE_MS. Under pressure, each kind of background work gets a
- * quarter of the time: it rests after every millisecond or so. Otherwise it runs at full speed, so
- * that a large machine does not pay for a small one. Priorities alone are not enough: they do not
- * apply to the disk, and a worker that wakes up does not preempt a running thread.
+ * The quiet latency of log writes, and that of commits, is the shortest one of the last minute or
+ * two. A write or commit is slow if it takes more than twice the quiet latency plus
+ * PRESSURE_MARGIN_US. The node is then "under pressure" for PRESSURE_FACTOR times the excess. For
+ * example, with a quiet latency of 1 ms, a write of 15 ms has an excess of 10 ms and causes 200 ms
+ * of pressure. These periods add up to at most PRESSURE_MS, and end early when the node has been
+ * idle for PRESSURE_IDLE_MS.
+ *
+ * Under pressure, each background job gets a quarter of the time: after about a millisecond of
+ * work, the job rests three times as long. Without pressure the job runs at full speed, so a
+ * machine with capacity to spare is not slowed down.
  *
  * High pressure follows the same rule with PRESSURE_HIGH_MARGIN_US. A snapshot transfer yields only
- * to that, because the cluster has one copy fewer until the transfer ends. */
+ * to high pressure, because the cluster has one copy fewer until the transfer ends. */
 #ifndef FLORIN_WORK_PACE_H
 #define FLORIN_WORK_PACE_H
 
@@ -32,16 +36,17 @@ enum {
 
 enum latency_kind { LATENCY_LOG_WRITE, LATENCY_COMMIT, LATENCY_KINDS };
 
-/* The fastest of one kind, in the current period of PRESSURE_QUIET_MS and in the one before. */
+/* The shortest latency of one kind, in the current period of PRESSURE_QUIET_MS and in the period
+ * before. */
 struct quiet_latency {
     uint64_t current_us, previous_us, period_ends_us;
 };
 
-/* One for each node. Starts zeroed. Any thread, but only one notes each kind. Times are those of
- * monotonic_us. */
+/* Each node has one, which starts zeroed. Any thread may read it, but only one thread may note each
+ * kind of latency. Times are those of monotonic_us. */
 struct pressure {
     atomic_uint_fast64_t until_us;
-    atomic_uint_fast64_t slow_until_us; /* the latest that quick writes can extend it to */
+    atomic_uint_fast64_t slow_until_us; /* when the pressure ends if the node stays busy */
     atomic_uint_fast64_t high_until_us;
     struct quiet_latency quiet[LATENCY_KINDS];
 };
@@ -51,16 +56,17 @@ void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us,
 bool pressure_is_on(const struct pressure *p, uint64_t now_us);
 bool pressure_is_high(const struct pressure *p, uint64_t now_us);
 
-/* One job's, on one thread at a time. */
+/* The pacing of one background job. One thread at a time may use it. */
 struct work_pace {
     const struct pressure *pressure; /* borrowed */
     uint64_t began_us;               /* when the work since the last rest began */
 };
 
-/* The work starts, or continues after it has waited for something else. */
+/* Call this when the job starts, and when it continues after waiting for something else. */
 struct work_pace pace_begin(const struct pressure *pressure);
 
-/* How long to rest now, for a caller who sleeps by itself. The next step begins after that. */
+/* Returns how long to rest now, for a caller that does its own sleeping. The next step of work is
+ * taken to begin after that rest. */
 uint64_t pace_rest_us(struct work_pace *pace, uint64_t now_us);
 
 /* Sleeps if a rest is due. It costs one clock read otherwise. Hold no lock that bets need. */

@@ -13,7 +13,7 @@
 
 enum {
     HOST_MAX = 254,
-    NAMES_MAX = 512, /* then the one that was looked up longest ago is forgotten */
+    NAMES_MAX = 512, /* beyond this, the name looked up longest ago is forgotten */
     RETRY_MS = 1000, /* for a name without an address */
     SLOW_MS = 1000,
     IDLE_MS = 30000, /* the addresses of a name unused for so long may well be outdated ... */
@@ -38,7 +38,7 @@ struct resolver {
     pthread_mutex_t lock; /* guards what follows */
     pthread_cond_t ended;
     struct reporter *reporter;
-    unsigned holders; /* the owner and each look-up */
+    unsigned holders; /* reference count: the owner and each running look-up */
     unsigned n_names;
     struct name names[NAMES_MAX];
 };
@@ -160,7 +160,8 @@ static void start_if_due(struct resolver *r, struct name *name)
     pthread_attr_destroy(&attributes);
 }
 
-/* NULL if the name is new and every place has a running look-up. */
+/* Returns NULL if the name is new, the table is full, and every name in it has a running
+ * look-up. */
 static struct name *find_or_add(struct resolver *r, const char *host)
 {
     struct name *place = NULL;

@@ -1,8 +1,20 @@
-/* Who leads next: transfers of leadership, and the leader that starts one because its disk is slow.
+/* Leadership transfers: the choice of a successor, and the leader that hands over because its own
+ * disk is slow.
  *
- * The followers can commit an entry without the leader's disk, but the leader answers only what it
- * has stored too. Its heartbeats go on meanwhile, so no follower would replace it. A transfer
- * writes nothing on the leader, so it works while that disk hangs. */
+ * The successor is the voter with the mildest troubles and, among equals, the longest log. The bits
+ * of the troubles rise with their severity, so two sets of troubles compare as numbers.
+ *
+ * Followers can commit an entry without the leader's disk, but the leader answers a command only
+ * once it has stored the entry too. A leader with a hung disk would thus answer nothing, while its
+ * heartbeats prevent an election. So the leader watches its own writes:
+ * 1. A write is late if it takes much longer than the followers' writes did, or if it has kept a
+ *    possible majority from committing for a long time (late_ms).
+ * 2. Time with a late write adds to a debt, and other time reduces the debt. One slow sync is thus
+ *    forgiven, but a series of them is not.
+ * 3. When the debt reaches an election timeout, the leader hands over. A transfer writes nothing on
+ *    the leader, so it works while that disk hangs.
+ *
+ * docs/internals/consensus.md#slow-disks has the details. */
 #include "consensus/raft/driver_private.h"
 
 #include <sys/param.h>
@@ -13,11 +25,14 @@ enum {
      */
     LATE_FACTOR = 4,
     LATE_MIN_MS = 100,
-    LATE_MAX_ELECTION_TIMEOUTS = 4, /* after the commit, which may have waited for an absent node */
-    PAUSE_ELECTION_TIMEOUTS = 10,   /* between two handovers by this node */
+    /* A write is late in any case this long after the commit. The factor alone could allow far
+     * more, because the commit may have waited for an absent node. */
+    LATE_MAX_ELECTION_TIMEOUTS = 4,
+    PAUSE_ELECTION_TIMEOUTS = 10, /* between two handovers by this node */
 };
 
-/* `times_ms` is one of the arrays of struct own_disk. */
+/* Whether the peer's time in `times_ms` is at most half an election timeout old. `times_ms` is one
+ * of the arrays of struct own_disk. */
 static bool is_recent(const struct driver *d, const uint64_t *times_ms, uint64_t peer)
 {
     for (unsigned i = 0; i < d->raft.configuration.n && i < STATUS_MEMBERS_MAX; i++) {
@@ -41,6 +56,8 @@ static uint64_t match_of(const struct driver *d, uint64_t peer)
     return match;
 }
 
+/* Whether the peer lacks an entry that is more than half an election timeout old, or that has left
+ * the cache. */
 static bool trails(const struct driver *d, uint64_t peer)
 {
     uint64_t match = match_of(d, peer);
@@ -115,8 +132,9 @@ int driver_transfer(struct driver *d, uint64_t now_ms, uint64_t target, bool *ac
     return driver_step(d, &event, fault);
 }
 
-/* An idle voter's sick disk shows only when that voter fails to take over. Commands wait during a
- * transfer, so there is only one more try, and only with a voter that can take over at once. */
+/* Tries a second successor after a transfer has timed out. In an idle cluster, a voter's hung disk
+ * shows only when that voter fails to take over. Commands wait during a transfer, so there is only
+ * one more try, and only with a voter that can take over at once. */
 int driver_retry_transfer(struct driver *d, struct fault *fault)
 {
     bool accepted;
@@ -166,9 +184,10 @@ static uint64_t grace_ms(const struct driver *d)
     return (uint64_t)LATE_MAX_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
 }
 
-/* True if some voters have stored more than this node, and are a majority with those that might
- * commit under another leader. A silent voter may have lost only its link to this node, and one
- * that trails but advances has a working disk. */
+/* Whether this leader's unfinished write may be what keeps the cluster from committing. That is so
+ * if at least one voter has stored more than the leader, and such voters form a majority together
+ * with those that might commit under another leader. Two kinds might: a silent voter, which may
+ * have lost only its link to this node, and a voter that trails but advances, whose disk works. */
 static bool may_block_majority(const struct driver *d)
 {
     unsigned voters = 0, ahead = 0, able = 0;
@@ -191,7 +210,9 @@ static bool may_block_majority(const struct driver *d)
     return ahead > 0 && 2 * (ahead + able) > voters;
 }
 
-/* For how long the oldest entry that only followers have stored has been late; 0: it is not. */
+/* For how long the leader's oldest unfinished write has been late; 0 if it is not late. If the
+ * followers have committed the entry, the write is measured against the time that a commit takes.
+ * Otherwise the write is late once it may have blocked a majority for the grace period. */
 static uint64_t late_ms(const struct driver *d)
 {
     const struct cache_entry *oldest = cache_get(d->cache, d->raft.last_stored + 1);
@@ -209,7 +230,8 @@ static uint64_t late_ms(const struct driver *d)
     return d->now_ms > due_ms ? d->now_ms - due_ms : 0;
 }
 
-/* A transfer that came to nothing is repeated within the term, without the pause. */
+/* Whether this node handed over too recently to do so again. A transfer that failed has left the
+ * term unchanged, and is repeated without the pause. */
 static bool pauses(const struct driver *d)
 {
     const struct own_disk *disk = &d->own_disk;
@@ -232,7 +254,8 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
     }
     bool blocks = disk->judged_stored == d->raft.last_stored && may_block_majority(d);
 
-    /* After a pause of this node, every voter whose answer is still unread looks silent. */
+    /* After this process has been paused, every voter whose answer is still unread looks silent. So
+     * one interval counts for at most an election timeout. */
     disk->blocking_ms =
         blocks ? disk->blocking_ms + MIN(passed_ms, d->options.election_timeout_ms) : 0;
     disk->judged_stored = d->raft.last_stored;

@@ -1,11 +1,18 @@
-/* What this node has heard of its cluster's commit index, whether or not it has those entries. */
+/* What this node has heard of its cluster's commit index, whether or not it has those entries.
+ *
+ * A follower notes the commit index in each AppendEntries of the current leader, and when the
+ * message arrived. replica_standing.c uses that to judge whether the node is behind. The follower
+ * also notes how long the leader has had an uncommitted entry, so that it can give up a broken
+ * snapshot transfer when the cluster may need it for a majority. */
 #include "consensus/raft/driver_private.h"
 
 #include <sys/param.h>
 
-/* A new leader's commit index may be lower than what earlier leaders have committed. Two messages
- * show a bound: one that reaches into the leader's own term, and a heartbeat at the commit index,
- * which a leader sends only when that index is complete (driver_send.c). */
+/* Returns an upper bound on the entries that earlier leaders have committed, or UINT64_MAX if this
+ * message shows none. A new leader's commit index is no such bound, because the leader may not know
+ * yet how much of its log is committed. Two kinds of message show a bound: one that reaches into
+ * the leader's own term, and a heartbeat at the commit index, which a leader sends only once that
+ * index covers all earlier terms (driver_send.c). */
 static uint64_t inherited_bound(const struct driver *d, const struct raft_append_entries *m)
 {
     uint64_t last_term = m->n_entries > 0 ? m->entries[m->n_entries - 1].term : m->prev_log_term;
@@ -29,8 +36,9 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     if (m->leader_commit > d->leader_commit) {
         d->leader_waits_since_ms = 0;
     }
-    /* The heartbeats to a node that copies name the snapshot, so only the leader's position shows
-     * where its log ends. */
+    /* Notes when the leader began to wait for a commit. While this node receives a snapshot, its
+     * heartbeats name the snapshot and not the end of the leader's log. So the end is taken from
+     * the position that the leader advertises. */
     if (d->leader_waits_since_ms == 0 &&
         driver_hold_stored(d, driver_leader(d)) > m->leader_commit) {
         d->leader_waits_since_ms = d->now_ms;

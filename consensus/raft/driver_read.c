@@ -1,9 +1,12 @@
-/* Read probes: a leader learns, without a write, that it still led at some moment.
+/* Read probes, the ReadIndex protocol of Raft: a leader confirms, without writing to the log, that
+ * it was still the leader after a read had arrived. replica_read.c decides when to probe.
  *
  * A node echoes a probe unless it knows of a later term. A later leader needs the votes of a
- * majority. So once a majority has echoed a probe, no later leader existed when it was sent.
+ * majority. So once a majority has echoed a probe, no later leader existed when the probe was sent.
+ * Probes are numbered, and an echo also confirms all probes with lower numbers.
  *
- * Both frames are a u8 subtype, the leader's u64 term and the probe's u64 number. */
+ * A probe and its echo both consist of a u8 subtype, the leader's u64 term and the probe's u64
+ * number. */
 #include "consensus/raft/driver_private.h"
 
 #include <assert.h>
@@ -22,7 +25,8 @@ static void send_frame(struct driver *d, uint64_t peer, enum room_version subtyp
     bytes_release(&frame);
 }
 
-/* The record of the member at this position. It starts anew with another member or term. */
+/* The probe state of the member at this position in the configuration. The state is reset when the
+ * term changes, or when another member takes the position. */
 static struct read_peer *read_peer(struct driver *d, unsigned position)
 {
     assert(position < STATUS_MEMBERS_MAX);

@@ -1,8 +1,14 @@
-/* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
- * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
- * come u8 length and its API's URL, then u64 `archived_ms`, the three u64 of a probe, and u8 flags
- * (1: `books_in_order`, 2: `keeps_up`), and then the seven u64 of its position. Later releases may
- * append fields. Pure; any thread. */
+/* The advertisement: the frame in which a node tells a peer its highest feature level, its release
+ * and its health. The fields, in order:
+ * - u8 ROOM_LEVEL, u8 level, u8 length and the version
+ * - health: u64 free bytes, u8 count, then u64 id and u64 lag for each member
+ * - u8 length and the URL of the node's API
+ * - u64 `archived_ms`
+ * - the three u64 of a link probe, and u8 flags (1: `books_in_order`, 2: `keeps_up`)
+ * - the seven u64 of the node's position
+ *
+ * Only the first group is required. Older releases send fewer groups, and later releases may append
+ * fields, which the decoder ignores. Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
@@ -12,7 +18,7 @@
 struct peer_health {
     bool known;          /* false if the fields are absent or malformed */
     bool books_in_order; /* see replica_set_books_in_order */
-    bool keeps_up;       /* it has applied something just now, or has nothing to apply */
+    bool keeps_up;       /* the node has applied an entry just now, or has nothing to apply */
     uint8_t n_lags;      /* zero unless the node is the leader */
     uint64_t disk_free_bytes;
     uint64_t archived_ms; /* see replica_set_archived */
@@ -22,7 +28,9 @@ struct peer_health {
     struct member_position position;
 };
 
-/* Measures a round trip. Each time is on the monotonic clock of the node that took it. */
+/* Measures the round trip between two nodes without comparing their clocks. Each node echoes the
+ * time in the other's last probe, and says how long it has held that probe. The round trip is then
+ * now - echo_us - held_us. Each time is on the monotonic clock of the node that took it. */
 struct link_probe {
     uint64_t sent_us; /* 0: there is no probe */
     uint64_t echo_us; /* the sent_us of the addressee's last probe; 0: none has come */

@@ -1,12 +1,16 @@
-/* Bounds forward steps of the system clock by the monotonic clock.
+/* Keeps a forward step of the system clock out of ledger time, by checking the system clock against
+ * the monotonic clock. Ledger time does not go back by itself, so one wrong step would end
+ * sessions, holds and exclusions early.
  *
  * The guard works on offsets: Unix time minus monotonic time, in ms. A healthy clock's offset is
- * nearly constant. An offset up to CLOCK_STEP_MAX_MS above the baseline is accepted. The baseline
- * follows at 1% of elapsed time, so many small steps cannot add up to a large one. After a larger
- * step the last accepted offset stays in use: time keeps running as if there had been no step.
+ * nearly constant. The guard accepts an offset up to CLOCK_STEP_MAX_MS above a baseline. The
+ * baseline rises by at most 1% of the elapsed time, so many small steps cannot quickly add up to a
+ * large one. After a larger step, the last accepted offset stays in use, and time keeps running as
+ * if there had been no step.
  *
- * `cluster_ms` is an offset that the cluster has accepted already. A step up to it needs no
- * confirmation, which lets a corrected clock return and spreads a confirmation to followers.
+ * `cluster_ms` is an offset that the cluster has accepted already. A step up to that offset needs
+ * no confirmation by an operator. A clock that was wrongly set back can thus be corrected, and a
+ * confirmation on the leader spreads to the followers.
  *
  * Plain data without I/O. */
 #ifndef FLORIN_CLOCK_GUARD_H
@@ -24,6 +28,7 @@ struct clock_guard {
 /* Trusts the offset unconditionally: at startup, or on an operator's confirmation. */
 void clock_guard_trust(struct clock_guard *g, uint64_t now_ms, int64_t offset_ms);
 
+/* Takes a new reading of the system clock's offset. `now_ms` is monotonic time. */
 void clock_guard_observe(struct clock_guard *g, uint64_t now_ms, int64_t offset_ms,
                          int64_t cluster_ms);
 

@@ -1,5 +1,7 @@
-/* Lets any node report every member's free disk space, replication lag, round trip and books, and
- * the archive's progress. They travel in advertisements (advertisement.h). */
+/* Lets any node report every member's free disk space, replication lag, round trip and state of
+ * verification, and the archive's progress. Each node sends its own figures to its peers in
+ * advertisements (advertisement.h), and keeps the last figures of each peer. Only the leader knows
+ * the lags, so the lags of all members come from the leader's advertisement. */
 #include "consensus/replica/replica_private.h"
 
 static struct peer_health own_health(const struct replica *r, const struct cluster_status *s)

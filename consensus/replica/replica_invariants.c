@@ -30,7 +30,8 @@ static const char *check_work(const struct replica *r)
     return NULL;
 }
 
-/* The driver may lose its leadership between two pumps, so term_led decides who leads. */
+/* The driver may lose its leadership before the replica's next pump notices that. So the groups are
+ * checked against term_led, and not against the driver. */
 static const char *check_groups(const struct replica *r)
 {
     unsigned n = 0;

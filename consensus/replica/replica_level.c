@@ -1,13 +1,15 @@
-/* Feature levels: no node is sent a request or log entry above the level that it supports.
+/* Feature levels during a rolling upgrade: no node is sent a request or log entry above the level
+ * that it supports. Five rules ensure that:
  *
  * 1. A node advertises its highest level before its first status message on each connection
- *    (advertisement.h). Release 0.1.0 ignores the message and sends none.
- * 2. A follower forwards a request only to a leader that can decode it. It never rejects by its own
- *    applied level, which may lag.
+ *    (advertisement.h). Release 0.1.0 ignores the advertisement and sends none.
+ * 2. A follower forwards a request only to a leader that can decode the request. The follower never
+ *    rejects a request because of the level in its own state, which may lag.
  * 3. The leader rejects a request above the cluster's level only after a read barrier, because a
  *    new or deposed leader may not have applied the activation.
- * 4. The leader proposes an activation only while every member is connected and supports it.
- * 5. After activation, an older node takes no part in Raft and is given no snapshot. */
+ * 4. The leader proposes an activation only while every member is connected and supports the new
+ *    level.
+ * 5. After the activation, an older node takes no part in Raft and is given no snapshot. */
 #include "consensus/replica/replica_private.h"
 
 #include <stdio.h>
@@ -165,7 +167,8 @@ void work_inspect(const struct replica *r, struct work *w)
     struct slice in = work_in(w), command;
     struct cursor frames = cursor_of(in.base, in.len);
 
-    /* At the highest level only an operator's requests are worth decoding here. */
+    /* At the highest level, no request can need a higher one. Only an operator's requests are then
+     * worth decoding here. */
     if (fsm->feature_level == NULL || (replica_level(r) == FEATURE_LEVEL_MAX && !w->urgent)) {
         return;
     }

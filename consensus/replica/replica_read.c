@@ -1,10 +1,16 @@
-/* Linearizable reads on the leader: which index a read waits for.
+/* Linearizable reads on the leader: which log index a read must wait for. There are no leases, so
+ * no clock can make a read stale.
  *
- * A read waits until a majority has echoed a probe that was sent after its arrival (driver_read.c),
- * and then until the commit index of that moment is applied. Where probes can't be used, it waits
- * for the next entry instead: a group of commands, or else one barrier that the reads share.
+ * Normally a read waits until a majority has echoed a probe that was sent after the read arrived
+ * (driver_read.c), and then until the commit index of that moment is applied. That writes nothing.
  *
- * A read stays on the waiting list until it has an index, so it can change between the two ways. */
+ * Where a probe cannot be used (may_probe), the read waits for an entry that is proposed after its
+ * arrival. That entry is the next group of commands, or else a barrier, an empty entry that all
+ * waiting reads share. docs/internals/consensus.md#read-index gives the reason for each case.
+ *
+ * A read stays on the waiting list until it has an index, so it can switch between the two ways. A
+ * request above the cluster's feature level waits like a read, before it is rejected
+ * (replica_level.c). */
 #include "consensus/replica/replica_private.h"
 
 #include <sys/param.h>
@@ -73,8 +79,10 @@ static bool voters_know_probes(const struct replica *r)
     return true;
 }
 
-/* /readyz and the other shards take an answered read as a sign that this cluster can commit. A
- * shard sends such a read once its command has waited 250 ms (api/shard/health.h). */
+/* Whether the oldest open entry has waited too long for its commit. /readyz and the other shards
+ * take an answered read as a sign that this cluster can commit, which a probe does not prove. A
+ * shard sends such a read once its command has waited 250 ms (api/shard/health.h), so the limit
+ * here is lower. */
 static bool commit_overdue(const struct replica *r)
 {
     enum { OVERDUE_US = 200000 };
@@ -82,7 +90,8 @@ static bool commit_overdue(const struct replica *r)
     return r->group_first != NULL && replica_now_us(r) > r->group_first->proposed_us + OVERDUE_US;
 }
 
-/* Such a request is judged after the whole log, which may hold the activation. */
+/* Whether a waiting request needs a higher feature level. Such a request is judged only after the
+ * whole log has been applied, because the log may hold the activation. */
 static bool any_above_level(const struct replica *r)
 {
     const struct work *w = r->places[WORK_WAITING].first;
@@ -107,8 +116,9 @@ void replica_share_entry(struct replica *r, uint64_t index)
     }
 }
 
-/* While a probe is unanswered, the next one waits a millisecond so that more reads share it. A
- * lost one is replaced after a heartbeat's time. */
+/* Sends a probe if one is due. `needed` is the highest probe number that a read waits for. While a
+ * probe is unanswered, the next probe waits a millisecond so that more reads share it. A probe that
+ * seems lost is replaced after one heartbeat interval. */
 static void probe_when_due(struct replica *r, uint64_t needed)
 {
     struct read_probes *p = &r->read_probes;
@@ -134,7 +144,8 @@ int replica_serve_reads(struct replica *r, struct fault *fault)
     if (!may_probe(r)) {
         return r->barrier_index <= r->applied ? replica_propose_barrier(r, fault) : 0;
     }
-    /* The reader's node may go on to wait for its own state, as a report does. */
+    /* Followers get the commit index at once, because the reader's node may go on to wait until its
+     * own state has reached that index, as a report does. */
     if (driver_announce_commit(r->driver, fault) != 0) {
         return -1;
     }

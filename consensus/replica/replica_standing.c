@@ -1,9 +1,14 @@
-/* Whether this node keeps up with its cluster.
+/* Decides whether this node keeps up with its cluster. A node that does not keep up is unready and
+ * refuses writes. No read depends on this judgement for its correctness.
  *
- * It is stalled when it has known of committed entries for STALL_MS and applied none. It is behind
- * when it is stalled, or when it may lack something that was committed more than its patience ago.
- * The second is published as the time at which it will become true, so that it also holds for a
- * loop that hangs and publishes nothing more. */
+ * The node is "stalled" when it has known of unapplied committed entries for STALL_MS, and has
+ * applied none. The node is "behind" when it is stalled, or when it may lack an entry that was
+ * committed longer ago than its patience, which is three election timeouts and at least STALL_MS.
+ *
+ * To tell that, the node keeps marks. A mark says that no entry beyond some index was committed at
+ * some time. Once the node has applied that index, its state counts as current until that time plus
+ * the patience. The node publishes this deadline and not a flag, so that the HTTP workers also
+ * notice a main loop that hangs and publishes nothing more. */
 #include "consensus/replica/replica_private.h"
 
 #include <string.h>
@@ -11,11 +16,14 @@
 
 enum {
     STALL_MS = 2000,
-    KEEPS_UP_MS = 500, /* so that a node which stalled with the leader has said so by STALL_MS */
+    /* A node that has applied nothing for this long stops advertising `keeps_up`. This is well
+     * below STALL_MS, so that a leader which finds itself stalled knows already which followers
+     * stalled with it. */
+    KEEPS_UP_MS = 500,
     PATIENCE_ELECTION_TIMEOUTS = 3, /* an election ends within two */
     MARK_EVERY_MS = 250,
     PROBE_GAP_MS = 1500, /* a peer sends a probe every second */
-    DRAIN_MS = 500,      /* to read the old messages that have waited for a frozen loop */
+    DRAIN_MS = 500,      /* the time to read the old messages that have waited for a frozen loop */
     CATCH_UP_MS = 1000,  /* how long writes wait for a node that has found a leader again */
 };
 
@@ -39,9 +47,11 @@ bool replica_lacks_leader(const struct replica *r)
            replica_now_ms(r) >= r->standing.heard_ms + patience_ms(r);
 }
 
-/* When the leader sent what arrived at came_ms. Its frames come in order, so they are as late as
- * its last probe was. Frames that come long after that probe have waited, or the next probe would
- * be here. A release that sends no probes is taken to be heard at once. */
+/* Estimates when the leader sent a message that arrived at came_ms. The leader's frames arrive in
+ * order, so a message is taken to be as delayed as the leader's last link probe. A message that
+ * arrives more than PROBE_GAP_MS after that probe has waited even longer, or else the next probe
+ * would have come first. For a release that sends no probes, the estimate is the time of
+ * arrival. */
 static uint64_t sent_ms(const struct replica *r, uint64_t came_ms)
 {
     const struct peer_word *word = replica_word(r, driver_leader(r->driver));
@@ -57,7 +67,8 @@ static uint64_t sent_ms(const struct replica *r, uint64_t came_ms)
 
 static void add_mark(struct standing *s, const struct commit_news *news)
 {
-    /* An entry that an earlier leader had in its log may never be committed. */
+    /* The marks of an earlier term are dropped, because they may name an entry that is never
+     * committed. */
     if (news->term != s->term) {
         s->term = news->term;
         s->n_marks = 0;
@@ -124,6 +135,8 @@ void replica_judge_standing(struct replica *r)
     bool has_leader = driver_commit_news(r->driver, &news);
     uint64_t now = replica_now_ms(r);
 
+    /* The loop has been away for long. The messages that it reads next may have waited in the
+     * socket all that time, so they are no proof that the state is current. */
     if (now >= s->judged_ms + patience_ms(r)) {
         s->fresh_from_ms = now + DRAIN_MS;
         s->catch_up_until_ms = s->fresh_from_ms + CATCH_UP_MS;
@@ -171,7 +184,8 @@ int replica_yield_if_stalled(struct replica *r, struct fault *fault)
 {
     bool accepted = false;
 
-    /* The driver deals with a slow log. */
+    /* This handles only a store that cannot apply entries. If no stored entry waits to be applied,
+     * the log is what is slow, and driver_lead.c deals with that. */
     if (!r->standing.stalled || driver_applicable(r->driver) <= r->applied) {
         return 0;
     }
@@ -202,7 +216,7 @@ void replica_standing_view(const struct replica *r, struct gate_view *view)
     if (s->stalled || s->current_until_ms == 0) {
         view->behind_at_ms = LONG_AGO_MS;
     } else {
-        /* Nothing is committed without a sole voter, however long its loop is away. */
+        /* A sole voter cannot fall behind: nothing is committed while its loop is away. */
         view->behind_at_ms = s->sole_voter ? 0 : s->current_until_ms;
     }
 }

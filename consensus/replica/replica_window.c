@@ -1,8 +1,9 @@
 /* The window: how many entries a leader may have proposed and not yet applied.
  *
- * While a commit is fast, the processors are the limit, and a small window keeps entries large.
- * While a commit waits for a disk or a link, a full window makes a command wait for an earlier
- * commit before its own begins. So the window has one slot for each SLOT_US that a commit takes. */
+ * While commits are fast, the processors are the limit, and the small base window (`group_window`)
+ * keeps entries large. While commits wait for a disk or a link, a full window would make a command
+ * wait for an earlier commit before its own commit begins. So the window grows to one slot for each
+ * SLOT_US that a commit takes. With commits of 4 ms, it has 8 slots. */
 #include "consensus/replica/replica_private.h"
 
 #include <sys/param.h>
@@ -10,14 +11,16 @@
 enum {
     SLOT_US = 500,
     SLOTS_MAX = 32,
-    /* The added slots are for single bets. Batches in them would be a queue in which principals
-     * take no turns. */
+    /* The added slots are meant for single bets, so they are used only while the open entries
+     * average less than this. Large batches must wait outside the log, where principals take
+     * turns. */
     SLOT_BYTES = 2048,
     RISE_DIVISOR = 32,
 };
 
-/* The estimate falls at once and rises by 3% a commit. It thus follows the fastest recent commits,
- * which waited for the disk and the link but not for a processor. */
+/* The estimate of a commit's duration falls at once, and rises by at most 3% for each commit. It
+ * thus follows the fastest recent commits, which waited for the disk and the link but not for a
+ * processor. */
 void replica_note_commit(struct replica *r, uint64_t took_us)
 {
     uint64_t risen_us = r->commit_us + r->commit_us / RISE_DIVISOR + 1;

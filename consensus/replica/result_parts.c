@@ -5,7 +5,8 @@
 
 #include "statemachine/base/alloc.h"
 
-/* A peer's queue that has no space for another part still has some for Raft's messages. */
+/* Small enough that a peer's send queue which has no space for another part still has space for
+ * Raft's messages. */
 enum { PART_BYTES = 4 << 20 };
 
 struct large_result {

@@ -1,8 +1,9 @@
 /* Sends the result of a forwarded request in parts if it exceeds a peer frame.
  *
- * Only level 2 records, with long ids and metadata, make a result that large. A part is a result
- * with the status FORWARD_PART and the bytes u32 total length, u32 offset, data. If a part is lost,
- * the follower never completes the result, as if all of it were lost. Loop thread. */
+ * Only records of feature level 2 or later, with long ids and metadata, make a result that large.
+ * Each part is a result with the status FORWARD_PART, whose bytes are u32 total length, u32 offset
+ * and data. If one part is lost, the follower never completes the result, and acts as if the whole
+ * result were lost. Loop thread. */
 #ifndef FLORIN_RESULT_PARTS_H
 #define FLORIN_RESULT_PARTS_H
 
