@@ -1,9 +1,16 @@
-/* The steps that every money rule is made of: begin (book_begin.c), detect a replay
- * (book_replay.c), plan postings (book_plan.c, book_undo.c) and book them (book.c). They reach
- * features only through mode.h, hooks.h, hooks_bonus.h and legacy/hooks_merge.h.
+/* The steps that every money rule is made of:
+ * 1. Begin: look up what the command names, and start its record (book_begin.c).
+ * 2. Detect a replay: a known id gets its first outcome again, or a conflict (book_replay.c).
+ * 3. Plan the postings, on copies of the balances (book_plan.c; book_undo.c for reversals).
+ * 4. Book: append the record, and update the balances, the player's limits (book_limits.c) and the
+ *    round (book_round.c). book.c does that.
  *
- * A rule plans on copies and writes only once its verdict is final, so nothing is ever undone. A
- * step that takes *verdict may set it to a rejection, and plans nothing after one. Loop thread. */
+ * A rule writes only once its verdict is final, so a rejection never has to undo anything. A step
+ * that takes *verdict may set it to a rejection, and plans nothing if it is a rejection already. A
+ * rule can therefore call several steps in a row, and test the verdict once.
+ *
+ * These steps reach features only through mode.h, hooks.h, hooks_bonus.h and legacy/hooks_merge.h.
+ * Amounts named *_minor are in the currency's minor units. Loop thread. */
 #ifndef FLORIN_BOOK_H
 #define FLORIN_BOOK_H
 
@@ -18,6 +25,7 @@
 enum { ALL_PERIODS = (1 << LIMIT_PERIODS) - 1 };
 enum { PLANNED_MAX = 6 }; /* player, counterparty, house:shortfall, debt, bonus, house:bonus */
 
+/* An account that the planned postings touch, with its balance before and after them. */
 struct planned {
     struct account account;
     wide_sum before_minor;
@@ -30,30 +38,32 @@ struct money {
     struct state *state;
     const struct command *command;
     const struct command_spec *spec;
-    /* Its type, as player protection sees it: an adjustment is a bet, a win or a fee. */
+    /* The command's type as player protection sees it: an adjustment acts as a bet or a win, unless
+     * it is a fee. */
     enum command_type effect;
-    enum verdict waived; /* a check that the mode has set aside; applied if none */
+    enum verdict waived; /* a failed check that the mode has set aside; VERDICT_APPLIED if none */
 
-    /* What it names. */
+    /* What the command names. */
     struct currency *currency;
-    /* The caller (role none if unknown); later, the gateway or provider whose policy applies. */
+    /* At first the caller, with ROLE_NONE if it is unknown. money_principal replaces the caller by
+     * the gateway or provider whose policy applies. */
     struct principal principal;
     struct id_space ids;
     struct player player;
     struct purse purse;    /* balance and debt change only in money_book */
     int64_t deficit_minor; /* of the purse, before the command */
     struct transaction transaction;
-    struct command_keys *keys; /* where these three are stored */
+    struct command_keys *keys; /* the store keys of `player`, `purse` and `transaction` */
     struct command_keys own_keys;
     struct slice session_game; /* of a bet's session, or empty */
-    bool tombstoned;           /* its id was reversed before it arrived */
+    bool tombstoned;           /* a rollback of its id came first */
     bool session_over;
     bool session_in_other_currency;
     bool has_bet;            /* a win: `original` is the applied bet that it names */
-    bool bet_voided;         /* ... whose round staff have voided */
-    bool bet_in_other_round; /* ... whose round is not the one that the win names */
+    bool bet_voided;         /* ... and staff have voided that bet's round */
+    bool bet_in_other_round; /* ... and the win names another round than that bet does */
     bool is_free_spin;       /* by its kind or, in a settle, by that of its bet */
-    uint64_t corrected_seq;  /* a win: the one whose place it takes (netting.h), or 0 */
+    uint64_t corrected_seq;  /* a win: the old win that it corrects (netting.h), or 0 */
     uint64_t refund_seq;     /* with record.reinstates: the rollback that had returned the stake */
     bool has_round;
     struct round round;
@@ -63,10 +73,12 @@ struct money {
     struct record record;
     struct planned planned[PLANNED_MAX];
     int n_planned;
-    bool holds_changed;     /* in the purse */
-    bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
-    bool withheld;          /* see struct decision */
-    bool is_netted;         /* against an earlier payment, so the loss limit counts lost_minor */
+    bool holds_changed; /* in the purse */
+    bool reverses;      /* a rollback that takes effect; `original` is the bet or win */
+    bool withheld;      /* see struct decision */
+    /* It is netted against an earlier payment, so the loss limit counts lost_minor and not the
+     * record's amount. */
+    bool is_netted;
     int64_t lost_minor;     /* negative for a gain */
     int64_t borrowed_minor; /* new debt */
     char derived_id[RECORD_ID_MAX];
@@ -81,7 +93,7 @@ static inline uint64_t money_seq(const struct money *m)
     return m->state->seq + 1;
 }
 
-/* Another transaction of the same principal and player. */
+/* The name of another transaction of the same principal and player. */
 static inline struct entry_name money_name(const struct money *m, struct slice id)
 {
     return (struct entry_name){m->ids.principal, m->record.player, id};
@@ -90,15 +102,16 @@ static inline struct entry_name money_name(const struct money *m, struct slice i
 /* Looks up the caller and nothing else. */
 void money_begin(struct money *m, struct state *s, const struct command *c);
 
-/* Begins a command that has an id. `find` looks up what it names, and returns a rejection if
- * something is missing. Returns true with the record begun, or false with *d final: a replay or a
- * missing name. */
+/* Begins a command that has an id of its own. `find` looks up what the command names, and returns a
+ * rejection if something is missing. Returns true if the record is begun and the rule is to go on.
+ * Returns false if *d is final: the id is known, or a name is missing. */
 bool money_begin_new(struct money *m, struct state *s, const struct command *c,
                      enum verdict (*find)(struct money *m), struct decision *d);
 
-/* Continues, after money_begin, a command that happens once for m->original. Its record belongs to
- * the original's principal and copies the original's names, accounts and requested amount.
- * Returns false if *d is final. */
+/* Continues, after money_begin, a command that happens once for m->original, such as a void or the
+ * confirmation of a withdrawal. The record's id is derived from the original's id, so a repeat is a
+ * replay. The record belongs to the original's principal, and copies the original's names, accounts
+ * and requested amount. Returns false if *d is final. */
 bool money_begin_derived(struct money *m, struct decision *d);
 
 /* Returns true if the id is taken, with the first outcome or a conflict in *d. */
@@ -110,7 +123,7 @@ void money_player(struct money *m, enum verdict *verdict);
 /* Checks the caller's role, and loads the gateway or provider that the command names. */
 void money_principal(struct money *m, enum verdict *verdict);
 
-/* Applied if m->original has the same player and currency as the record; else the mismatch. */
+/* VERDICT_APPLIED if m->original has the record's player and currency; otherwise the mismatch. */
 enum verdict money_check_owner(const struct money *m);
 
 /* When the hold of withdrawal `c` ends if it begins at from_ms. */
@@ -123,33 +136,39 @@ void money_plan(struct money *m, struct account debit, struct account credit, in
 /* The player's balance after what is planned. */
 int64_t money_planned_balance(const struct money *m);
 
-/* Lends what the player lacks of the record's requested amount. */
+/* Plans a loan from the player's debt account, for the part of the record's requested amount that
+ * the player lacks. */
 void money_overdraw(struct money *m, enum verdict *verdict);
 
-/* Plans the record's requested amount from its debit to its credit account, and sets its amount.
- * `shortfall` says what happens if that is more than the player has available. */
+/* Plans the record's requested amount from its debit to its credit account, and sets the record's
+ * amount to what that posting moves. If the player is debited and has too little available,
+ * `shortfall` decides: the command is rejected, or house:shortfall pays the rest, or the rest
+ * becomes debt. */
 void money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict);
 
-/* The same for a reversal, under the provider's shortfall policy. Record `seq` moved the money or
- * made it available. Debt that it repaid is owed again, and the house's part goes back. */
+/* The same for a reversal, under the provider's shortfall policy (book_undo.c). `seq` is the record
+ * that moved the money or made it available. Debt which that record repaid is owed again, and what
+ * house:shortfall paid or received in it is reversed too. */
 void money_undo(struct money *m, uint64_t seq, enum verdict *verdict);
 
-/* What the reversal of a credit needs of the player's available money. */
+/* What the reversal of a credit takes back, and from whom. */
 struct claim_back {
     uint64_t seq;         /* of the credit */
-    int64_t owed_minor;   /* the rest of the record's requested amount is covered otherwise */
+    int64_t owed_minor;   /* from the player; others cover the rest of the requested amount */
     int64_t repaid_minor; /* debt that may be owed again; below 0 only to offset another step */
-    int64_t house_minor;  /* of the rest, what house:shortfall returns */
-    int64_t held_minor;   /* of the rest, what is under review */
+    int64_t house_minor;  /* of that rest, what house:shortfall returns */
+    int64_t held_minor;   /* of that rest, what is held for review */
 };
 
-/* The steps of money_undo for a credit: the debt that it repaid of `paid_minor`, and the plan. */
+/* The two steps of money_undo for a credit. money_repaid finds how much of `paid_minor` went to
+ * repay debt, and money_take_back plans the postings. */
 void money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
                   int64_t *repaid_minor);
 void money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict);
 
-/* Of `missing_minor` that a reversal cannot take, the part that house:shortfall pays; the rest is
- * debt. `repaid_minor` may always be owed again. May set insufficient_funds. */
+/* A reversal cannot take `missing_minor` from the player. Returns the part of that amount which
+ * house:shortfall pays; the rest becomes debt. `repaid_minor` may become debt under every policy.
+ * May set insufficient_funds. */
 int64_t money_uncovered(struct money *m, int64_t missing_minor, int64_t repaid_minor,
                         enum verdict *verdict);
 
@@ -181,8 +200,8 @@ struct round round_begin(const struct state *s, struct slice currency);
 /* Whether the next bet begins a new leg. */
 bool round_leg_is_over(const struct round *round);
 
-/* Rejects with the player's funds but writes nothing, so that the command can succeed later. For
- * commands whose id the caller cannot vary. */
+/* Answers with a rejection that shows the player's funds, but writes nothing. The id stays free, so
+ * the same command can succeed later. This is for commands whose caller cannot choose a new id. */
 void money_decline(struct money *m, enum verdict verdict, struct decision *d);
 
 /* Books an applied record without a player: posts r->requested_minor from r->debit to r->credit,

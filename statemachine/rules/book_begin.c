@@ -1,8 +1,8 @@
 /* Begins a money command: looks up what it names and starts its record. */
 #include "statemachine/rules/book.h"
 
-/* Those that were made ahead, unless its ids are other ones since: its principal was created
- * meanwhile. */
+/* Uses the store keys that were computed for this command ahead of time, if they still fit. They do
+ * not if the command's principal has been created since, with ids that are unique per player. */
 static void find_keys(struct money *m)
 {
     struct state *s = m->state;
@@ -63,7 +63,7 @@ void money_player(struct money *m, enum verdict *verdict)
     struct slice currency = {m->currency->code, m->currency->code_len};
     struct command_keys *keys = m->keys;
 
-    if (keys->purse.len == 0) { /* c does not name both */
+    if (keys->purse.len == 0) { /* the command does not name both a player and a currency */
         player_key(m->state, m->record.player, &keys->player);
         purse_key(m->state, m->record.player, currency, &keys->purse);
     }
@@ -104,7 +104,9 @@ enum verdict money_check_owner(const struct money *m)
                                                                : VERDICT_CURRENCY_MISMATCH;
 }
 
-/* The rollback of a win turns them around once it has found its original. */
+/* Sets the record's debit and credit accounts from the command's type. A rollback's direction
+ * depends on its original, so the rollback of a win exchanges the accounts once it has found the
+ * win. */
 static void name_accounts(struct money *m)
 {
     const struct command *c = m->command;
@@ -163,7 +165,8 @@ bool money_begin_new(struct money *m, struct state *s, const struct command *c,
     return verdict == VERDICT_APPLIED;
 }
 
-/* An original can have several partial reversals, so each brings a name of its own. */
+/* The id from which the record's id is derived, normally the original's. One original can have
+ * several partial reversals, so a partial reversal brings an id of its own. */
 static struct slice id_stem(const struct command *c)
 {
     return c->type == COMMAND_REVERSAL && c->id.len > 0 ? c->id : c->original;

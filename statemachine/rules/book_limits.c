@@ -1,9 +1,27 @@
-/* What an applied command uses, or gives back, of the player's limits. */
+/* Counts an applied command towards the player's limits, or gives back what its original used.
+ *
+ * The purse keeps the player's deposits, stakes and loss for the current day, week and month. In
+ * this file, `periods` is a set with the bit `1 << period` for each of the three, and a positive
+ * `spent_minor` is money that left the player.
+ *
+ *   a deposit           adds to the deposits
+ *   a payout or refund  lowers the net deposits
+ *   a bet               adds to the stakes and to the loss
+ *   a fee               adds to the loss
+ *   a win               lowers the loss; a held win does so only when it is released
+ *   a bet's reversal    gives back the bet's use, in the periods that still include the bet
+ *   a win's reversal    adds to the current loss, however old the win is, unless it was still held
+ *
+ * For example, a bet of 10 from Monday is rolled back on Tuesday. The week's stakes fall by 10.
+ * Tuesday's stakes stay as they are, or else the player could stake 10 more than the daily limit.
+ * docs/reference/money-laws.md#what-a-reversal-restores has the rules. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/netting.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* Bonus funds are never a loss, nor is the converted cash that a win's reversal takes or lacks. */
+/* The part of `spent_minor` that counts for the loss limit. Only cash counts, and bonus funds do
+ * not. The reversal of a win also leaves out the cash from a converted bonus that it takes or
+ * lacks. */
 static int64_t cash_lost(const struct money *m, enum command_type effect, int64_t spent_minor)
 {
     int64_t minor;
@@ -36,15 +54,16 @@ static void use(struct money *m, enum command_type effect, unsigned periods, int
     }
 }
 
-/* A held win is not yet won. */
+/* Whether the win lowers the loss only when staff release it. While a win is held, the player
+ * cannot use it, so it must not make room under a loss limit. */
 static bool counts_on_release(const struct state *s, const struct record *win)
 {
     return win->held && !was_legacy(s, win->seq, LEGACY_COUNTS_HELD_WINS) &&
            !MUTANT(s, MUTANT_COUNT_HELD);
 }
 
-/* The periods whose usage still includes the original. Dates cannot tell: usage carries over when
- * the time zone changes or the clock is reset. */
+/* The current periods whose usage still includes the original. This compares seqs and not dates,
+ * because usage carries over when the player's time zone changes or the clock is reset. */
 static unsigned periods_of_original(const struct money *m)
 {
     const struct record *original = &m->original.record;
@@ -64,7 +83,8 @@ static unsigned periods_of_original(const struct money *m)
     return periods & ~(unsigned)m->original.transaction.past_periods;
 }
 
-/* The periods in which the record counts. Its row keeps the others. */
+/* The current periods in which the record counts: all of them, unless it is booked again (mode.h)
+ * after some have ended. `row` notes those, so that a reversal leaves them out too. */
 static unsigned periods_of_record(const struct money *m, struct transaction *row)
 {
     if (mode_is_exempt(m->state)) {
@@ -73,7 +93,8 @@ static unsigned periods_of_record(const struct money *m, struct transaction *row
     return ALL_PERIODS & ~(unsigned)row->past_periods;
 }
 
-/* The refund by which a gateway's event takes back a wrong deposit by staff (dialect/replace.c). */
+/* Whether this is the refund by which a gateway's event takes back a deposit that staff booked
+ * wrongly (dialect/replace.c). */
 static bool undoes_deposit(const struct money *m)
 {
     const struct record *r = &m->record;
@@ -83,8 +104,9 @@ static bool undoes_deposit(const struct money *m)
            slice_equal(r->id, foreign_id_derive(r->original, slice_of("replaced"), id));
 }
 
-/* Net deposits fall once money has left for the player. A hold can still be cancelled, and a
- * chargeback must not make room for another deposit, so neither counts. */
+/* Counts a command with a gateway. Net deposits fall only once money has been paid out to the
+ * player, by a confirmed withdrawal or a refund. A withdrawal that is only held can still be
+ * cancelled, and a chargeback must not make room for another deposit, so neither counts. */
 static void count_payment(struct money *m, int64_t spent_minor)
 {
     const struct record *r = &m->record, *original = &m->original.record;
@@ -104,8 +126,10 @@ static void count_payment(struct money *m, int64_t spent_minor)
     }
 }
 
-/* The reversal of a win that was available is a loss of today, because a win that replaces it is a
- * gain of today. */
+/* The periods in which a reversal counts. The reversal of an available win is a loss of today, even
+ * if the win is old, because a win that replaces the old win is a gain of today. Otherwise a
+ * provider's correction of an old win of 1,000 to 1,000 would add 1,000 of room under today's
+ * limit. */
 static unsigned periods_of_reversal(struct money *m)
 {
     const bool is_loss = m->original.record.type == COMMAND_WIN && !entry_is_held(&m->original) &&
@@ -115,8 +139,8 @@ static unsigned periods_of_reversal(struct money *m)
     return is_loss ? periods_of_record(m, &m->transaction) : periods_of_original(m);
 }
 
-/* The periods that had begun when a reinstated stake was refunded. Below level 3 that is unknown.
- */
+/* For a stake that is taken again: the current periods in which its refund fell. For a refund from
+ * below level 3 that is unknown, and the result is empty. */
 static unsigned periods_of_refund(const struct money *m)
 {
     struct transaction row = {0};
@@ -134,8 +158,9 @@ static unsigned periods_of_refund(const struct money *m)
     return periods & ~(unsigned)row.past_periods;
 }
 
-/* A stake that is taken again is also a loss in the periods that began after its refund. In a
- * period that began between the bet and the refund, neither the refund nor this counts. */
+/* A stake that is taken again also counts as a loss in the periods that began after its refund. In
+ * a period that began between the bet and the refund, the refund did not lower the loss, so taking
+ * the stake again does not raise the loss. */
 static void count_retaken(struct money *m, int64_t spent_minor)
 {
     assert(m->original.record.type == COMMAND_BET && m->refund_seq != 0);
@@ -150,8 +175,9 @@ static void count_retaken(struct money *m, int64_t spent_minor)
     }
 }
 
-/* The end of a hold takes back what its credit has offset. A release then counts the whole credit.
- */
+/* A held credit may have lowered the loss in advance, to offset a reversal (netting.h). When the
+ * credit is released or reversed, that offset is taken back. A release then counts the whole
+ * credit. */
 static void end_offset(struct money *m)
 {
     if (m->record.type == COMMAND_WIN_RELEASE || (m->reverses && entry_is_held(&m->original))) {
@@ -166,7 +192,8 @@ void money_count_use(struct money *m)
 
     end_offset(m);
     if (m->is_netted) {
-        /* A reversal counts now, because the release that pays the same money again will. */
+        /* This counts in the current periods even for a reversal, because a release that pays the
+         * same money again will count in the current periods. */
         use(m, COMMAND_WIN, periods_of_record(m, &m->transaction), m->lost_minor);
     } else if (m->reverses) {
         use(m, m->original.record.type, periods_of_reversal(m), spent_minor + m->borrowed_minor);

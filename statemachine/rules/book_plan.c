@@ -1,4 +1,5 @@
-/* Plans postings on copies of the balances. */
+/* Plans postings on copies of the balances. Nothing is written until money_book, so a rule can drop
+ * its plan when a later check fails. */
 #include "statemachine/rules/book.h"
 
 static struct planned *plan_account(struct money *m, struct account a)
@@ -22,7 +23,8 @@ static struct planned *plan_account(struct money *m, struct account a)
     return p;
 }
 
-/* A player's balance and debt have 64 bits. */
+/* Whether the planned balance can be stored. A player's balance and debt have 64 bits. Other
+ * accounts have 128 bits from level 2. */
 static bool fits(const struct money *m, const struct planned *p)
 {
     if (p->account.kind == ACCOUNT_DEBT) {

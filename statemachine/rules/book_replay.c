@@ -1,4 +1,13 @@
-/* Idempotency: a known id gets its first outcome again, or a conflict that names what differs. */
+/* Idempotency: one id has one outcome.
+ *
+ * A command with a known id is compared with the record under that id. If they agree, the command
+ * gets the first outcome again, even if that was a rejection, and nothing is written. Otherwise it
+ * gets idempotency_conflict, with the fields that differ. For example, after a bet of 10 under the
+ * id b1, a bet of 10.00 under b1 is a replay, and a bet of 20 is a conflict.
+ *
+ * A field is not compared if the record need not show what the first request said: the field was
+ * inherited from another transaction, or the record was imported from another wallet. A payment's
+ * id is also looked up among the ids of others who may report the same payment. */
 #include "statemachine/rules/book.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/rewind.h"
@@ -88,7 +97,8 @@ static bool same_payout(const struct money *m, const struct record *confirmation
                : confirmation->requested_minor == m->original.record.requested_minor;
 }
 
-/* True unless the first withdrawal is known to have asked for another one. */
+/* Whether a repeated withdrawal asks for the same expiry as the first. It is also true wherever the
+ * hold's expiry no longer shows what the first request asked for. */
 static bool same_expiry(const struct money *m, const struct entry_ref *first)
 {
     const struct record *r = &first->record;
@@ -99,7 +109,8 @@ static bool same_expiry(const struct money *m, const struct entry_ref *first)
         return true;
     }
     NEED(state_hold, m->state, first->ids, r->id, &hold);
-    /* A rule set may have supplied the default, and the player may have left it since. */
+    /* A player's rule set may have made "never" the default expiry, and the player may have left
+     * that rule set since. */
     if (hold.expires_at_ms == HOLD_NEVER && m->command->expires_s == 0 &&
         TRY(state_protection, m->state, r->player, &(struct protection){0})) {
         return true;
@@ -107,7 +118,8 @@ static bool same_expiry(const struct money *m, const struct entry_ref *first)
     return hold.is_kept || hold.expires_at_ms == hold_expiry_ms(m->command, r->at_ms);
 }
 
-/* The fields that the first command took from the transaction that it names. */
+/* The fields that the first command's record took from the transaction that it names. The request
+ * did not have them, so they are not compared. */
 static unsigned inherited_fields(const struct command *c, const struct entry_ref *first)
 {
     if (!first->transaction.inherited) {
@@ -119,8 +131,9 @@ static unsigned inherited_fields(const struct command *c, const struct entry_ref
     return c->round.len == 0 ? CONFLICT_ROUND : 0;
 }
 
-/* The fields that the other wallet may not have kept as they were sent. A free bet may have been
- * sent with a stake that was not debited. */
+/* The fields of an imported record that the previous wallet may not have kept as they were sent.
+ * That includes the amount of a free bet, which may have been sent with a stake that was not
+ * debited. */
 static unsigned uncertain_fields(const struct record *imported)
 {
     bool is_free_bet = imported->type == COMMAND_BET && imported->win_kind == WIN_FREESPIN;
@@ -138,7 +151,8 @@ static unsigned compare(const struct money *m, const struct entry_ref *first)
     if (c->missing_win && !record_is(r, CATEGORY_MISSING_WIN)) {
         return CONFLICT_CATEGORY;
     }
-    if (m->spec->id_suffix != NULL) { /* otherwise only a confirmation has content: its amount */
+    /* Of the commands with a derived id, only a confirmation has content to compare: its amount. */
+    if (m->spec->id_suffix != NULL) {
         return c->type != COMMAND_WITHDRAW_CONFIRM || same_payout(m, r) ? 0 : CONFLICT_AMOUNT;
     }
     /* A record with another id is the first item of an atomic call. */
@@ -154,8 +168,9 @@ static unsigned compare(const struct money *m, const struct entry_ref *first)
     return c->type != COMMAND_WITHDRAW || same_expiry(m, first) ? bits : bits | CONFLICT_EXPIRES_S;
 }
 
-/* Under shared_ids, the other side may have reported the payment first. Staff share every
- * gateway's ids. */
+/* Finds the same payment among the ids of another reporter. With the gateway's policy shared_ids,
+ * either the gateway or a platform may have reported the payment first. Staff share the ids of
+ * every gateway, whatever its policy. A tombstone there sets m->tombstoned, and is not a find. */
 static bool find_shared(struct money *m, struct entry_ref *first)
 {
     const struct command *c = m->command;

@@ -1,4 +1,15 @@
-/* What bets, wins and rollbacks do to their round: open it, settle it, and open it again. */
+/* What bets, wins and rollbacks do to their round.
+ *
+ * The first bet or win that names a round opens it. The round counts its standing bets and wins, so
+ * a rollback takes its original off the counts.
+ *
+ * A provider may use one round for several plays, so the round also tracks its current leg: the
+ * bets since the round last had a result, and the wins that followed them. The first bet after a
+ * win or a close begins a new leg. A bet whose win arrived first begins no new leg, because that
+ * bet has its result already.
+ *
+ * A closed round opens again when a dialect sends a new bet for it, when the refund of its last bet
+ * is undone, or when a play rolls back its only result. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
@@ -55,8 +66,8 @@ bool round_leg_is_over(const struct round *round)
     return round->leg.first_bet != 0 && (round->leg.wins > 0 || round->closed_by != 0);
 }
 
-/* A dialect's bet reopens a closed round, unless its win has overtaken it. A native bet reaches one
- * only when it is resent, and leaves it closed. */
+/* A dialect's bet reopens a closed round, unless the bet's own win arrived before it. A bet on /v1
+ * reaches a closed round only when it is resent after a restore, and leaves the round closed. */
 static void add_bet(struct money *m)
 {
     struct round *round = &m->round;
@@ -83,7 +94,8 @@ static bool counts_as_win(const struct state *s, const struct record *r)
     return r->type == COMMAND_WIN && !was_legacy(s, r->seq, LEGACY_NO_LEGS) && win_settles(r);
 }
 
-/* `member` is the record through which the original joined a round: itself, or its later bet. */
+/* `member` is the record through which the original joined a round. That is the original itself or,
+ * for a win that overtook its bet, that bet. */
 void money_count_reversal(struct money *m, const struct record *member)
 {
     const struct record *original = &m->original.record;
@@ -101,7 +113,8 @@ void money_count_reversal(struct money *m, const struct record *member)
             reopen(&round, m->state, member->player);
         }
     } else if (m->record.reinstates) {
-        /* The refund of a round's last bet closes it. */
+        /* The refund of the round's last bet closed the round, so undoing that refund reopens
+         * it. */
         if (round.closed_by != 0 && round.bets == 0 && round.leg.wins == 0 &&
             in_leg(&round, original->seq)) {
             reopen(&round, m->state, member->player);
@@ -129,8 +142,8 @@ static void count_rollback(struct money *m)
     money_count_reversal(m, original);
 }
 
-/* Whether the win takes the place of one from before the round's current leg, whose bets therefore
- * still wait for their result. */
+/* Whether the win corrects a win from before the round's current leg. Such a win is not the result
+ * of the current leg, whose bets still wait for theirs. */
 static bool corrects_earlier_leg(const struct money *m)
 {
     struct transaction row = {0};

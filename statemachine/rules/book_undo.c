@@ -1,4 +1,13 @@
-/* Plans a reversal from what its original did, not from the original's amount. */
+/* Plans a reversal from what its original did, and not just from the original's amount. A
+ * transaction followed at once by its reversal thus leaves the balance and the debt as they were.
+ *
+ * - If the original repaid debt, that debt returns under every shortfall policy. A player owes 100
+ *   and wins 150, which leaves 50. The win's rollback takes the 50, and the player owes 100 again.
+ * - If house:shortfall paid or received a part in the player's place, that part is reversed with
+ *   the house and not with the player.
+ * - Whatever else the player lacks falls under the provider's shortfall policy: `clamp` writes it
+ *   off, `debt` lends it, and `reject` refuses the reversal. Within an operation of several steps,
+ *   the policy sees only their net (netting.h). */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
@@ -27,7 +36,8 @@ int64_t money_house_part(const struct record *r)
     return 0;
 }
 
-/* The part of `missing_minor` that the player may not owe under a policy other than `debt`. */
+/* The part of `missing_minor` that must be written off or rejected, because the provider's policy
+ * does not let it become debt. */
 static int64_t uncovered_part(const struct money *m, int64_t missing_minor, int64_t repaid_minor)
 {
     if (missing_minor == 0 || m->principal.policy.shortfall == SHORTFALL_DEBT) {
@@ -55,8 +65,9 @@ int64_t money_uncovered(struct money *m, int64_t missing_minor, int64_t repaid_m
     return uncovered;
 }
 
-/* What the credit did not make available repaid debt. Its repayment posting can be larger: that
- * also takes the money of expired holds. */
+/* Whatever the credit paid but did not leave available went to repay debt. The credit's repayment
+ * posting cannot be used instead, because that posting may also include the money of expired
+ * holds. */
 void money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
                   int64_t *repaid_minor)
 {
@@ -66,8 +77,9 @@ void money_repaid(const struct state *s, const struct record *credit, int64_t pa
     if (!money_add(paid_minor, bonus_paid_to_player(credit), &paid_minor)) {
         paid_minor = INT64_MAX;
     }
-    /* All of an imported credit may have repaid debt. Staff can forgive a debt, but they could not
-     * tell that a write-off has erased one. */
+    /* Florin does not know how much of an imported credit repaid debt, so it assumes that all of it
+     * did. That is the safer error: staff can forgive a debt, but they could not tell that a
+     * write-off had erased one. */
     const int64_t kept_minor = credit->imported ? 0 : credit->balance_minor - row.unavailable_minor;
 
     *repaid_minor = MUTANT(s, MUTANT_FORGIVE_DEBT) ? 0 : MAX(paid_minor - kept_minor, 0);
@@ -94,6 +106,7 @@ void money_take_back(struct money *m, const struct claim_back *claim, enum verdi
     money_plan(m, house(), r->credit, claim->house_minor + forgiven + uncovered, verdict);
 }
 
+/* Plans a reversal that takes money from the player. */
 static void take(struct money *m, const struct record *credit, enum verdict *verdict)
 {
     struct claim_back claim = {credit->seq, .house_minor = money_house_part(credit)};
@@ -104,7 +117,9 @@ static void take(struct money *m, const struct record *credit, enum verdict *ver
     money_take_back(m, &claim, verdict);
 }
 
-/* A reinstated stake repays debt if its round's new split frees more cash than the stake takes. */
+/* The reinstatement of a stake splits its round's wins anew between cash and bonus funds. If that
+ * freed more cash than the stake took, the reinstatement may have repaid debt although it was a
+ * debit. This notes that debt, for the reversal of the reinstatement. */
 static void note_repaid_by_split(struct money *m, const struct record *debit)
 {
     struct netting *netting = m->options.netting;
@@ -115,6 +130,7 @@ static void note_repaid_by_split(struct money *m, const struct record *debit)
     }
 }
 
+/* Plans a reversal that gives money back to the player. */
 static void give(struct money *m, const struct record *debit, enum verdict *verdict)
 {
     struct record *r = &m->record;

@@ -1,11 +1,11 @@
-/* Decisions as outcomes, and drafts. */
+/* Encodes a decision as an outcome, and begins and ends drafts (rules.h). */
 #include "statemachine/rules/rules.h"
 
 void decision_append(const struct state *s, const struct decision *d, struct bytes *out)
 {
     struct outcome o;
 
-    /* o.record is left alone: the sealed bytes stand for it. */
+    /* o.record stays unset, because the encoder takes the record from its sealed bytes. */
     o.verdict = d->verdict;
     o.replayed = d->replayed;
     o.has_record = d->has_record;

@@ -37,7 +37,7 @@ int exit_catch(struct state *s, void (*work)(struct state *s, void *context), vo
         bytes_release(&buffer->bytes);
         free(buffer);
     }
-    if (rc != 0) { /* they may point into the frames that were left */
+    if (rc != 0) { /* these may point into the stack frames that the jump has left */
         s->mode = NULL;
         s->approved = NULL;
         s->actor = slice_of(NULL);

@@ -1,10 +1,13 @@
 /* The one way out of a rule when the replica is broken.
  *
- * A failed read or a broken invariant must stop the replica, and must never become a rejection. A
- * rule therefore has no error result: it calls the state through TRY or NEED, which jump back to
- * exit_catch. What the rule has put by then stays in the memtable, so the caller must not answer or
- * checkpoint anything afterwards. A rule takes its heap memory from the exit, and guards each scan
- * that it opens.
+ * A failed read or a broken invariant must stop the replica. It must never become a rejection,
+ * because the other replicas would decide the same command differently. A rule therefore has no
+ * error result. It calls the state through TRY or NEED, which on failure jump back to exit_catch
+ * with longjmp.
+ *
+ * What the rule has written by then stays in the memtable, so the caller must not answer or
+ * checkpoint anything afterwards. The jump skips the rule's own clean-up. So a rule takes its heap
+ * memory from exit_buffer, and registers each scan that it opens with exit_guard.
  *
  * Loop thread. */
 #ifndef FLORIN_EXIT_H
@@ -55,7 +58,8 @@ static inline int exit_check(const struct state *s, int rc)
 struct bytes *exit_buffer(const struct state *s);
 struct slice exit_copy(const struct state *s, struct slice row);
 
-/* Has an open scan closed if the rule leaves before exit_close. Scans nest. */
+/* exit_guard registers an open scan, so that it is closed if the rule leaves by the exit.
+ * exit_close closes the scan in the ordinary way. Close the innermost scan first. */
 void exit_guard(const struct state *s, struct scan *scan);
 void exit_close(const struct state *s, struct scan *scan);
 

@@ -1,7 +1,12 @@
-/* The steps that bonus funds add to ordinary commands. features/bonus defines them.
+/* The steps that bonus funds add to ordinary commands. features/bonus defines them, and
+ * docs/concepts/bonuses.md describes the rules.
  *
- * Those of bets, wins and their reversals are only for a purse that has_had_bonus, so every other
- * player pays for one test of that flag. Loop thread. */
+ * Bonus funds may pay a part of a stake. A win is then split between cash and bonus funds in the
+ * same ratio as the stakes that earned it. If bonus funds paid 5 of a stake of 20, they get 10 of a
+ * win of 40.
+ *
+ * The steps for bets, wins and their reversals are called only for a purse that has_had_bonus, so
+ * every other player costs just one test of that flag. Loop thread. */
 #ifndef FLORIN_HOOKS_BONUS_H
 #define FLORIN_HOOKS_BONUS_H
 
@@ -9,7 +14,8 @@
 
 struct money;
 
-/* A resent bet or win may precede the expiry. */
+/* Whether an expiry has passed. While transactions are resent after a restore, no expiry has,
+ * because a resent bet or win may have been made before it. */
 static inline bool state_is_past(const struct state *s, uint64_t expires_at_ms)
 {
     return expires_at_ms <= s->clock_ms && !state_is_resending(s);
@@ -35,27 +41,29 @@ static inline int64_t purse_bonus_playable(const struct state *s, const struct p
     return bonus_playable(available, p->debt_minor, purse_bonus_balance(s, p)) - available;
 }
 
+/* A sum of stakes, and the part of that sum which bonus funds paid. */
 struct stakes {
     int64_t all_minor, bonus_minor;
 };
 
-/* The stakes of a round that belong to a bonus, up to its close. It can span several of struct leg.
- * All zero: there is none. */
+/* The stakes of a round that belong to one bonus, up to the round's close. A bonus leg can span
+ * several of the round's own legs (struct leg). All zero: the round has no bonus leg. */
 struct bonus_leg {
     uint64_t first_bet;             /* the first with a stake */
     uint64_t bonus_seq;             /* of the grant */
-    struct stakes standing, placed; /* the second includes those that were reversed */
+    struct stakes standing, placed; /* `placed` includes the stakes that were reversed */
     uint64_t last_share;            /* seq of the newest win that its stakes split, or 0 */
     bool in_doubt;                  /* a stake has joined bonus stakes after their bonus ended */
 };
 
-/* How a win or settle is split. */
+/* How a win or settle is split between cash and bonus funds. */
 struct share {
     uint64_t seq, bonus_seq;
     uint64_t previous;      /* the leg's share before it, or 0 */
     int64_t paid_minor;     /* of its amount: what is neither held, replaced nor reversed */
     struct stakes standing; /* the leg's stakes before it that stand */
-    struct stakes fallback; /* what splits it if none stands; all_minor is above zero */
+    /* The stakes that split the win if no stake stands. Their all_minor is above zero. */
+    struct stakes fallback;
     bool is_free_spin;
     bool is_fixed; /* level 6: it has taken a settle's split, and the stakes no longer change it */
 };
@@ -69,7 +77,7 @@ struct restake {
 /* The bonus's side of one money command. */
 struct bonus_plan {
     /* What the other rules read. money_begin clears these. */
-    int64_t covered_minor;  /* of the record's debit, what does not need cash */
+    int64_t covered_minor;  /* the part of the record's debit that needs no cash */
     int64_t loss_minor;     /* what the loss limit counts on top of the record's amount */
     int64_t borrowed_minor; /* new debt, on top of money.borrowed_minor */
     bool is_begun;          /* by bonus_begin; the rest is unset until then */
@@ -93,16 +101,16 @@ void bonus_split_bet(struct money *m);
 /* Plans the whole bet, in place of money_transfer. */
 void bonus_bet(struct money *m, enum verdict *verdict);
 
-/* For a new win with `spins`, and any purse: applied, or why it must wait. A win that is booked
- * before its reference is known would be cash for good. */
+/* For a new win with `spins`, in any purse: returns VERDICT_APPLIED, or the reason why the win must
+ * wait. A win that was booked before its reference is known would stay cash for good. */
 enum verdict bonus_name_spins(const struct money *m);
 
 /* Whether staff must review a free spin's win: it has the reference of a bonus in another currency,
  * or its bonus has converted and says so in `late_spins`. For any purse. */
 bool bonus_doubts_win(struct money *m);
 
-/* After a win, or the release of m->original, has been planned with its holds: the bonus takes the
- * part of it that its stakes have earned. */
+/* These follow the planning of a win, or of the release of m->original, including its holds. The
+ * bonus takes the part of the win that the bonus's stakes have earned. */
 void bonus_win(struct money *m, enum verdict *verdict);
 void bonus_release(struct money *m, enum verdict *verdict);
 
@@ -111,14 +119,16 @@ void bonus_release(struct money *m, enum verdict *verdict);
 void bonus_return_stake(struct money *m, const struct record *bet, enum verdict *verdict);
 void bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undone_seq,
                         enum verdict *verdict);
-/* Before the postings that reverse m->original, a win or settle. `restored_minor` is what that
- * makes available again of the settle that the win had replaced. */
+/* Before the postings that reverse m->original, a win or settle. If the win had replaced a settle,
+ * `restored_minor` is the part of that settle which the reversal makes available again. */
 void bonus_undo_win(struct money *m, int64_t restored_minor, enum verdict *verdict);
-/* After the postings of those three: plans those away from the player. Cash that the player lacks
- * becomes debt; in a rollback it falls under the shortfall policy. */
+/* After the postings of any of the three reversals above: plans the bonus's postings that take
+ * money from the player. Cash that the player lacks becomes debt; in a rollback it falls under the
+ * shortfall policy. */
 void bonus_collect(struct money *m, enum verdict *verdict);
 
-/* The parts of a grant: its terms and what they name; then, if the player is eligible, the rest. */
+/* The two parts of a grant. bonus_name_terms reads the terms and looks up what they name.
+ * bonus_grant does the rest, once the player has been found eligible. */
 enum verdict bonus_name_terms(struct money *m);
 enum verdict bonus_grant(struct money *m);
 

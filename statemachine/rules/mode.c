@@ -1,4 +1,5 @@
-/* The answers that several modes share. Features define those that only their mode gives. */
+/* The answers to the questions of mode.h that several modes share. Where only one mode has a
+ * special answer, that mode's feature defines the function. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
@@ -6,7 +7,8 @@
 
 enum verdict mode_waive_bet(struct money *m, enum verdict failed)
 {
-    /* The bet's rollback, or a win that replaced this one, may have overtaken the win. */
+    /* A waiver covers only failures that the order of arrival can explain: the bet's rollback, or a
+     * win that replaced this win, may have been resent first. */
     bool may_be_overtaken = m->has_bet || m->record.bet.len == 0 || mode_is_exempt(m->state);
 
     if (!mode_lends(m->state) || !may_be_overtaken || failed == VERDICT_ROUND_CLOSED ||
@@ -52,7 +54,9 @@ void mode_mark(struct money *m)
                         (mode_is_exempt(m->state) && m->record.verdict == VERDICT_TOMBSTONE);
 }
 
-/* The order of a player's transactions decides which bets draw on a bonus, and so their wins. */
+/* Whether a resent transaction's result may differ from its first one because of a bonus. The order
+ * of a player's transactions decides which bets draw on a bonus, and thus how their wins are split.
+ * The original order is lost, so such transactions are listed for staff. */
 static bool depends_on_lost_order(const struct money *m)
 {
     return state_is_reopening(m->state) && !is_legacy(m->state, LEGACY_UNLISTED_ORDER) &&

@@ -1,6 +1,12 @@
-/* How a money command is booked. Nearly all are ordinary. The others were decided once before, so
- * some checks cannot or must not be repeated. A rule asks the mode the six questions below, and
- * never why. Loop thread. */
+/* The mode in which a money command is booked.
+ *
+ * Nearly all commands are ordinary. A command in another mode was decided once before: by the
+ * cluster before a restore, by another shard, or by this ledger. Its first outcome may have been
+ * acted on, so some checks cannot or must not be repeated. For example, a bet that is resent after
+ * a restore must not fail because its session has ended since.
+ *
+ * A rule asks the mode the six questions below, and never tests why the command is special.
+ * Restores and merges thus stay out of the rules. Loop thread. */
 #ifndef FLORIN_MODE_H
 #define FLORIN_MODE_H
 
@@ -39,8 +45,8 @@ struct mode {
     uint64_t bonus_leg;        /* with MODE_REBOOKED: of the round, when the settle was paid */
 };
 
-/* Borrows `mode` until the next call, which should pass the result: the mode before. NULL is
- * ordinary. */
+/* Sets the mode, and returns the previous mode, which the caller must set again when it is done.
+ * `mode` is borrowed until then. NULL is the ordinary mode. */
 static inline const struct mode *mode_set(struct state *s, const struct mode *mode)
 {
     const struct mode *outer = s->mode;
@@ -94,7 +100,8 @@ static inline void mode_check_player(const struct state *s, const struct player 
     }
 }
 
-/* A waiver returns the failed check, or VERDICT_APPLIED if it notes the failure for staff. */
+/* These take the verdict of a failed check: of the player's status, or of a win's bet. They return
+ * that verdict, or VERDICT_APPLIED if the mode waives the check and notes the failure for staff. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed);
 enum verdict mode_waive_bet(struct money *m, enum verdict failed);
 
@@ -110,7 +117,8 @@ static inline bool mode_lends(const struct state *s)
     return s->mode != NULL && s->mode->has_waiver;
 }
 
-/* Whether the house may pay missing money. It may not while credits can still be resent. */
+/* Whether the house may pay missing money. It may not during a reopening, because a credit that is
+ * still to be resent may cover that money. */
 static inline bool mode_writes_off(const struct state *s)
 {
     return !state_is_reopening(s);
@@ -121,8 +129,9 @@ int64_t mode_forgiven_minor(const struct state *s, const struct claim_back *clai
 
 /* ---- 3. Which accounts are posted? ---- */
 
-/* Whether other books have the side that is not the player's. mode_redirect then changes the
- * accounts of each posting, and returns false if nothing is left of it. */
+/* Whether another shard's books already have the side of each posting that is not the player's. If
+ * so, mode_redirect changes the posting's accounts, and returns false if nothing is left to
+ * post. */
 static inline bool mode_is_counted_elsewhere(const struct state *s)
 {
     return mode_adoption(s) != NULL && mode_adoption(s)->counted;

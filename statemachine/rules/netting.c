@@ -166,8 +166,9 @@ static bool find_held(const struct state *s, uint64_t seq, struct entry_ref *cre
     return credit->transaction.rolled_by == 0;
 }
 
-/* Releases the held credits in the first pass, whose draft is dropped. A release may pay less cash
- * than its amount, because a bonus takes its part. */
+/* Releases the held credits on trial, to measure how much debt their releases would repay. This
+ * happens in the first pass, whose draft is dropped. The credits' amounts alone would not tell,
+ * because a bonus may take a part of a release. */
 static void measure_releases(struct state *s, struct netting *n)
 {
     struct entry_ref credit;
@@ -180,7 +181,9 @@ static void measure_releases(struct state *s, struct netting *n)
     }
 }
 
-/* An operation with credits has one player and one currency. */
+/* Lets the held credits offset the loss that the operation has added. Each credit's row notes its
+ * part, which is taken back when the hold ends (book_limits.c). An operation with credits has only
+ * one player and one currency. */
 static void offset_loss(struct state *s, struct netting *n)
 {
     struct entry_ref credit;

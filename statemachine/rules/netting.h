@@ -1,23 +1,32 @@
-/* Decides the steps of one operation (an atomic command, a play, a round void) by their net.
+/* Decides the steps of one operation (an atomic command, a play or a round void) by their net
+ * effect, so that the final balance, debt and shortfall do not depend on the order of the steps.
  *
- * A reversal that finds too little money borrows the rest, because a later step may repay it. If
- * the operation then leaves new debt that the provider's shortfall policy does not allow, it is
- * decided once more, and that amount is written off or rejected. The final balance, debt and
- * shortfall therefore do not depend on the order of the steps.
+ * For example, a player with nothing left has a bet of 100 and its win of 130 rolled back in one
+ * request. The shortfall policy must see 30, even if the win's rollback comes first and finds all
+ * 130 missing. That takes up to two passes:
+ * 1. A reversal that finds too little money borrows the rest, because a later step may repay it. If
+ *    no step had to borrow against its policy, this pass stands.
+ * 2. Otherwise the first pass is dropped, and the operation is decided again. The new debt that was
+ *    left after the first pass is now written off or rejected, as the policy says.
  *
- * A credit that the operation leaves held is a part of that net. What its release would repay stays
- * debt. It also offsets the loss that the operation's reversals of wins have added, so that its
- * release on a later day gives no room for that amount.
+ * A credit that the operation leaves held for review is a part of the net: what its release would
+ * repay stays debt, and is not written off. The held credit also offsets at once the loss that the
+ * operation's reversals of wins have added. Otherwise its release on a later day would make room
+ * for that amount under that day's loss limit.
  *
- * The operation also links the wins that it rolls back to those that it pays. A new win with the
- * names of an old one takes that win's place in a bonus and beside a settle, and no stake can use
- * the money of both. Loop thread. */
+ * The operation also links the wins that it rolls back ("old wins") to the wins that it pays. A new
+ * win corrects an old win if both have the same names: bet (or else round), kind and spins. The new
+ * win then takes the old win's place in a bonus and beside a settle, and no stake can use the money
+ * of both wins. See docs/reference/money-laws.md#holds-and-corrections.
+ *
+ * Loop thread. */
 #ifndef FLORIN_NETTING_H
 #define FLORIN_NETTING_H
 
 #include "statemachine/rules/rules.h"
 #include "statemachine/types/dialect/play.h"
 
+/* The operation's net in one currency. */
 struct net {
     char currency[ID_MAX + 1];
     wide_sum uncovered_minor; /* new debt, less the debt that reversed credits had repaid */
@@ -27,7 +36,7 @@ struct net {
 struct old_win {
     uint64_t seq;
     unsigned n_new_wins; /* that have taken its place */
-    bool is_candidate;   /* it has the names of the newest win, which may have meant it */
+    bool is_candidate;   /* it has the names of the latest new win, which may correct it */
 };
 
 struct netting {
@@ -35,7 +44,7 @@ struct netting {
     bool provisional;   /* a step has borrowed although its policy is not `debt` */
     bool measured;      /* the second pass, which uses up the uncovered amounts */
     bool has_held;      /* a step has held a credit */
-    bool has_credit;    /* a step has booked one, held or not */
+    bool has_credit;    /* a step has booked a credit, held or not */
     bool has_bet;
     wide_sum lost_minor; /* what its wins and their reversals have added to the loss */
     unsigned n_nets, n_old_wins;
@@ -43,31 +52,37 @@ struct netting {
     struct old_win old_wins[PLAY_STEPS_MAX];
 };
 
-/* Decides all steps from the start, with `netting` in each step's command. Below level 3 it is
- * NULL, and each step stands alone. Returns whether all succeeded. */
+/* Decides all steps from the start, with `netting` in each step's options. It may be called twice.
+ * Below level 3, `netting` is NULL and each step stands alone. Returns whether all steps
+ * succeeded. */
 typedef bool netted_steps(void *context, struct netting *netting);
 
-/* Begins *draft and decides the steps in it. Returns their result; the caller ends the draft. */
+/* Begins *draft and decides the steps in it. Returns whether all succeeded. The caller must keep or
+ * drop the draft. */
 bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
 
-/* Up to netting_reserved_minor, the netting may be NULL. */
+/* netting_expect_rollback, netting_corrected_win and netting_reserved_minor accept a NULL
+ * netting. */
 
-/* Before the first step: says that a step rolls `original` back. */
+/* Call this before the first step, for each transaction that a step will roll back. */
 void netting_expect_rollback(struct netting *n, const struct state *s, struct id_space ids,
                              struct slice original);
 
-/* The seq of the old win that `win` corrects, or 0. Several with the same names are taken in order,
- * and any further new win shares the last one's place. Call it once for each win. */
+/* The seq of the old win that `win` corrects, or 0. Old wins with the same names are corrected in
+ * the order of their rollbacks, and any further new win shares the place of the last. Call this
+ * only once for each new win. */
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win);
 
 /* After netting_corrected_win has found one: whether any old win with those names was voided by
  * staff, or corrects such a win and has not been released. */
 bool netting_corrects_void(const struct netting *n, const struct state *s);
 
-/* Whether the win `seq` has a split for its correction to take. A loss has none. */
+/* Whether the win `seq` has a split between cash and bonus funds for its correction to take. A win
+ * of zero has none, unless it has kept the split of a win that it corrected. */
 bool netting_has_split(const struct state *s, uint64_t seq);
 
-/* What a stake must leave alone: after a credit, the old wins that are still to be rolled back. */
+/* The money that a stake must leave alone. Once the operation has paid a credit, that is the sum of
+ * the old wins which it has yet to roll back. */
 wide_sum netting_reserved_minor(const struct netting *n, const struct state *s);
 
 /* Adds to the uncovered amount in the first pass. Does nothing in the second. */

@@ -49,7 +49,8 @@ void related_open_old(struct related *r, const struct state *s, const struct rec
     related_seek(r, kind, name);
 }
 
-/* The index holds hashes, and all providers share it. */
+/* The index holds hashes of names, and all providers share it, so each record found must be
+ * checked. */
 static bool matches(const struct related *r, const struct record *record)
 {
     struct slice named = record->original.len > 0 ? record->original : record->bet;

@@ -1,7 +1,9 @@
-/* Finds one player's transactions with a provider through the secondary indexes.
+/* Finds one player's transactions with a provider through the secondary indexes: the records of a
+ * round, or the records that name a given bet or original.
  *
- * Opening walks the memtables, so this is for rare commands. It does not list the records of an
- * open draft, and nothing may be put before related_close. Names are borrowed. Loop thread. */
+ * Opening a search walks the memtables, so this is only for rare commands. A search does not list
+ * the records of an open draft, and the caller must write nothing before related_close. Names are
+ * borrowed. Loop thread. */
 #ifndef FLORIN_RELATED_H
 #define FLORIN_RELATED_H
 
@@ -25,13 +27,14 @@ void related_close(struct related *r);
 /* Selects the records of a round (INDEX_ROUND), or those that name an id (INDEX_REFERENCE). */
 void related_seek(struct related *r, enum index_kind kind, struct slice name);
 
-/* Opens and seeks for the records from below level 3, of the provider and player of `of`. After the
- * first checkpoint of that level, it needs no walk. */
+/* Opens and seeks in one call, and lists only the records from below level 3 that have the provider
+ * and player of `of`. Once a checkpoint has stored the index of those records, this does not walk
+ * the memtables. */
 void related_open_old(struct related *r, const struct state *s, const struct record *of,
                       enum index_kind kind, struct slice name);
 
-/* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. False at the
- * end. */
+/* Reads the next selected record that was applied, oldest first. r->rolled_by is then the seq of
+ * its reversal, or 0. Returns false at the end. */
 bool related_next(struct related *r, struct record *record);
 
 /* Instead of related_next: the newest selected seq up to `most`, or 0. It reads only the index, so

@@ -1,4 +1,7 @@
-/* The business rules: each decides one command against the state. Loop thread. */
+/* The business rules. Each rule decides one command against the state, and writes all its changes.
+ * Every replica must reach the same decision, so a rule uses nothing but the command and the state.
+ * A rejection is an ordinary decision, and a failure of the replica leaves by exit.h.
+ * docs/internals/rules.md is the guide to this folder. Loop thread. */
 #ifndef FLORIN_RULES_H
 #define FLORIN_RULES_H
 
@@ -6,7 +9,7 @@
 #include "statemachine/rules/legacy/legacy.h"
 #include "statemachine/rules/mode.h"
 
-/* What the rules decide about one command. Zero is: applied, no record. */
+/* What the rules decide about one command. A zeroed decision means applied, without a record. */
 struct decision {
     enum verdict verdict;
     bool replayed;
@@ -29,19 +32,22 @@ struct decision {
     struct slice detail;        /* replaces action_describe's text; not in s->spare */
 };
 
-/* What a rule adds to each command that it is made of. The command borrows it. */
+/* Some rules are made of simpler commands, their steps: the items of an atomic command, for
+ * example. These options tell the money rules about a step's context. The step's command borrows
+ * them. */
 struct step_options {
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
-    bool may_unsettle;      /* rollback: of a play that may do so, and that has no win */
+    bool may_unsettle;      /* rollback: its play has no win, and may reopen a settled round */
     bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
     bool may_overdraw;      /* a fee or void: a credit that covers it is not available yet */
     bool needs_review;      /* a credit: it is held whatever its size */
     bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
-    bool is_only_win;       /* that its round may have */
+    bool is_only_win;       /* win: its round may have only one win */
     bool takes_game;        /* its record gets the game of its round, so a replay compares none */
-    bool is_import;         /* a row from another wallet: it repeats only an equal row */
-    /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
-     * round. A chargeback or refund has already happened, so its deposit does not cap it. */
+    bool is_import;         /* a row from another wallet: only an equal row is a replay */
+    /* The command comes from a dialect, whose protocol cannot repeat it under a new id. Its bet may
+     * be zero, and reopens a closed round. Its chargeback or refund has already happened at the
+     * gateway, so the deposit's amount does not cap it. */
     bool of_dialect;
     wide_sum stakes;         /* bet: of all bets in its request, at the largest scale; or 0 */
     struct netting *netting; /* of the operation that it is a step of, or NULL (netting.h) */
@@ -63,8 +69,8 @@ static inline const struct step_options *step_of_dialect(void)
 void decision_append(const struct state *s, const struct decision *d, struct bytes *out);
 
 /* A draft is a tentative write set: the steps of one command see each other's changes, which are
- * then all kept or all dropped. A rule has one at a time. Ending it invalidates what was read
- * in it. */
+ * then all kept or all dropped. A rule has one draft at a time. Keeping or dropping a draft
+ * invalidates the slices that were read in it. */
 struct draft {
     uint64_t seq; /* the ledger's head when it began */
     uint8_t hash[HASH_BYTES];
@@ -108,27 +114,29 @@ rule_fn rules_session_authenticate;
 /* For a command whose log entry or audit event is all its effect. */
 rule_fn rules_nothing;
 
-/* A command that says by whom it came: whether it was decided before (our own nodes repeat
- * commands), and d is how; and, once it is decided, its action. */
+/* For an audited command, which names its sender in `by`. Nodes may submit a command twice, so this
+ * returns true, with the first result in *d, if the command has been decided before. */
 bool rules_acted_before(const struct state *s, const struct command *c, struct decision *d);
-/* True when the key that it came under still counts; false with it refused: a node that had not
- * heard yet took the call. */
+/* Whether the key that sent an audited command is still valid. If not, *d is a rejection. The node
+ * that took the call may not have heard yet that the key was revoked. */
 bool rules_may_act(const struct state *s, const struct command *c, struct decision *d);
+/* Writes the audit event of a command that has been decided. */
 void rules_write_action(struct state *s, const struct command *c, const struct decision *d);
 
 /* What rules_atomic and rules_player_update are made of. */
 
-/* A money command of which nothing remains. */
+/* Decides a money command, and keeps none of its changes. */
 rule_fn rules_dry_run;
-/* Makes the decision that of a dry run, whose new record has no seq or hash. Uses s->spare. */
+/* Turns *d into the decision of a dry run, whose new record has no seq or hash. Uses s->spare. */
 void decision_make_dry(struct state *s, struct decision *d);
-/* Decides c as refused with the verdict of `r`, a record that was made of it in a dropped draft. */
+/* Rejects c with the verdict of `r`, the record that c got in a draft which was then dropped. */
 void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
                         struct decision *d);
-/* If c is a confirmation, it has got `verdict` and not succeeded: its hold then never expires. */
+/* If c is a withdrawal's confirmation that has not succeeded, but got `verdict`, stops the
+ * withdrawal's hold from ever expiring. The money may already have been paid out. */
 void rules_keep_hold(struct state *s, const struct command *c, enum verdict verdict);
-/* The attempts to confirm the withdrawal that c would cancel. An approval
- * keeps this as its operation's if_seq, so that a further attempt makes it stale. */
+/* Counts the attempts to confirm the withdrawal that c would cancel. An approval keeps this count
+ * as its operation's if_seq, so that a further attempt makes the approval stale. */
 uint64_t rules_count_attempts(struct state *s, const struct command *c);
 /* Closes c's round by the newest record. */
 void rules_round_end(struct state *s, const struct command *c);
@@ -136,15 +144,16 @@ void rules_round_end(struct state *s, const struct command *c);
 bool rules_round_was_closed(const struct state *s, const struct round *round, uint64_t seq);
 /* Brings the amount to its currency's scale, or sets *verdict. */
 void rules_scale_limit(struct state *s, struct limit_change *change, enum verdict *verdict);
-/* Applies c's changes to *l; what they borrow of c stays borrowed. A rise waits under `terms`. */
+/* Applies c's changes to *l, which may then borrow from c. A rise of a limit waits as `terms`
+ * say. */
 void rules_change_limits(struct state *s, const struct command *c, struct terms terms,
                          struct limits *l, enum verdict *verdict);
-/* Replaces the defaults in *l by those of `set`, which it then borrows from. A looser one waits
- * under `terms`. Pending rises also become subject to the set's. */
+/* Replaces the default limits in *l by those of `set`, from which *l then borrows. A looser default
+ * waits as `terms` say. Pending rises also become subject to the rule set. */
 enum verdict rules_change_defaults(struct limits *l, const struct rule_set *set, struct terms terms,
                                    uint64_t clock_ms);
-/* What a change is compared with: the limit that it names or, in place of the player's, a default.
- * NULL if there is none. */
+/* The limit with which a change is compared: the limit that the change names or, if the player has
+ * not set that limit, the rule set's default. NULL if there is neither. */
 const struct limit *rules_current_limit(const struct limits *l, const struct limit_change *change);
 
 #endif

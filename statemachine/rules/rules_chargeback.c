@@ -1,7 +1,15 @@
-/* Chargebacks, refunds and their reversal.
+/* Chargebacks and refunds, which take a deposit back, and their reversal.
  *
- * The gateway always gets the full amount: what the player cannot pay becomes debt. The deposit's
- * row counts what has been taken, so that the parts never exceed the deposit. */
+ * The gateway always gets the full amount, and what the player cannot pay becomes debt. If a player
+ * has 30 left of a deposit of 100, its chargeback takes the 30 and leaves a debt of 70.
+ *
+ * The deposit's row counts what has been taken back, so that the parts never exceed the deposit:
+ * after a refund of 30, a chargeback of more than 70 gets exceeds_deposit. A dialect's event is
+ * exempt from that cap, because the gateway has already moved the money.
+ *
+ * A reversal returns the money to the player, and the same amount may then be taken from the
+ * deposit again. A gateway's reversal that arrives before its refund or chargeback leaves a
+ * tombstone, which bars that refund or chargeback. */
 #include <ctype.h>
 
 #include "statemachine/rules/rules_money.h"
@@ -17,8 +25,9 @@ bool rules_find_payment(struct money *m)
     return TRY(state_payment, m->state, &name, &m->original);
 }
 
-/* Whether the gateway's reversal has overtaken this report. For a payment that was unallocated,
- * that reversal leaves an entry of no amount instead of a tombstone. */
+/* Whether the gateway has already reversed the refund or chargeback that this command reports. For
+ * a payment that was unallocated, such an early reversal leaves an `unallocated` entry without an
+ * amount, and not the tombstone that rules_eligible would find. */
 static bool is_barred(const struct money *m)
 {
     const struct command *c = m->command;
@@ -36,8 +45,10 @@ static bool is_barred(const struct money *m)
     return TRY(state_carried, m->state, c->gateway, id, &(struct carried_entry){0});
 }
 
-/* The gateway will book an appeal as ID:2, ID:3 and so on. Once it has decided a dispute of the
- * deposit, a report under another id would be booked as well. */
+/* Whether this chargeback could be booked twice. After an appeal, a gateway may withdraw the money
+ * of a dispute ID again, and its events book that as ID:2, ID:3 and so on. So once the gateway has
+ * decided a dispute of this deposit, a new chargeback needs an id of that form. Under any other id,
+ * the gateway's event would not find it, and would take the money a second time. */
 static bool may_double_appeal(const struct money *m)
 {
     const struct command *c = m->command;
@@ -57,7 +68,7 @@ static bool may_double_appeal(const struct money *m)
     return !TRY(state_outcome, m->state, c->gateway, dispute);
 }
 
-/* Compares a report with the events that the gateway itself has sent. */
+/* Compares a report on /v1 with the events that the gateway itself has sent. */
 static enum verdict check_report(const struct money *m)
 {
     if (m->options.of_dialect || is_legacy(m->state, LEGACY_UNRELATED_REPORTS)) {
@@ -69,7 +80,9 @@ static enum verdict check_report(const struct money *m)
     return may_double_appeal(m) ? VERDICT_INVALID_STATE : VERDICT_APPLIED;
 }
 
-/* Without an amount, the command takes what is left. False if it would take more than the cap. */
+/* Adds the command's amount to what has been taken from the deposit. A command without an amount
+ * takes all that is left. Returns false if nothing is left, or if the total would exceed the
+ * cap. */
 static bool count_against_deposit(struct money *m, int64_t cap_minor)
 {
     int64_t *taken = &m->original.transaction.taken_minor;
@@ -140,7 +153,7 @@ void rules_mark_returned(struct money *m, int64_t part_minor)
 {
     struct transaction *t = &m->original.transaction;
 
-    if (t->seq != 0) { /* otherwise the mark is a tombstone */
+    if (t->seq != 0) { /* otherwise the original is unknown, and the mark is its tombstone */
         restore_deposit(m);
     }
     t->taken_minor += part_minor;
@@ -148,8 +161,9 @@ void rules_mark_returned(struct money *m, int64_t part_minor)
     money_put_original(m);
 }
 
-/* A gateway's events come in any order. If it says whose chargeback it means, an unknown one gets
- * an empty stand-in here, and so a tombstone. */
+/* A gateway's events come in any order, so a reversal may precede its chargeback or refund. If the
+ * gateway names the player and the currency, the unknown original gets an empty stand-in, and the
+ * reversal leaves a tombstone. Returns whether that is so. */
 static bool anticipate(struct money *m)
 {
     const struct command *c = m->command;
@@ -170,14 +184,15 @@ static bool anticipate(struct money *m)
     return m->principal.role == ROLE_GATEWAY && c->player.len > 0 && c->currency.len > 0;
 }
 
-/* A gateway's event may give an amount, at the currency's scale and below what is left. */
+/* Returns the money of m->original to the player: all that is left of it, unless a gateway's event
+ * gives a part. That part is at the currency's scale, and less than what is left. */
 static void reverse(struct money *m, struct decision *d)
 {
     struct transaction *t = &m->original.transaction;
     enum verdict verdict = t->seq == 0 ? VERDICT_TOMBSTONE : VERDICT_APPLIED;
     int64_t part_minor = m->command->amount.digits;
 
-    /* What the gateway has reported as lost stays lost. */
+    /* Once the gateway has reported the outcome of a dispute, only the gateway may reverse more. */
     if (t->seq != 0 && !m->options.of_dialect &&
         TRY(state_outcome, m->state, m->record.gateway, m->command->original)) {
         d->verdict = VERDICT_INVALID_STATE;
@@ -187,7 +202,7 @@ static void reverse(struct money *m, struct decision *d)
         d->verdict = VERDICT_INVALID_STATE;
         return;
     }
-    if (t->seq != 0 && t->deposit_seq == 0) { /* it took nothing back */
+    if (t->seq != 0 && t->deposit_seq == 0) { /* the original is no applied refund or chargeback */
         if (!hook_reverse_nothing(m, d)) {
             d->verdict = VERDICT_INVALID_STATE;
         }

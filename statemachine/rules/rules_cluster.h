@@ -4,19 +4,22 @@
 
 #include "statemachine/rules/rules.h"
 
+/* Activates the feature level in c->scale. The level never falls. */
 rule_fn rules_upgrade;
 
 /* Indexes more of the data that was written at level 1. */
 rule_fn rules_reindex;
 
-/* Sets ledger time back to the leader's clock (rewind.h). Does nothing if that clock disagrees with
- * c->until_ms, or will catch up within a minute. */
+/* Sets ledger time back to the leader's clock (state/rewind.h). Does nothing if that clock is more
+ * than a minute from c->until_ms, or if it will catch up with ledger time within a minute. */
 rule_fn rules_clock_reset;
 
-/* Replaces the roster by its next revision. */
+/* Replaces the roster (types/shard/roster.h) by its next revision. Any other revision is
+ * rejected. */
 rule_fn rules_roster;
 
-/* Does nothing if the secret has changed since it was read, so it never undoes a new secret. */
+/* Replaces the ciphertext of a stored secret. It does nothing if the secret has changed since the
+ * sender read it, so it never undoes a new secret. */
 rule_fn rules_reencrypt;
 
 #endif

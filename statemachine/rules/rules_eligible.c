@@ -1,11 +1,14 @@
-/* Whether a money command may go ahead, checked in the order that verdict.h gives.
+/* Whether a money command may go ahead. The checks run in the order that verdict.h gives:
+ * tombstone, currency, the player's status, session, round and limits.
  *
- * Restrictions stop new business. Commands that finish earlier business (wins, rollbacks,
- * chargebacks) pass, so that a change of status or policy never loses money that is owed.
+ * Restrictions stop new business, such as bets and deposits. Commands that finish earlier business
+ * (wins, rollbacks, chargebacks) pass, so that a change of status or policy never loses money that
+ * is owed. A player who bets 10 and is then blocked still gets that bet's win of 25.
  *
- * A late command (mode.h) passed these checks when it was new. Its session and its limit periods
- * cannot be reconstructed, so they do not stop it. It may be new play all the same, so staff get a
- * list of those that a limit or a status would have stopped. */
+ * A late command, which is resent after a restore (mode.h), passed these checks when it was new.
+ * Its session and its limit periods cannot be reconstructed, so they do not stop it. But nothing
+ * proves that the command is not new play. So staff get a list of the late commands that a limit or
+ * a status would have stopped. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
@@ -39,7 +42,8 @@ static bool policy_allows(const struct money *m)
     const struct policy *p = &m->principal.policy;
     uint8_t i;
 
-    /* What was begun under an older policy is brought to its end. */
+    /* The policy's currencies stop no win, and no command that names an original. Those finish
+     * business that may have begun under an older policy. */
     if (p->n_currencies == 0 || (m->effect == COMMAND_WIN && m->command->type != COMMAND_ADJUST) ||
         m->command->original.len > 0) {
         return true;

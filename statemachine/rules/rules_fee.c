@@ -1,15 +1,24 @@
-/* Fees: negative adjustments that their atomic command's credits cover (level 3).
+/* Fees: the negative adjustments of an atomic command that the command's own credits cover (level
+ * 3). Credits are wins, returned stakes and positive adjustments, but not held money.
  *
- * No limit or exclusion stops a fee, because that would stop its win too. A fee that they would
- * have stopped as a stake is therefore bound to the credits that cover it. Otherwise a rollback of
- * those would leave the player paying it from money that is protected.
+ * A negative adjustment normally acts as a bet, so limits and exclusions apply to it. They do not
+ * stop a fee, because that would stop its win too. A self-excluded player thus gets 95 from a
+ * command with a win of 100 and an adjustment of -5.
  *
- * An adjustment names no original. A positive one beside a rollback that moves nothing may return a
- * fee that was never taken, or return it twice, so it is held for staff. */
+ * If that win were then rolled back alone, the player would have paid the 5 from protected money.
+ * So a fee that would have been stopped as a stake is bound to the credits that cover it. Their
+ * rollback gets not_reversible, unless the same atomic command returns the fee.
+ *
+ * An adjustment names no original. A positive adjustment beside a rollback that moves nothing may
+ * return a fee that was never taken, or return a fee twice, so it is held for staff.
+ *
+ * fees_plan works all this out before any item is applied, and fees_bind marks the credits
+ * afterwards. See docs/reference/money-laws.md#protection-and-fees. */
 #include <sys/param.h>
 
 #include "statemachine/rules/rules_money.h"
 
+/* The running totals of fees_plan for one atomic command. */
 struct call {
     struct state *state;
     const struct command *command;
@@ -19,7 +28,7 @@ struct call {
     uint8_t scale;
     wide_sum adjusted_minor; /* the net of its adjustments, without those above max_win */
     wide_sum bound_minor;    /* the fees that are bound to what it rolls back */
-    /* What no later bet has staked, without held money. */
+    /* The next two leave out held money, and what a later bet of the command has staked. */
     wide_sum credits_minor; /* of wins and returned stakes */
     wide_sum spare_minor;   /* of the net of its adjustments */
     wide_sum staked_minor;  /* the rest of its bets, which the player pays */
@@ -65,7 +74,8 @@ static void add_rollback(struct call *call, unsigned i)
     }
 }
 
-/* The credits before a bet may have made room for it in a limit, so they cover no fee as well. */
+/* Pays a bet from the credits before it, as far as they go. Those credits may have made room for
+ * the bet under a limit, so the part that it stakes cannot also cover a fee. */
 static void add_bet(struct call *call, unsigned i, int64_t stake_minor)
 {
     wide_sum paid_minor = MIN(stake_minor, MAX(call->credits_minor + call->spare_minor, 0));
@@ -84,7 +94,7 @@ static void add_bet(struct call *call, unsigned i, int64_t stake_minor)
     }
 }
 
-/* Follows add_rollback for all items. */
+/* Call this only after add_rollback has seen all rollbacks of the command. */
 static void add_item(struct call *call, unsigned i)
 {
     const struct command *c = call->command;
@@ -110,7 +120,8 @@ static void add_item(struct call *call, unsigned i)
     }
 }
 
-/* Whether the player is protected from staking the fees on top of the bets. */
+/* Whether a limit, block or exclusion would stop the fees if they were one more stake, on top of
+ * the command's bets. A dry run of that stake tells. */
 static bool is_protected(const struct call *call)
 {
     wide_sum amount_minor = call->staked_minor - call->spare_minor;

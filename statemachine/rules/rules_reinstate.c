@@ -1,7 +1,12 @@
-/* Undoes the rollback of a bet, which some dialects can do.
+/* Undoes the rollback of a bet, which some dialects can do. That reinstates the bet.
  *
- * A bet is reversed while any of its rollbacks stands, although only the first one moved money. The
- * stake is taken again when the last is undone, so their order does not matter. */
+ * A bet stays reversed while any of its rollbacks stands, although only the first rollback moved
+ * money. The stake is taken again when the last standing rollback is undone, so the order of the
+ * undos does not matter. For example, rollback R1 returns a stake of 10, and R2 of the same bet
+ * moves nothing. Undoing either one moves nothing, and undoing the other then takes the 10.
+ *
+ * The bet's row has the first rollback in `rolled_by`, and counts the later standing ones in
+ * `repeats`. */
 #include "statemachine/rules/rules_money.h"
 
 /* Whether a rollback other than m->original keeps the bet reversed. */

@@ -1,8 +1,13 @@
-/* The return of a payout: the bank has sent back a confirmed withdrawal, or a part of it.
+/* The return of a payout: the bank has sent back a confirmed withdrawal, or a part of it, and the
+ * player gets that money again.
  *
- * The money has already moved, so no status or limit stops a return. Its id is one of the
- * gateway's, whoever sends it, so the gateway, a back end and staff may all report the same return.
- * The confirmation's row counts what has come back. A rejection leaves the id free. */
+ * The money has already moved, so no status or limit stops a return. The confirmation's row counts
+ * what has come back, so that returns never exceed the payout: after a return of 200 from a payout
+ * of 500, a further return of 400 gets exceeds_payout.
+ *
+ * A return's id is among the gateway's ids, whoever sends it. So the gateway, a back end and staff
+ * may all report the same return, and it is booked once. A rejection is not recorded, and leaves
+ * the id free. */
 #include "statemachine/rules/rules_money.h"
 
 static enum verdict find_names(struct money *m)

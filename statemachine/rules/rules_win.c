@@ -1,14 +1,24 @@
-/* Bets, wins and the adjustments that act as them: the settlement and max_win policies.
+/* Bets, wins, and the adjustments that act as bets or wins.
  *
- * A win moves its amount from the provider to the player. A held win is in the player's balance,
- * but is not available until staff release it. rules_eligible has already stopped one for a voided
- * round, or without a session that its provider requires; no status or limit stops a win. */
+ * A bet moves its stake from the player to the provider, or is rejected if too little is available.
+ * A win moves its amount from the provider to the player. No status or limit stops a win.
+ * rules_eligible has already stopped a win for a voided round, or without a session that its
+ * provider requires. Two policies of the provider remain:
+ *
+ * - `settlement` says what a win needs of the bet that it names. Under `checked`, that bet must
+ *   stand. Under `once`, the bet must also have no win yet.
+ * - `max_win` holds a larger win for review. With a max_win of 500, a win of 900 is in the player's
+ *   balance, but none of it is available until staff release it.
+ *
+ * A win is also held if it may repeat money that staff have paid or voided. In the options of an
+ * operation with several steps, a win may correct an old win (netting.h). */
 #include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/settlement.h"
 
-/* A stake between a new win and the rollback of an old one would see the money of both. It is cash
- * that it must leave, because the split of the old win is known only when that is rolled back. */
+/* An operation may pay a new win, then bet, and only then roll back the old win. The bet would see
+ * the money of both wins, so it must leave the old win's amount alone. That amount is reserved in
+ * cash, because the old win's split with a bonus is known only at its rollback. */
 static enum verdict check_reserved(const struct money *m)
 {
     const wide_sum reserved_minor = netting_reserved_minor(m->options.netting, m->state);
@@ -19,7 +29,8 @@ static enum verdict check_reserved(const struct money *m)
     if (m->record.requested_minor + reserved_minor > purse_available(&m->purse)) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }
-    /* Until the rollback, the bonus funds may be too high or, by rounding, too low. */
+    /* A stake that draws on bonus funds first is rejected. Until the rollback, those funds may be
+     * too high or, by rounding, too low. */
     const bool wants_funds =
         m->bonus.is_begun && m->bonus.weight > 0 && m->bonus.bonus.terms.bonus_first;
 
@@ -31,7 +42,8 @@ enum verdict rules_bet(struct money *m)
     enum verdict verdict = VERDICT_APPLIED;
 
     assert(m->record.debit.kind == ACCOUNT_PLAYER);
-    /* A zero bet opens the balance, so that narrowing the currencies cannot stop its win. */
+    /* Even a bet of zero opens the player's balance in its currency, so that a later narrowing of
+     * the player's currencies cannot stop its win. */
     m->holds_changed = m->record.requested_minor == 0;
     if (m->bonus.is_begun) {
         bonus_bet(m, &verdict);
@@ -129,7 +141,8 @@ static bool needs_review(struct money *m)
 void rules_place_credit(struct money *m, bool in_doubt, enum verdict *verdict)
 {
     struct record *r = &m->record;
-    /* What was paid in advance cannot be held: it may be spent. */
+    /* Only what the credit adds can be held. The part that a settle paid in advance may be
+     * spent. */
     int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
 
     assert(added_minor >= 0);

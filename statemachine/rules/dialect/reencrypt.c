@@ -1,4 +1,5 @@
-/* Replaces the ciphertext of a stored secret. */
+/* Replaces the ciphertext of a stored secret, of a key or in a dialect's settings. The command
+ * carries the old and the new ciphertext, and changes only a secret that still has the old one. */
 #include "statemachine/rules/rules.h"
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/state/state_dialect.h"

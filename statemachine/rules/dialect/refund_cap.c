@@ -1,9 +1,14 @@
-/* Capped refunds (level 3): those that stand never take more than their payment.
+/* Capped refunds (level 3): the standing refunds of a payment never take more than the payment.
  *
- * Two events can tell of one loss, such as a refund and a failed capture. A refund takes what is
- * left of the payment, or gets only a reversal if nothing is. A failed refund returns what the
- * others do not claim, and keeps the rest in their place. In every order, the total is thus the
- * smaller of the payment and the sum of the standing refunds.
+ * Two events of a gateway can tell of one loss, such as a refund and a failed capture. So the
+ * payment's notes keep each refund's reported amount, and what it has taken.
+ * - A refund takes at most what is left of the payment. If nothing is left, it gets only a
+ *   reversal, which bars its id.
+ * - A failed refund returns what the other refunds do not claim, and keeps the rest in their place.
+ *
+ * In every order of the events, the total is thus the smaller of the payment and the sum of the
+ * standing refunds. For example, a payment of 100 has refunds of 30 and 100. They take 30 and 70.
+ * If the refund of 30 then fails, it returns nothing, because the other refund claims all 100.
  *
  * Where the right total is not certain, the event is rejected for staff to review. */
 #include <sys/param.h>
@@ -19,9 +24,9 @@ struct cap {
     struct capture *notes;
     int64_t payment_minor, event_minor;
     uint8_t scale;
-    bool by_staff; /* they booked or decided the deposit, so the gateway's amount may be higher */
+    bool by_staff; /* staff booked or decided the deposit, so the gateway's amount may be higher */
     bool is_imported;
-    int64_t all_taken_minor; /* from the deposit, imported refunds too */
+    int64_t all_taken_minor; /* from the deposit, including imported refunds */
 };
 
 /* Reads the amounts of the payment and the event. Returns false after a rejection. */
@@ -64,6 +69,7 @@ static int64_t taken_minor(const struct cap *cap)
     return sum;
 }
 
+/* What the standing refunds should take together: their sum, but at most the payment. */
 static int64_t due_minor(const struct cap *cap)
 {
     int64_t sum = 0;
@@ -82,7 +88,8 @@ static void book(const struct cap *cap, struct slice id, enum payment_event kind
                     (struct decimal){minor, cap->scale});
 }
 
-/* After a rejection, the resent event continues. */
+/* Returns to the player what the failed refunds hold beyond the amount that is due. If a step is
+ * rejected, the gateway's resent event continues from there. */
 static void return_excess(const struct cap *cap)
 {
     int64_t excess_minor = taken_minor(cap) - due_minor(cap);
@@ -102,7 +109,7 @@ static void return_excess(const struct cap *cap)
     }
 }
 
-/* What the ledger holds under the id and its rest (amend.c). */
+/* What the ledger has taken and not returned under `id` and under ID:rest (amend.c). */
 static int64_t read_left(struct event *e, struct slice id)
 {
     char rest[ID_MAX + 1];
@@ -119,7 +126,8 @@ static int64_t read_left(struct event *e, struct slice id)
     return minor;
 }
 
-/* Whether the cap may count money that staff or a platform have given back. */
+/* Whether the notes are out of date, because staff or a platform have reversed one of the
+ * refunds. */
 static bool is_outdated(const struct cap *cap)
 {
     for (unsigned i = 0; i < cap->notes->n_capped; i++) {
@@ -173,7 +181,9 @@ static void add_refund(const struct cap *cap, bool failed)
     }
 }
 
-/* The ledger has booked the whole payment, so another capture, or one after a failure, is news. */
+/* Handles PAYMENT_CAPTURED, which moves no money. The ledger has booked the whole payment already.
+ * A capture of another amount, or one after a failed capture, contradicts that, so staff must
+ * review it and the payment's further refunds. */
 static void check_capture(const struct cap *cap)
 {
     struct event *e = cap->event;
@@ -189,8 +199,9 @@ static void check_capture(const struct cap *cap)
     event_conclude(e, expected ? VERDICT_APPLIED : VERDICT_NEEDS_REVIEW);
 }
 
-/* With PAYMENT_CHECKED, compares an undo with the ledger. Returns false after a rejection.
- * A repeat finds nothing left, and has the first amount. */
+/* With PAYMENT_CHECKED, an undo must find what it undoes in the ledger, with the same amount.
+ * Returns false after a rejection. A repeated undo finds nothing left, and is compared with the
+ * entry's first amount. */
 static bool check_undo(const struct cap *cap)
 {
     struct event *e = cap->event;
@@ -250,7 +261,8 @@ void refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes)
             rule(e);
         }
     } else if ((payment_flags(c) & PAYMENT_UNCAPTURED) && notes->captured) {
-        /* This may be the failure of that capture, or one that the capture has since made good. */
+        /* A capture has both succeeded and failed, and the order is unknown. This may be the
+         * failure of that capture, or an earlier failure that the capture has made good. */
         notes->doubted = true;
         state_put_capture(e->state, c->principal, c->original, notes);
         event_conclude(e, VERDICT_NEEDS_REVIEW);

@@ -1,8 +1,15 @@
-/* Lets a gateway's event replace what staff have booked wrongly under its id (level 3).
+/* Lets a gateway's event replace what staff have booked wrongly under the event's id (level 3).
  *
- * The gateway has moved the money, so its event must succeed. amend.c corrects the amount of a
- * refund or chargeback. In the other cases the entry of staff is undone, and the event gets an id
- * of its own. features/approval/person.c keeps those ids free. */
+ * The gateway has moved the money, so its event must succeed. If only the amount of a refund or
+ * chargeback is wrong, amend.c corrects it. In the other cases the staff's entry is undone, and the
+ * event is booked under a derived id, all or nothing:
+ * - A deposit is taken back by the refund ID:replaced, and the gateway's payment is booked as
+ *   unallocated. If staff credited 100 and the gateway reports 80, the player loses the 100, and
+ *   the 80 wait for staff to assign them.
+ * - A refund or chargeback, such as one of the wrong payment or currency, is reversed. This event
+ *   and all later events of its id are then booked as ID:gateway.
+ *
+ * features/approval/person.c keeps staff from using those derived ids. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
@@ -17,7 +24,7 @@ static bool find_staff_entry(struct event *e, struct entry_ref *entry)
     if (is_legacy(e->state, LEGACY_UNRELATED_REPORTS) || !event_find(e, e->command->id, entry)) {
         return false;
     }
-    /* The house's entries are the gateway's, even if they have an actor. */
+    /* An `unallocated` entry counts as the gateway's own, even if it has an actor. */
     return entry->transaction.seq != 0 && entry->record.actor.len > 0 &&
            entry->record.type != COMMAND_UNALLOCATED;
 }
@@ -35,8 +42,9 @@ static void all_or_nothing(struct event *e, struct draft *draft)
 
 /* ---- Payments ---- */
 
-/* Whether a refund or dispute may have reached the deposit's player. A tombstone does
- * not name its payment. */
+/* Whether a refund or dispute of the deposit may have been booked for its player. A tombstone does
+ * not name its payment, so any later tombstone of the gateway counts. It is also true if there are
+ * too many records to search. */
 static bool has_followers(const struct event *e, struct slice player, uint64_t deposit_seq)
 {
     const struct command *c = e->command;
@@ -56,7 +64,8 @@ static bool has_followers(const struct event *e, struct slice player, uint64_t d
     return false;
 }
 
-/* Takes back the deposit, as debt if it is spent. Nobody can reverse that. */
+/* Takes the deposit back; what the player has spent becomes debt. The refund is marked as an
+ * outcome of the gateway, so that it cannot be reversed on /v1. */
 static void undo_deposit(struct event *e, const struct record *deposit)
 {
     char id[ID_MAX + 1];
@@ -73,8 +82,8 @@ static void undo_deposit(struct event *e, const struct record *deposit)
     rules_money(e->state, refund, e->decision);
 }
 
-/* Whether a merge's decision about the entry or its undo has given the player the gateway's amount.
- */
+/* Whether a merge's decision, about the entry or about its undo, has already given the player the
+ * gateway's amount. */
 static bool is_decided(const struct event *e, const struct record *entry)
 {
     char undo[ID_MAX + 1];
@@ -87,7 +96,8 @@ static bool is_decided(const struct event *e, const struct record *entry)
     return hook_is_amended(e->state, id);
 }
 
-/* The payment is not credited at once, because staff may have made up the difference already. */
+/* The gateway's payment is left unallocated and not credited, because staff may have made up the
+ * difference to the player already. */
 void replace_payment(struct event *e)
 {
     struct entry_ref entry;
@@ -110,7 +120,7 @@ void replace_payment(struct event *e)
     if (!event_rejected(e)) {
         unallocated_set_aside(e, VERDICT_IDEMPOTENCY_CONFLICT);
     }
-    if (!event_rejected(e) && bound) { /* a payment has one player */
+    if (!event_rejected(e) && bound) { /* its refunds tie the payment to this player */
         e->payment.player = e->step.player;
         state_put_unallocated(e->state, &e->payment);
     }
@@ -139,8 +149,9 @@ static bool is_withdrawn(struct event *e, const struct entry_ref *entry)
     return !amended && reversal.actor.len > 0;
 }
 
-/* Whether the entry takes from the event's payment, or from an assignment of it. The
- * house's release follows an assignment's deposit. */
+/* Whether the entry takes from the event's payment, or from a deposit that assigned that payment.
+ * Such a deposit has an id of its own. It is recognized by the record after it, in which the house
+ * releases the payment (unallocated.c). */
 static bool takes_from_payment(const struct event *e, const struct entry_ref *entry)
 {
     struct record next;
@@ -153,7 +164,7 @@ static bool takes_from_payment(const struct event *e, const struct entry_ref *en
            slice_equal(next.original, e->command->original);
 }
 
-/* Whether the entry is beyond amending. */
+/* Whether the entry is wrong in a way that amend.c cannot correct. */
 static bool is_wrong(struct event *e, const struct entry_ref *entry)
 {
     const struct command *c = e->command;
@@ -163,7 +174,7 @@ static bool is_wrong(struct event *e, const struct entry_ref *entry)
     }
     bool decided = TRY(state_outcome, e->state, c->principal, c->id);
 
-    if (decided || c->payload.base[0] == PAYMENT_REINSTATED) { /* which has no amount */
+    if (decided || c->payload.base[0] == PAYMENT_REINSTATED) { /* a reinstatement has no amount */
         return false;
     }
     return !slice_equal(c->currency, entry->record.currency) || is_withdrawn(e, entry);

@@ -1,5 +1,6 @@
-/* The rules behind the dialects' commands. They compose the ordinary money rules, so every policy
- * and limit applies as on /v1. Return values and threads are as in rules.h. */
+/* The rules behind the dialects' commands: a game provider's plays, a payment gateway's events, and
+ * their settings. These rules are made of the ordinary money rules, so every policy and limit
+ * applies as on /v1. Errors and threads are as in rules.h. */
 #ifndef FLORIN_RULES_DIALECT_H
 #define FLORIN_RULES_DIALECT_H
 

@@ -14,12 +14,13 @@ void rules_dialect_change(struct state *s, const struct command *c, const struct
     if (dialect_change_decode(c->payload, &change) != 0) {
         EXIT_FAIL(s, "state machine: a dialect change was not validated");
     }
-    /* Another dialect would map retries of old transactions to other ids. */
+    /* A principal's dialect never changes, because another dialect would map the retries of old
+     * transactions to other ids. */
     if (TRY(state_dialect, s, c->name, &settings) && !slice_equal(settings.name, change.to.name)) {
         *verdict = VERDICT_ALREADY_EXISTS;
         return;
     }
-    /* A gateway's events need not name a player. */
+    /* A gateway's ids cannot be per player, because its events need not name a player. */
     if (c->role == ROLE_GATEWAY && policy->ids_scope == IDS_PER_PLAYER) {
         *verdict = VERDICT_IDS_SCOPE_FIXED;
         return;

@@ -1,4 +1,15 @@
-/* Payments that could not be credited, and their resolution by staff.
+/* Unallocated payments: payments that a gateway has received but that could not be credited, for
+ * example because the player is unknown or self-excluded.
+ *
+ * The gateway has the money, so the ledger cannot decline the payment. It books the money to
+ * house:unallocated, where the payment's `remaining_minor` is its share. Staff then either assign
+ * that share to a player by an ordinary deposit, or book its refund. A refund by staff stays
+ * "unconfirmed" until the gateway reports it, and the gateway's report does not move that money
+ * again.
+ *
+ * For example, of an unallocated 100 the gateway refunds 30, and staff assign the other 70. If that
+ * refund then fails, the 30 return to the house and are passed on to the same player. A payment
+ * never has two players.
  *
  * Every record of type `unallocated` names the payment as its original. */
 #include <sys/param.h>
@@ -51,14 +62,15 @@ void unallocated_book(struct event *e, struct slice id, enum direction direction
     event_conclude(e, VERDICT_APPLIED);
 }
 
-/* The record takes the payment's id, so that a platform cannot credit it as well, unless a rejected
- * deposit or an entry by staff has that id already. */
+/* The record takes the payment's id, so that a platform cannot credit the same payment as well. If
+ * a rejected deposit or an entry by staff has that id already, the record's id is
+ * ID:unallocated. */
 void unallocated_set_aside(struct event *e, enum verdict cause)
 {
     const struct command *c = e->command;
     struct currency *currency;
     char derived[ID_MAX + 1];
-    bool taken = state_is_reopening(e->state) /* it records no rejection */
+    bool taken = state_is_reopening(e->state) /* a reopening records no rejection */
                      ? event_find(e, c->id, &(struct entry_ref){0})
                      : verdict_is_recorded(cause) || cause == VERDICT_IDEMPOTENCY_CONFLICT;
     struct slice id = taken ? foreign_id_derive(c->id, slice_of("unallocated"), derived) : c->id;
@@ -82,8 +94,8 @@ void unallocated_set_aside(struct event *e, enum verdict cause)
     unallocated_book(e, id, TO_HOUSE, e->payment.amount_minor, slice_of(""));
 }
 
-/* Whether the player still has the payment by a platform's report, which a restore or a merge has
- * made the same payment (see book_replay.c). */
+/* Whether the player has this payment already, by a platform's deposit under the same id. After a
+ * restore or a merge, that deposit counts as the same payment (see book_replay.c). */
 static bool is_rebooked(const struct event *e, struct slice player)
 {
     const struct unallocated *p = &e->payment;
@@ -123,8 +135,9 @@ static void note_duplicate(const struct event *e, struct slice id)
     }
 }
 
-/* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house
- * pays the gateway's account the same amount. */
+/* An assignment is an ordinary deposit from the gateway, so that limits, exclusions, reports and
+ * later chargebacks apply to it. A second record returns the same amount from the house to the
+ * gateway's account, so that the gateway has paid only once. */
 void unallocated_assign(struct event *e)
 {
     struct unallocated *payment = &e->payment;
@@ -267,7 +280,8 @@ void rules_reopen_or_reverse(struct state *s, const struct command *c, struct de
         rules_reversal(s, c, d);
         return;
     }
-    /* An entry ID:reverse would pass for an event of the gateway. */
+    /* The id ends in "reopen", because an entry ID:reverse would pass for an event of the
+     * gateway. */
     const struct slice id = foreign_id_derive(c->original, slice_of("reopen"), storage);
     const bool repeats = TRY(state_entry, s, refund.ids, id, &first) &&
                          first.record.type == COMMAND_UNALLOCATED &&
