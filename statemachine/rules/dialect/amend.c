@@ -1,8 +1,11 @@
-/* Brings a refund or chargeback that a platform or its staff have reported to the gateway's amount
- * (level 3).
+/* Corrects a refund or chargeback that a platform or its staff have reported, when the gateway's
+ * own event has another amount (level 3).
  *
- * The gateway has moved the money, so its amount counts whoever reports first. An excess is partly
- * reversed. What is missing is booked as ID:rest, which follows the later events of ID. */
+ * The gateway has moved the money, so its amount counts, whoever reports first. Suppose that a
+ * platform has reported a refund ID of 30:
+ * - If the gateway says 20, a partial reversal returns 10 to the player.
+ * - If the gateway says 50, a further refund ID:rest takes the missing 20. Later events of ID, such
+ *   as its failure, also apply to ID:rest. */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -11,7 +14,8 @@ static enum payment_event event_of(const struct record *r)
     return r->type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
 }
 
-/* What stays lost by the event; -1 if it does not amend the report. */
+/* The amount that the player is to have lost after this event; -1 if the event does not amend the
+ * report. */
 static int64_t lost_minor(const struct event *e, const struct record *report)
 {
     const struct command *c = e->command;
@@ -37,7 +41,8 @@ static bool agrees(const struct event *e, const struct record *report, int64_t l
            lost == report->requested_minor;
 }
 
-/* The lowest amount of any event counts, so no rest is added after a reversal. */
+/* Books, lowers or reverses ID:rest. Events come in any order, and the lowest amount of any event
+ * counts. So no rest is added once the report has been reversed, wholly or in part. */
 static void decide_rest(struct event *e, event_rule *rule, const struct entry_ref *report,
                         int64_t lost)
 {
@@ -63,7 +68,7 @@ void amend_decide(struct event *e, event_rule *rule)
     const struct command *c = e->command;
     struct entry_ref report;
     bool found = c->original.len > 0 && event_find(e, c->id, &report);
-    /* Staff may have corrected a report from below level 3. */
+    /* A report from below level 3 is not amended, because staff may have corrected it by hand. */
     bool by_platform =
         found && event_concerns(e, &report) &&
         !was_legacy(e->state, report.record.seq, LEGACY_UNRELATED_REPORTS) &&

@@ -1,8 +1,23 @@
-/* COMMAND_PAYMENT: what a gateway reports after the fact. See types/dialect/payment.h.
+/* COMMAND_PAYMENT: what a gateway reports after the money has moved. types/dialect/payment.h lists
+ * the events.
  *
- * Events may repeat and come in any order. One that precedes its payment is rejected without a
- * record, so that the gateway sends it again, or else kept (kept.c). A reversal that precedes its
- * refund or chargeback bars it. */
+ * Events may repeat and come in any order, and each counts once:
+ *   a payment               a deposit; if that fails, the money is unallocated (unallocated.c)
+ *   a refund or chargeback  takes from the player, or from the house's share of an unallocated
+ *                           payment
+ *   its reversal            returns that money; if it comes first, it bars the refund or chargeback
+ *   a partial reversal      returns all but the amount that stays lost
+ *
+ * An event that precedes its payment is rejected without a record, so that the gateway sends it
+ * again.
+ *
+ * From level 3, an event passes through these layers before `decide` books it. Each layer may
+ * replace the event by others:
+ * 1. kept.c stores a rejected event, for a gateway that needs an acknowledgement.
+ * 2. replace.c undoes what staff have booked wrongly under the event's id.
+ * 3. partial_capture.c and refund_cap.c keep refunds from taking more than was paid.
+ * 4. outcome.c makes the gateway's outcome of a dispute count over a reversal on /v1.
+ * 5. amend.c corrects the amount that a platform has reported. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
@@ -55,7 +70,9 @@ static void receive(struct event *e)
         replace_payment(e);
         return;
     }
-    if (state_is_reopening(e->state) && !mode_lends(e->state)) { /* it was probably credited */
+    /* During a reopening, the payment was probably credited before the restore. So a rejection
+     * stands until there is a waiver, and does not make the payment unallocated. */
+    if (state_is_reopening(e->state) && !mode_lends(e->state)) {
         return;
     }
     if (event_rejected(e) && (verdict_is_recorded(verdict) || verdict == VERDICT_UNKNOWN_PLAYER)) {
@@ -124,7 +141,8 @@ static void give_to_house(struct event *e, struct slice id, int64_t amount_minor
     unallocated_book(e, id, TO_HOUSE, amount_minor, metadata_packed(&metadata));
 }
 
-/* The player pays the whole refund, so the part that staff have booked comes back. */
+/* The gateway's refund has been taken from the player in full. Staff had booked `booked_minor` of
+ * the same refund from the house's share, so that part returns to the house. */
 static void replace_staff_refund(struct event *e, int64_t booked_minor)
 {
     const struct command *c = e->command;
@@ -140,8 +158,10 @@ static void replace_staff_refund(struct event *e, int64_t booked_minor)
                   UNALLOCATED_REOPENS);
 }
 
-/* The part that staff have booked as refunded does not move again. The record keeps the full
- * amount as its only metadata, for its reversal. */
+/* Books a refund or chargeback of a payment that is or was unallocated. The part that staff have
+ * already booked as refunded does not move again. If the payment has been assigned and the house's
+ * share is too small, the player pays. Otherwise the house does, and the record keeps the full
+ * amount as its only metadata, because its reversal needs that amount. */
 static void take_from_house(struct event *e, enum command_type type)
 {
     struct unallocated *payment = &e->payment;
@@ -170,8 +190,9 @@ static struct slice reversal_id(const struct event *e, char out[static ID_MAX + 
     return foreign_id_derive(e->command->id, slice_of("reverse"), out);
 }
 
-/* A refund arrives after its reversal, which had no amount. If staff have booked that refund, the
- * money is back. */
+/* Handles a refund of an unallocated payment that arrives after its own reversal. The reversal had
+ * no amount, and so moved nothing. If staff have booked that refund, the amount is known now, and
+ * the money returns to the house. */
 static void reopen(struct event *e)
 {
     struct unallocated *payment = &e->payment;
@@ -195,6 +216,7 @@ static bool is_alias(const struct event *e)
     return TRY(state_alias, e->state, ids, e->command->id, &(struct record){0});
 }
 
+/* Handles a refund or chargeback whose id is known already. */
 static void take_again(struct event *e, enum command_type type, const struct entry_ref *known)
 {
     if (known->transaction.seq == 0 || known->record.type == COMMAND_UNALLOCATED) {
@@ -205,7 +227,8 @@ static void take_again(struct event *e, enum command_type type, const struct ent
         event_conclude(e, VERDICT_IDEMPOTENCY_CONFLICT);
     } else if (e->is_unallocated && !is_legacy(e->state, LEGACY_NO_MERGES) &&
                slice_equal(known->record.original, e->payment.id) && is_alias(e)) {
-        /* A merge has equated it with a platform's entry, whose deposit the gateway's ids lack. */
+        /* A merge has equated the event with a platform's entry. That entry's deposit is not among
+         * the gateway's ids, so take_from_player would not find it. */
         event_conclude(e, VERDICT_APPLIED);
     } else {
         take_from_player(e, type, known->record.original); /* a replay, or a conflict */
@@ -256,7 +279,8 @@ int64_t event_left_minor(const struct entry_ref *taken)
                : MAX(amount_taken(&taken->record) - taken->transaction.taken_minor, 0);
 }
 
-/* A record's row counts this shard's reversals, and a carried entry those of all shards. */
+/* Notes that a part of the event's refund or chargeback has been returned. The record's row counts
+ * the reversals on this shard, and a carried entry counts those on all shards. */
 static void count_returned(struct event *e, int64_t amount_minor)
 {
     const struct command *c = e->command;
@@ -275,7 +299,7 @@ static void count_returned(struct event *e, int64_t amount_minor)
     }
 }
 
-/* Returns a part of what take_from_house took or, with zero, all that is left of it. */
+/* Returns `part_minor` of what take_from_house took or, if that is zero, all that is left of it. */
 static void return_to_house(struct event *e, struct slice id, const struct entry_ref *taken,
                             int64_t part_minor)
 {
@@ -298,7 +322,8 @@ struct slice event_returned_id(struct slice id, char out[static ID_MAX + 1])
     return foreign_id_derive(id, slice_of("returned"), out);
 }
 
-/* Runs e->step. The reversal of a platform's entry does not tell who has sent it. */
+/* Runs the reversal in e->step. If that reverses a platform's entry, its record will not show that
+ * the gateway sent it, so a mark notes that. */
 static void return_to_player(struct event *e)
 {
     const struct command *c = e->command;
@@ -335,8 +360,9 @@ static void reinstate(struct event *e)
     }
 }
 
-/* Staff may have booked the refund of an unallocated payment, so the refund is booked before it is
- * undone. Both orders of the two events then leave the same records. */
+/* Staff may have booked the refund of an unallocated payment before the gateway reports it. So a
+ * failed refund that is still unknown is first booked and then undone. The refund and its failure
+ * thus leave the same records in both orders. */
 static void fail_refund(struct event *e)
 {
     const struct command *c = e->command;
@@ -353,8 +379,10 @@ static void fail_refund(struct event *e)
     reinstate(e);
 }
 
-/* The event gives what stays lost. It can therefore repeat, be overtaken by a later one, or meet a
- * chargeback that a platform has reported with another amount. */
+/* Handles a dispute that was won in part. The event gives the amount that stays lost, and not the
+ * amount to return: if 40 of a chargeback of 100 stay lost, 60 return. The event can therefore
+ * repeat, be overtaken by a later event, or meet a chargeback that a platform has reported with
+ * another amount. */
 static void reinstate_part(struct event *e)
 {
     char storage[ID_MAX + 1];
@@ -498,7 +526,9 @@ void event_decide_as(const struct event *e, event_rule *rule, struct slice id,
     event_decide_other(e, &c, rule);
 }
 
-/* Any event of a refund or chargeback may change its amount. */
+/* Whether the event must wait until a merge's decision on its refund or chargeback is reversed
+ * (legacy/hooks_merge.h). That holds for every kind of event, because each may change the
+ * amount. */
 static bool awaits_decision(struct event *e)
 {
     struct entry_ref taken;
@@ -526,7 +556,10 @@ void rules_gateway_event(struct state *s, const struct command *c, struct decisi
                            c->original.len > 0 ? c->original : c->id, &e.payment);
     if (e.is_unallocated && e.payment.player.len > 0) {
         rules_check_suspension(s, e.payment.player, &d->verdict);
-        if (d->verdict == VERDICT_MERGING) { /* a resend may reach a stray for good */
+        /* A repeat of the payment itself succeeds all the same, because it changes nothing. The
+         * gateway may keep sending it to a stray copy of the player, whose suspension never
+         * ends. */
+        if (d->verdict == VERDICT_MERGING) {
             if (c->payload.base[0] == PAYMENT_RECEIVED) {
                 event_conclude(&e, VERDICT_APPLIED);
             }

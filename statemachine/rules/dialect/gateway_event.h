@@ -1,15 +1,17 @@
-/* What the rules of a payment event share. Return values and threads are as in rules.h. */
+/* What the rules of a gateway's payment events share. gateway_event.c has the overview. Errors and
+ * threads are as in rules.h. */
 #ifndef FLORIN_GATEWAY_EVENT_H
 #define FLORIN_GATEWAY_EVENT_H
 
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/state/state_handover.h"
 
+/* One event while it is being decided. It borrows the command and the decision. */
 struct event {
     struct state *state;
     const struct command *command;
     struct decision *decision;
-    bool is_unallocated; /* now or in the past */
+    bool is_unallocated; /* the payment is in `payment`: it is or once was unallocated */
     struct unallocated payment;
     struct command step; /* for the ordinary money rules */
     char player[ID_MAX], currency[ID_MAX];
@@ -54,8 +56,8 @@ static inline struct command *event_begin_step(struct event *e, enum command_typ
     return &e->step;
 }
 
-/* Also finds what a platform has reported for this gateway, and what the payment's former shards
- * have booked. */
+/* Finds the transaction under one of the gateway's ids. It also finds what a platform has reported
+ * for this gateway, and what the payment's former shards have booked. */
 bool event_find(struct event *e, struct slice id, struct entry_ref *found);
 /* The same for a deposit that the player has received. */
 bool event_find_deposit(struct event *e, struct slice id, struct entry_ref *deposit);
@@ -70,9 +72,12 @@ bool event_read_amount(struct event *e, struct slice currency, uint8_t scale, in
 /* The part of a refund or chargeback that is not reversed. */
 int64_t event_left_minor(const struct entry_ref *taken);
 
-/* The gateway has an outcome under this id once it has returned money by the alias `id`. */
+/* The id of a mark (state_outcome) which says that the gateway itself has returned money under
+ * `id`, where `id` is an alias of a platform's entry. */
 struct slice event_returned_id(struct slice id, char out[static ID_MAX + 1]);
 
+/* The *_decide functions below are layers. Each takes the next layer as `rule`, and passes it the
+ * event, or other events in that event's place, or nothing. */
 typedef void event_rule(struct event *e);
 
 /* Decides a further event of the same payment, and replaces the decision of `e`. */
@@ -90,7 +95,7 @@ void outcome_decide(struct event *e, event_rule *rule);
 void amend_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`, but keeps the release of an uncaptured amount from moving
- * money. For that it may give `rule` a further command. */
+ * money. To that end it may also give `rule` a reversal of that release. */
 void capture_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`. If staff have used its id for something else, that is
@@ -100,21 +105,23 @@ void replace_decide(struct event *e, event_rule *rule);
  * the payment as unallocated. Otherwise the decision stands. */
 void replace_payment(struct event *e);
 
-/* Decides PAYMENT_CAPTURED, and events with PAYMENT_CAPPED or PAYMENT_CHECKED. `rule` gets the
- * events that keep the cap. `notes` is the payment's row, in memory that its writes leave alone. */
+/* Decides PAYMENT_CAPTURED, and events with PAYMENT_CAPPED or PAYMENT_CHECKED. `rule` gets events
+ * with amounts that stay within the cap. `notes` is a copy of the payment's row, which must stay
+ * valid while `rule` writes. */
 void refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes);
 
-/* Decides a level 3 event with `rule`. With PAYMENT_KEEP, a final rejection becomes a success, and
- * the event is kept. */
+/* Decides a level 3 event with `rule`. With PAYMENT_KEEP, an event that gets a final rejection is
+ * stored for a later attempt, and the gateway gets a success. */
 void kept_decide(struct event *e, event_rule *rule);
 
-/* Moves money between the gateway and house:unallocated, and stores the payment. That ends the
- * slices of e->payment. */
+/* Moves money between the gateway and house:unallocated, and stores the payment. That invalidates
+ * the slices of e->payment. */
 void unallocated_book(struct event *e, struct slice id, enum direction direction,
                       int64_t amount_minor, struct slice metadata);
 /* Books the received payment as unallocated. */
 void unallocated_set_aside(struct event *e, enum verdict cause);
-/* What staff do with e->payment. */
+/* The two ways in which staff resolve e->payment: they credit it to the command's player, or book
+ * its refund. */
 void unallocated_assign(struct event *e);
 void unallocated_refund(struct event *e);
 
@@ -122,11 +129,11 @@ void unallocated_refund(struct event *e);
  * that share to the same player. A rejected deposit leaves the payment open for staff. */
 void unallocated_pass_on(const struct event *e, int64_t before_minor);
 
-/* Appends the entries of e->payment, as a handover has them. Returns false if a later command has
- * to continue indexing those of level 2. */
+/* Appends the entries of e->payment in the form that a handover carries. Returns false if the
+ * entries from level 2 are not all indexed yet; a later command continues that. */
 bool handover_list_entries(struct event *e, struct bytes *out);
-/* Gives e->payment, which is unassigned, to the player. If it has left this shard, it returns as
- * it was then. */
+/* Gives e->payment, which is unassigned, to the player. If the payment has been handed over to
+ * another shard, it is booked here again as it was when it left. */
 void handover_recall(struct event *e, struct slice player);
 
 #endif

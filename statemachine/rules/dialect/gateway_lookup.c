@@ -1,4 +1,5 @@
-/* Looks up the ids that a payment event names. */
+/* Looks up the ids that a payment event names. A payment that has come from another shard has its
+ * earlier entries only as "carried" stand-ins (handover.c), so each look-up tries those first. */
 #include "statemachine/rules/dialect/gateway_event.h"
 
 bool event_find(struct event *e, struct slice id, struct entry_ref *found)

@@ -1,7 +1,15 @@
-/* COMMAND_HANDOVER: moves an unassigned payment between shards. See types/shard/handover.h.
+/* COMMAND_HANDOVER: moves an unassigned payment to the shard of the player who is to get it. See
+ * types/shard/handover.h and docs/internals/sharding.md#handovers.
  *
- * At most one shard decides a payment's events: a reservation stops the old holder before the new
- * one can start. No step concerns a player, so a reservation is never undone. The generation makes
+ * 1. The old shard reserves the payment. That freezes it, and produces the handover: the amounts,
+ *    and the ids of the payment's entries.
+ * 2. The new shard commits the handover. It books the money in, and keeps those entries ("carries"
+ *    them), so that it can recognize repeated events and reverse earlier ones.
+ * 3. The old shard commits the handover, and books the money out.
+ *
+ * At most one shard decides the payment's events at any time, because the reservation stops the old
+ * shard before the new shard can start. No step depends on the player, so a reservation never has
+ * to be undone. Each handover of a payment has a higher generation than the last, which makes
  * repeated and delayed commits harmless. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,7 +22,8 @@
 
 enum { INDEXED_PER_COMMAND = 4096 }; /* records; bounds the time of one apply */
 
-/* Returns true once the ids of all records from `seq` on are listed. */
+/* Level 2 did not list a payment's records, so this searches the ledger backwards for them, a
+ * limited number for each command. Returns true once all records from `seq` on are listed. */
 static bool index_back_to(struct state *s, uint64_t seq)
 {
     struct handover_index index;
@@ -175,7 +184,8 @@ void handover_recall(struct event *e, struct slice player)
     }
 }
 
-/* Reads what this shard has of the payment, or rejects the handover. The catalogue may lag. */
+/* Reads what this shard has of the payment, or rejects the handover. This shard's copy of the
+ * catalogue may lag, and so lack the gateway or the currency. */
 static enum verdict read_share(struct event *e, const struct unallocated *given)
 {
     struct currency *currency;
@@ -195,7 +205,8 @@ static enum verdict read_share(struct event *e, const struct unallocated *given)
     return differs ? VERDICT_CANNOT_HAND_OVER : VERDICT_APPLIED;
 }
 
-/* A restored shard may have missed any number of steps, or the payment itself. */
+/* A commit assumes no earlier step on this shard, because a restored shard may have lost any number
+ * of steps, or the payment itself. */
 static void commit(struct event *e, unsigned self, const struct handover *h)
 {
     bool receives = h->holder == self;

@@ -1,5 +1,7 @@
-/* Keeps the rejected events of a gateway that must get an acknowledgement. See
- * types/dialect/kept.h. */
+/* Kept events: some gateways deliver from one queue, which a failing event would hold up. So a
+ * rejected event with PAYMENT_KEEP is stored here, and the gateway gets a success. The API submits
+ * the event again when its cause has passed, or staff dismiss it. An event that is delivered twice
+ * is kept once. See types/dialect/kept.h. */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/state/state_kept.h"
 
@@ -16,8 +18,9 @@ static bool find_twin(const struct event *e, const struct kept_event *event,
     return false;
 }
 
-/* A temporary rejection is the gateway's to retry. After a restore, so is one that the resend phase
- * lists for staff. */
+/* Whether an event with this rejection is kept. A temporary rejection is not, because the gateway
+ * retries it. During a reopening, the same goes for the rejections that the resend phase lists for
+ * staff. */
 static bool is_kept(const struct state *s, enum verdict cause)
 {
     if (state_is_reopening(s)) {
@@ -89,7 +92,8 @@ void rules_kept_retried(struct state *s, const struct command *c, struct decisio
     enum kept_state state = find_named(s, c, &k);
 
     (void)d;
-    if (state != KEPT_WAITING || !slice_equal(k.id, c->id)) { /* a restore reuses numbers */
+    /* The id must match too, because a restored ledger gives the same numbers to other events. */
+    if (state != KEPT_WAITING || !slice_equal(k.id, c->id)) {
         return;
     }
     k.cause = (enum verdict)cursor_u16(&in);

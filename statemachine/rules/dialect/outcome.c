@@ -1,22 +1,29 @@
-/* Makes the gateway's outcome of a dispute count, whoever reverses it first (level 3).
+/* Makes the gateway's outcome of a dispute count, whoever reverses the chargeback first (level 3).
  *
- * A reversal on /v1 has no amount. If it precedes the gateway's partial win, the lost part is taken
- * again as ID:lost, which follows the later events of ID. After the gateway's first outcome, only
- * the gateway reverses more, and an appeal needs the gateway's id (rules_chargeback.c). */
+ * A reversal on /v1 has no amount, and returns the whole chargeback. If the gateway then reports
+ * that a part stays lost, that part is taken again as the chargeback ID:lost. For example, a
+ * platform reverses a chargeback of 100, and the gateway reports that 40 stay lost: ID:lost takes
+ * 40. Later events of ID also apply to ID:lost.
+ *
+ * The gateway's first outcome leaves a mark (state_outcome). After that, only the gateway can
+ * reverse more, and a new chargeback of the payment needs the id that the gateway would give it
+ * (rules_chargeback.c). */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* The chargebacks of one dispute. See amend.c for the rest. */
+/* The chargebacks of one dispute: ID, ID:rest (amend.c) and ID:lost. */
 enum { REPORT, REST, LOST, PARTS };
 
-/* What the report and its rest come to. */
+/* What ID and ID:rest have taken together, less their reversals. */
 struct standing {
     int64_t minor;
     uint8_t scale;
     char currency[ID_MAX];
     size_t currency_len;
-    bool reversed; /* one of them, at level 3. Staff may have corrected an older reversal. */
+    /* One of the two has been reversed at level 3 or later. An older reversal does not count,
+     * because staff may have corrected it by hand. */
+    bool reversed;
 };
 
 static struct standing read_standing(struct event *e, const struct slice *ids)
@@ -64,6 +71,7 @@ static void make_up(struct event *e, event_rule *rule, const struct slice *ids, 
     }
 }
 
+/* Marks the chargeback's deposit as having a decided dispute, for rules_chargeback.c. */
 static void mark_deposit(struct event *e)
 {
     char id[ID_MAX + 1];

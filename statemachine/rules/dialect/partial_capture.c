@@ -1,9 +1,16 @@
-/* Finds the refund that releases a payment's uncaptured amount. See types/dialect/capture.h.
+/* Keeps the release of a payment's uncaptured amount from moving money. See
+ * types/dialect/capture.h.
  *
- * The release is the first matching refund that has not failed. It gets an ordinary reversal, which
- * bars or undoes it. Until it is known to match it is booked like any refund, so a payment never
- * yields more than was captured. A refund that no later event could identify is rejected instead,
- * and so is one that a platform's report of the payment would let overtake the gateway's. */
+ * If 100 are authorized and 60 captured, the deposit is 60. The gateway then reports the release of
+ * the other 40 like a refund, which must not take 40 from the player.
+ *
+ * The release is the first refund that matches the payment's hint and has not failed. It gets an
+ * ordinary reversal, which bars it if it is not booked yet, and undoes it otherwise. Until a refund
+ * is known to match, it is booked like any other, so a payment never yields more than was captured.
+ *
+ * Two kinds of refund are rejected instead, so that the gateway sends them again: a refund that no
+ * later event could identify (must_wait), and a refund whose payment only a platform has reported
+ * so far (awaits_payment). */
 #include <sys/param.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
@@ -47,7 +54,7 @@ static struct capture_note *find_refund(struct capture *capture, struct slice id
 }
 
 /* The place for a new note, or NULL. A release is the payment's earliest refund, so a full list
- * gives up its latest. */
+ * gives up its latest candidate, if the new refund is earlier than that. */
 static struct capture_note *make_room(struct capture *capture, const struct capture_note *note)
 {
     struct capture_note *latest = NULL;
@@ -79,7 +86,8 @@ static enum refund_status status_of(struct event *e, struct slice refund)
     return known.transaction.rolled_by != 0 ? REFUND_REVERSED : REFUND_BOOKED;
 }
 
-/* Replaces the event's decision. After a rejection, the resent event tries again. */
+/* Reverses the refund as the release, which replaces the event's decision. After a rejection, the
+ * gateway's resent event tries again. */
 static void release(struct search *s, struct capture_note *refund)
 {
     static const char kind = PAYMENT_REINSTATED;
@@ -161,9 +169,11 @@ static void confirm_platform_report(const struct search *s)
     }
 }
 
-/* A release is made with the capture, so before a platform can report the payment. Only the
- * gateway's report can tell such a refund from the release. A refund from before its payment's
- * import always waits, because the other wallet has consumed the events that would identify it. */
+/* Whether the refund must wait for the gateway's own report of its payment. A release is made
+ * together with the capture, and so before a platform can report the payment. A refund that old may
+ * therefore be the release, and only the gateway's report can tell. A refund from before its
+ * payment's import always waits, because the previous wallet has consumed the events that would
+ * identify it. */
 static bool awaits_payment(const struct search *s, const struct capture_note *refund)
 {
     struct event *e = s->event;
@@ -179,8 +189,9 @@ static bool awaits_payment(const struct search *s, const struct capture_note *re
             !TRY(state_outcome, e->state, e->command->principal, confirmation_id(s, id)));
 }
 
-/* A repeated event adds nothing, as the payment may have been handed over. Nor does one for a
- * payment from before level 3, which staff may have corrected. */
+/* Books a payment that has a hint, and notes the hint. A repeated event notes nothing, because the
+ * payment may have been handed over since. Nor does an event for a payment from below level 3,
+ * which staff may have corrected by hand. */
 static void on_payment(struct search *s, const struct capture_note *note)
 {
     struct event *e = s->event;
@@ -196,10 +207,11 @@ static void on_payment(struct search *s, const struct capture_note *note)
     }
 }
 
-/* Whether a refund that does not match may still be the release, and must not be booked.
- *
- * After an automatic capture, nothing shows which call was the capture's. And a refund of unknown
- * cause would confirm a refund by staff, which its reversal would then reopen. */
+/* Whether a refund of the uncaptured amount that does not match may still be the release, and so
+ * must not be booked. There are two cases:
+ * - After an automatic capture, nothing shows which call to the gateway was the capture.
+ * - Staff have refunded the unallocated payment, and the refund's cause is unknown. Booking it
+ *   would confirm the staff's refund, which a later reversal as the release would then reopen. */
 static bool must_wait(const struct search *s, const struct capture_note *note)
 {
     const struct unallocated *payment = &s->event->payment;
@@ -212,8 +224,9 @@ static bool must_wait(const struct search *s, const struct capture_note *note)
             unallocated_status(payment) == UNALLOCATED_REFUNDED);
 }
 
-/* A refund is booked only after its payment, so one of an unknown payment has another's id. Its
- * release would fail after the payment had been credited. */
+/* Whether the refund's id belongs to another payment's refund. A refund is booked only after its
+ * payment, so that is the case if the id is booked and this payment is unknown. Such a refund must
+ * not be noted: its release would fail after the payment had been credited. */
 static bool reuses_id(const struct search *s, enum refund_status status)
 {
     struct entry_ref payment;

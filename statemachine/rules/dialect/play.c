@@ -1,5 +1,12 @@
-/* COMMAND_PLAY: finds the wallet, decides the steps as a whole, ends the round, and reports the
- * available balance. See statemachine/types/dialect/play.h. */
+/* COMMAND_PLAY: one call of a game provider's protocol, with any number of bets, wins and rollbacks
+ * for one player. See statemachine/types/dialect/play.h.
+ *
+ * 1. Find the wallet. The ledger supplies what the protocol leaves out, such as the session or the
+ *    currency, so that a call needs no read before its commit.
+ * 2. Decide the steps, all or none (play_list.c, play_step.c). A play has no id of its own: each
+ *    step is idempotent by its id.
+ * 3. Close the round if the play asks for that, unless the play is only a retry.
+ * 4. Report the available balance, if the provider may see it. */
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/hooks_bonus.h"
@@ -17,8 +24,9 @@ static enum verdict find_grant(struct play *p, struct slice id)
     return grant.status == GRANT_CANCELLED ? VERDICT_GRANT_CANCELLED : VERDICT_APPLIED;
 }
 
-/* A rollback without a currency takes that of its first attempt, its original or its session.
- * Otherwise it only leaves a tombstone, for which any currency will do. */
+/* A rollback that names no currency takes the currency of its own first attempt, of its original or
+ * of its session. If it has none of these, it only leaves a tombstone, for which any currency will
+ * do. */
 static void find_currency(struct play *p, const struct play_step *rollback,
                           const struct policy *policy, const struct player *player)
 {
@@ -36,7 +44,7 @@ static void find_currency(struct play *p, const struct play_step *rollback,
     p->currency = id_copy(choice.code, p->storage.currency);
 }
 
-/* Completes *p, or rejects the play. *visible: the provider may see the balance. */
+/* Completes *p, or rejects the play. *visible says whether the provider may see the balance. */
 static enum verdict find_wallet(struct play *p, const struct play_step *first, bool *visible)
 {
     struct state *s = p->state;
@@ -137,7 +145,8 @@ static void report_result(struct play *p, bool visible, struct decision *d)
     bool applied = verdict_is_success(d->verdict);
     struct purse purse;
 
-    /* A provider that finishes a bet from before require_session needs the balance to show. */
+    /* A provider that finishes a bet from before require_session was set has no session, but must
+     * still get the balance. */
     visible |=
         d->has_record && d->verdict == VERDICT_APPLIED && !is_legacy(s, LEGACY_WINS_NEED_SESSIONS);
     if (!visible || d->verdict == VERDICT_UNKNOWN_SESSION) {

@@ -1,12 +1,18 @@
-/* Decides a play of several steps as a whole. */
+/* Decides a play of several steps as a whole.
+ *
+ * The steps run in a draft, and the shortfall policy sees only their net (netting.h). If all steps
+ * succeed, the draft is kept. If one is rejected, nothing remains of the others, and that step's
+ * rejection is recorded only if it would have been recorded alone. The results are in the order in
+ * which the steps were sent, even if they were decided in another order. */
 #include <stdlib.h>
 
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/netting.h"
 
-/* From level 3, a list of rollbacks is decided in these turns, oldest target first, whatever order
- * it was sent in. Under settlement `once`, a win must go before its bet can. Otherwise stakes
- * return first, so that no entry shows a debt that the next one repays. */
+/* From level 3, a list that has only rollbacks is decided in these turns, whatever order it was
+ * sent in. Within a turn, the oldest original goes first. Under settlement `once`, a win must be
+ * rolled back before its bet can be. Otherwise stakes return first, so that no entry shows a debt
+ * that the next entry repays. */
 enum turn { TURN_WINS_UNDER_ONCE, TURN_BETS, TURN_OTHERS, TURN_UNKNOWN };
 
 struct place {
@@ -69,7 +75,8 @@ static void order_steps(struct list *list, struct cursor steps)
 
         add_stake(list->play, &step);
         list->play->has_win |= step.type == COMMAND_WIN;
-        if (step.type == COMMAND_ROLLBACK && step.reference.len == 0) { /* that names a bet */
+        if (step.type == COMMAND_ROLLBACK &&
+            step.reference.len == 0) { /* a reference always names a bet */
             place.undoes = step.target;
         }
         sorted = sorted && step.type == COMMAND_ROLLBACK;

@@ -1,7 +1,11 @@
 /* Turns one step of a play into a bet, win or rollback for the money rules.
  *
- * The checks in this file leave no record when they reject. A win that overtakes its bet is
- * therefore paid when the provider sends it again. */
+ * A provider's protocol cannot repeat a rejected transaction under a new id. So the checks in this
+ * file leave no record when they reject, and the id stays free. A win that overtakes its bet is
+ * rejected here, and is paid when the provider sends it again.
+ *
+ * A step may have a reference, a second name for a bet. The first bet or rollback with a reference
+ * binds it to a bet, and later steps with that reference concern that bet. */
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/book.h"
 
@@ -55,7 +59,8 @@ static void bind_reference(const struct attempt *a, struct slice bet)
     }
 }
 
-/* Sets the amount at the currency's scale. Only a win may be rounded down. */
+/* Sets the amount at the currency's scale, and returns false if that is impossible. Only a win may
+ * be rounded down, and it then keeps the exact amount in its metadata. */
 static bool set_amount(struct attempt *a)
 {
     struct command *c = &a->play->step;
@@ -105,7 +110,9 @@ static int64_t stake_minor(struct slice text, uint8_t scale)
                                                                                              : -1;
 }
 
-/* A setting decides whether a free bet is debited, and it can change between two attempts. */
+/* Whether the step repeats a free bet, although its amount differs from the record's. A setting
+ * decides whether a free bet's stake is debited or only noted in the metadata, and that setting can
+ * change between two attempts. */
 static bool repeats_free_bet(const struct attempt *a)
 {
     const struct record *first = a->known;
@@ -143,7 +150,7 @@ static void decide_bet(struct attempt *a)
         apply(a);
         if (a->decision->verdict == VERDICT_APPLIED && a->step->reference.len > 0 &&
             a->referenced.len == 0 && (a->known == NULL || !a->known->imported)) {
-            /* It was applied under another reference. */
+            /* The same bet was applied under another reference. */
             *a->decision =
                 (struct decision){VERDICT_IDEMPOTENCY_CONFLICT, .conflicts = CONFLICT_BET};
         }
@@ -217,8 +224,8 @@ static void decide_win(struct attempt *a)
 
 /* ---- Rollbacks ---- */
 
-/* A recorded rejection would use up the rollback's id, which some protocols derive from the bet's.
- */
+/* Checks the original before the money rules see the rollback. A rejection that they recorded would
+ * use up the rollback's id, which some protocols derive from the bet's id. */
 static enum verdict check_original(const struct attempt *a, const struct record *original)
 {
     const struct play *p = a->play;

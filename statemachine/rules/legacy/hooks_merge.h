@@ -1,6 +1,10 @@
-/* The calls by which a merge of two copies of a player affects a later command. A merge decision is
- * what staff have ruled on a transaction in which the copies differed. For a player who was never
- * merged, no hook changes a verdict or an amount. features/merge defines them. Loop thread. */
+/* The calls by which a merge affects a later command. A merge joins two copies of a player that a
+ * restore has left on two shards. A merge decision is what staff have ruled on a transaction in
+ * which the copies differed. Such a decision may have changed what the player has paid or got,
+ * although the transaction's record stays as it was.
+ *
+ * For a player who was never merged, no hook changes a verdict or an amount. features/merge defines
+ * the hooks. Loop thread. */
 #ifndef FLORIN_HOOKS_MERGE_H
 #define FLORIN_HOOKS_MERGE_H
 
@@ -9,7 +13,7 @@
 struct money;
 struct decision;
 
-/* A transaction, by the principal among whose ids it is. */
+/* Names a transaction. `principal` is the principal among whose ids it is stored. */
 struct entry_name {
     struct slice principal, player, id;
 };
@@ -37,8 +41,9 @@ bool hook_doubts_win(const struct money *m, struct slice round);
 bool hook_was_merged(const struct state *s, struct slice player);
 /* Whether a merge decision has changed the amount of a transaction. */
 bool hook_is_amended(const struct state *s, struct entry_name name);
-/* A rule calls this before it writes anything of an undo, and ends with *verdict if it returns
- * true. The merge decision on `name` is then reversed, and the rule runs again. */
+/* A rule that undoes transaction `name` calls this before it writes anything. If the result is
+ * true, the rule must end with *verdict. The merge decision on `name` is then reversed, and the
+ * rule runs again. */
 bool hook_stops_undo(struct state *s, struct entry_name name, enum verdict *verdict);
 /* For a partial reversal that leaves nothing of the record itself: reduces what a merge decision
  * has charged to `most_minor`. */

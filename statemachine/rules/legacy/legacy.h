@@ -1,42 +1,50 @@
-/* How the rules of older feature levels differ from today's. A log must replay to the same chain,
- * so these are frozen, mistakes included. Loop thread. */
+/* How the rules of older feature levels differ from today's. A log must replay to the same hash
+ * chain under every later release, so the old behaviour is frozen, mistakes included.
+ *
+ * To change a rule, add a difference here with the level that ends the old behaviour, and have the
+ * rule ask is_legacy. A reader who wants only today's rules can take every is_legacy as false.
+ * was_legacy can still be true today, for an old record. Loop thread. */
 #ifndef FLORIN_LEGACY_H
 #define FLORIN_LEGACY_H
 
 #include "statemachine/state/state.h"
 
-/* The value of each difference is the level that ended it. */
+/* The value of each difference is the level that ended it. Its comment describes the old
+ * behaviour. */
 enum legacy {
     LEGACY_NARROW_ACCOUNTS = FEATURE_LEVEL_2, /* every account has 64 bits */
     LEGACY_NO_INDEX = FEATURE_LEVEL_2,        /* records and sessions are not indexed */
     LEGACY_SHORT_OUTCOMES =
-        FEATURE_LEVEL_2, /* they lack the funds and the limit that was reached */
-    LEGACY_BARE_ROLLBACKS = FEATURE_LEVEL_2,   /* they lack the round and game of their original */
+        FEATURE_LEVEL_2, /* outcomes lack the funds and the limit that was reached */
+    LEGACY_BARE_ROLLBACKS = FEATURE_LEVEL_2,   /* rollbacks lack their original's round and game */
     LEGACY_OWN_PAYMENTS = FEATURE_LEVEL_2,     /* only its sender can end a withdrawal */
-    LEGACY_LASTING_SESSIONS = FEATURE_LEVEL_2, /* they outlive an exclusion or a new password */
-    LEGACY_PAST_EXCLUSIONS = FEATURE_LEVEL_2,  /* one that is already over is accepted */
+    LEGACY_LASTING_SESSIONS = FEATURE_LEVEL_2, /* sessions outlive an exclusion or a new password */
+    LEGACY_PAST_EXCLUSIONS = FEATURE_LEVEL_2,  /* an exclusion that is already over is accepted */
     LEGACY_NO_SHARDS = FEATURE_LEVEL_2,        /* there is no directory or catalogue */
 
-    LEGACY_FREE_ADJUSTMENTS = FEATURE_LEVEL_3,   /* they act as neither bet, win nor fee */
-    LEGACY_UNDOES_BY_AMOUNT = FEATURE_LEVEL_3,   /* not by what the original did */
-    LEGACY_NO_NETTING = FEATURE_LEVEL_3,         /* steps meet the shortfall policy one by one */
-    LEGACY_FIRST_ROLLBACK = FEATURE_LEVEL_3,     /* a bet's later rollbacks leave no trace */
-    LEGACY_NO_LEGS = FEATURE_LEVEL_3,            /* a round counts only its bets */
-    LEGACY_UNLINKED_WINS = FEATURE_LEVEL_3,      /* a win has nothing to do with its bet's round */
-    LEGACY_WINS_NEED_SESSIONS = FEATURE_LEVEL_3, /* even if their bet preceded require_session */
-    LEGACY_COUNTS_HELD_WINS = FEATURE_LEVEL_3,   /* they lower the loss before their release */
+    LEGACY_FREE_ADJUSTMENTS = FEATURE_LEVEL_3, /* adjustments act as neither bet, win nor fee */
+    LEGACY_UNDOES_BY_AMOUNT = FEATURE_LEVEL_3, /* a reversal ignores what its original did */
+    LEGACY_NO_NETTING = FEATURE_LEVEL_3,       /* steps meet the shortfall policy one by one */
+    LEGACY_FIRST_ROLLBACK = FEATURE_LEVEL_3,   /* a bet's later rollbacks leave no trace */
+    LEGACY_NO_LEGS = FEATURE_LEVEL_3,          /* a round counts only its bets */
+    LEGACY_UNLINKED_WINS = FEATURE_LEVEL_3,    /* a win has nothing to do with its bet's round */
+    LEGACY_WINS_NEED_SESSIONS =
+        FEATURE_LEVEL_3, /* a win needs one even if its bet preceded require_session */
+    LEGACY_COUNTS_HELD_WINS = FEATURE_LEVEL_3,   /* held wins lower the loss before their release */
     LEGACY_NO_NET_DEPOSITS = FEATURE_LEVEL_3,    /* payouts are not counted */
     LEGACY_PERIODS_BY_DATE = FEATURE_LEVEL_3,    /* a purse does not know where its periods began */
     LEGACY_RECORDS_REJECTIONS = FEATURE_LEVEL_3, /* even if the caller cannot choose another id */
     LEGACY_UNRELATED_REPORTS = FEATURE_LEVEL_3,  /* no event bars or corrects a report */
-    LEGACY_DROPS_BLOCKS = FEATURE_LEVEL_3,       /* an import loses one beside a self-exclusion */
+    LEGACY_DROPS_BLOCKS = FEATURE_LEVEL_3,       /* an import loses a block beside an exclusion */
     LEGACY_RECOMPUTES_RETRIES = FEATURE_LEVEL_3, /* a dialect's retry ignores the first record */
     LEGACY_PRIZES_KEEP_ROUNDS = FEATURE_LEVEL_3, /* a prize does not close a round without bets */
-    LEGACY_UNLINKED_HOUSE_ENTRIES = FEATURE_LEVEL_3, /* a payment does not list or net them */
-    LEGACY_DROPS_EVENTS = FEATURE_LEVEL_3,           /* none is kept, capped or passed on */
-    LEGACY_NO_ALLOWANCES = FEATURE_LEVEL_3,          /* a key is not a person */
-    LEGACY_NO_CLAIMS = FEATURE_LEVEL_3,              /* two shards may take one payment's id */
-    LEGACY_NO_MERGES = FEATURE_LEVEL_3,              /* so no decision or alias of one exists */
+    /* A payment neither lists its entries in house:unallocated nor nets them. */
+    LEGACY_UNLINKED_HOUSE_ENTRIES = FEATURE_LEVEL_3,
+    /* No gateway's event is kept, capped or passed on. */
+    LEGACY_DROPS_EVENTS = FEATURE_LEVEL_3,
+    LEGACY_NO_ALLOWANCES = FEATURE_LEVEL_3, /* a key is not a person */
+    LEGACY_NO_CLAIMS = FEATURE_LEVEL_3,     /* two shards may take one payment's id */
+    LEGACY_NO_MERGES = FEATURE_LEVEL_3,     /* so no decision or alias of one exists */
 
     LEGACY_GUESSES_SETTLES = FEATURE_LEVEL_4, /* wins are matched by amount (matching.h) */
     LEGACY_EXPIRING_PAYOUTS =
@@ -44,38 +52,49 @@ enum legacy {
     LEGACY_REWRITING_RESETS = FEATURE_LEVEL_4, /* a clock reset rewrites four tables at once */
     LEGACY_MAX_BET_EACH = FEATURE_LEVEL_4,     /* max_bet ignores the other stakes of a request */
     LEGACY_NO_SESSION_GAME = FEATURE_LEVEL_4,  /* a bet without a game has the default weight */
-    LEGACY_SPLITS_BY_NAMED_BET = FEATURE_LEVEL_4, /* even the one win of a whole round */
-    LEGACY_FORGETS_ENDED_KEYS = FEATURE_LEVEL_4,  /* when a dialect's previous key ended */
-    LEGACY_FORFEITS_REPEATED = FEATURE_LEVEL_4,   /* a resent withdrawal ends a repeated bonus */
-    LEGACY_UNLISTED_ORDER = FEATURE_LEVEL_4,      /* of what is resent during a bonus */
+    /* A win is split by the bet that it names, even if it is the one win of a whole round. */
+    LEGACY_SPLITS_BY_NAMED_BET = FEATURE_LEVEL_4,
+    /* A dialect's settings do not keep the time at which its previous key ended. */
+    LEGACY_FORGETS_ENDED_KEYS = FEATURE_LEVEL_4,
+    LEGACY_FORFEITS_REPEATED = FEATURE_LEVEL_4, /* a resent withdrawal ends a repeated bonus */
+    /* What is resent during a bonus is not listed for staff, although its order matters. */
+    LEGACY_UNLISTED_ORDER = FEATURE_LEVEL_4,
     LEGACY_UNLISTED_SPINS =
         FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
 
-    LEGACY_UNNAMED_WINS = FEATURE_LEVEL_5, /* they pass a settle that is not for the latest bet */
+    /* A win that names no bet passes a settle that is not for the latest bet. */
+    LEGACY_UNNAMED_WINS = FEATURE_LEVEL_5,
     LEGACY_UNMARKED_REPEATS = FEATURE_LEVEL_5, /* a win does not name the final settle before it */
     LEGACY_SETTLES_IN_CASH = FEATURE_LEVEL_5,  /* neither a bet nor its settle has `spins` */
     LEGACY_FORGETS_REFUSALS = FEATURE_LEVEL_5, /* a refused confirmation bars no cancellation */
     LEGACY_STALE_BY_PLAY = FEATURE_LEVEL_5,    /* any play can make an approval stale */
 
-    LEGACY_ANYONE_CLOSES = FEATURE_LEVEL_6, /* despite compliance's lock, and erasing its notes */
-    LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6, /* a rate leaves that of the other direction */
+    /* Anyone may close a player despite compliance's lock, and may erase compliance's notes. */
+    LEGACY_ANYONE_CLOSES = FEATURE_LEVEL_6,
+    /* A new rate leaves the rate of the other direction in place. */
+    LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6,
     LEGACY_PAYS_BESIDE_SETTLES = FEATURE_LEVEL_6, /* a win that replaces nothing is never held */
     LEGACY_UNLISTED_CANCELS = FEATURE_LEVEL_6, /* a hold knows one confirmation, and lists none */
 
     LEGACY_NETS_WITHOUT_HOLDS = FEATURE_LEVEL_7, /* a held credit offsets no reversal */
-    LEGACY_FORGETS_PAST_WINS = FEATURE_LEVEL_7,  /* their reversal is no loss in a later period */
-    LEGACY_LONE_NEW_WINS = FEATURE_LEVEL_7,      /* a correction's win knows nothing of the old */
-    LEGACY_FORGETS_PAID = FEATURE_LEVEL_7,       /* a hold does not know that `paid` was reported */
-    LEGACY_FIXED_BREAKS = FEATURE_LEVEL_7, /* one is refused during any exclusion, and not marked */
+    /* The reversal of a win is no loss in a later period than the win's. */
+    LEGACY_FORGETS_PAST_WINS = FEATURE_LEVEL_7,
+    LEGACY_LONE_NEW_WINS = FEATURE_LEVEL_7, /* a correction's win knows nothing of the old */
+    LEGACY_FORGETS_PAID = FEATURE_LEVEL_7,  /* a hold does not know that `paid` was reported */
+    /* A break is refused during any exclusion, and is not marked as a break. */
+    LEGACY_FIXED_BREAKS = FEATURE_LEVEL_7,
     LEGACY_COPIES_TERMS = FEATURE_LEVEL_7, /* a copied exclusion ignores its account's rule set */
     LEGACY_FREE_SURPLUS_ACCOUNT = FEATURE_LEVEL_7, /* an import excludes only what it can link */
-    LEGACY_UNLISTED_SURPLUS_WIN = FEATURE_LEVEL_7, /* a "missing win" for a replaced settle */
-    LEGACY_STAYS_SETTLED = FEATURE_LEVEL_7,        /* a round whose only result a play rolls back */
+    /* A release as the "missing win" is not listed if its settle was replaced already. */
+    LEGACY_UNLISTED_SURPLUS_WIN = FEATURE_LEVEL_7,
+    /* A round stays settled when a play rolls back its only result. */
+    LEGACY_STAYS_SETTLED = FEATURE_LEVEL_7,
 
     LEGACY_NO_EFFECTS = FEATURE_LEVEL_8,    /* a dry run knows nothing of allowances */
     LEGACY_FORGETS_VOIDS = FEATURE_LEVEL_8, /* the correction of a voided win is not held */
     LEGACY_FREE_RETAKES = FEATURE_LEVEL_8,  /* a reinstated stake is no loss in a later period */
-    LEGACY_FINAL_STAFF_REFUNDS = FEATURE_LEVEL_8, /* of an unallocated payment */
+    /* A refund by staff of an unallocated payment cannot be reversed. */
+    LEGACY_FINAL_STAFF_REFUNDS = FEATURE_LEVEL_8,
 };
 
 /* Whether the command that is being decided has the difference. */
@@ -84,7 +103,8 @@ static inline bool is_legacy(const struct state *s, enum legacy difference)
     return s->level < (unsigned)difference;
 }
 
-/* Whether record `seq` had it. Only for those that level 3 or 4 ended. */
+/* Whether record `seq` was decided with the difference. This works only for differences that level
+ * 3 or 4 ended, because the state knows where only those two levels began. */
 static inline bool was_legacy(const struct state *s, uint64_t seq, enum legacy difference)
 {
     uint64_t first_seq = (unsigned)difference == FEATURE_LEVEL_3 ? s->level_3_seq : s->level_4_seq;
@@ -96,10 +116,11 @@ struct money;
 
 /* Searches that only records from below level 3 need (search.c). */
 
-/* For the only win of m->round: already_settled if the round has an uncounted win, or indexing if
- * that cannot be known yet. */
+/* For a win that must be the only one of m->round: already_settled if the round has an old win that
+ * its row does not count, or indexing if that cannot be known yet. */
 enum verdict legacy_check_round(const struct money *m, struct slice round);
-/* The record that last took the stake of a bet. Its row says `seq`. */
+/* The seq of the record that last took the stake of a bet. `seq` is that record according to the
+ * bet's row, which level 2 did not keep up to date. */
 uint64_t legacy_find_stake(const struct state *s, const struct record *bet, uint64_t seq);
 /* Whether a rollback other than m->original keeps the bet reversed. */
 bool legacy_has_other_rollback(const struct money *m, const struct entry_ref *bet);

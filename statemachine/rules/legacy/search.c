@@ -1,4 +1,6 @@
-/* Finds in the ledger what levels 1 and 2 did not note in their rows. */
+/* Levels 1 and 2 did not note some facts in their rows that today's rules need, such as a round's
+ * wins and a bet's further rollbacks. For a round or bet from those levels, these functions search
+ * the ledger's indexes instead. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
@@ -33,8 +35,8 @@ enum verdict legacy_check_round(const struct money *m, struct slice round)
     return progress.records_left > 0 ? VERDICT_INDEXING : VERDICT_APPLIED;
 }
 
-/* Level 2 did not note a reinstatement in the bet's row. It differs from the bet only if it was
- * clamped. */
+/* Level 2 did not note a reinstatement in the bet's row. A reinstatement took another amount than
+ * the bet only if a part was written off, so there is no search while house:shortfall is zero. */
 uint64_t legacy_find_stake(const struct state *s, const struct record *bet, uint64_t seq)
 {
     const struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
@@ -91,7 +93,8 @@ bool legacy_has_other_rollback(const struct money *m, const struct entry_ref *be
     return found;
 }
 
-/* After a move west, the purse's date is ahead of the player's, which levels 1 and 2 overlook. */
+/* When a player moves to a time zone further west, the purse's date can be ahead of the player's
+ * date. Levels 1 and 2 overlook that, and compare only with the purse's date. */
 bool legacy_counted_by_date(const struct money *m, enum limit_period period)
 {
     uint32_t then = period_of_day(period, player_day(&m->player, m->original.record.at_ms));

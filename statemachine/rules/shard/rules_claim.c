@@ -1,4 +1,13 @@
-/* Keeps the id of a payment or grant on one shard. See types/shard/claim.h. */
+/* Claims keep the id of a payment or grant on one shard. Each shard knows only its own ids, so two
+ * shards could otherwise book one payment for two players.
+ *
+ * 1. If a command would use up such an id, the player's shard drops its effects and answers
+ *    VERDICT_UNCLAIMED. A retry or an unrecorded rejection needs no claim.
+ * 2. The API claims the id at the home shard, where the first claim wins (rules_claim).
+ * 3. The API sends the command to the id's owner, with the shard map's epoch in `claim_epoch` as
+ *    evidence of the claim. The ordinary rules then apply it, replay it or report a conflict.
+ *
+ * See types/shard/claim.h and docs/internals/sharding.md#claims. */
 #include "statemachine/rules/shard/rules_shard.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_shard.h"
@@ -32,7 +41,8 @@ void rules_claim(struct state *s, const struct command *c, struct decision *d)
     d->payload = slice_of_bytes(&s->spare);
 }
 
-/* Whether a handover has brought the id of a native command here, without its record. */
+/* Whether the id of a command from /v1 is taken by a payment that a handover has moved, so that
+ * this shard knows the id but has no record under it. */
 static bool is_carried(struct state *s, const struct command *c)
 {
     const struct payment_name name = {c->principal, c->id, .gateway = c->gateway};
@@ -47,7 +57,8 @@ static bool is_carried(struct state *s, const struct command *c)
     return !TRY(state_payment, s, &name, &(struct entry_ref){0});
 }
 
-/* Tries the command and discards the result. A retry or an unrecorded rejection gives false. */
+/* Whether the command would use up its id, which a trial in a draft tells. A retry and an
+ * unrecorded rejection would not. */
 static bool would_use_id(rule_fn *rule, struct state *s, const struct command *c)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
@@ -99,7 +110,8 @@ void rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, 
         return;
     }
     rule(s, c, d);
-    /* The player is another shard's, and the request that claimed the id has not arrived. */
+    /* This shard owns the id, but the command's player is on another shard. So the id was claimed
+     * for another player, by a request that has not arrived here yet. */
     if (c->claim_epoch != 0 && d->verdict == VERDICT_UNKNOWN_PLAYER) {
         d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
         d->conflicts = CONFLICT_PLAYER;

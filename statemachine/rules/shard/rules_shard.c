@@ -83,7 +83,8 @@ static void publish_change(struct state *s, const struct command *c)
     }
 }
 
-/* Redeliveries of the unallocated payments from before sharding must keep coming here. */
+/* Places the players that unallocated payments name on the home shard, when the cluster becomes
+ * sharded. Redeliveries of those payments must keep coming here, where their records are. */
 static void place_payees(struct state *s)
 {
     char buffer[STORE_KEY_MAX];
@@ -138,7 +139,8 @@ void rules_shard_update(struct state *s, const struct command *c, struct decisio
     if (stored.revision == 0) {
         place_payees(s);
     }
-    /* A repair may have taken sessions from a restored shard's log. */
+    /* A new epoch without a new shard is a repair. The repair may have taken sign-on sessions from
+     * a restored shard's catalogue, which may have ended since, so all of them are ended. */
     if (given.epoch != stored.epoch && given.count == stored.count) {
         rules_end_sign_ons(s);
     }
@@ -225,8 +227,8 @@ int rules_check_placement(const struct state *s, struct slice player, enum verdi
     return 0;
 }
 
-/* Only the home shard has the directory. Elsewhere, a creation's payload must name the shard, as
- * evidence that the player was placed. */
+/* Only the home shard has the directory. On another shard, the payload of a player's creation must
+ * name that shard, as evidence that the home shard has placed the player there. */
 static void check_shard(const struct state *s, const struct command *c, enum verdict *verdict)
 {
     struct shard_state shard;
@@ -253,7 +255,8 @@ static bool needs_claims(const struct state *s, const struct command *c)
     return c->type != COMMAND_PRINCIPAL_UPDATE || TRY(state_claims_payments, s, c->name);
 }
 
-/* Existing ids now need claims, so the home shard must sweep the others again. */
+/* Begins a new epoch because existing ids now need claims. The home shard then sweeps the other
+ * shards again, to enter their ids in the directory. */
 static void begin_epoch(struct state *s)
 {
     struct shard_state shard;

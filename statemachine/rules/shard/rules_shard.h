@@ -1,4 +1,9 @@
-/* The rules of sharding. Return values and threads are as in rules.h. */
+/* The rules of sharding: the shard map, the directory of players and ids, and the catalogue.
+ *
+ * The home shard has the directory and the master copy of the catalogue. It appends ("publishes")
+ * each changed row of the catalogue to a log, which the other shards apply. The API routes commands
+ * by a shard map that may be outdated, so the rules check again that a command has reached the
+ * right shard. See docs/internals/sharding.md. Errors and threads are as in rules.h. */
 #ifndef FLORIN_RULES_SHARD_H
 #define FLORIN_RULES_SHARD_H
 
@@ -17,7 +22,7 @@ rule_fn rules_place;
 /* Likewise for the ids of payments and grants. */
 rule_fn rules_claim;
 
-/* Sets *verdict to VERDICT_MERGING if a merge has suspended the player, which may be empty. */
+/* Sets *verdict to VERDICT_MERGING if a merge has suspended the player. `player` may be empty. */
 void rules_check_suspension(const struct state *s, struct slice player, enum verdict *verdict);
 
 /* Runs the rule of a payment or grant, unless it would take an id that may be another shard's. */
@@ -53,7 +58,8 @@ static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct c
     if (d->verdict == VERDICT_APPLIED || d->has_record) {
         return;
     }
-    /* Another copy of the player may have what the command refers to. */
+    /* While a merge runs, the command may have failed only because what it refers to is at the
+     * player's other copy. So the caller is told to retry. */
     if (c->type < COMMAND_CURRENCY_CREATE && !d->repeats) {
         rules_check_suspension(s, c->player, &d->verdict);
     }

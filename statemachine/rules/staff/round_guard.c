@@ -62,7 +62,8 @@ static bool has_changed(const struct state *s, const struct guarded *g, uint64_t
     }
     open_round(&related, s, g);
     uint64_t seq = related_last_seq(&related, seen_seq);
-    /* It may be from another round, or from a ledger that a restore has cut short. */
+    /* The given seq must be one of this round. It could be from another round, or from a ledger
+     * that a restore has since cut short. */
     bool changed = MAX(seq, unindexed_change(&g->round)) != seen_seq;
 
     if (!changed) {
@@ -92,7 +93,7 @@ static bool has_more_than_play(const struct state *s, const struct guarded *g, u
     return found;
 }
 
-/* True also if the round is too long to tell. */
+/* Whether a win has been paid for the round. It is also true if the round is too long to tell. */
 static bool has_paid_win(const struct state *s, const struct guarded *g)
 {
     struct related related;

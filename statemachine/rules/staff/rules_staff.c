@@ -1,7 +1,14 @@
-/* What staff do to a provider's transactions: release a held win, void a bet or win, void a round.
+/* What staff do to a provider's transactions: release a held win, void a bet or win, and void a
+ * round.
  *
- * A void is recorded as an ordinary rollback of the provider, with the actor, key and reason, so
- * reports and limits treat both alike and the provider's own later rollback moves nothing. */
+ * A void is recorded as an ordinary rollback of the provider, with the staff member, key and reason
+ * added. So reports and limits treat both alike, and the provider's own later rollback moves
+ * nothing. The record of a void or release has an id that is derived from its original's id, so
+ * each happens once.
+ *
+ * A round void reverses all the round's standing bets, wins and settles, or none of them. The
+ * shortfall policy sees only their net (netting.h). It then closes the round, which takes no
+ * further wins. */
 #include <stdlib.h>
 
 #include "statemachine/rules/netting.h"
@@ -104,7 +111,8 @@ void rules_void(struct state *s, const struct command *c, struct decision *d)
     }
     m.record.type = COMMAND_ROLLBACK;
     money_turn_around(&m);
-    if (m.original.record.verdict != VERDICT_APPLIED) { /* only an amendment had moved money */
+    if (m.original.record.verdict !=
+        VERDICT_APPLIED) { /* only a merge's decision had moved money */
         m.record.requested_minor = 0;
         money_book(&m, VERDICT_TOMBSTONE, d);
         return;
@@ -167,8 +175,8 @@ static enum verdict list_wins_of_bets(const struct state *s, const struct comman
     return verdict;
 }
 
-/* An adopted round void of level 2 leaves what it left on its own shard. Staff may have corrected
- * that. */
+/* Whether a merge is adopting a round void from level 2. Such a void must leave alone what it left
+ * alone on its own shard, because staff may have corrected that by hand. */
 static bool is_old_void(const struct state *s)
 {
     return mode_adoption(s) != NULL && mode_adoption(s)->old;
@@ -272,7 +280,8 @@ void rules_round_void(struct state *s, const struct command *c, struct decision 
     if (!rules_round_begin(&m, s, c, d)) {
         return;
     }
-    /* Its own steps change the round. */
+    /* The guard has been checked above. The steps must not check it again, because each of them
+     * changes the round. */
     struct command unguarded = *c;
 
     unguarded.if_seq = 0;

@@ -1,5 +1,12 @@
-/* A win that cannot be matched with a settle may still be the one that it paid. Whichever of the
- * two comes second is held for review. So is a settle whose split depends on the bet it is for. */
+/* Level 3: holds for review what may pay a missing win twice (see matching.h).
+ *
+ * A win that cannot be matched with a settle may still be the win that the settle has paid, sent
+ * under another round or bet. So whichever of the two comes second is held. For example, staff
+ * settle round A for 100. A win of 100 for round B is then held, and a win of 70 for round B is
+ * paid.
+ *
+ * A settle is also held if it names no stake, and its split between cash and bonus funds depends on
+ * which bet it is for. */
 #include "statemachine/features/settle/settle.h"
 
 #include <sys/param.h>
@@ -13,7 +20,8 @@ enum {
     OVERTAKEN_MAX = 100,  /* records of a player between a win and the bet that it overtook */
 };
 
-/* Whether the win is for what the settle has paid. A prize may come on top of any play. */
+/* Whether the win is the result that the settle has paid. A promotional win never is, because it
+ * may come on top of any play. */
 static bool is_for(const struct money *m, const struct settle *settle)
 {
     const struct record *win = &m->record;
@@ -31,8 +39,8 @@ static bool is_for(const struct money *m, const struct settle *settle)
                                            : slice_equal(win->bet, settle->entry.record.bet));
 }
 
-/* Whether the win has the amount of another settle, and so may be the money of that one. That does
- * no harm yet if it takes the place of an equal, available settle. */
+/* Whether the win has the amount of another settle, and so may be that settle's money. That does no
+ * harm yet if the win is the first to replace an available settle of the same amount. */
 static bool fits_another(const struct money *m, const struct settle *settle)
 {
     const int64_t amount = m->record.amount_minor;
@@ -86,9 +94,10 @@ bool settle_attributes(const struct state *s, const struct record *credit, bool 
     return is_attributed(credit, has_bet, find_round(s, credit, &round));
 }
 
-/* For a round that the credit or its bet names. The win of an equal settle may have replaced this
- * one, so a replaced settle is no more certain than its equals. Returns as legacy_match_credit
- * does. */
+/* Notes that the credit may be the money of the settle in `round`, which the credit or its bet
+ * names. A win that was meant for another settle of the same amount may have replaced this settle.
+ * So even a replaced settle is in doubt while one of its amount is open. Returns true in that case,
+ * and if this settle is open itself. */
 static bool match_round(struct money *m, const struct round *round)
 {
     struct settles equal;
@@ -170,8 +179,9 @@ static bool is_credit(const struct record *r, const struct record *settle)
            slice_equal(r->currency, settle->currency);
 }
 
-/* Staff may have paid the win by a correction. A merge's decision is one, and does not say whose
- * win it pays. */
+/* Whether the correction `r` may have paid the settle's win already. A merge's decision is booked
+ * as a correction too, and counts whatever its amount, because it does not say which win it
+ * pays. */
 static bool may_be_corrected(const struct record *r, const struct record *settle)
 {
     return r->type == COMMAND_CORRECTION && r->amount_minor > 0 &&
@@ -251,8 +261,11 @@ static bool is_split_in_doubt(const struct money *m, const struct bets *bets)
     return bets->differ || (has_spins && (bets->has_zero || bets->stake.all_minor == 0));
 }
 
-/* The provider may send an earlier win again under a new id, so only an equal one replaces the
- * settle then. None does if its own win may have come, or that is too long ago to tell. */
+/* Searches the player's records, newest first, to decide which wins may replace a new settle:
+ * - No win, if the settle's win may have come already, or if there are too many records to tell.
+ * - Only a win of the same amount, if the round has had a credit. The provider may send that
+ *   earlier win again under a new id.
+ * - Otherwise any win. */
 static enum settle_takes search(const struct money *m, uint64_t since, uint64_t opened_by,
                                 struct bets *bets)
 {

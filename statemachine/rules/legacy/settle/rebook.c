@@ -1,6 +1,10 @@
-/* A settle whose money another credit may have paid is voided, and booked again as a held one.
+/* Level 3: voids a settle whose money another credit may have paid, and books it again as a held
+ * settle. The player thus never has both available, and loses neither without a review.
  *
- * Guarantee: the player never has both available, and loses neither without a review. */
+ * For example, a win of 100 replaces a settle of 100. A second win of 100 without a round is then
+ * paid, because no settle is waiting. If the first win is now rolled back, restoring the settle
+ * could pay the same money twice. So the rollback restores nothing ("defers"), and after the
+ * command settle_hold_deferred books the 100 as a held settle. */
 #include "statemachine/features/settle/settle.h"
 
 #include <sys/param.h>
@@ -11,7 +15,8 @@
 static const char automatic_reason[] =
     "Automatic: a win that replaced the settle was reversed, and another credit may have paid it.";
 
-/* While a part of the settle is unreplaced, the credit that may repeat the win is held instead. */
+/* A reversal is deferred only if the settle was fully replaced. While a part of it is unreplaced, a
+ * credit that may repeat its win is held, so restoring the settle is safe. */
 bool legacy_defers(const struct money *m, const struct settle *settle)
 {
     uint64_t unmatched_seq;
@@ -70,8 +75,8 @@ bool settle_book_held(struct state *s, const struct command *staff, struct slice
     return run(s, rules_settle, &c, settle.bonus_leg);
 }
 
-/* A round has one settle, so the new one also takes over what is left of the standing one. Returns
- * as run does. */
+/* A round has only one settle, so the new settle also takes over what is left of the standing one.
+ * Returns false if a step is rejected. */
 static bool hold_deferred(struct state *s, uint64_t origin, uint64_t seq, struct slice id)
 {
     char actor[ID_MAX], provider[ID_MAX], player[ID_MAX];
@@ -102,7 +107,7 @@ static bool hold_deferred(struct state *s, uint64_t origin, uint64_t seq, struct
     return settle_book_held(s, &staff, id, seq, amount);
 }
 
-/* All or nothing. A voided round rejects it, and needs none. */
+/* Runs hold_deferred, all or nothing. A voided round rejects the new settle, and needs none. */
 static bool try_to_hold(struct state *s, const struct transaction *reversal, struct slice id)
 {
     struct draft draft;
@@ -120,7 +125,8 @@ static bool try_to_hold(struct state *s, const struct transaction *reversal, str
     return held;
 }
 
-/* The settle is named after the win, so that two shards which both book it agree in a merge. */
+/* If record `seq` is a deferred reversal, books its held settle. The settle's id is derived from
+ * the win's id, so that two shards which both book the settle agree in a merge. */
 static void follow_record(struct state *s, uint64_t seq)
 {
     struct transaction row = {0};
@@ -151,5 +157,7 @@ void settle_hold_deferred(struct state *s)
     for (uint64_t seq = s->seq; from != 0 && seq >= from; seq--) {
         follow_record(s, seq);
     }
-    s->deferred_from = 0; /* last, because its own voids set it, and no checkpoint stores it */
+    /* Reset last, because the voids above set it again. No checkpoint stores it, so it must be 0
+     * between commands. */
+    s->deferred_from = 0;
 }
