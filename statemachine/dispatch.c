@@ -1,5 +1,13 @@
-/* Selects a command's rule, and runs it behind the checks that all commands share: feature level,
- * previews, allowances, approvals, reopening and shards. */
+/* Selects a command's rule, and runs the rule behind the checks that all commands share. From the
+ * outside in:
+ *
+ *   machine_decide  rejects a command above the feature level, and makes previews (preview.h)
+ *   decide          applies a person's allowance, beyond which a command waits for approval
+ *   execute         answers a repeated audited command, checks its key, and writes its audit event
+ *   run_rule        applies the rules for a person's key, and those of a reopening or of shards
+ *   apply_rule      calls the rule from the table below
+ *
+ * An approval runs the approved command through `execute`, and so bypasses the allowance. */
 #include "statemachine/machine_private.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
@@ -148,7 +156,9 @@ static void execute(struct state *s, const struct command *c, struct decision *d
     if (s->approved != NULL || rules_may_act(s, c, d)) {
         run_rule(s, c, d);
     }
-    if (d->verdict != VERDICT_UNCLAIMED) { /* the API sends it again, with the same origin */
+    /* An unclaimed command gets no audit event yet. The API sends it again with the same origin,
+     * and an event would make that attempt look like a repeat. */
+    if (d->verdict != VERDICT_UNCLAIMED) {
         rules_write_action(s, c, d);
     }
 }

@@ -1,7 +1,9 @@
-/* Where a replica's hash chain leaves that of its leader, whose head each log entry carries.
+/* Detects that a replica's ledger differs from its leader's. Log entries carry the head of the
+ * leader's hash chain. A replica whose own chain lacks that head stops before it applies the entry.
  *
- * Replicas that agree with each other stop before the same entry, with the same head. Either side
- * may be the faulty one. The functions belong to the machine's thread. */
+ * Replicas that agree with each other stop before the same entry, with the same head, which lets an
+ * operator see which nodes agree. Either side may be the faulty one. The functions belong to the
+ * machine's thread. */
 #ifndef FLORIN_DIVERGENCE_H
 #define FLORIN_DIVERGENCE_H
 
@@ -18,9 +20,9 @@ struct divergence {
     uint64_t agreed_seq; /* both chains are known to be equal up to here */
 };
 
-/* Compares the head in the machine's next entry, or in an earlier one, with its chain. Returns 0
- * and raises d->agreed_seq if the chain has it, 1 and fills in the rest of *d if not, or -1 if the
- * store fails. */
+/* Checks whether the machine's chain contains `head`, which is from the machine's next entry or
+ * from an earlier one. If so, raises d->agreed_seq and returns 0. If not, fills in the rest of *d
+ * and returns 1. Returns -1 if the store fails. */
 int divergence_check(struct machine *m, const uint8_t head[MACHINE_CHECK_BYTES],
                      struct divergence *d, struct fault *fault);
 

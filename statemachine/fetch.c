@@ -11,8 +11,8 @@ struct walk {
     const struct command *command;
     struct id_space ids;
     struct play_step step; /* the ids of the command itself, of an item or of a step */
-    bool in_memory;        /* a read of the store ends the chain */
-    unsigned parts;        /* in memory: those that have ended so; else those to follow */
+    bool in_memory;        /* state_lacks: a chain ends where it would read the store */
+    unsigned parts;        /* state_lacks: the parts that ended so; state_fetch: those to follow */
     struct fault ignored;
 };
 

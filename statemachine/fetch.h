@@ -1,10 +1,14 @@
-/* Reads ahead what deciding a command will read, so that the main loop need not wait for the disk.
+/* Prefetching: reads ahead what deciding a command will read, so that the main loop need not wait
+ * for the disk.
  *
  * Each part is a chain of lookups, such as a reference, its bet, that bet's record and its round.
- * The loop follows each chain as far as its memory goes. Another thread then follows the unfinished
- * chains in a view of the store. No decision depends on either, so both ignore faults.
+ * 1. On the main loop, state_lacks follows each chain as far as the rows are in memory, and returns
+ *    the parts that would need the store.
+ * 2. On another thread, state_fetch follows those chains in a view of the store, which brings their
+ *    pages into the page cache.
  *
- * Call these between commands: slices from earlier reads of the state end. */
+ * No decision depends on either function, so both ignore faults. Call them only between commands,
+ * because they invalidate the slices from earlier reads of the state. */
 #ifndef FLORIN_FETCH_H
 #define FLORIN_FETCH_H
 

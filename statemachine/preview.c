@@ -34,7 +34,7 @@ static void list_currencies(const struct state *s, uint64_t seq, struct preview 
     }
 }
 
-/* Returns the balance of house:shortfall. */
+/* Fills `minor` with the player's funds in the currency. Returns the balance of house:shortfall. */
 static wide_sum read_funds(const struct state *s, struct slice player, const char *currency,
                            int64_t minor[static FUND_KINDS])
 {
@@ -51,7 +51,8 @@ static wide_sum read_funds(const struct state *s, struct slice player, const cha
     return house_minor;
 }
 
-/* Drops the draft, and notes what that changes. */
+/* Reads the funds with the draft, drops the draft, and reads them again. What house:shortfall has
+ * lost in between is the write-off. */
 static void measure_and_drop(struct state *s, const struct draft *draft, struct preview *p)
 {
     list_currencies(s, draft->seq, p);
@@ -64,7 +65,19 @@ static void measure_and_drop(struct state *s, const struct draft *draft, struct 
     }
 }
 
-/* Leaves in *d what a dry run answers, without its effects. */
+/* Decides the command in a draft, notes its effects on the player's funds in *p, and drops the
+ * draft. *d is then the answer to a dry run, still without those effects.
+ *
+ * The rule runs up to three times, all in that one draft:
+ * 1. `decide` runs the command as the real call, with dry_run cleared. Usually that is all.
+ * 2. If the real call would wait for approval, it has moved no money, and there is nothing to
+ *    measure. Staff want to see what the approval would do, so `execute` runs the command again
+ *    without the allowance.
+ * 3. During a reopening, the real call gets `deferred` in place of its rejection. A dry run is to
+ *    show the cause, so `execute` runs the command once more, now with dry_run set.
+ *
+ * A draft covers only the tables and the ledger's head. The state of the reopening and the head of
+ * the audit log lie outside it, so they are saved and put back here. */
 static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const struct command *c,
                     struct preview *p, struct decision *d)
 {
@@ -91,7 +104,9 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     if (s->seq > draft.seq) {
         decision_make_dry(s, d);
     }
+    /* The record must outlive the steps below, which overwrite the state's buffers. */
     d->sealed = exit_copy(s, d->has_record ? d->sealed : slice_of(""));
+    /* This follows every real command too, and may change the player's funds. */
     settle_hold_deferred(s);
     measure_and_drop(s, &draft, p);
     s->reopening = reopening;
@@ -101,7 +116,8 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     }
 }
 
-/* The retry of a waiting request must learn that it still waits, so it is never refused. */
+/* Whether the command would write off more than `most` in any currency. The retry of a request that
+ * awaits approval must learn that it still waits, so such a retry is never refused. */
 static bool writes_off_more(const struct preview *p, struct decimal most)
 {
     bool exceeds = false;
@@ -133,7 +149,8 @@ void preview_decide(rule_fn *decide, rule_fn *execute, struct state *s, const st
     struct preview p = {.n_effects = 0};
 
     assert(command_spec(c->type)->has_preview && s->layers.drafting == 0);
-    unbounded.max_write_off = (struct decimal){0}; /* an approval must not store it */
+    /* An approval must not store the limit, because the approver gives a limit of their own. */
+    unbounded.max_write_off = (struct decimal){0};
     try_out(decide, execute, s, &unbounded, &p, &tried);
     if (writes_off_more(&p, c->max_write_off)) {
         d->verdict = VERDICT_WRITES_OFF_MORE;

@@ -1,13 +1,23 @@
-/* Previews and max_write_off. Both make the whole decision in a draft, compare the player's funds
- * with and without it, and drop it. So no rule knows about either, and no id, allowance, approval
- * or audit event remains. Loop thread; errors leave by rules/exit.h. */
+/* Previews (dry_run) and the limit max_write_off.
+ *
+ * A preview must show what the same request would do if it came next. So the whole real decision is
+ * made in a draft, the player's funds are compared with and without the draft, and the draft is
+ * dropped. No rule needs to know about previews, and no id, allowance, approval or audit event
+ * remains.
+ *
+ * A command with max_write_off is previewed in the same way first. If house:shortfall would pay
+ * more than that limit, the command is rejected; otherwise it is decided again, for real. For
+ * example, a player has 50 left of a win of 500. Under `clamp` the win's void would write off 450,
+ * so with a max_write_off of 0 it moves nothing.
+ *
+ * Loop thread; errors leave by rules/exit.h. */
 #ifndef FLORIN_PREVIEW_H
 #define FLORIN_PREVIEW_H
 
 #include "statemachine/rules/rules.h"
 
-/* For a command with dry_run or max_write_off. `decide` makes the real call's decision, and
- * `execute` makes it as if there were no allowances. */
+/* Decides a command that has dry_run or max_write_off. `decide` makes the real call's decision, and
+ * `execute` makes it as if there were no allowances. No draft may be open. */
 void preview_decide(rule_fn *decide, rule_fn *execute, struct state *s, const struct command *c,
                     struct decision *d);
 

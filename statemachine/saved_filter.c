@@ -8,7 +8,9 @@
 enum {
     PART_LINES = (256 << 10) / SEEN_LINE_BYTES,
     PART_BYTES = PART_LINES * SEEN_LINE_BYTES + sizeof(uint64_t), /* with its checksum */
-    UNSAVED_SHARE = 16, /* a start reads this much less of the list than of the copy */
+    /* A new copy is due once the unsaved end of the list exceeds the filter's size divided by
+     * this. */
+    UNSAVED_SHARE = 16,
 };
 
 /* Change it with any change to the header, or to the bits that seen.c gives a hash. */
@@ -76,7 +78,8 @@ bool saved_filter_is_due(const struct machine *m)
            l->listed > m->saved_filter.records + records_a_filter / UNSAVED_SHARE;
 }
 
-/* Describes the last checkpoint. Each of its ids was in the filter before it began. */
+/* The header describes the last checkpoint. Every id of that checkpoint was in the filter before
+ * the checkpoint began, so the lines that are copied afterwards include all of them. */
 static int make_header(struct machine *m, struct header *h, struct fault *fault)
 {
     struct machine *view;

@@ -81,8 +81,9 @@ static int put_replay(struct writer *w, struct survivor *s, struct fault *fault)
     return 0;
 }
 
-/* The place of a pending log leaves out the entry that the recovery wrote, so that it compares with
- * the logs of the generation before. */
+/* If a recovery is pending (recover_undo.h), the reported end of the log leaves out the entry that
+ * the recovery wrote. The end can then be compared with the logs of nodes that are still in the
+ * generation before. */
 static int put_log(struct writer *w, struct survivor *s, const struct facts_options *o,
                    struct fault *fault)
 {
@@ -123,7 +124,8 @@ static int peek_lineage(const struct florin_config *config, const char *folder,
     return rc;
 }
 
-/* What a recovery into this generation has left: the log from before, and a lead log. */
+/* Reports what a recovery into this generation has left behind: the log from before the recovery,
+ * and a lead log (follow.h). */
 static void put_recovery(struct writer *w, const struct florin_config *config, uint64_t generation)
 {
     static const char *const lead_logs[] = {"before-recovery/lead", "lead"};

@@ -1,15 +1,18 @@
 /* `florind --facts`: what a node's data directory says about the node, as one JSON object.
- * docs/reference/failover.md lists the fields.
+ * florin-site decides each step of a failover from these facts. docs/reference/failover.md lists
+ * the fields.
  *
- * It changes nothing but what a start of the node would change. The log of a stopped node is locked
- * meanwhile. One thread, as for trial.h. */
+ * Reading the facts changes nothing but what a start of the node would change. The log of a stopped
+ * node is locked meanwhile. The process must have only one thread, because the replay of the log
+ * forks (trial.h). */
 #ifndef FLORIN_FACTS_H
 #define FLORIN_FACTS_H
 
 #include "cluster-config/config/config.h"
 
-/* The end of a log whose replay the caller knows. If this node's log ends there, it is not
- * replayed, and the fields that come from the replay are left out. */
+/* The last entry of a log whose replay the caller has seen already. If this node's log ends with
+ * that entry, the log is not replayed again, and the fields that come from the replay are left
+ * out. */
 struct facts_options {
     bool has_replayed;
     uint64_t replayed_term, replayed_index;

@@ -61,7 +61,8 @@ static bool append(void *context, const void *data, size_t len)
     return o->error == 0 && !*o->stop;
 }
 
-/* Returns 0 or an errno. The folder needs no sync: the older copy is as valid. */
+/* Returns 0 or an errno. The folder needs no sync: if a crash undoes the rename, the older copy is
+ * still valid. */
 static int put_in_place(int fd, const char *spare, const char *path)
 {
     if (fdatasync(fd) != 0) {

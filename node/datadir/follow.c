@@ -12,8 +12,9 @@ enum { LEAD_LOG_ID = 0 };
 #define LEAVE_OUT "; nothing was done. Leave it out of --other, and add a new node later"
 #define REPLACE   "; nothing was done. Replace this node; see docs/operating/warm-failover.md"
 
-/* Moves the start of `shared` back to an entry that the other node can have. Its log may end in
- * entries of a former leader, which a later one replaced. */
+/* Moves the start of the lead log, `shared`, back to an entry that the other node can have too. The
+ * term counts as well as the index, because the other node's log may end in entries of a former
+ * leader, which a later leader replaced. */
 static int reach_back(struct survivor *s, const struct recover_other *other, struct seed *shared,
                       struct fault *fault)
 {
@@ -71,7 +72,8 @@ int follow_lead(struct survivor *s, const struct recover_options *o, struct seed
     }
     qsort(members, seed.n_members, sizeof *members, by_id);
     seed.members = members;
-    /* Two survivors that are told to lead in one millisecond must not share a generation. */
+    /* A generation is a time in ms. Two survivors that are told to lead in the same millisecond
+     * must not get the same generation, so each adds its rank among the members. */
     seed.generation = roundup(seed.generation, (uint64_t)CONFIG_MEMBERS_MAX) + rank;
 
     struct seed end = seed;
@@ -124,8 +126,9 @@ static int read_lead(const struct survivor *s, struct disk *shared, struct seed 
     return 0;
 }
 
-/* Raft logs that have one entry in common are equal up to it. `end` is the lead's last old entry.
- */
+/* Checks that the follower's log can be joined to the lead log, and that the follower has nothing
+ * newer. One common entry is enough, because Raft logs that share an entry are equal up to that
+ * entry. `end` is the index of the lead's last entry from before the recovery. */
 static int check_logs_meet(struct survivor *s, struct log *lead, uint64_t end, struct fault *fault)
 {
     const struct log_snapshot *start = log_snapshot(lead);

@@ -1,19 +1,25 @@
-/* A recovery in which several survivors keep their state: `recover --lead` and `recover --follow`.
+/* A recovery in which several survivors keep their state, so that none needs a snapshot: `recover
+ * --lead` and `recover --follow`.
  *
- * The lead, which has the best log, writes the end of its new log a second time: the lead log. It
- * begins where the shortest log of the others ends. Each follower joins it to its own entries, and
- * proves in a trial that it reaches the lead's chain head. All are voters and their logs end alike,
- * so the generation serves only once a majority has followed.
+ * 1. The lead is the survivor with the best log. It writes its own new log, and then the end of
+ *    that log a second time, as the "lead log". The lead log begins where the shortest log of the
+ *    other survivors ends.
+ * 2. Each follower gets a copy of the lead log, and joins it to its own entries.
+ * 3. The follower replays the joined log in a trial, and goes on only if it reaches the lead's
+ *    chain head. That proves that both nodes will have the same ledger.
  *
- * One thread, as for trial.h. Functions return 0, or -1 with the fault. */
+ * All these nodes are voters, and their logs end with the same entry. So the new generation serves
+ * only once a majority has followed.
+ *
+ * The process must have only one thread (trial.h). Functions return 0, or -1 with the fault. */
 #ifndef FLORIN_FOLLOW_H
 #define FLORIN_FOLLOW_H
 
 #include "node/datadir/recover.h"
 #include "node/datadir/survivor.h"
 
-/* Makes the lead's new log on `own` and the lead log on `shared`, which are both empty. `seed` is
- * what `s` would begin with alone; o->others become its fellow voters. */
+/* Makes the lead's new log on `own` and the lead log on `shared`. Both must be empty. `seed` is
+ * what `s` would begin with if it recovered alone; o->others become its fellow voters. */
 int follow_lead(struct survivor *s, const struct recover_options *o, struct seed seed,
                 struct disk *own, struct disk *shared, struct fault *fault);
 

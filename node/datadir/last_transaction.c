@@ -39,7 +39,8 @@ static void read_store(const struct florin_config *config, struct search *s)
     machine_close(m);
 }
 
-/* The commands are not applied: one of them may be the reason for the restore. */
+/* The commands are only decoded and not applied, because one of them may be the reason for the
+ * restore. */
 static void note_entry(void *context, const struct log_entry *e)
 {
     struct search *s = context;

@@ -2,7 +2,8 @@
 
 #include "consensus/log/sealed.h"
 
-/* Two files of one format: earlier releases accept no further field in the first. */
+/* `committed` is a file of its own, in the same format, because earlier releases accept no further
+ * field in `generation`. */
 static const char generation_file[] = "generation", committed_file[] = "committed";
 
 static int write_file(struct disk *disk, const char *name, struct lineage lineage,

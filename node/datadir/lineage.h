@@ -1,7 +1,12 @@
-/* The file `generation` in a node's log directory: the generation of its data (generation.h), and
- * the one that has replaced it. The file `committed` beside it says that a majority of the
- * generation's voters has committed an entry. One thread at a time. Functions return 0, or -1 with
- * the fault. */
+/* A node's lineage: the generation of its data (statemachine/base/generation.h), and the generation
+ * that has replaced it, if any. Both are in the file `generation` in the node's log directory. They
+ * keep a node from before a restore or recovery from working with the nodes from after it.
+ *
+ * The file `committed` beside it says that a majority of the generation's voters has committed an
+ * entry. Only such a generation stops the nodes of earlier ones, so a single node that was restored
+ * by mistake cannot stop a running cluster.
+ *
+ * One thread at a time. Functions return 0, or -1 with the fault. */
 #ifndef FLORIN_LINEAGE_H
 #define FLORIN_LINEAGE_H
 
@@ -11,7 +16,7 @@
 
 struct lineage {
     uint64_t generation;
-    uint64_t successor; /* 0: it has heard of none */
+    uint64_t successor; /* 0: the node has heard of none */
     bool committed;     /* as far as this node knows; always in generation 0 */
 };
 
@@ -22,7 +27,8 @@ int lineage_write(struct disk *disk, struct lineage lineage, struct fault *fault
 int lineage_read(struct disk *disk, struct lineage *lineage, struct fault *fault);
 
 /* Sets `committed`, durably, once the state has applied the generation's first entry. `owner` is
- * the cluster in the state's struct reopening. After a failure it is set only in memory. */
+ * the cluster name in the state's struct reopening, which shows that. After a failure, `committed`
+ * is set only in memory. */
 int lineage_observe(struct disk *disk, struct lineage *lineage, const char *owner,
                     struct fault *fault);
 

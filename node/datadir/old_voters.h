@@ -1,11 +1,13 @@
-/* Whether the cluster that a recovery would replace still runs. One thread; it blocks. */
+/* Checks that the cluster which a recovery would replace has stopped. Florin has no lease, so an
+ * old cluster with a majority would go on taking bets beside the new one. One thread; the check
+ * blocks. */
 #ifndef FLORIN_OLD_VOTERS_H
 #define FLORIN_OLD_VOTERS_H
 
 #include "node/datadir/survivor.h"
 
-/* -1 with the fault if a majority of the survivor's voters accepts connections at its peer
- * addresses, or else 0. It waits a second at most, apart from looking up names. */
+/* Returns -1 with the fault if a majority of the survivor's voters accepts connections at their
+ * peer addresses, and 0 otherwise. It waits at most a second, apart from looking up names. */
 int old_voters_check_stopped(const struct survivor *s, struct fault *fault);
 
 #endif

@@ -54,7 +54,8 @@ static int copy_log(struct search *s, struct fault *fault)
     return log_open(&s->longer, s->copy, &seed.identity, NULL, NULL, fault);
 }
 
-/* An archive has no membership changes, which a recovery would replace by barriers anyway. */
+/* An archive has no payload for a change of members, so such an entry becomes a barrier. A recovery
+ * would replace it by a barrier anyway. */
 static int append(struct search *s, const struct log_page_entry *archived, struct fault *fault)
 {
     static const uint8_t nothing[8] = {0};
@@ -74,8 +75,10 @@ static int append(struct search *s, const struct log_page_entry *archived, struc
     return log_append(s->longer, &entry, 1, fault);
 }
 
-/* Raft logs that have one entry in common are equal up to it. An archived entry was committed, so
- * it replaces the survivor's other entry of that index, and all that follow. */
+/* Compares one entry of the archive or tail with the survivor's log, and appends it if it is the
+ * next one. If the terms match, both logs are equal up to that entry. An archived entry was
+ * committed, so it replaces a different entry of the survivor at its index, and all entries after
+ * that. */
 static int take_entry(struct search *s, const struct log_page_entry *entry, struct fault *fault)
 {
     struct survivor *own = s->survivor;
@@ -125,7 +128,8 @@ static int read_history(struct search *s, const char *history, struct fault *fau
     struct archive_bases bases;
     int rc = archive_list_bases(s->shard_dir, history, &bases, fault);
 
-    /* A base names no term, so a log that reaches its index is taken to have it. */
+    /* The archive's bases do not name their terms, so a log that reaches a base's index is taken to
+     * include that base. */
     if (bases.n > 0 && bases.files[bases.n - 1].last > s->survivor->last_index) {
         s->end = MAX(s->end, bases.files[bases.n - 1].last);
     }
@@ -192,7 +196,9 @@ static int take_log(struct search *s, struct survivor *tail, struct fault *fault
 {
     struct fault why;
 
-    /* An inspection does not read the held log, so another member may have a sound one. */
+    /* An inspection does not read the log that is held for other members, so damage there shows
+     * only now. Another member may have a sound log, which is why the remedy is to leave this one
+     * out. */
     if (survivor_reach_back(tail, s->agreed + 1, UINT64_MAX, &why) != 0) {
         return fault_set(fault,
                          "the log of node %" PRIu64 " cannot be used (%.*s); nothing was done. "
@@ -230,8 +236,9 @@ static void say_taken(const struct search *s, const struct survivor *tail)
            tail->config->node_id, tail->last_index);
 }
 
-/* A log that ends later, by term and then by index, has every committed entry of the other one. So
- * its entries replace the survivor's as an archive's do. */
+/* The tail is used only if it ends later than the survivor's log, by term and then by index. Such a
+ * log has every committed entry of the other, so its entries may replace the survivor's as an
+ * archive's do. */
 static int read_tail(struct search *s, const struct recover_options *o, struct fault *fault)
 {
     uint64_t index = s->survivor->last_index, term = s->survivor->last_term;

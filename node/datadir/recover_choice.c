@@ -10,7 +10,7 @@
 
 enum { PLACE_BYTES = 48 };
 
-/* Of another node, compared with this one's. */
+/* Another node's hash chain, compared with this node's. */
 enum chain { CHAIN_SAME, CHAIN_OTHER, CHAIN_UNKNOWN };
 
 static enum chain chain_of(const struct survivor *s, const struct recover_other *other)
@@ -36,8 +36,8 @@ static size_t count_chains(const struct survivor *s, const struct recover_option
     return n;
 }
 
-/* Only a state that came as a copy, ahead of its log, may not know its last entry's term: one that
- * was written before states kept it. */
+/* The term of a node's last entry is unknown only if its state came as a snapshot that is ahead of
+ * its log, and was written by a release that did not yet store that term. */
 static bool term_unknown(uint64_t term, uint64_t index)
 {
     return term == 0 && index > 0;
@@ -102,7 +102,8 @@ int recover_parse_other(const char *text, struct recover_other *other, struct fa
     return 0;
 }
 
-/* The last entry of the states whose term is not known. A state holds only what a majority had. */
+/* The highest last index among the survivors whose term is unknown, or 0. That index comes from a
+ * state, and a state holds only committed entries, so the index is known to be committed. */
 static uint64_t decided_index(const struct survivor *s, const struct recover_options *o)
 {
     uint64_t decided = term_unknown(s->last_term, s->last_index) ? s->last_index : 0;
@@ -118,9 +119,9 @@ static uint64_t decided_index(const struct survivor *s, const struct recover_opt
     return decided;
 }
 
-/* No term is guessed: a log that ends before an
- * entry that was decided lacks it, whatever its term; of all others a known term goes before one
- * that is not. */
+/* An unknown term is never guessed. A log that ends before an entry which is known to be committed
+ * lacks that entry, and is out whatever its term. Among the other logs, a known term beats an
+ * unknown one. */
 const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o)
 {
     const struct recover_other *best = NULL;

@@ -66,7 +66,8 @@ int recovery_undo(const struct survivor *s, struct fault *fault)
     node_folder(s->config, "raft/births", births, sizeof births);
     node_folder(s->config, KEPT_LOG, kept, sizeof kept);
     node_folder(s->config, "before-recovery", gone, sizeof gone);
-    /* Without `births` the log counts as unused, so a later recovery removes what a kill leaves. */
+    /* `births` is removed first. A log without that file counts as unused, so if this process is
+     * killed, a later recovery may remove what it leaves. */
     if ((remove(births) != 0 && errno != ENOENT) ||
         renameat2(AT_FDCWD, kept, AT_FDCWD, own, RENAME_EXCHANGE) != 0) {
         return fault_set(fault, "can't exchange %s and %s: %s", kept, own, strerror(errno));

@@ -1,8 +1,10 @@
-/* A recovery whose generation has not committed: how to recognize it, and `recover --undo`.
+/* A pending recovery, whose generation has not committed anything: how to recognize one, and how
+ * `recover --undo` takes it back.
  *
  * A leader appends an entry of its own before it commits anything. So if the log of every voter
- * still ends with the entry that the recovery wrote, the generation never committed. One node can
- * prove only its own part. One thread. */
+ * still ends with the entry that the recovery wrote, the generation has never committed, and an
+ * undo loses nothing. A node can prove that only for its own log; the caller must check the other
+ * voters. One thread. */
 #ifndef FLORIN_RECOVER_UNDO_H
 #define FLORIN_RECOVER_UNDO_H
 
@@ -10,7 +12,7 @@
 
 #define KEPT_LOG "before-recovery/raft"
 
-/* Whether the node has such a log, and has kept the one from before. */
+/* Whether the node's log still ends with the recovery's entry, and the log from before is kept. */
 bool recovery_is_pending(const struct survivor *s);
 
 /* Puts the kept log back in one rename, and removes before-recovery. 0, or -1 with the fault. */

@@ -20,8 +20,8 @@
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
-/* Whoever made the plan could not know what the cluster booked afterwards. A generation is the time
- * of its plan. */
+/* Refuses if the node has a transaction from after the plan was made, because the plan's author
+ * cannot have meant to drop it. A generation's number is the time of its plan, in ms. */
 static int check_age(const struct florin_config *c, struct disk *log, uint64_t generation,
                      struct fault *fault)
 {
@@ -73,7 +73,8 @@ static int claim_old_data(const struct florin_config *c, uint64_t generation, bo
     return force || made.drill ? 0 : check_age(c, disk, generation, fault);
 }
 
-/* The log goes first: without it the node does not start. */
+/* Moves the old data aside. The log goes first, because a node does not start without its log. A
+ * restore that is killed midway thus leaves nothing that could run on half of its data. */
 static int set_aside(const struct florin_config *c, struct fault *fault)
 {
     static const char *const names[] = {"raft",    "raft.new",   "state",
@@ -181,7 +182,8 @@ static int restore_point(const struct planned_restore *given, const struct flori
                        "; nothing was done. Copy all that the plan was made from",
                        given->source, wanted->shard, wanted->seal.seq, wanted->seal.applied_index);
     }
-    /* Another base can reach the same chain with other balances. */
+    /* The plan's verification counts only if this node starts from the same backup. Another backup
+     * could reach the same hash chain with other balances. */
     options.verified = memcmp(point_backup_digest(&point), wanted->verified, HASH_BYTES) == 0;
     if (rv == 0 && (rv = node_restore_stage(&point, config, 1, &options, fault)) == 0 &&
         given->keyring != NULL) {

@@ -1,9 +1,13 @@
-/* One node of a new generation, from a plan (archive/plan.h): offline.
+/* Restores one stopped node into a new generation, from a plan (cluster-config/archive/plan.h).
+ * Each node restores itself from the same plan, so all begin with the same state.
  *
- * Guarantees: the node gets exactly the plan's point, and starts closed. Its
- * configuration stays. Old data is moved to a folder before-restore.* in the data directory, and
- * only when the point is staged. A node that runs, or has seen a later plan, is not touched. Nor
- * is one that has a transaction from after the plan was made, unless that is forced. */
+ * Guarantees:
+ * - The node gets exactly the plan's point, which the plan's digest proves, and starts closed.
+ * - Its configuration stays as it is.
+ * - Its old data is moved to a folder before-restore.* in the data directory, and only once the
+ *   point has been staged and checked.
+ * - A node that runs, or that has seen a later plan, is not touched. Nor is a node that has a
+ *   transaction from after the plan was made, unless the restore is forced. */
 #ifndef FLORIN_RESTORE_PLANNED_H
 #define FLORIN_RESTORE_PLANNED_H
 

@@ -60,7 +60,8 @@ void skip_describe(const struct log_position *at, char note[NOTE_MAX + 1])
     }
 }
 
-/* `salt` makes the event's origin differ from that of another with the same subject. */
+/* The event's origin is a hash of `name` and `salt`. The salt keeps two different events with the
+ * same name from passing for repeats of each other. */
 static void append_event(const char *call, const char *name, const char *note, struct slice salt,
                          struct bytes *entry)
 {

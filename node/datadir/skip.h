@@ -1,9 +1,14 @@
-/* What a recovery leaves out of the log: commands that stop every node (`--skip`), and the chain
- * heads of a faulty leader (`--overrule-leader`).
+/* What a recovery leaves out of the log.
  *
- * An audit event takes the place of each command, so the others of its entry keep their positions.
- * Another ends the first entry that loses its head. Both are ordinary commands of feature level 1.
- * Functions that return int return 0, or -1 with the fault. Any thread. */
+ * - `--skip` names commands that stop every node that applies them. An audit event takes the place
+ *   of each, so the other commands of its entry keep their positions. trial.h proves that only such
+ *   commands are skipped.
+ * - `--overrule-leader` removes the chain heads that a faulty leader put into its entries, so that
+ *   this node no longer stops at them (statemachine/divergence.h). An audit event is appended to
+ *   the first entry that loses its head.
+ *
+ * Both events are ordinary commands of feature level 1. Functions that return int return 0, or -1
+ * with the fault. Any thread. */
 #ifndef FLORIN_SKIP_H
 #define FLORIN_SKIP_H
 
@@ -14,9 +19,9 @@
 enum { SKIPS_MAX = 64 };
 
 struct skips {
-    struct log_position at[SKIPS_MAX]; /* without their commands */
+    struct log_position at[SKIPS_MAX]; /* only index and position are set */
     size_t n;
-    struct divergence overruled; /* from its index on; none if that is 0 */
+    struct divergence overruled; /* heads are removed from its index on, unless that is 0 */
 };
 
 /* Adds "INDEX:POSITION". */
@@ -25,10 +30,12 @@ int skips_add(struct skips *skips, const char *text, struct fault *fault);
 bool skips_any(const struct skips *skips);
 bool skips_has(const struct skips *skips, const struct log_position *at);
 
-/* Says whose command it is, as far as it can be decoded and fits. */
+/* Describes the command for its audit event: its type and size, and its principal, player and id as
+ * far as they can be decoded and fit. */
 void skip_describe(const struct log_position *at, char note[NOTE_MAX + 1]);
 
-/* Rewrites an entry without what is left out. `data` holds its payload, before and after. */
+/* Rewrites an entry without its skipped commands and overruled head. `data` holds the entry's
+ * payload, before and after the call. `skips` may be NULL. */
 int skips_replace(const struct skips *skips, struct log_entry *entry, struct bytes *data,
                   struct fault *fault);
 

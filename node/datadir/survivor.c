@@ -95,8 +95,9 @@ static bool note_members(void *survivor, const struct log_entry *e)
     return true;
 }
 
-/* What the config says counts, for the machine may have moved. That of a node which joined says
- * nothing, and what it listens on may be every address of the machine: its cluster knew better. */
+/* The address in the config comes first, because the machine may have moved. The config of a node
+ * that joined later lists no members, so the address then comes from the log. peer_listen is only
+ * the caller's last resort, because it may be a wildcard address. */
 bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX])
 {
     for (uint32_t i = 0; i < s->config->n_members; i++) {
@@ -123,9 +124,10 @@ static int find_address(struct survivor *s, struct fault *fault)
     return 0;
 }
 
-/* The term of the state's last entry. A copy of another node's state may be there before the log
- * has caught up: then the log ends before it, or still has entries that were never decided in the
- * place of those that the state holds. So the state says the term itself. */
+/* Finds the term of the state's last entry. Normally the log has that entry. But a snapshot from
+ * another node may have been installed before the log caught up. The log then ends before that
+ * entry, or still has uncommitted entries in the place of those that the state holds. In that case
+ * the state's own record of the term counts, and the log is not used (`log_lags`). */
 static int find_applied_term(struct survivor *s, struct fault *fault)
 {
     uint64_t own_term = machine_applied_term(s->machine);
@@ -165,7 +167,8 @@ static int open_state(struct survivor *s, struct fault *fault)
     node_folder(s->config, "state", folder, sizeof folder);
     snprintf(s->state, sizeof s->state, "%s/data.mdb", folder);
     randombytes_buf(options.hash_key, sizeof options.hash_key);
-    /* First without LMDB, which crashes on some damage instead of naming it. */
+    /* The file is first checked without LMDB, which crashes on some damage and does not report
+     * it. */
     if (!s->verify_later && store_lmdb_scrub_file(s->state, &never, &why) < 0) {
         return fault_set(fault, "%.400s; recover another survivor, or restore a backup", why.text);
     }
@@ -263,11 +266,12 @@ struct seed survivor_seed(const struct survivor *s)
         .feature_level = machine_feature_level(s->machine),
     };
 
-    if (seed.term == 0) { /* not known, and nothing follows that it could be compared with */
+    /* The term is unknown, and no entry follows with which it could be compared. */
+    if (seed.term == 0) {
         seed.term = log_term(s->log) > 0 ? log_term(s->log) : 1;
     }
-    /* What it decides from here on has terms of its own. A copied state may have seen later ones
-     * than this log. */
+    /* The new cluster's entries must have terms of their own, above all earlier ones. A state that
+     * came as a snapshot may have seen a later term than this log. */
     seed.vote_term = (seed.term > log_term(s->log) ? seed.term : log_term(s->log)) + 1;
     snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s",
              s->config->cluster_id);

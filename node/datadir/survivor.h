@@ -1,5 +1,8 @@
-/* The data directory of a stopped node, opened and locked for a recovery. One thread at a time.
- * Functions return 0, or -1 with the fault. */
+/* A survivor: the data directory of a stopped node, opened and locked for a recovery (recover.h).
+ *
+ * Opening a survivor finds how far its state and its log reach, and who the members were. A trial
+ * (trial.h) then tells what the rest of the log would do to the state, without changing it. One
+ * thread at a time. Functions that return int return 0, or -1 with the fault. */
 #ifndef FLORIN_SURVIVOR_H
 #define FLORIN_SURVIVOR_H
 
@@ -23,16 +26,17 @@ struct survivor {
     char state[SURVIVOR_PATH_BYTES];     /* its LMDB file */
     uint64_t last_index, last_term;
     uint64_t applied_index, applied_term;
-    bool log_lags; /* the state came as a copy, and the log does not lead up to it */
+    bool log_lags; /* the state came as a snapshot, and the log does not lead up to it */
     struct machine *machine;
     struct trial_findings tried;
     struct bytes members;             /* the newest configuration in its log */
-    uint64_t members_index;           /* of the entry that has it */
-    char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
+    uint64_t members_index;           /* of the entry with that configuration */
+    char address[MEMBER_ADDRESS_MAX]; /* where the other nodes are to reach this node */
 };
 
-/* Verifies the state, unless `verify_later`; then the log is opened only from its snapshot on.
- * `log_folder` is within the data directory. After a failure there is nothing to close. */
+/* Opens the log and the state, and verifies the state. With `verify_later`, the state is not
+ * verified, and the log is opened only from its snapshot on. `log_folder` is within the data
+ * directory. After a failure there is nothing to close. */
 int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
                   bool verify_later, struct fault *fault);
 void survivor_close(struct survivor *s);
@@ -40,8 +44,9 @@ void survivor_close(struct survivor *s);
 /* Replays the log after the state, and fills s->tried. */
 int survivor_try(struct survivor *s, struct fault *fault);
 
-/* Opens the log as far back as an entry that is at most `index` and of at most `term`, or else
- * whole. Damage in that part is a failure. It must precede survivor_adopt_log. */
+/* Reopens the log so that it reaches back to an entry whose index is at most `index` and whose term
+ * is at most `term`, or else opens the whole log. Damage in that part is a failure. Call this
+ * before survivor_adopt_log. */
 int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struct fault *fault);
 
 /* Opens only the log, from its snapshot on, and finds its end and its members. Close it with
@@ -52,13 +57,15 @@ int survivor_open_log(struct survivor *s, const struct florin_config *config,
 /* For a log and a machine that are open already: the rest of survivor_open, and survivor_try. */
 int survivor_examine(struct survivor *s, struct fault *fault);
 
-/* Closes s->log, and examines in its place this one, which has the same entries up to the state. */
+/* Closes s->log, takes over `log` in its place, and runs the trial again. `log` must have the same
+ * entries as far as the state has applied them. */
 int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault);
 
 /* False, and `address` is untouched, if neither the log nor the config names that member. */
 bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX]);
 
-/* The seed that continues its state and log, still without members, generation and restoration. */
+/* The seed (seed.h) that continues the survivor's state and log. The caller must add the members,
+ * the generation and the restoration. */
 struct seed survivor_seed(const struct survivor *s);
 
 #endif

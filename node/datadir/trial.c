@@ -11,13 +11,15 @@
 #include "consensus/replica/entry.h"
 #include "node/os/fatal.h"
 
-/* An entry that takes longer meets the watchdog of florind.service. */
+/* An entry that takes longer counts as hung: on a running node, the watchdog of florind.service
+ * would end the process. */
 enum { ENTRY_TIMEOUT_S = 30 };
-/* The caches are loaded for a log of at least this share of the store: about 100 bets a gigabyte.
- */
+/* The caches are loaded only if the log to replay has at least one byte for this many bytes of the
+ * store. That is about 100 bets for each gigabyte. */
 enum { STORE_BYTES_PER_LOG_BYTE = 1 << 16 };
 
-/* Shared with the child, which may crash. */
+/* The progress of a trial. It is in memory that the child shares, so it survives the child's
+ * crash. */
 struct trial {
     struct log_position at; /* position 0: between commands */
     struct trial_findings found;
@@ -80,9 +82,10 @@ static bool take_players(void *context)
     return wants_more;
 }
 
-/* Loads the filter of ids and the players, as a node's start does. Without them each command waits
- * for the disk several times. They grow with the store, so a short log is quicker without them.
- * They only save time: after a failure the replay reads the store, and meets any damage itself. */
+/* Loads the filter of ids and the players, as a node's start does. Without these caches, each
+ * command waits for the disk several times. But the time to load them grows with the store, so a
+ * short log is quicker without them. Failures are ignored: the replay then reads the store, and
+ * meets any damage itself. */
 static void load_caches(struct machine *m, struct log *log, uint64_t last_index)
 {
     const uint64_t log_bytes = log_span(log, machine_applied_index(m) + 1, last_index);
@@ -152,7 +155,8 @@ static int run(const struct skips *skips, struct machine *m, struct log *log, ui
     if (WIFSIGNALED(status)) {
         fault_set(&t->fault, "%s", strsignal(WTERMSIG(status)));
     }
-    /* The command is not at fault, and may have been acknowledged. EXIT_FATAL: node/os/crash.h. */
+    /* If the store is damaged, the command is not at fault. It may have been acknowledged, so it
+     * must not be offered for skipping. For EXIT_FATAL, see node/os/crash.h. */
     if (store_lmdb_is_damage(&t->fault) ||
         (WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FATAL)) {
         return fault_set(
@@ -164,7 +168,8 @@ static int run(const struct skips *skips, struct machine *m, struct log *log, ui
     return rc;
 }
 
-/* The checkpoint may be past the last head that both chains have. */
+/* Finds the last seq at which this chain agreed with the leader's, if the trial saw no agreement.
+ * The checkpoint may already be past that point, so this searches the applied entries backwards. */
 static int find_agreement(struct machine *m, struct log *log, struct divergence *d,
                           struct fault *fault)
 {
@@ -211,7 +216,8 @@ static int find_stop(const struct skips *skips, struct machine *m, struct log *l
     if (t->status == 0) {
         return 0;
     }
-    /* The next ledger record holds a skip's audit event, so its hash is not the leader's. */
+    /* A skip's audit event becomes part of the hash chain. So a divergence here means that the
+     * leader wrote a later head without that event, and thus got past the command. */
     if (t->found.divergence.index != 0) {
         return fault_set(
             fault,

@@ -1,8 +1,10 @@
-/* The file `unverified` in a data directory: nobody has recomputed the books of this node's state.
+/* The file `unverified` in a data directory marks a state whose books nobody has recomputed, as
+ * after `--verify-later`. The mark survives restarts and travels with snapshots, so that no node
+ * takes such a state for verified.
  *
- * It is empty while that verification is pending, and holds the cause once it has failed. Write it
- * before the node can start with such a state. One thread at a time. Functions that return int
- * give 0 when the change is durable, or -1 with the fault. */
+ * The file is empty while the verification is pending, and holds the cause once it has failed.
+ * Write the mark before the node can start with such a state. One thread at a time. Functions that
+ * return int give 0 when the change is durable, or -1 with the fault. */
 #ifndef FLORIN_UNVERIFIED_H
 #define FLORIN_UNVERIFIED_H
 
@@ -16,7 +18,8 @@ int unverified_mark_failed(const char *data_dir, const char *cause, struct fault
 
 int unverified_clear(const char *data_dir, struct fault *fault);
 
-/* Whether there is a mark; one that cannot be read counts. `cause` is empty unless it failed. */
+/* Whether there is a mark. A mark that cannot be read counts too. `cause` is empty unless the
+ * verification has failed. */
 bool unverified_read(const char *data_dir, struct fault *cause);
 
 /* A snapshot carries the mark behind the store's last page, where every release ignores it. The

@@ -18,7 +18,20 @@ static enum site_refusal omitted;
 #define SITE_OMITS(refusal) ((refusal) == omitted)
 #include "cluster-config/site/decide.c" /* NOLINT(bugprone-suspicious-include): for its mutants */
 
-/* The mutants get the first ones. */
+/* The sites to explore. The four numbers of each layout are, in order: the shards, the old voters
+ * of each shard, the standbys of each shard, and the failover attempts that hosts remember at one
+ * time. world.h explains the flags.
+ *
+ *   flaws   three standbys, one of which may start stale, damaged, with leftovers or at a low level
+ *   late    three standbys, and a step may arrive late
+ *   four    four standbys, so that two of them are no majority
+ *   shards  two shards with two standbys each
+ *   lies    two attempts, late steps, and --fenced may cover a host that lives
+ *   twice   four standbys and two attempts
+ *   three   three voters and three standbys, two attempts and late steps
+ *   five    three voters and five standbys
+ *
+ * --mutants explores only the first QUICK_LAYOUTS of them. */
 enum { QUICK_LAYOUTS = 4 };
 
 static const struct layout layouts[] = {
@@ -402,6 +415,7 @@ static int print_path(struct model *m, unsigned seed)
     struct world w = {.excused = 0};
     node_set dead = 0;
 
+    /* One shard with three voters and three standbys. */
     m->layout = (struct layout){"path", 1, 3, 3, ATTEMPTS_MAX, .late = true};
     for (int move = 0; move < MOVES; move++) {
         node_set late = hosts_with_late_step(&w);
