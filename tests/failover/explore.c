@@ -24,7 +24,7 @@ static enum site_refusal omitted;
  *
  *   flaws   three standbys, one of which may start stale, damaged, with leftovers or at a low level
  *   late    three standbys, and a step may arrive late
- *   four    four standbys, so that two of them are no majority
+ *   four    four standbys
  *   shards  two shards with two standbys each
  *   lies    two attempts, late steps, and --fenced may cover a host that lives
  *   twice   four standbys and two attempts

@@ -75,8 +75,8 @@ static void order_steps(struct list *list, struct cursor steps)
 
         add_stake(list->play, &step);
         list->play->has_win |= step.type == COMMAND_WIN;
-        if (step.type == COMMAND_ROLLBACK &&
-            step.reference.len == 0) { /* a reference always names a bet */
+        /* Only old wins matter to the netting, and a reference always names a bet. */
+        if (step.type == COMMAND_ROLLBACK && step.reference.len == 0) {
             place.undoes = step.target;
         }
         sorted = sorted && step.type == COMMAND_ROLLBACK;

@@ -28,8 +28,8 @@ enum legacy {
     LEGACY_FIRST_ROLLBACK = FEATURE_LEVEL_3,   /* a bet's later rollbacks leave no trace */
     LEGACY_NO_LEGS = FEATURE_LEVEL_3,          /* a round counts only its bets */
     LEGACY_UNLINKED_WINS = FEATURE_LEVEL_3,    /* a win has nothing to do with its bet's round */
-    LEGACY_WINS_NEED_SESSIONS =
-        FEATURE_LEVEL_3, /* a win needs one even if its bet preceded require_session */
+    /* A win needs a session even if its bet preceded require_session. */
+    LEGACY_WINS_NEED_SESSIONS = FEATURE_LEVEL_3,
     LEGACY_COUNTS_HELD_WINS = FEATURE_LEVEL_3,   /* held wins lower the loss before their release */
     LEGACY_NO_NET_DEPOSITS = FEATURE_LEVEL_3,    /* payouts are not counted */
     LEGACY_PERIODS_BY_DATE = FEATURE_LEVEL_3,    /* a purse does not know where its periods began */
@@ -62,14 +62,14 @@ enum legacy {
     LEGACY_UNLISTED_SPINS =
         FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
 
-    /* A win that names no bet passes a settle that is not for the latest bet. */
+    /* A win that names no bet replaces no settle that names a bet other than the round's latest. */
     LEGACY_UNNAMED_WINS = FEATURE_LEVEL_5,
     LEGACY_UNMARKED_REPEATS = FEATURE_LEVEL_5, /* a win does not name the final settle before it */
     LEGACY_SETTLES_IN_CASH = FEATURE_LEVEL_5,  /* neither a bet nor its settle has `spins` */
     LEGACY_FORGETS_REFUSALS = FEATURE_LEVEL_5, /* a refused confirmation bars no cancellation */
     LEGACY_STALE_BY_PLAY = FEATURE_LEVEL_5,    /* any play can make an approval stale */
 
-    /* Anyone may close a player despite compliance's lock, and may erase compliance's notes. */
+    /* Any staff can close a player despite compliance's lock, and erase its notes by that. */
     LEGACY_ANYONE_CLOSES = FEATURE_LEVEL_6,
     /* A new rate leaves the rate of the other direction in place. */
     LEGACY_TWO_WAY_RATES = FEATURE_LEVEL_6,

@@ -140,7 +140,7 @@ void rules_shard_update(struct state *s, const struct command *c, struct decisio
         place_payees(s);
     }
     /* A new epoch without a new shard is a repair. The repair may have taken sign-on sessions from
-     * a restored shard's catalogue, which may have ended since, so all of them are ended. */
+     * a restored shard's catalogue. Those sessions may have ended since, so all are ended here. */
     if (given.epoch != stored.epoch && given.count == stored.count) {
         rules_end_sign_ons(s);
     }

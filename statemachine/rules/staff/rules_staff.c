@@ -111,8 +111,8 @@ void rules_void(struct state *s, const struct command *c, struct decision *d)
     }
     m.record.type = COMMAND_ROLLBACK;
     money_turn_around(&m);
-    if (m.original.record.verdict !=
-        VERDICT_APPLIED) { /* only a merge's decision had moved money */
+    /* The original was rejected, and only a merge's decision had moved its money. */
+    if (m.original.record.verdict != VERDICT_APPLIED) {
         m.record.requested_minor = 0;
         money_book(&m, VERDICT_TOMBSTONE, d);
         return;
