@@ -1,5 +1,14 @@
-/* A pending approval does not take its operation's id. The ledger alone gives an id its outcome, so
- * a gateway or a colleague may still use it, and the approval is then superseded. */
+/* Decides whether a command from a key with an allowance is executed now or waits for an approval.
+ * approval.h has the guarantees. The steps are:
+ * 1. The operation gets a name: a hash that is the same for all of the principal's retries.
+ * 2. A rehearsal measures the command's charge.
+ * 3. If an earlier approval has that name, it usually answers the retry (answer_retry).
+ * 4. If the charge fits the rest of the day's allowance, the command is executed.
+ * 5. Otherwise the command is stored as a pending approval. A bulk command cannot wait, and is
+ *    rejected.
+ *
+ * A pending approval does not reserve its operation's id, because only the ledger gives an id its
+ * outcome. A gateway or a colleague may still use the id, and the approval is then superseded. */
 #include "statemachine/features/approval/approval.h"
 
 #include <sodium.h>
@@ -20,16 +29,17 @@ struct request {
     struct key key;
     uint8_t name[HASH_BYTES]; /* the same for all of the principal's retries */
     struct rehearsal rehearsal;
-    bool lacks_claim; /* executing it now would only ask for one */
+    bool lacks_claim; /* executing the command now would give VERDICT_UNCLAIMED */
 };
 
-/* Whether `id` names the command itself, as opposed to what it acts on. */
+/* Whether c->id names the command itself. The id of a COMMAND_PAYMENT names the payment that the
+ * command acts on. */
 static bool has_own_id(const struct command *c)
 {
     return c->id.len > 0 && c->type != COMMAND_PAYMENT;
 }
 
-/* The principal among whose ids the ledger will keep the command's. */
+/* The principal under whom the ledger will store the command's id. */
 static struct slice owner_of_id(const struct command *c)
 {
     if (c->type == COMMAND_SETTLE) {
@@ -73,7 +83,8 @@ static void name_operation(struct request *r)
     crypto_generichash(r->name, sizeof r->name, name->base, name->len, NULL, 0);
 }
 
-/* A payment's payload is its kind of event, and a bonus's is its terms. */
+/* Compares the payloads of two commands of one type, and returns bits of enum conflict_field. The
+ * payload of a payment is its kind of event, and that of a bonus or of free rounds is the terms. */
 static unsigned payload_differences(const struct command *a, const struct command *b)
 {
     struct bonus_terms ours, theirs;
@@ -136,8 +147,11 @@ static enum verdict verdict_of(const struct approval *a)
     }
 }
 
-/* Money that is owed stays payable. Where the caller has no other id, a new reason or other content
- * makes a new request. So does a newer view of a round that had changed. */
+/* Whether `c` is a new request, and not a retry of `first`, whose approval has ended without being
+ * applied. Money that is owed must stay payable after a rejection, but the caller cannot choose
+ * another id if the command has no id of its own or uses a gateway's. For those commands, a new
+ * reason or any other change makes a new request. So does a higher if_seq after the approval has
+ * failed as stale. */
 static bool asks_anew(const struct command *c, const struct approval *a,
                       const struct command *first)
 {
@@ -148,7 +162,9 @@ static bool asks_anew(const struct command *c, const struct approval *a,
            (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);
 }
 
-/* Returns true with the decision made if an earlier approval answers the request. */
+/* Answers a retry from the earlier approval of the same operation, and returns true if it has set
+ * the decision. If the id has an outcome in the ledger by now, the ledger answers instead, and a
+ * pending approval with the same content becomes superseded. */
 static bool answer_retry(struct request *r)
 {
     struct state *s = r->state;
@@ -185,7 +201,9 @@ static bool answer_retry(struct request *r)
     return answered;
 }
 
-/* A claim binds an id to this shard for good, so a request that may be rejected takes none. */
+/* Rehearses the command as if this shard already owned its id. A real claim (api/shard/claims.h)
+ * binds the id to this shard for good, so none is made for a request that an approver may
+ * reject. */
 static void rehearse_as_claimed(rule_fn *execute, struct request *r)
 {
     rehearse(execute, r->state, r->command, &r->rehearsal);
@@ -198,7 +216,9 @@ static void rehearse_as_claimed(rule_fn *execute, struct request *r)
     }
 }
 
-/* Charges the allowance and returns true if all of the charge fits. */
+/* Returns true if the whole charge fits the rest of the day's allowance, and then adds the charge
+ * to the usage. A command that lacks its claim uses nothing yet: it is charged when the API submits
+ * it again with the claim. */
 static bool use_allowance(const struct request *r)
 {
     const struct charge *charge = &r->rehearsal.charge;
@@ -226,7 +246,8 @@ static bool use_allowance(const struct request *r)
     return true;
 }
 
-/* Leaves only the pending approvals in the queue. Returns how many are the principal's. */
+/* Removes the approvals that have ended from the queue, and stores the expiry of those that have
+ * run out. Returns how many of the remaining approvals the requester has made. */
 static int prune(const struct request *r, struct approval_queue *queue)
 {
     unsigned n = queue->n;
@@ -248,6 +269,8 @@ static int prune(const struct request *r, struct approval_queue *queue)
     return own;
 }
 
+/* Stores the command for a later decision. Its if_seq records the present state of its round or
+ * withdrawal, so that the approval fails as stale if that state changes first. */
 static void put_approval(const struct request *r, uint64_t number, struct slice id)
 {
     struct state *s = r->state;
@@ -309,7 +332,9 @@ static void ask_for_approval(const struct request *r)
     put_approval(r, queue.last, id);
 }
 
-/* Another shard may not have received a new key yet, and so cannot know its allowance. */
+/* The command names a key that this shard does not have. A shard other than the home shard may not
+ * have received a new key yet. It cannot know that key's allowance, so it must not execute the
+ * command. */
 static void decide_without_key(rule_fn *execute, const struct request *r)
 {
     struct shard_identity shard;
@@ -329,7 +354,9 @@ static bool acts_as_player(const struct command *c)
                               c->type == COMMAND_SESSION_ROTATE || c->type == COMMAND_PASSWORD_SET);
 }
 
-/* From level 5, the key's scopes decide what a change of a withdrawal lock does. */
+/* Whether the command changes a withdrawal lock with a key that this shard does not have. From
+ * level 5 the effect of that change depends on the key's scopes, so the key is needed although no
+ * money moves. */
 static bool lacks_key_of_lock(const struct state *s, const struct command *c)
 {
     return (c->sets & SET_WITHDRAWALS_LOCKED) != 0 && c->n_by > 0 && s->level >= FEATURE_LEVEL_5 &&
@@ -339,7 +366,8 @@ static bool lacks_key_of_lock(const struct state *s, const struct command *c)
 void rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
                             struct decision *d)
 {
-    /* A dry run moves nothing, and `disabled` cancels a grant. */
+    /* Commands that charge nothing skip the check. Among them are a dry run, and the cancellation
+     * of a grant, which has `disabled` set. */
     if (!acts_as_player(c) && !lacks_key_of_lock(s, c) &&
         (command_spec(c->type)->charge <= CHARGE_NOTHING || c->dry_run || c->disabled)) {
         execute(s, c, d);

@@ -1,4 +1,15 @@
-/* The second person's decision. */
+/* The second person's decision on a pending approval: COMMAND_APPROVE and COMMAND_REJECT.
+ *
+ * The decider needs a platform key with SCOPE_APPROVE, and must not be the requester. The operation
+ * is checked and applied in the same step as the decision, against the state of that moment:
+ *   the operation's id has an outcome by now       superseded
+ *   it would move another amount than was shown    failed, as stale
+ *   the requester's key has been disabled          failed
+ *   the rules reject the operation                 failed, with that rejection
+ *   the rejection is temporary (status_after)      still pending
+ *   the rules accept the operation                 approved
+ *
+ * Every status but pending is final, so the operation is applied at most once. */
 #include "statemachine/features/approval/approval.h"
 
 #include <sys/param.h>
@@ -24,7 +35,8 @@ static void append_word(struct bytes *out, const char *name, struct slice value)
     }
 }
 
-/* The audit event's detail. Its actor is the approver, so it names the requester. */
+/* Writes the detail of the audit event. The event's actor is the approver, so the detail names the
+ * requester. */
 static void describe(const struct review *r, struct bytes *out)
 {
     const struct command *operation = &r->operation;
@@ -48,7 +60,9 @@ static void describe(const struct review *r, struct bytes *out)
     append_word(out, "reason", r->command->reason);
 }
 
-/* The approver decides that a bonus is forfeited, whatever play has made of its funds since. */
+/* Whether the operation's present charge equals the charge that the approver was shown. The funds
+ * of a bonus that the operation forfeits are left out of the comparison. The approver decides that
+ * the bonus ends, and the player's bets must not make that decision stale. */
 static bool is_as_shown(const struct review *r, struct charge now)
 {
     struct cursor in = cursor_of(r->approval.charge.base, r->approval.charge.len);
@@ -90,9 +104,11 @@ static void check_and_execute(struct review *r, struct decision *d)
     d->verdict = own.verdict;
 }
 
-/* Sets d->verdict. A disabled key may have been stolen, so its requests end with it. One that has
- * merely expired, as every sign-on does, leaves them valid. Linking a sign-on to a new name
- * ends them too, or its holder could approve them. */
+/* Executes the approved operation, and sets d->verdict. The request fails if the requester's key
+ * has been disabled, because the key may have been stolen. A key that has merely expired, as every
+ * sign-on does, leaves its requests valid. The request also fails if the key now belongs to another
+ * principal: a person whose sign-on was linked to a new name could otherwise approve their own
+ * request. */
 static void apply(struct review *r, struct decision *d)
 {
     const struct approved_by approved = {r->command->by[0].principal, r->approval.id};
@@ -109,7 +125,9 @@ static void apply(struct review *r, struct decision *d)
     r->state->approved = NULL;
 }
 
-/* A confirmation reports money that has left, so it outlasts a freeze, a lock or a debt. */
+/* The approval's status after its operation has got `verdict`. The approval stays pending after a
+ * 5xx verdict. It also stays pending if a freeze, a lock or a debt delays the confirmation of a
+ * withdrawal, because a confirmation reports money that has already been paid out. */
 static enum approval_status status_after(const struct review *r, enum verdict verdict)
 {
     bool is_delayed = r->operation.type == COMMAND_WITHDRAW_CONFIRM &&
@@ -125,7 +143,8 @@ static enum approval_status status_after(const struct review *r, enum verdict ve
     return verdict == VERDICT_APPROVAL_CLOSED ? APPROVAL_SUPERSEDED : APPROVAL_FAILED;
 }
 
-/* The person who decided may repeat the call, and gets the same result. */
+/* The verdict for a decision on an approval that has ended. The person who decided may repeat the
+ * same call, and gets the same result. */
 static enum verdict verdict_when_over(const struct approval *a, const struct command *c)
 {
     bool repeats = slice_equal(a->decider, c->by[0].principal) &&

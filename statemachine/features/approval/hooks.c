@@ -1,4 +1,6 @@
-/* What a pending approval means for a withdrawal (rules/hooks.h). */
+/* The hooks (rules/hooks.h) by which a pending approval affects a withdrawal. If the confirmation
+ * of a withdrawal awaits a second person, the money may already have been paid out, so the
+ * withdrawal's hold must not expire meanwhile. */
 #include "statemachine/rules/hooks.h"
 
 #include "statemachine/features/approval/approval.h"

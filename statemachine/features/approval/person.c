@@ -1,3 +1,5 @@
+/* Attributes payments to the member of staff who entered or resolved them. See rules_for_person in
+ * approval.h. */
 #include "statemachine/features/approval/approval.h"
 
 #include <stdio.h>
@@ -14,7 +16,8 @@ static void find_resolver(const struct state *s, const struct command *c,
     }
 }
 
-/* The rule itself rejects a name that is no gateway's. */
+/* Whether staff enter a new payment under an id of a known gateway. If c->gateway names no gateway,
+ * the payment's own rule rejects the command. */
 static bool takes_gateway_id(const struct state *s, const struct command *c)
 {
     struct principal gateway;
@@ -24,7 +27,8 @@ static bool takes_gateway_id(const struct state *s, const struct command *c)
            gateway.role == ROLE_GATEWAY;
 }
 
-/* Whether a gateway's events or a merge give such ids to their records. Taking one bars them. */
+/* Whether the id ends in a suffix that Florin itself gives to the records of a gateway's events or
+ * of a merge. If staff took such an id, that record could not be booked later. */
 static bool is_reserved(struct slice id)
 {
     static const char *const suffixes[] = {":reverse",  ":rest",    ":lost",  ":unallocated",

@@ -1,6 +1,8 @@
 /* QUERY_APPROVALS: see types/staff/approval.h. */
 #include "statemachine/features/approval/approval.h"
 
+/* Sets a->status to what a reader should see: the stored status may still be pending although the
+ * approval has expired or its operation is obsolete. Writes nothing. Returns 0 or -1. */
 static int update_status(const struct state *s, obsolete_fn *is_obsolete, struct approval *a,
                          struct fault *fault)
 {
@@ -48,7 +50,9 @@ static bool matches(const struct query *q, const struct approval *a)
            (q->player.len == 0 || slice_is(q->player, charge.player));
 }
 
-/* The next candidate below a number, or 0. Only the queue can hold pending approvals. */
+/* The highest number below `number` that may match the query, or 0. Every pending approval is in
+ * the queue, so a query for pending approvals reads only the queue, and shortens *queue as it
+ * goes. */
 static uint64_t number_below(const struct query *q, struct approval_queue *queue, uint64_t number)
 {
     if (!slice_is(q->id, approval_status_name(APPROVAL_PENDING))) {

@@ -49,7 +49,8 @@ static void add_accounts(struct charge *charge, const struct record *r)
     }
 }
 
-/* Confirming a part of a withdrawal releases the rest, so all of it counts. */
+/* Confirming a part of a withdrawal releases the rest to the player, so the whole withdrawal
+ * counts. */
 static void count_whole_hold(const struct state *s, struct record *confirmation)
 {
     struct id_space ids;
@@ -60,8 +61,9 @@ static void count_whole_hold(const struct state *s, struct record *confirmation)
     confirmation->requested_minor = hold.amount_minor;
 }
 
-/* An assigned player also gets what the gateway returns later, such as a dispute that is won. So
- * assigning less than the whole payment commits to more than it moves. */
+/* The player to whom a payment is assigned also gets what the gateway returns later, for example
+ * after a dispute is won. An assignment of less than the whole payment therefore commits to more
+ * than it moves, and its charge is unbounded. */
 static void count_assignment(const struct state *s, const struct record *release,
                              struct charge *charge)
 {
@@ -78,8 +80,11 @@ static bool is_payment_out(const struct record *r)
            r->type == COMMAND_CHARGEBACK;
 }
 
-/* Free spins commit to their cap, a payment also moves what it forfeits, and the void of a stake
- * what it splits again. An expiry that a grant books on its way is nobody's doing. */
+/* Adjusts r->requested_minor for what the record does to a bonus:
+ * - A grant with free spins counts its max_conversion, if that is larger than its amount.
+ * - An expiry counts nothing. A grant may book one first, but the sender has not caused it.
+ * - A withdrawal, refund or chargeback also counts the bonus funds that it forfeits.
+ * - The void of a stake also counts what moves when the later wins are split again. */
 static void count_bonus(struct record *r)
 {
     if (r->type == COMMAND_BONUS_GRANT && r->terms.spins_provider.len > 0) {
@@ -126,7 +131,8 @@ static void measure_records(const struct state *s, enum charge_kind kind, uint64
     }
 }
 
-/* A dismissal books nothing, but writes off its event. Returns whether c has one that waits. */
+/* Dismissing a kept gateway event books no record, but gives up the event's amount, so that amount
+ * is the charge. Returns whether `c` dismisses an event that is still waiting. */
 static bool count_dismissal(struct state *s, const struct command *c, struct charge *charge)
 {
     struct kept_event k;
@@ -152,7 +158,8 @@ static bool count_dismissal(struct state *s, const struct command *c, struct cha
     return true;
 }
 
-/* New free rounds commit to their stakes, and may book nothing. Returns whether c has made some. */
+/* New free rounds may book no record, but commit the casino to the sum of their stakes. Returns
+ * whether `c` has created free rounds. */
 static bool count_free_rounds(struct state *s, const struct command *c, const struct decision *d,
                               struct charge *charge)
 {
@@ -165,7 +172,7 @@ static bool count_free_rounds(struct state *s, const struct command *c, const st
     NEED(state_currency, s, c->currency, &currency);
     r.scale = currency->scale;
     decimal_to_minor(c->amount, r.scale, &r.requested_minor);
-    r.requested_minor *= free_rounds_terms_of(c).rounds; /* the rule has checked both */
+    r.requested_minor *= free_rounds_terms_of(c).rounds; /* the rule has ruled out overflow */
     add_amount(charge, CHARGE_LARGEST, &r);
     return true;
 }
@@ -182,7 +189,7 @@ void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct
     add_player(&r->charge, c->player);
     bool commits = count_dismissal(s, c, &r->charge);
 
-    s->expected = NULL; /* a rule uses up the keys that were made ahead */
+    s->expected = NULL; /* the keys that were computed ahead serve only one run of a rule */
     draft_begin(s, &draft);
     execute(s, c, &d);
     measure_records(s, kind, draft.seq + 1, &r->charge);

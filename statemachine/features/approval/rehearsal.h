@@ -1,5 +1,10 @@
-/* Finds out what a command would move, by deciding it in a draft that is then dropped. No rule
- * needs to know about allowances. Return values and threads are as in rules.h. */
+/* A rehearsal is a trial run that measures a command's charge: the amount that counts against an
+ * allowance. The command is decided in a draft, the records that it has booked are added up, and
+ * the draft is dropped. No rule therefore needs to know about allowances.
+ *
+ * Some commands commit the casino to more than their records move, as free spins do. Their charge
+ * is what they commit to, and is `unbounded` if that is not known yet. docs/reference/approvals.md
+ * lists what each operation counts. Return values and threads are as in rules.h. */
 #ifndef FLORIN_REHEARSAL_H
 #define FLORIN_REHEARSAL_H
 

@@ -19,13 +19,13 @@ struct approval_queue {
     uint64_t numbers[PENDING_MAX];
 };
 
-/* 0 or -1. Every number up to the queue's `last` exists. */
+/* Returns 0 or -1. Every number up to the queue's `last` exists, so a missing row is damage. */
 int state_approval(const struct state *s, uint64_t number, struct approval *a, struct fault *fault);
 int state_approval_by_id(const struct state *s, struct slice id, struct approval *a,
                          struct fault *fault);
 int state_approval_by_name(const struct state *s, const uint8_t name[HASH_BYTES],
                            struct approval *a, struct fault *fault);
-/* *a may borrow from its own row, and is then invalid afterwards. */
+/* *a may borrow from the row that this call replaces. Its slices are then invalid afterwards. */
 void state_put_approval(struct state *s, const struct approval *a);
 void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64_t number);
 
@@ -33,12 +33,13 @@ void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64
 int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
 void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
 
-/* The pending approval of a confirmation of the player's withdrawal `id`. */
+/* Finds a pending approval whose operation would confirm the player's withdrawal `id`. */
 int state_waiting_confirmation(const struct state *s, struct slice player, struct slice id,
                                struct approval *a, struct fault *fault);
 
-/* Usage on the UTC day of ledger time. Each day has its own row, so a day that a clock reset
- * returns to keeps its usage. 0 or -1. */
+/* Reads how much of its allowance the principal has used on the current UTC day of ledger time.
+ * Each day has its own row, so a day to which a clock reset returns keeps its usage. Returns 0 or
+ * -1. */
 int state_allowance_used(const struct state *s, struct slice principal, struct slice currency,
                          int64_t *used_minor, struct fault *fault);
 void state_put_allowance_used(struct state *s, struct slice principal, struct slice currency,
