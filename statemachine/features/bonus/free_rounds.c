@@ -1,4 +1,15 @@
-/* Free rounds: their grant, and the steps of issuing them (types/bonus/free_rounds.h). */
+/* Free rounds that Florin issues at a provider (types/bonus/free_rounds.h).
+ *
+ * The state machine cannot call the provider. It stores the rounds as pending, together with their
+ * bonus if they have one. The API then makes the call, and records its progress as steps:
+ *   unconfirmed   a request may have reached the provider
+ *   issued        the provider has the rounds
+ *   pending       the provider has refused the request, so another attempt may be made
+ *   cancelled     final
+ *
+ * A step without proof is a compare-and-set on the number of attempts, so only one of two
+ * concurrent attempts succeeds. The rounds' reference is entered with the grant, before any request
+ * leaves, so that even an early win with that reference goes to the right bonus. */
 #include "statemachine/features/bonus/plan.h"
 #include "statemachine/state/state_dialect.h"
 
@@ -22,7 +33,7 @@ static enum verdict check_player(const struct state *s, struct slice name, struc
                                                                    : VERDICT_PLAYER_BLOCKED;
 }
 
-/* Sets f->bet. */
+/* Checks the currency, amount, provider, reference and player of new free rounds. Sets f->bet. */
 static enum verdict check_names(struct state *s, const struct command *c, struct free_rounds *f)
 {
     struct principal provider;
@@ -58,7 +69,8 @@ static unsigned differences(const struct command *c, const struct free_rounds *f
            (same_terms ? 0 : CONFLICT_TERMS);
 }
 
-/* The bonus has the id of the rounds. It holds what they win, beside any funds of its own. */
+/* Grants the bonus that receives the wins of the rounds. The bonus has the same id as the rounds,
+ * and may also begin with funds of its own. */
 static void grant_bonus(struct state *s, const struct command *c, struct free_rounds *f,
                         struct decision *d)
 {
@@ -81,7 +93,8 @@ static void grant_bonus(struct state *s, const struct command *c, struct free_ro
     TRY(state_find_bonus, s, c->player, c->id, &f->bonus_seq);
 }
 
-/* Sends the wins that have this name to the rounds' bonus, or to cash. */
+/* Directs the wins whose `spins` is `name` to the rounds' bonus, or to cash if the rounds have no
+ * bonus. A name that is already in use keeps its meaning. */
 static void name_spins(struct state *s, const struct free_rounds *f, struct slice name)
 {
     uint64_t taken_by;
@@ -134,7 +147,8 @@ void rules_free_rounds(struct state *s, const struct command *c, struct decision
 
 /* ---- Steps ---- */
 
-/* Time has passed since the grant, if it waited for a retry. */
+/* Whether the provider may still be asked to issue the rounds. A retry can come long after the
+ * grant, so the expiry, the bonus and the player are checked again. */
 static enum verdict check_attempt(const struct state *s, const struct free_rounds *f)
 {
     struct bonus bonus = {.state = BONUS_ACTIVE};
@@ -163,7 +177,10 @@ static enum verdict check_step(const struct state *s, const struct free_rounds *
     return step->status == ROUNDS_UNCONFIRMED ? check_attempt(s, f) : VERDICT_APPLIED;
 }
 
-/* Counts the rounds whose wins Florin could not recognize, before they change to `status`. */
+/* At some providers a win names only the provider's own id of the rounds, which Florin does not
+ * know while the rounds are unconfirmed. This keeps the count of such rounds for the player and
+ * provider. While the count is above zero, a win with an unknown `spins` must wait
+ * (bonus_name_spins). Call this before f->status changes to `status`. */
 static void count_unnamed(struct state *s, const struct free_rounds *f,
                           enum free_rounds_status status)
 {
@@ -176,7 +193,8 @@ static void count_unnamed(struct state *s, const struct free_rounds *f,
     }
 }
 
-/* Their bonus stays, because a win may be held or on its way. */
+/* Cancels the open grant by which the provider would pay out the rounds. The rounds' bonus stays,
+ * because a win may be held or still on its way. */
 static void withdraw(struct state *s, const struct free_rounds *f)
 {
     const struct grant cancelled = {GRANT_CANCELLED, f->player, f->currency, .game = f->game};
@@ -198,7 +216,7 @@ void rules_free_rounds_step(struct state *s, const struct command *c, struct dec
         d->verdict = VERDICT_UNKNOWN_FREE_ROUNDS;
         return;
     }
-    if (f.origin == c->origin && c->origin != 0) { /* our own node has sent it again */
+    if (f.origin == c->origin && c->origin != 0) { /* the node has submitted this same step again */
         return;
     }
     free_rounds_append(copy, &f);

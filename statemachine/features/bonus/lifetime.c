@@ -1,10 +1,24 @@
-/* How a bonus begins and ends: grant, forfeit and expiry. Also the game weights that it names. */
+/* How a bonus begins and ends, and the creation of the game weights that its terms can name.
+ *
+ * A grant needs a player without debt and without an active bonus in that currency. A bonus with a
+ * wagering of 0 is cash at once, so it may be granted beside an active one.
+ *
+ * An active bonus ends once, and the end is final even if its cause is reversed later:
+ *   its wagering is met (plan.c)                      converted, in the record of that bet
+ *   a withdrawal, unless the terms keep the bonus     forfeited, in the withdrawal's record
+ *   a refund or chargeback of the deposit it names    forfeited, in that record
+ *   staff, a self-exclusion, a closure or a merge     forfeited, in a record of its own
+ *   its expiry                                        expired, in a record of its own
+ *
+ * An expiry takes effect on time, because the rules compare it with the clock. Its record may
+ * follow later, when bonus_expire_due reaches the bonus. */
 #include "statemachine/features/bonus/plan.h"
 #include "statemachine/features/protection/protection.h"
 
 /* ---- Ends ---- */
 
-/* Continues after money_begin. Returns false if *d is final. */
+/* Begins the record that ends the bonus of grant `seq`. Call money_begin first. Returns false if *d
+ * is already final, as it is for a retry. */
 static bool begin_end(struct money *m, uint64_t seq, struct decision *d)
 {
     struct entry_ref *grant = &m->original;
@@ -35,8 +49,8 @@ static void book_end(struct money *m, enum bonus_state state, struct decision *d
     money_book(m, verdict, d);
 }
 
-/* Ends an active bonus for the ledger's own reasons, which a merge does not suspend. Without a
- * reason it has expired. */
+/* Ends an active bonus on the ledger's own initiative, even if a merge has suspended the player.
+ * The bonus is forfeited with `reason`, or expires if `reason` is NULL. */
 static void end(struct state *s, uint64_t seq, const char *reason)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
@@ -90,7 +104,8 @@ void rules_bonus_end(struct state *s, const struct command *c, struct decision *
 
 void bonus_withdraw(struct money *m, enum verdict *verdict)
 {
-    /* An adopted withdrawal has not met this bonus. */
+    /* A withdrawal that a merge adopts was made by another copy of the player, which did not have
+     * this bonus. */
     if (!purse_has_live_bonus(m->state, &m->purse) || mode_is_exempt(m->state)) {
         return;
     }
@@ -101,7 +116,7 @@ void bonus_withdraw(struct money *m, enum verdict *verdict)
     }
     if (!is_legacy(m->state, LEGACY_FORFEITS_REPEATED) &&
         mode_may_precede(m->state, m->purse.bonus.seq)) {
-        return; /* an end is final, so staff decide */
+        return; /* the resent withdrawal may have preceded the bonus, so staff decide */
     }
     plan_end(m, BONUS_FORFEITED, verdict);
 }
@@ -119,7 +134,8 @@ void bonus_take_back(struct money *m, enum verdict *verdict)
     }
     struct record deposit;
 
-    /* Without shared_ids, a platform and the gateway may each have reported it. */
+    /* Gateway and id are compared, and not the seq. Without shared_ids, a platform and the gateway
+     * may each have a record of the same deposit. */
     TRY(state_record, m->state, deposit_seq, &deposit);
     if (slice_equal(deposit.gateway, m->original.record.gateway) &&
         slice_equal(deposit.id, m->original.record.id)) {
@@ -128,7 +144,8 @@ void bonus_take_back(struct money *m, enum verdict *verdict)
     }
 }
 
-/* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
+/* Ends the purse's active bonus: as expired if its expiry has passed, and otherwise as forfeited,
+ * unless `reason` is NULL. */
 static void forfeit_in(struct state *s, struct slice player, struct slice currency,
                        const char *reason)
 {
@@ -149,7 +166,7 @@ void bonus_forfeit_all(struct state *s, struct slice player, const char *reason)
 {
     struct player p;
 
-    /* Each end replaces the player's row. */
+    /* Each end replaces the player's row, so the row is read again for every currency. */
     for (unsigned i = 0; TRY(state_player, s, player, &p) && i < p.n_held; i++) {
         forfeit_in(s, player, p.held[i], reason);
     }
@@ -212,7 +229,7 @@ static enum verdict check_deposit(const struct money *m)
         money_check_owner(m) != VERDICT_APPLIED || m->original.transaction.taken_minor != 0) {
         return VERDICT_INVALID_DEPOSIT;
     }
-    /* The deposit may be on its way out again. */
+    /* A pending withdrawal may be taking the same money out again. */
     return m->purse.n_holds > 0 ? VERDICT_WITHDRAWAL_PENDING : VERDICT_APPLIED;
 }
 
@@ -310,8 +327,9 @@ enum verdict bonus_grant(struct money *m)
     return verdict;
 }
 
-/* The queue may not have reached the player's last bonus yet. A retry leaves that one alone: after
- * a restore, its bets may still be resent. */
+/* Before a new grant, books the expiry of the player's previous bonus, which the queue may not have
+ * reached yet. The retry of a known grant does not do so, because after a restore the bets of that
+ * bonus may still be resent. */
 static void grant(struct state *s, const struct command *c, struct decision *d)
 {
     uint64_t known;

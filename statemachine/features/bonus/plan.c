@@ -2,7 +2,8 @@
 
 #include "statemachine/features/bonus/plan.h"
 
-/* Bounds the time of one rollback. Older wins of the leg keep their split. */
+/* How many wins are split again when a stake is reversed. This bounds the time that one rollback
+ * takes. Older wins of the leg keep their split. */
 enum { SPLIT_AGAIN_MAX = 256 };
 
 static struct account account_of(const struct money *m, enum account_kind kind)
@@ -37,7 +38,8 @@ static bool add(int64_t *sum, wide_sum change)
     return fits;
 }
 
-/* False on overflow. */
+/* Applies the change to *b, and converts the bonus if the change completes its wagering. Returns
+ * false on overflow. */
 static bool advance(const struct state *s, struct bonus *b, const struct bonus_change *c)
 {
     enum bonus_state state = c->state != 0 ? c->state : b->state;
@@ -144,7 +146,8 @@ void bonus_collect(struct money *m, enum verdict *verdict)
     money_plan(m, own, house("bonus"), (int64_t)MAX(-p->from_house_minor, 0), verdict);
 }
 
-/* A split depends only on which stakes stand, so the order of their reversals does not matter. */
+/* The split of a win depends only on which stakes stand, so the order in which stakes are reversed
+ * does not matter. */
 wide_sum bonus_split_again(struct money *m, bool writes)
 {
     const struct restake *restake = &m->bonus.restake;
@@ -190,6 +193,8 @@ static void book_leg(struct money *m)
     }
 }
 
+/* Updates the purse's summary of its bonuses, which lets other rules see the bonus funds without
+ * reading the bonus's row. */
 static void mirror(struct purse *purse, const struct bonus *b, bool is_new)
 {
     struct purse_bonus *p = &purse->bonus;
@@ -230,6 +235,6 @@ void bonus_book(struct money *m)
     if (m->record.bonus.id.len > 0) {
         mirror(&m->purse, &p->bonus, is_new);
         m->holds_changed = true;
-        state_put_bonus(m->state, &p->bonus); /* last: the record borrows from its old row */
+        state_put_bonus(m->state, &p->bonus); /* last, as the record borrows from the old row */
     }
 }

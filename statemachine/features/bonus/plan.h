@@ -1,8 +1,18 @@
-/* The bonus's side of one money command, while it is being decided (struct money, book.h).
+/* The bonus's side of one money command, while the command is being decided (struct money, book.h).
  *
- * A rule says how the value and state of one bonus change, and the postings follow from that. It
- * calls bonus_plan before it plans a debit of the player, and bonus_collect once its own postings
- * and holds are planned. Only bonus_book writes. */
+ * A rule says only how the value and state of one bonus change. The postings follow from the
+ * difference in what the bonus is worth before and after, and house:bonus balances them. For
+ * example, if an active bonus with funds of 80 and a max_conversion of 50 converts, 50 go to the
+ * player and 30 return to house:bonus.
+ *
+ * A command takes these steps:
+ * 1. bonus_plan plans the postings towards the player. It comes before any debit of the player, so
+ *    that the debit can use that money.
+ * 2. The rule plans its own postings and holds.
+ * 3. bonus_collect plans the postings from the player, whose remaining cash is known by then.
+ * 4. bonus_book stores the result. The earlier steps write nothing.
+ *
+ * Amounts are in minor units. Loop thread. */
 #ifndef FLORIN_BONUS_PLAN_H
 #define FLORIN_BONUS_PLAN_H
 
@@ -13,7 +23,7 @@
 struct bonus_change {
     wide_sum granted, staked, won, wagered, required;
     int64_t amount_minor;   /* as in struct bonus_entry */
-    enum bonus_state state; /* 0: it stays, unless the contribution converts it */
+    enum bonus_state state; /* 0: unchanged, unless `wagered` converts the bonus */
     enum bonus_exception exception;
 };
 
@@ -24,7 +34,9 @@ void bonus_load(struct money *m, uint64_t seq);
  * player. Does nothing if *verdict is a rejection. May set balance_overflow. */
 void bonus_plan(struct money *m, const struct bonus_change *change, enum verdict *verdict);
 
-/* What m->bonus.restake adds to the leg's wins. Writes them if `writes`. */
+/* Splits the later wins of the leg again, because the stake in m->bonus.restake has left or
+ * rejoined the leg. Returns the signed change in the sum of their bonus parts. Stores the new
+ * splits only if `writes`. */
 wide_sum bonus_split_again(struct money *m, bool writes);
 
 #endif

@@ -3,7 +3,8 @@
 
 enum { BONUSES_SCANNED_MAX = 2000 }; /* for one page */
 
-/* An expiry shows before it is booked. */
+/* Reads a bonus. One that is past its expiry is shown as expired, even if the record of its end has
+ * not been booked yet. */
 static int read_bonus(const struct state *s, uint64_t seq, struct bonus *b, struct fault *fault)
 {
     if (state_bonus(s, seq, b, fault) != 0) {
@@ -16,7 +17,8 @@ static int read_bonus(const struct state *s, uint64_t seq, struct bonus *b, stru
     return 0;
 }
 
-/* The bonus before grant `after`, or 0 if that is not a grant of the player. */
+/* Sets *seq to the bonus with which a page starts: the player's newest if `after` is 0, and
+ * otherwise the one before grant `after`. *seq is 0 if `after` is not a grant to this player. */
 static int find_start(const struct state *s, struct slice player, uint64_t after, uint64_t *seq,
                       struct fault *fault)
 {

@@ -1,13 +1,29 @@
-/* Wins and settles: their bonus parts, and what a release or reversal does to those.
+/* Splits wins and settles between cash and bonus funds, and follows that split through releases and
+ * reversals.
  *
- * A share keeps its stakes and how much of the amount has reached the player. Every step changes
- * that amount, and the bonus moves by the difference in its part.
+ * The first of these cases that applies decides the split of a new win:
+ *   it corrects an earlier win that was no loss   as that win was split
+ *   its `spins` is the reference of a bonus       all goes to that bonus
+ *   it is a promotional win                       all cash
+ *   it matches free spins without a reference     all goes to their bonus
+ *   its bet or round has a leg                    in the ratio of the leg's stakes
+ *   any other win                                 all cash
  *
- * A settle never decides how a win is split. The split decides whether the win follows it. */
+ * If bonus funds paid 5 of a stake of 20, they get 10 of a win of 40. Where the right split cannot
+ * be known, the win is still paid, and its record is marked BONUS_UNMATCHED_WIN for staff.
+ *
+ * The split is stored as the win's share: the stakes that split the win, and how much of the win
+ * has reached the player. A release, a reversal or the replacement of a settle changes that paid
+ * amount, and the bonus's value changes by the difference in the amount's bonus part.
+ *
+ * A settle does not decide how a new win is split. Instead, the win's own split decides whether the
+ * win may replace the settle (bonus_may_follow). */
 #include "statemachine/features/bonus/plan.h"
 #include "statemachine/rules/netting.h"
 
-/* Adds the share to the plan, with `more_minor` paid. */
+/* Raises the share's paid amount by `more_minor`, which may be negative, and adds the share to the
+ * plan. Adds the difference in its bonus part to *change. The win of a free spin also changes the
+ * required wagering. */
 static void pay(struct money *m, struct share share, int64_t more_minor,
                 struct bonus_change *change)
 {
@@ -38,13 +54,12 @@ static void pay_settle(struct money *m, uint64_t seq, int64_t more_minor,
 
 /* ---- New wins ---- */
 
-/* Whose money a new win or settle is. */
+/* How a new win or settle is to be split, and how certain that split is. */
 struct basis {
     struct share share; /* its fallback is zero if the win is all cash and stays so */
-    uint64_t
-        since; /* the seq at which its leg began or its spins were granted; 0 without a bonus */
-    uint64_t doubted; /* a bonus that may be owed some of its cash part, or 0 */
-    bool is_guess;    /* a correction whose split is uncertain, in either direction */
+    uint64_t since;     /* the seq at which the win's leg began or its spins were granted; else 0 */
+    uint64_t doubted;   /* a bonus that may be owed some of its cash part, or 0 */
+    bool is_guess;      /* a correction whose split is uncertain, in either direction */
 };
 
 uint64_t bonus_leg_of_round(const struct money *m, const struct round *round)
@@ -52,7 +67,8 @@ uint64_t bonus_leg_of_round(const struct money *m, const struct round *round)
     return mode_kind(m->state) == MODE_REBOOKED ? m->state->mode->bonus_leg : round->bonus_leg;
 }
 
-/* The round of the win's bet, else its own. */
+/* Finds the round of the win's bet, or else the win's own round. *round is all zero if there is
+ * none in the win's currency. */
 static void find_round(const struct money *m, struct slice *name, struct round *round)
 {
     const struct record *r = &m->record;
@@ -64,6 +80,9 @@ static void find_round(const struct money *m, struct slice *name, struct round *
     }
 }
 
+/* Splits the win by the standing stakes of its leg, and links the share into the leg's list, so
+ * that the reversal of a stake can split the win again. A win that names its stake is split by that
+ * stake alone if the bet followed the end of the bonus, or if each bet has only one result. */
 static void split_by_leg(struct money *m, struct bonus_leg leg, bool names_stake,
                          struct share *share)
 {
@@ -91,7 +110,8 @@ static uint64_t named_spins(const struct money *m)
     return seq;
 }
 
-/* Whether the win is one of the player's free spins, going by its kind, provider and game. */
+/* Whether the win matches the player's free spins that have no reference, judging by the win's
+ * kind, provider and game. */
 static bool matches_spins(struct money *m)
 {
     const struct purse_bonus *p = &m->purse.bonus;
@@ -106,7 +126,8 @@ static bool matches_spins(struct money *m)
            (terms->spins_game.len == 0 || slice_equal(terms->spins_game, m->record.game));
 }
 
-/* The seq of the bonus whose reference the win has, or 0. Loads it into *b. */
+/* Returns the seq of the bonus that the win's `spins` names, and loads that bonus into *b. Returns
+ * 0 if there is none. */
 static uint64_t find_spins(const struct money *m, struct bonus *b)
 {
     const uint64_t seq = named_spins(m);
@@ -126,7 +147,9 @@ enum verdict bonus_name_spins(const struct money *m)
     if (r->requested_minor == 0 || mode_is_exempt(m->state) || named_spins(m) != 0) {
         return VERDICT_APPLIED;
     }
-    if (mode_is_late(m->state)) { /* even with a waiver: its lost grant may be waiting for one */
+    /* The grant may be lost and not repeated yet. Even a waiver does not pay the win, because the
+     * grant may itself be waiting for a waiver. */
+    if (mode_is_late(m->state)) {
         return VERDICT_UNKNOWN_BONUS;
     }
     TRY(state_unnamed_rounds, m->state, r->player, r->principal, &unnamed);
@@ -139,7 +162,8 @@ static void give_to_spins(struct basis *basis, uint64_t seq)
     basis->since = seq;
 }
 
-/* For a win without a stake that is paid as cash: a bonus whose free spins it may be from, or 0. */
+/* For a win without a stake that is paid as cash: returns the seq of a bonus whose free spins may
+ * have earned the win, or 0. */
 static uint64_t missed_spins(struct money *m)
 {
     const struct purse_bonus *p = &m->purse.bonus;
@@ -156,7 +180,7 @@ static uint64_t missed_spins(struct money *m)
     return slice_equal(m->bonus.bonus.terms.spins_provider, r->principal) ? p->seq : 0;
 }
 
-/* For a win that no reference decides. */
+/* Finds the split of a win whose `spins` names no bonus, by the stakes of its bet or round. */
 static void find_stakes(struct money *m, struct basis *basis)
 {
     const struct record *bet = &m->original.record;
@@ -199,8 +223,9 @@ static void find_stakes(struct money *m, struct basis *basis)
     }
 }
 
-/* A win that corrects another has that win's share, or none. It follows the old share in the leg's
- * list, so that only the stakes before the old win split it again. */
+/* Gives a correcting win the split of the win that it corrects, or no share if that win had none.
+ * The new share is linked next to the old share in the leg's list, so that only the reversal of a
+ * stake from before the old win splits it again. */
 static void take_old_share(struct money *m, struct basis *basis)
 {
     struct bonus_plan *p = &m->bonus;
@@ -217,7 +242,8 @@ static void take_old_share(struct money *m, struct basis *basis)
     basis->since = basis->share.bonus_seq;
 }
 
-/* The bonus that had a part in an old win, or for which that win was listed; or 0. */
+/* The seq of the bonus that had a part in an earlier win, or for which that win was marked
+ * BONUS_UNMATCHED_WIN; or 0. */
 static uint64_t bonus_of_win(const struct money *m, const struct record *win)
 {
     struct share share;
@@ -232,9 +258,10 @@ static uint64_t bonus_of_win(const struct money *m, const struct record *win)
     return seq;
 }
 
-/* The split of a correction is certain only if it names its bet, and is the one new win of one old
- * win, whose split was certain. Otherwise this returns any bonus that is involved. `own` is that of
- * a late win. */
+/* For a correcting win whose split is a guess, returns the seq of a bonus that may be concerned, so
+ * that the win is listed for staff. Otherwise returns 0. The split is certain only if the win names
+ * its bet, is the only new win of exactly one old win, and the old win's split was certain. `own`
+ * is the basis that the win would have as an ordinary late win. */
 static uint64_t guessed_bonus(struct money *m, const struct basis *own)
 {
     const struct netting *n = m->options.netting;

@@ -1,4 +1,15 @@
-/* Bets: which may use bonus funds, what they contribute, and how that is undone. */
+/* Bets of a player who has had a bonus: which bets may use bonus funds, what they add to the
+ * wagering, and how their reversal undoes both.
+ *
+ * A bet qualifies if it is in a leg of the active bonus, its game has a weight above zero, and the
+ * player has no debt. A qualifying bet of at most max_bet draws on cash first, or on bonus funds
+ * first if the terms say so. With cash of 15 and bonus funds of 50, a bet of 20 takes 15 in cash
+ * and 5 in bonus funds. At a weight of 100% it adds 5 to the wagering, or 20 if the terms count all
+ * stakes. Any other bet needs cash.
+ *
+ * A leg is a group of stakes in one round that share their wins. It keeps the sum of its stakes and
+ * of their bonus parts, and share.c splits the wins in that ratio. When a stake is reversed or
+ * reinstated, the later wins of its leg are therefore split again. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/plan.h"
@@ -9,8 +20,10 @@ static uint64_t live_bonus(const struct money *m)
     return purse_has_live_bonus(m->state, &m->purse) ? m->purse.bonus.seq : 0;
 }
 
-/* A round keeps its first bonus, so that the win of an earlier leg can replace a settle: an entry
- * concerns one bonus. Free spins need to know a leg's stakes even after their bonus has ended. */
+/* The leg that this bet begins, or all zero if no bonus is concerned. A round stays with the bonus
+ * of its first leg: a record can concern only one bonus, and the win of an earlier leg must still
+ * be able to replace a settle of the round. A bonus with unexpired free spins gets a leg even after
+ * it has ended, because its stakes are needed to tell the round's wins from free-spin wins. */
 static struct bonus_leg new_leg(const struct money *m, const struct bonus_leg *last)
 {
     const struct purse_bonus *p = &m->purse.bonus;
@@ -23,8 +36,9 @@ static struct bonus_leg new_leg(const struct money *m, const struct bonus_leg *l
     return leg.bonus_seq != 0 ? leg : (struct bonus_leg){0};
 }
 
-/* Until the round is closed, any of its wins may be for an earlier stake. A leg that a bonus still
- * has a part in therefore goes on after a win. */
+/* Whether the next stake joins `leg` even if a win has come in between. Until the round is closed,
+ * any win may be for an earlier stake. The leg therefore continues while its bonus is active, or
+ * while it has stakes of bonus funds. */
 static bool goes_on(const struct money *m, const struct bonus_leg *leg)
 {
     bool is_unclosed =
@@ -33,7 +47,8 @@ static bool goes_on(const struct money *m, const struct bonus_leg *leg)
     return is_unclosed && (leg->bonus_seq == live_bonus(m) || leg->standing.bonus_minor > 0);
 }
 
-/* A bet of zero joins no leg, so its win is split by the stakes before it. */
+/* Sets m->bonus.leg to the leg that the bet joins or begins. A bet of zero joins no leg, so that
+ * its win is split by the stakes before it. */
 static void find_leg(struct money *m)
 {
     const struct round *round = m->has_round ? &m->round : NULL;
@@ -86,7 +101,8 @@ static bool may_use_funds(const struct money *m)
     return m->bonus.weight > 0 && request_minor(m) <= largest_bet(&m->bonus.bonus.terms);
 }
 
-/* The bet's part of max_bet, if its request has more. */
+/* The stake that may count towards the wagering. If the stakes of the request exceed max_bet, each
+ * gets its share of max_bet: with a max_bet of 5, stakes of 6 and 4 count as 3 and 2. */
 static int64_t stake_within_max_bet(const struct money *m)
 {
     const int64_t stake = m->record.requested_minor, most = largest_bet(&m->bonus.bonus.terms);
@@ -101,7 +117,8 @@ void bonus_split_bet(struct money *m)
 
     bonus_begin(m);
     find_leg(m);
-    /* Another shard has taken an adopted bet from cash. */
+    /* Only a qualifying bet uses bonus funds. A bet that a merge adopts does not, because its first
+     * shard has taken it from cash. */
     if (p->leg.first_bet == 0 || p->is_late || m->purse.debt_minor != 0 ||
         mode_is_exempt(m->state)) {
         return;
@@ -136,7 +153,8 @@ void bonus_bet(struct money *m, enum verdict *verdict)
     const struct bonus_change change = {
         .staked = part, .wagered = contribution(m), .amount_minor = part};
 
-    if (stake > INT64_MAX - p->leg.placed.all_minor) { /* it bounds every other sum of stakes */
+    /* placed.all_minor is the largest sum of the leg's stakes, so no other sum can overflow. */
+    if (stake > INT64_MAX - p->leg.placed.all_minor) {
         *verdict = VERDICT_BALANCE_OVERFLOW;
         return;
     }
@@ -152,7 +170,8 @@ void bonus_bet(struct money *m, enum verdict *verdict)
     bonus_collect(m, verdict);
 }
 
-/* `sign` is -1 if the stake leaves its leg, and 1 if it rejoins it. */
+/* Plans the reversal of a bet (`sign` is -1) or its reinstatement (1). That changes the bonus's
+ * value and wagering, and the split of the leg's later wins. */
 static void restake(struct money *m, const struct record *bet, int64_t sign, enum verdict *verdict)
 {
     struct bonus_plan *p = &m->bonus;
@@ -178,6 +197,8 @@ void bonus_return_stake(struct money *m, const struct record *bet, enum verdict 
     restake(m, bet, -1, verdict);
 }
 
+/* If house:shortfall paid the bonus for the player in the rollback that is being undone, the house
+ * gets that money back before the player does. */
 void bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undone_seq,
                         enum verdict *verdict)
 {

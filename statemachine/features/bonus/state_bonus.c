@@ -154,7 +154,8 @@ int state_pop_expiry(struct state *s, struct fault *fault)
     put_number(s, number_key('q', 0, key), --n);
     while (2 * at <= n) {
         if (queue_item(s, 2 * at, &left, fault) != 0 ||
-            queue_item(s, 2 * at + 1, &right, fault) != 0) { /* at most the place of `last` */
+            /* The right child is at most the old position of `last`, whose row still exists. */
+            queue_item(s, 2 * at + 1, &right, fault) != 0) {
             return -1;
         }
         bool goes_right = precedes(right, left);

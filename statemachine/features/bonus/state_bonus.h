@@ -32,11 +32,12 @@ static inline bool is_bonus_key(struct slice key)
     return key.base[0] == 'b';
 }
 
-/* 0, or -1: a link never points to nothing. */
+/* Reads the bonus that record `seq` has granted. Returns 0 or -1: a missing row is damage. */
 int state_bonus(const struct state *s, uint64_t seq, struct bonus *b, struct fault *fault);
 void state_put_bonus(struct state *s, const struct bonus *b);
 
-/* *seq is 0 if there is none. Both return 0 or -1. */
+/* These two set *seq to the seq of the bonus's grant, or to 0 if there is no such bonus. They
+ * return 0 or -1. */
 int state_find_bonus(const struct state *s, struct slice player, struct slice id, uint64_t *seq,
                      struct fault *fault);
 int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq,
@@ -44,7 +45,8 @@ int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq
 
 #define SPINS_CASH UINT64_MAX /* free rounds that Florin has issued without a bonus */
 
-/* Likewise. */
+/* Sets *seq to the grant of the bonus whose free spins have this reference, to SPINS_CASH, or to 0
+ * if the reference is unknown. Returns 0 or -1. */
 int state_find_spins(const struct state *s, struct slice player, struct slice provider,
                      struct slice reference, uint64_t *seq, struct fault *fault);
 void state_put_spins(struct state *s, struct slice player, struct slice provider,
@@ -61,12 +63,13 @@ void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq);
  * in the queue. */
 int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault);
 
-/* The leg of a bet with a stake, or all zero. *is_late: the bet was placed after the bonus had
- * ended. 0 or -1. */
+/* Reads the leg of bet `seq`. *leg is all zero if the bet is in no leg. *is_late says that the bet
+ * was placed after the leg's bonus had ended. Returns 0 or -1. */
 int state_leg_of_bet(const struct state *s, uint64_t seq, struct bonus_leg *leg, bool *is_late,
                      struct fault *fault);
 void state_put_leg_of_bet(struct state *s, uint64_t seq, uint64_t first_bet, bool is_late);
-/* All zero if `first_bet` is. 0 or -1. */
+/* Reads the leg that begins with `first_bet`. *leg is all zero if `first_bet` is 0. Returns 0 or
+ * -1. */
 int state_bonus_leg(const struct state *s, uint64_t first_bet, struct bonus_leg *leg,
                     struct fault *fault);
 void state_put_bonus_leg(struct state *s, const struct bonus_leg *leg);
@@ -76,7 +79,7 @@ static inline struct stakes share_stakes(const struct share *share)
     return share->standing.all_minor > 0 ? share->standing : share->fallback;
 }
 
-/* The bonus part of an amount. */
+/* The bonus part of an amount, rounded down. */
 static inline int64_t share_part(const struct share *share, int64_t minor)
 {
     struct stakes by = share_stakes(share);
@@ -92,10 +95,10 @@ struct expiry {
     uint64_t seq;
 };
 
-/* The item at a position from 1, in no particular order; 0 past the end. */
+/* Reads the item at a position of the heap, counted from 1. Returns 0 beyond the last position. */
 int state_expiry_at(const struct state *s, uint64_t position, struct expiry *item,
                     struct fault *fault);
-/* The first item, by time and then seq. Both return 0 or -1. */
+/* These two read and remove the earliest item, by time and then by seq. They return 0 or -1. */
 int state_next_expiry(const struct state *s, struct expiry *next, struct fault *fault);
 int state_pop_expiry(struct state *s, struct fault *fault);
 
@@ -105,7 +108,7 @@ int state_free_rounds(const struct state *s, struct slice id, struct free_rounds
 int state_newest_free_rounds(const struct state *s, struct slice player, struct slice *id,
                              struct fault *fault);
 void state_put_free_rounds(struct state *s, const struct free_rounds *f);
-/* The same, and enters them as their player's newest. */
+/* Stores new free rounds, and makes them their player's newest. */
 void state_add_free_rounds(struct state *s, const struct free_rounds *f);
 
 int state_weights(const struct state *s, struct slice id, struct slice *weights, uint64_t *origin,
