@@ -1,14 +1,21 @@
-/* Which wins replace a settle.
+/* Decides which wins replace a settle.
  *
- * A settle is for the bet that it names, or else for the bets of its round before it. A win is for
- * the bet that it names, and pays only what exceeds a settle for that bet. A win that names none
- * meets any settle of its round that no bet has followed. Amounts never decide, and no other round
- * is touched.
+ * A settle covers the bet that it names, or else all bets that its round had before the settle. The
+ * amount of a win never decides, and only the round of the win or of its bet is considered:
+ *   a win that names a bet          replaces a settle that covers that bet
+ *   a win that names no bet         replaces the settle, unless a later bet of the round stands
+ *   the only win of a round         replaces the settle, whichever bet the win names
+ *   a promotional win               replaces nothing
+ *   a win that corrects another     replaces the settle if and only if the old win did
  *
- * A win that corrects another (rules/netting.h) replaces a settle exactly if the old win did.
+ * A correcting win takes the place of the old win (rules/netting.h). If a win of 200 has replaced a
+ * settle, so does its correction to 250.
  *
- * Any other credit of the round may be the same money, unless it is a win for another known bet. It
- * is held until staff say which it is (resolve.c). */
+ * No win replaces a final settle, and no new win replaces a settle under the policy review_settles.
+ *
+ * A credit of the round that replaces nothing may still be the money that the settle has paid,
+ * unless it is a win for another known bet. Such a credit is held until staff say which it is
+ * (resolve.c). */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/bonus.h"
@@ -51,9 +58,9 @@ void hook_stake_counted(const struct state *s, struct round *round, uint64_t seq
     }
 }
 
-/* Whether a standing bet of the round is newer than the settle or, at level 4, than the bet that it
- * names. The row counts those that have followed it from level 4 on, and the index has the others.
- */
+/* Whether a bet of the round that still stands is newer than the settle. At level 4, a settle that
+ * names a bet is dated by that bet. The round's row counts the later bets from level 4 on, and
+ * older bets are looked up in the index. */
 static bool has_later_bet(const struct state *s, const struct settle *settle)
 {
     const struct record *paid = &settle->entry.record;
@@ -86,7 +93,8 @@ static bool is_for(const struct money *m, const struct settle *settle)
     if (win->win_kind == WIN_PROMO) { /* a prize may come on top of any play */
         return false;
     }
-    if (m->options.is_only_win && win_settles(win)) { /* it is for all bets, whichever it names */
+    /* The win covers every bet, whichever it names. */
+    if (m->options.is_only_win && win_settles(win)) {
         return true;
     }
     if (win->bet.len == 0) {
@@ -96,7 +104,8 @@ static bool is_for(const struct money *m, const struct settle *settle)
                                             : m->original.record.seq < paid->seq);
 }
 
-/* Whether a win can be told from the missing one by its bet. The only win of a round cannot. */
+/* Whether the win's bet tells it apart from the missing win. That is not so for the only win of a
+ * round, which covers all of the round's bets. */
 static bool names_known_bet(const struct money *m)
 {
     return m->has_bet && !m->options.is_only_win;
@@ -120,8 +129,9 @@ static bool replaces(const struct money *m, const struct settle *settle)
     if (is_legacy(m->state, LEGACY_GUESSES_SETTLES)) {
         return legacy_win_is_for(m, settle);
     }
-    /* Nothing is left to replace, so this win is paid in full. It may still be the missing one, so
-     * it counts: the rollback of an earlier win must not bring the settle back beside it. */
+    /* Nothing of the settle is left, so this win is paid in full. It may still be the missing win,
+     * so it is counted against the settle. Otherwise the rollback of an earlier win would restore
+     * the settle, and the player would have both. */
     if (!is_legacy(m->state, LEGACY_PAYS_BESIDE_SETTLES) && m->record.win_kind != WIN_PROMO &&
         provisional_left(settle->provisional) == 0 && !names_known_bet(m)) {
         return true;
@@ -130,8 +140,9 @@ static bool replaces(const struct money *m, const struct settle *settle)
            is_for(m, settle);
 }
 
-/* Staff have said that this win would never come. It is paid, and its reason lets reports and
- * reconciliations list it. From level 6 it is held instead. */
+/* Marks a win that staff, by making the settle final, have said would never come. At level 5 the
+ * win is paid, with a reason by which reports and reconciliations list it. From level 6 the win is
+ * held instead. */
 static void mark_after_final(struct money *m, const struct settle *settle)
 {
     const struct slice id = settle->entry.record.id;
@@ -148,8 +159,9 @@ static void mark_after_final(struct money *m, const struct settle *settle)
     m->record.reason = slice_of_bytes(reason);
 }
 
-/* Plans the return of what the win replaces. That is netted within the win's record, so a player
- * who has spent the settle gets neither debt nor a shortfall. */
+/* Plans the return to the provider of the part of the settle that the win replaces. The return is
+ * netted within the win's record, so a player who has spent the settle gets neither debt nor a
+ * shortfall. */
 static void replace(struct money *m, enum verdict *verdict)
 {
     struct record *win = &m->record;
@@ -188,7 +200,8 @@ static bool awaits_review(const struct money *m)
            TRY(state_settles, m->state, &m->record, SETTLES_ALL, &settles) && settles.n_open > 0;
 }
 
-/* A replaced settle counts too, because the rollback of its win brings it back. */
+/* Whether `round` has a standing settle that this credit does not replace. A settle that other wins
+ * have fully replaced counts too, because their rollback would restore it. */
 static bool is_beside(const struct money *m, struct slice round, struct settle *settle)
 {
     return settle_of_round(m->state, &m->record, round, settle) &&

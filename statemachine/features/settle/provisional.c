@@ -8,7 +8,9 @@
 
 enum row_kind { ROW_OF_AMOUNT = '=', ROW_OF_SEQ = '#' };
 
-/* A key of early wins (settlement.c) for a bet that cannot exist: no id begins with a space. */
+/* The rows of settles share TABLE_REFERENCE with the rows of early wins (state/settlement.c), and
+ * use the same form of key. In place of a bet's id they have a name that begins with a space, which
+ * no id does. */
 static struct slice row_key(const struct record *r, enum row_kind kind, uint64_t number,
                             char out[static STORE_KEY_MAX])
 {
@@ -20,7 +22,8 @@ static struct slice row_key(const struct record *r, enum row_kind kind, uint64_t
     return (struct slice){out, put_key_text(out, len, r->currency)};
 }
 
-/* 1, 0 or -1. */
+/* Reads the fields of *settle from previous_seq on. Returns 1, 0 if the row is missing or
+ * malformed, or -1. */
 static int get_link(const struct state *s, struct settle *settle, struct fault *fault)
 {
     const struct record *r = &settle->entry.record;

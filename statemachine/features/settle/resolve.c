@@ -1,15 +1,18 @@
-/* What staff say about a held win in a round that has a settle.
- *
- * The missing win: the settle is voided and the win is released, both or neither. What the player
- * has spent of the settle becomes debt under every policy, and the release repays that debt.
- * Another win: it is released, and reports list the release by its category. */
+/* Staff's decision on a held win in a round that has a settle. After a settle of 200, a held win of
+ * 200 is one of two things:
+ * - The missing win. The settle is voided and the win is released, both or neither, so the player
+ *   gains nothing. What the player has spent of the settle becomes debt under every shortfall
+ *   policy, and the release repays that debt.
+ * - Another win. It is released, and the player gains 200. The release gets a category by which
+ *   reports list it. */
 #include "statemachine/features/settle/settle.h"
 
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/settlement.h"
 
-/* False if c names nothing that can be released. */
+/* Finds the held win that the command names. Returns false if there is none that can be
+ * released. */
 static bool find_held(const struct state *s, const struct command *c, struct entry_ref *win)
 {
     struct id_space ids;
@@ -72,7 +75,8 @@ void rules_resolve_win(struct state *s, const struct command *c, struct decision
     const bool is_held = !is_legacy(s, LEGACY_PAYS_BESIDE_SETTLES) && find_held(s, c, &win);
     const bool has_settle = is_held && find_settle(s, &win, &settle);
 
-    release.category = slice_of(""); /* a merge passes that of the other copy */
+    /* A merge passes the category that the release had on the player's other copy. */
+    release.category = slice_of("");
     if (!is_held || !c->missing_win) {
         if (has_settle && win.transaction.settle_seq != settle.provisional.seq) {
             release.category = slice_of(CATEGORY_ANOTHER_WIN);
@@ -86,7 +90,8 @@ void rules_resolve_win(struct state *s, const struct command *c, struct decision
     }
     round_guard_check(s, c, &d->verdict);
     if (d->verdict == VERDICT_APPLIED) {
-        /* A win that has replaced a part keeps the split with which it did. */
+        /* The win takes the settle's split between cash and bonus funds, unless it has already
+         * replaced a part of the settle under its own split. */
         void_and_release(s, &release, win.transaction.prepaid_minor == 0 ? win.record.seq : 0,
                          &settle.entry.record, d);
     }

@@ -1,4 +1,11 @@
-/* What staff do: pay a settle, and mark it final. */
+/* The commands by which staff pay a settle and mark it final.
+ *
+ * A settle is paid from the provider's account under the rules of any win. Its round must exist and
+ * have no standing settle. With if_seq, nothing is paid if the round has changed since staff read
+ * it, for example because the win has arrived.
+ *
+ * Marking a settle final records that the provider will never send the win. No win replaces the
+ * settle from then on. */
 #include "statemachine/features/settle/settle.h"
 
 #include "statemachine/features/bonus/bonus.h"
@@ -7,8 +14,9 @@
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/settlement.h"
 
-/* The settle of a free spin goes where its win would. Without a named bet, the first bet of the
- * round's latest play says whether it is one. */
+/* Copies the free-spin kind and `spins` from the settle's bet, so that the money goes where the
+ * spin's win would have gone. A settle that names no bet takes them from the first bet of the
+ * round's latest play. */
 static enum verdict inherit_spins(struct money *m)
 {
     const struct record *bet = &m->original.record;
@@ -51,8 +59,9 @@ static enum verdict find_names(struct money *m)
     return m->has_round ? inherit_spins(m) : VERDICT_UNKNOWN_ROUND;
 }
 
-/* Reports count the settle under the game of its bet, or else of its round's first record. Returns
- * the seq of that record, or 0 if only a tombstone has closed the round. */
+/* Sets the game under which reports count the settle: that of its bet, or else that of the round's
+ * first record. Returns the seq of the round's first record, or 0 if only a tombstone has closed
+ * the round. */
 static uint64_t find_game(struct money *m)
 {
     struct record *r = &m->record, first;
@@ -88,7 +97,8 @@ static enum verdict check(struct money *m)
     if (m->round.provisional.amount_minor != 0) {
         return VERDICT_SETTLE_STANDS;
     }
-    if (mode_kind(m->state) == MODE_REBOOKED) { /* the wins that the round has had do not stop it */
+    /* A settle that the ledger books again is not stopped by the wins that its round has had. */
+    if (mode_kind(m->state) == MODE_REBOOKED) {
         return VERDICT_APPLIED;
     }
     round_guard_check(m->state, m->command, &verdict);
@@ -98,7 +108,8 @@ static enum verdict check(struct money *m)
     return verdict;
 }
 
-/* A settle is not its bet's result: under `once`, that would bar the provider's. */
+/* A settle does not count as the result of its bet. Under `settlement: once`, it would then bar the
+ * provider's own win. */
 static enum verdict pay(struct money *m)
 {
     enum verdict verdict = check(m);
@@ -121,9 +132,9 @@ static enum verdict pay(struct money *m)
     return verdict;
 }
 
-/* The record is the provider's, so that staff release and void it like any win. Its id has a
- * suffix, because staff may well choose the id of the missing win. A rejection leaves the id free.
- */
+/* The record is stored among the provider's transactions, so that staff can release and void it
+ * like any win. Its id gets a suffix, because staff may well choose the id of the missing win,
+ * which must stay free for the provider. A rejection is not recorded. */
 void rules_settle(struct state *s, const struct command *c, struct decision *d)
 {
     struct command as_provider = *c;
@@ -168,9 +179,10 @@ static enum verdict find_last_settle(struct money *m, struct settle *settle)
     return VERDICT_APPLIED;
 }
 
-/* It happens once for a settle, and requests the amount that a late win would now pay again. A
- * settle that a win has partly replaced is refused: if the provider rolled that win back and sent
- * it again, it would be paid beside the settle. */
+/* A settle is marked final at most once. The record moves nothing, but its requested amount is the
+ * settle's, which is what a late win could now pay a second time. A settle that a win has partly
+ * replaced cannot become final: if the provider rolled that win back and sent it again, the win
+ * would no longer replace the settle. */
 void rules_settle_final(struct state *s, const struct command *c, struct decision *d)
 {
     struct command named = *c;

@@ -1,7 +1,12 @@
-/* What the reversals of wins and settles do to a settle, and how its row follows each record.
+/* Reversals that concern a settle, and the updates of a settle's rows after each record.
  *
- * Each step is netted within one record, so a player who has spent the settle gets neither debt nor
- * a shortfall from it. */
+ * - The void of a settle takes back only what no win has replaced. After a settle of 100 and a win
+ *   of 60, the void takes 40.
+ * - The rollback of a win that has replaced a settle restores the replaced part. After a settle of
+ *   100 and a win of 130, the rollback takes 30, and the settle stands again.
+ *
+ * The restored part is netted within the rollback's record, so a player who has spent the settle
+ * gets neither debt nor a shortfall from that part. */
 #include <sys/param.h>
 
 #include "statemachine/features/settle/settle.h"
@@ -34,7 +39,8 @@ static struct payout find_payout(const struct state *s, const struct entry_ref *
     return payout;
 }
 
-/* The debt that is owed again once `taken_minor` of a payout is gone. What it repaid goes last. */
+/* The debt that the player owes again once `taken_minor` of a payout has been taken back. The part
+ * of the payout that repaid debt is taken back last. */
 static int64_t debt_after(const struct payout *p, int64_t taken_minor)
 {
     if (taken_minor <= 0 || taken_minor >= p->amount_minor) {
@@ -45,8 +51,9 @@ static int64_t debt_after(const struct payout *p, int64_t taken_minor)
     return (int64_t)MAX(p->repaid_minor - MAX(kept, 0), 0);
 }
 
-/* Several reversals may each take a part of a settle. Together they bring back its repayment once.
- */
+/* Takes `minor` more from the settle, and adds to *claim the debt that this brings back. Several
+ * reversals may each take a part of one settle. Working from their running total makes them bring
+ * back the debt that the settle repaid only once. */
 static void take_from_settle(struct money *m, const struct settle *settle, int64_t minor,
                              struct claim_back *claim)
 {
@@ -72,7 +79,8 @@ static void measure_void(struct money *m, const struct settle *settle, struct un
     u->held_minor = entry_is_held(&settle->entry) ? left : 0;
     u->claim.owed_minor = left - u->held_minor;
     take_from_settle(m, settle, u->claim.owed_minor, &u->claim);
-    /* If the house wrote it off, the win or a new settle would pay it again, so it becomes debt. */
+    /* What the player has spent becomes debt even under `clamp`. If the house wrote it off, the
+     * late win or a new settle would pay the player the same money again. */
     if (m->principal.policy.shortfall == SHORTFALL_CLAMP) {
         u->claim.repaid_minor = u->claim.owed_minor;
     }
@@ -102,7 +110,8 @@ static void measure_rollback(struct money *m, const struct settle *settle, struc
 
     /* What is owed beyond the win's own part reached the player with the settle. */
     take_from_settle(m, settle, u->claim.owed_minor - (added - own_held), &u->claim);
-    /* As in a void: a held settle would pay a write-off again. */
+    /* As in a void, the missing money becomes debt and is not written off, because the held settle
+     * that follows a deferred reversal would pay it again. */
     int64_t to_hold = settle_deferred_minor(&after) - settle_deferred_minor(settle);
 
     if (to_hold > 0 && m->principal.policy.shortfall == SHORTFALL_CLAMP) {
@@ -160,7 +169,8 @@ static void mark_bets_round(const struct money *m)
     }
 }
 
-/* Returns whether the reversal is deferred. */
+/* Enters a reversal in the settle's own row. Returns whether the reversal is deferred
+ * (provisional.h). */
 static bool count_reversal(struct money *m, struct settle *settle)
 {
     const struct record *original = &m->original.record;
@@ -213,7 +223,8 @@ void hook_record_booked(struct money *m)
     if (m->hooks.n_unmatched > 0) {
         legacy_note_credit(m);
     }
-    if (r->type == COMMAND_SETTLE) { /* not in round.wins, which would bar the provider's */
+    /* A settle is not counted in round.wins, where it would bar the provider's win. */
+    if (r->type == COMMAND_SETTLE) {
         m->round.leg.wins++;
         state_put_round(m->state, r->principal, r->player, r->round, &m->round);
     } else if (m->reverses && m->original.record.type == COMMAND_SETTLE) {
