@@ -2,8 +2,9 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/features/reopening/state_reopening.h"
 
-/* A resent transaction precedes a status that staff have set since the restore. A freeze or a
- * lock always counts: staff can lift it, and a repair relies on a freeze to contain a duplicate. */
+/* Waives a status that staff have set since the restore on a player who was active, because the
+ * resent transaction is taken to have preceded that status. A freeze or a withdrawal lock is never
+ * waived: staff can lift those, and a repair relies on a freeze to stop a duplicate player. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed)
 {
     if (failed == VERDICT_PLAYER_FROZEN || failed == VERDICT_WITHDRAWALS_LOCKED ||
@@ -19,7 +20,8 @@ void hook_list_waived(const struct money *m, enum verdict check)
     state_put_waived(m->state, (struct waived){m->record.seq, check});
 }
 
-/* Whether the record may have been booked in place of its first sender's. */
+/* Whether someone other than the payment's first sender may have booked the record: a merge has
+ * adopted it, or it is from before the cluster reopened. */
 static bool may_stand_in(const struct state *s, const struct record *r)
 {
     return r->adopted || state_precedes_opening(s, r->seq);
@@ -38,9 +40,11 @@ static bool may_be_rebooked(const struct money *m)
            (m->state->reopening.closings > 0 || hook_was_merged(m->state, m->command->player));
 }
 
-/* After a restore, staff book payments from a statement, and their first senders resend them, even
- * once the cluster is open. The same id, type, gateway and player then mean the same payment. That
- * also holds for an adopted payment, whose stray may have answered such a resend. */
+/* After a restore, staff book lost payments from a statement, and the first senders resend the same
+ * payments, even after the cluster has opened. Two reports with the same id, type, gateway and
+ * player are then one payment, although each sender has its own ids. The same holds for a payment
+ * that a merge has adopted, because the player's other copy may have answered such a resend. A
+ * match is stored as an alias, so that later retries find the same record. */
 bool mode_find_payment(struct money *m, struct entry_ref *first)
 {
     struct state *s = m->state;
@@ -65,7 +69,7 @@ bool mode_find_payment(struct money *m, struct entry_ref *first)
         return TRY(state_assignment, s, &name, first) &&
                (aliased || may_stand_in(s, &first->record));
     }
-    /* Once resent, the id is taken for its sender, whatever the type. */
+    /* Once the sender has an alias, its id is taken, whatever the type of this command. */
     if (!found || (aliased && known.seq == first->record.seq)) {
         return found;
     }
@@ -77,8 +81,9 @@ bool mode_find_payment(struct money *m, struct entry_ref *first)
     return true;
 }
 
-/* A tombstone would reject a resent original with all that belongs to it: its win, or the other
- * items of its call. The rollback therefore waits for a waiver, and then for a listed original. */
+/* A tombstone would reject the original when that is resent, together with its win or the other
+ * items of its call. A rollback whose original is unknown therefore waits until it has a waiver.
+ * Even then it waits as long as the original is on the list of rejections. */
 bool mode_awaits_original(const struct money *m)
 {
     struct rejection_name name = {m->ids, .id = m->command->original};

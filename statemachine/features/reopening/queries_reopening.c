@@ -74,7 +74,8 @@ int query_reopening(struct state *s, const struct query *q, struct bytes *out, s
     return rc;
 }
 
-/* A dialect's balance call also checks a token, and so resumes a game. */
+/* A dialect's balance call (QUERY_WALLET) waits even in the resend phase. It also checks a token,
+ * so its success would let a game resume. */
 bool query_must_wait(const struct state *s, const struct query *q)
 {
     return state_is_resending(s) ? q->type == QUERY_WALLET || query_asks_if_open(q)

@@ -1,16 +1,28 @@
-/* The rules of a restored cluster's phases (types/reopening/phase.h). Return values and threads are
- * as in rules.h. */
+/* Returns a restored cluster to service (types/reopening/phase.h).
+ *
+ * A restore loses the newest transactions. Providers and gateways still have them, but resend them
+ * in no common order, and the rejections of an open cluster are final. A bet that overtook its
+ * deposit would be rejected for good, while its win would be paid. A cluster can therefore return
+ * in three phases:
+ *   closed   only staff work; other money requests get VERDICT_CLUSTER_CLOSED
+ *   resend   money is booked as resend.h describes; logins and new sessions still wait
+ *   open     normal service
+ *
+ * A cluster does not open while listed transactions are unresolved, unless the operator forces it
+ * to. docs/reference/reopening.md has the rules in full. Return values and threads are as in
+ * rules.h. */
 #ifndef FLORIN_FEATURE_REOPENING_H
 #define FLORIN_FEATURE_REOPENING_H
 
 #include "statemachine/features/reopening/state_reopening.h"
 #include "statemachine/rules/shard/rules_shard.h"
 
-/* Closes the cluster if the operator asked for it, or if the restored state was not open. */
+/* COMMAND_RESTORE. Closes the cluster if the operator asked for that, or if the restored state was
+ * not open. Also ends all pending approvals and sign-ons. */
 rule_fn rules_restore;
 rule_fn rules_open;
 
-/* rules_on_shard for a cluster that is not open. */
+/* Takes the place of rules_on_shard while the cluster is not open. */
 void rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
                            struct decision *d);
 

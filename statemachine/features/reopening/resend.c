@@ -6,7 +6,8 @@
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/dialect/play.h"
 
-/* A payment's events are numbered apart from the command types. */
+/* The events of one payment share its id, so each kind of event has a step of its own. These steps
+ * begin above those of the command types. */
 enum { STEP_OF_PAYMENT = STEP_OF_ITEM + 1 };
 
 struct attempt {
@@ -37,7 +38,8 @@ static void describe_play(const struct command *c, struct attempt *a)
     a->name.id = first.id;
 }
 
-/* a->name.id is empty if the command books nothing. */
+/* Sets the name under which the command is listed, and what the list shows of it. a->name.id is
+ * empty if the command books nothing. */
 static void describe(const struct state *s, const struct command *c, struct attempt *a)
 {
     a->name = (struct rejection_name){.provider = c->provider, .id = c->id};
@@ -65,8 +67,9 @@ static void describe(const struct state *s, const struct command *c, struct atte
     TRY(state_id_space, s, c->principal, c->player, &a->name.ids);
 }
 
-/* The transaction is booked, was decided before the restore, or has been cancelled. A rollback may
- * also leave staff nothing to release or void. */
+/* Whether the transaction needs no further retry: it is booked, was decided before the restore, or
+ * has been rolled back. A release, void or forfeit also needs none if nothing is left for it to act
+ * on. */
 static bool has_outcome(const struct command *c, const struct decision *d)
 {
     return verdict_is_success(d->verdict) || d->repeats || d->verdict == VERDICT_ROLLED_BACK ||
@@ -75,7 +78,9 @@ static bool has_outcome(const struct command *c, const struct decision *d)
             (c->type == COMMAND_VOID || c->type == COMMAND_BONUS_END));
 }
 
-/* No other transaction can change these, or the API acts on them itself. */
+/* Whether the verdict reaches the caller unchanged, and is not turned into VERDICT_DEFERRED. Either
+ * no other resent transaction could change such a verdict, or the API acts on the verdict
+ * itself. */
 static bool passes_through(enum verdict verdict)
 {
     return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
@@ -84,7 +89,8 @@ static bool passes_through(enum verdict verdict)
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 
-/* Lets a rollback of one of the call's items find out that it has to wait. */
+/* Enters the id of each item of a rejected call as a further name of that rejection. The rollback
+ * of one item can then see that its original is listed, and waits for it (mode_awaits_original). */
 static void name_items(struct state *s, const struct command *c, struct rejection_name name)
 {
     uint64_t number;
@@ -106,8 +112,9 @@ static void name_items(struct state *s, const struct command *c, struct rejectio
     }
 }
 
-/* A command that is routed by what it refers to goes to any shard while no shard has that. Its
- * next attempt may go to another one, and so would never take it off this list. */
+/* Whether the command has reached this shard only by chance. A command that is routed by the
+ * transaction or grant that it names may go to any shard while no shard has that id. Its next
+ * attempt may go to another shard, so an entry on this shard's list might never be resolved. */
 static bool is_stray(const struct state *s, const struct command *c, enum verdict cause)
 {
     struct shard_identity shard;
@@ -160,7 +167,7 @@ void resend_note_player(struct state *s, struct slice player)
     struct player p;
 
     TRY(state_person, s, player, &person);
-    for (unsigned i = 0; i < person.n_accounts; i++) { /* an exclusion reaches all of them */
+    for (unsigned i = 0; i < person.n_accounts; i++) { /* an exclusion covers every account */
         const struct slice account = slice_of(person.accounts[i]);
 
         if (TRY(state_player, s, account, &p) &&

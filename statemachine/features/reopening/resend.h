@@ -1,25 +1,33 @@
-/* Books lost transactions that arrive in any order. Return values and threads are as in rules.h.
+/* Books the transactions that a restore has lost, in whatever order they are resent.
  *
- * They were all accepted once, so a rejection now may only mean that another has not arrived yet.
- * While a cluster is not open, money_book therefore records no rejection. The caller is told to
- * retry, and the transaction is listed until it has an outcome.
+ * Each of them was accepted once, so a rejection now may only mean that another transaction has not
+ * arrived yet. While the cluster is not open, money_book therefore records no rejection. The caller
+ * gets VERDICT_DEFERRED and retries, and the transaction stays on a list until it has an outcome. A
+ * bet of 30 that arrives before the deposit of 100 that paid for it is thus booked by a later
+ * retry.
  *
- * The money rules also skip the checks that they cannot repeat; each asks mode_is_late.
+ * The money rules also skip the checks that they cannot repeat, such as that of the session. Each
+ * of those rules asks mode_is_late.
  *
- * Waiting does not always help: a later bet may have taken the money of an earlier one, and a
- * rollback may never have had an original. Staff therefore give the listed transactions a waiver
- * once everything has been sent. Their next attempts have mode.has_waiver, which sets aside the
- * checks that depend on order. New play never gets credit this way unless staff have seen it. */
+ * Waiting does not always help: a later bet may have taken the money of an earlier bet, and a
+ * rollback may never have had an original. Once everything has been resent, staff therefore give
+ * the listed transactions a waiver. Their next attempts have mode.has_waiver, which sets aside the
+ * checks that depend on order: missing money, for example, becomes debt. A waiver covers only what
+ * was listed when it was given, so a new bet never gets credit unless staff have seen it.
+ *
+ * Return values and threads are as in rules.h. */
 #ifndef FLORIN_RESEND_H
 #define FLORIN_RESEND_H
 
 #include "statemachine/rules/shard/rules_shard.h"
 
-/* rules_on_shard for a money command. Also updates the list. */
+/* Decides a money command by rules_on_shard in MODE_RESENT. Adds a rejected command to the list,
+ * and removes a command that now has an outcome. */
 void resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d);
 
-/* Call before a player's update, so that a restriction which staff repeat does not reject the
- * transactions that preceded it. */
+/* Notes which of the player's linked accounts are active. Call this before an update of the player.
+ * If staff then repeat a lost restriction, it does not reject the resent transactions that had
+ * preceded it. */
 void resend_note_player(struct state *s, struct slice player);
 
 #endif

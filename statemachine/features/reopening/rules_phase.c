@@ -18,7 +18,7 @@ static void enter(struct state *s, const struct command *c, enum cluster_phase p
     if (r->phase != CLUSTER_OPEN && phase == CLUSTER_OPEN) {
         r->opened_seq = s->seq;
     }
-    if (phase == CLUSTER_CLOSED) { /* the tail that staff had reviewed is lost again */
+    if (phase == CLUSTER_CLOSED) { /* after another restore, staff must give their waivers again */
         r->waived = 0;
     }
     r->phase = phase;
@@ -36,12 +36,15 @@ void rules_restore(struct state *s, const struct command *c, struct decision *d)
     }
     enter(s, c,
           restoration.closed || s->reopening.phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN);
-    /* The lost tail may have paid or rejected what is pending here. */
+    /* An approval that is pending in the restored state may have been paid or rejected in the lost
+     * tail. */
     TRY(state_expire_approvals, s, s->clock_ms);
     rules_end_sign_ons(s);
 }
 
-/* Whether a player who can withdraw may have been listed since the sender read the list. */
+/* Before opening, the sender locks the withdrawals of certain players on the list of waived checks,
+ * and says how far it has read that list. Returns whether a player without a lock may have been
+ * listed since then. */
 static bool has_unchecked_player(const struct state *s, const struct command *c)
 {
     enum { UNCHECKED_MAX = 1000 };
@@ -65,7 +68,9 @@ static bool has_unchecked_player(const struct state *s, const struct command *c)
     return n == UNCHECKED_MAX;
 }
 
-/* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
+/* A cluster that has opened does not return to the resend phase. But a cluster whose nodes are
+ * closed only locally also has the phase `open` in its state. r->cluster tells the two cases apart:
+ * it names this cluster only if this cluster has decided the phase. */
 void rules_open(struct state *s, const struct command *c, struct decision *d)
 {
     struct reopening *r = &s->reopening;
@@ -89,13 +94,15 @@ static bool must_wait(const struct state *s, const struct command *c)
     enum traffic traffic = command_traffic(c);
     struct principal caller;
 
-    if (state_is_resending(s)) { /* a dry run asks about new business */
+    if (state_is_resending(s)) { /* a dry run is about a new transaction, not a lost one */
         return traffic == TRAFFIC_SESSION || (traffic == TRAFFIC_EXTERNAL && c->dry_run);
     }
     if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT || c->type == COMMAND_IMPORT) {
-        return command_waits_while_closed(c); /* those two name a counterparty, not their caller */
+        /* The principal of a payment or import is its counterparty, and not its caller. */
+        return command_waits_while_closed(c);
     }
-    /* A gateway has the same commands for withdrawals as staff have. */
+    /* A gateway uses the same commands for withdrawals as staff do, so the caller's role
+     * decides. */
     return TRY(state_principal, s, c->principal, &caller) && caller.role != ROLE_PLATFORM &&
            !c->staff;
 }

@@ -71,7 +71,7 @@ static struct slice alias_key(const struct state *s, struct id_space ids, struct
     struct slice key = name_key(s, &(struct rejection_name){ids, .id = id}, out);
 
     out[0] = 'a';
-    store_le32((uint8_t *)out + 1, 0); /* it outlasts the next closing */
+    store_le32((uint8_t *)out + 1, 0); /* an alias outlasts later closings */
     return key;
 }
 

@@ -16,7 +16,7 @@
 #include "statemachine/state/hooks.h"
 #include "statemachine/types/reopening/rejection.h"
 
-/* What the attempts of one transaction have in common. */
+/* Identifies a transaction on the list of rejections. All of its retries have the same name. */
 struct rejection_name {
     struct id_space ids;
     struct slice provider; /* of a staff command */
@@ -24,7 +24,7 @@ struct rejection_name {
     uint8_t step; /* tells apart the commands that share an id; 0 if the id is the command's own */
 };
 
-/* The step under which each id in a call of several items leads to the call's rejection. */
+/* The step of the further names that a call of several items gets, one for the id of each item. */
 enum { STEP_OF_ITEM = 127 };
 
 /* A record that was booked although it failed a check. */
@@ -46,18 +46,22 @@ void state_name_rejection(struct state *s, const struct rejection_name *name, ui
 /* Lists or updates a rejection, or notes that the list is full. 0 or -1. */
 int state_add_rejection(struct state *s, const struct rejection_name *name,
                         const struct rejection *r, struct fault *fault);
-/* Does nothing if none is listed. 0 or -1. */
+/* Marks the rejection with this name as resolved, if there is one. Returns 0 or -1. */
 int state_resolve_rejection(struct state *s, const struct rejection_name *name,
                             struct fault *fault);
 
 void state_put_waived(struct state *s, struct waived waived);
-/* Reads up to `most` of them, from record `from_seq` on. Returns their number, or -1. */
+/* Reads up to `most` waived checks, from record `from_seq` on. Returns their number, or
+ * -1. */
 int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
                       struct fault *fault);
 
-/* See state_alias. A `seq` of 0 ends it. */
+/* Makes record `seq` stand for this id (state_alias in state/hooks.h). A `seq` of 0 removes the
+ * alias. */
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
+/* Whether the player was active before a change that staff have made since the cluster closed: 1, 0
+ * or -1. */
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);
 
