@@ -37,7 +37,9 @@ static enum verdict find_wallet(struct money *m)
 
 /* ---- Transactions ---- */
 
-/* A bonus or a settle has already counted on the player's history as it was. */
+/* Whether the player's wallet may take an imported transaction. An active bonus or an earlier
+ * settle rules that out, because each was decided on the player's history as it stood. So does a
+ * tombstone under the transaction's id. */
 static enum verdict check_wallet(const struct money *m)
 {
     if (m->record.gateway.len > 0 && !m->principal.policy.shared_ids) {
@@ -49,7 +51,9 @@ static enum verdict check_wallet(const struct money *m)
     return purse_has_live_bonus(m->state, &m->purse) ? VERDICT_BONUS_ACTIVE : VERDICT_APPLIED;
 }
 
-/* The opening balance can include the undoing only of what it includes, and what still stands. */
+/* An imported rollback, refund or reversal moves no money, so the opening balance must already
+ * include it. That is possible only if its original was imported too, and has not been undone in
+ * Florin since. */
 static enum verdict check_original(const struct money *m)
 {
     struct record undoing = {.imported = true};
@@ -61,7 +65,8 @@ static enum verdict check_original(const struct money *m)
                                                            : VERDICT_ALREADY_BOOKED;
 }
 
-/* Finds the round of a bet or win. A voided round would never take the win of an imported bet. */
+/* Finds the round of a bet or win, and returns whether that round is voided. A bet must not be
+ * imported into a voided round, which would never accept the bet's win. */
 static bool is_in_voided_round(struct money *m)
 {
     rules_find_round(m);
@@ -71,7 +76,9 @@ static bool is_in_voided_round(struct money *m)
 static enum verdict import_win(struct money *m)
 {
     m->has_bet = TRY(settlement_find_bet, m->state, m->ids, &m->record, &m->original);
-    if (m->has_bet && !m->original.record.imported) { /* the row would keep its real win unpaid */
+    /* The bet was placed in Florin, so the opening balance cannot include its win. An imported win
+     * would leave the real win unpaid. */
+    if (m->has_bet && !m->original.record.imported) {
         return VERDICT_ALREADY_BOOKED;
     }
     if (is_in_voided_round(m)) {
@@ -81,8 +88,8 @@ static enum verdict import_win(struct money *m)
     return VERDICT_APPLIED;
 }
 
-/* The ordinary rule links the rollback. The postings that it plans are never booked, so no policy
- * may reject them. */
+/* Uses the ordinary rule to link the rollback to its original. The postings that this rule plans
+ * are never booked, so the shortfall policy is set to one that cannot reject them. */
 static enum verdict import_rollback(struct money *m, int64_t stated_minor)
 {
     if (TRY(state_entry, m->state, m->ids, m->record.original, &m->original)) {
@@ -110,7 +117,8 @@ static enum verdict import_take_back(struct money *m)
     return verdict == VERDICT_APPLIED ? rules_take_back(m) : verdict;
 }
 
-/* Links the transaction to those that it follows. It writes only if it succeeds. */
+/* Links the transaction to the earlier transactions that it refers to. Writes nothing unless it
+ * succeeds. */
 static enum verdict link_row(struct money *m)
 {
     struct record *r = &m->record;
@@ -134,7 +142,9 @@ static enum verdict link_row(struct money *m)
     }
 }
 
-/* A reversal has no id, unless it returns only a part. False if *d is final. */
+/* Begins the record of an imported reversal. The reversal of a whole refund or chargeback takes its
+ * id from that original, and only a partial reversal keeps an id of its own. Returns false if *d is
+ * already final. */
 static bool begin_reversal(struct money *m, struct state *s, struct command *c, struct decision *d)
 {
     const struct record *taken = &m->original.record;
@@ -183,7 +193,9 @@ static enum verdict link_reversal(struct money *m)
     return VERDICT_APPLIED;
 }
 
-/* Undoing the row frees usage only where the imported usage can include it. */
+/* Returns bit `1 << period` for each limit period whose imported usage cannot include the
+ * transaction: the transaction is from another period, or the player has no usage in this one.
+ * Undoing the transaction later frees no usage in those periods. */
 static uint8_t past_periods(const struct money *m, uint64_t at_ms)
 {
     uint8_t past = 0;
@@ -223,7 +235,8 @@ static void decide(struct state *s, struct command *c, struct decision *d)
     }
 }
 
-/* Gives the command the bet behind a known reference, as a play does. */
+/* For a reference that already names `bet`: points a win or rollback at that bet, as a play does.
+ * Rejects a different bet with the same reference. */
 static enum verdict follow_reference(struct command *c, struct slice bet)
 {
     if (c->type == COMMAND_BET) {
@@ -249,11 +262,11 @@ void rules_import(struct state *s, const struct command *c, struct decision *d)
         d->verdict = c->gateway.len > 0 ? VERDICT_UNKNOWN_GATEWAY : VERDICT_UNKNOWN_PROVIDER;
         return;
     }
-    memcpy(&step, c, offsetof(struct command, currencies)); /* it has no lists */
+    memcpy(&step, c, offsetof(struct command, currencies)); /* an import has no lists */
     step.type = row.type;
     step.options = &options;
     step.spins = takes_spins(row.type, c->win_kind) ? c->spins : slice_of(NULL);
-    if (row.type == COMMAND_ROLLBACK) { /* it takes these from its original */
+    if (row.type == COMMAND_ROLLBACK) { /* a rollback takes these fields from its original */
         step.round = step.game = slice_of(NULL);
         step.win_kind = WIN_PLAIN;
     }
@@ -277,8 +290,9 @@ void rules_import(struct state *s, const struct command *c, struct decision *d)
 
 /* ---- Usage ---- */
 
-/* Raises the usage of one period. A kind that is not given is -1. Net deposits are deposits less
- * payouts, so they are set through the payouts. */
+/* Raises the usage of one period. `minor` is indexed by enum limit_kind, and has -1 for a kind that
+ * the command does not give. Net deposits are deposits less payouts, so they are set by adjusting
+ * the payouts. */
 static void raise_usage(struct money *m, enum limit_period period, const int64_t *minor)
 {
     struct purse *p = &m->purse;
@@ -316,7 +330,8 @@ static enum verdict import_usage(struct money *m, const struct command *c)
     return VERDICT_APPLIED;
 }
 
-/* Usage is kept with a balance, and only a record opens a balance. */
+/* Usage is stored with the balance of its currency, and only a record can open a balance. If the
+ * player has no balance in the currency yet, an empty opening balance is therefore booked. */
 void rules_import_usage(struct state *s, const struct command *c, struct decision *d)
 {
     struct command opening = *c;

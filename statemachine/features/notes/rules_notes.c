@@ -4,7 +4,8 @@
 
 #include "statemachine/features/notes/state_notes.h"
 
-/* An erased text cannot be compared, and a late retry must not bring it back. */
+/* Whether `note` is a retry of `first`. An erased text cannot be compared, so any text then counts
+ * as a retry, which does not bring the text back. */
 static bool repeats(const struct note *note, const struct note *first)
 {
     return note->kind == first->kind && slice_equal(note->author, first->author) &&

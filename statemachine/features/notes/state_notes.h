@@ -1,5 +1,5 @@
-/* TABLE_NOTE. It is one tree, because sorted runs would keep an erased text until their compaction.
- * A key is a letter, the length-prefixed player and a suffix:
+/* TABLE_NOTE. The table is stored as one tree, because sorted runs would keep an erased text on
+ * disk until their compaction. A key is a letter, the length-prefixed player and a suffix:
  *
  *   'b' player                 struct notebook
  *   'n' player, u32 number     struct note; the number is big-endian
@@ -16,7 +16,7 @@
 int state_notebook(const struct state *s, struct slice player, struct notebook *book,
                    struct fault *fault);
 
-/* 1 or -1: the number is at most the notebook's count. */
+/* `number` is from 1 to the notebook's count. Returns 1 or -1: a missing row is damage. */
 int state_note_at(const struct state *s, struct slice player, uint32_t number, struct note *note,
                   struct fault *fault);
 int state_note(const struct state *s, struct slice player, struct slice id, struct note *note,
@@ -24,7 +24,7 @@ int state_note(const struct state *s, struct slice player, struct slice id, stru
 
 /* Replaces a note that exists. */
 void state_put_note(struct state *s, struct slice player, const struct note *note);
-/* Adds the newest note of *book. */
+/* Stores a new note and its notebook. *book must already count the note. */
 void state_add_note(struct state *s, struct slice player, const struct notebook *book,
                     const struct note *note);
 

@@ -12,9 +12,9 @@
 /* What is left of a self-exclusion; all zero without one. */
 struct span {
     uint64_t until_ms;
-    bool on_request; /* it goes on after until_ms, until a return is requested and waited for */
+    bool on_request; /* it lasts beyond until_ms, until a return is requested and waited for */
     uint32_t return_wait_s;
-    bool is_exclusion; /* not only of breaks */
+    bool is_exclusion; /* false if the span consists only of breaks */
 };
 
 static struct span span_of(const struct state *s, struct slice account)
@@ -28,7 +28,7 @@ static struct span span_of(const struct state *s, struct slice account)
     if (player_status_if_open(&p, s->clock_ms) != PLAYER_SELF_EXCLUDED) {
         return (struct span){0};
     }
-    if (p.until_ms != 0) { /* it lapses, or the return has been requested */
+    if (p.until_ms != 0) { /* the exclusion lapses, or the return has been requested */
         return (struct span){.until_ms = p.until_ms, .is_exclusion = !p.is_break};
     }
     return e->on_request ? (struct span){e->until_ms, true, e->return_wait_s, true}
@@ -73,7 +73,7 @@ static void write_event(struct state *s, struct command *update)
     }
 }
 
-/* `copy` is an update that lengthens its player's exclusion. */
+/* Applies `copy`, an update that extends its player's exclusion to `span`. */
 static void exclude(struct state *s, struct command *copy, struct span span)
 {
     const struct terms terms = {.return_on_request = span.on_request,
@@ -94,7 +94,8 @@ static void exclude(struct state *s, struct command *copy, struct span span)
     write_event(s, copy);
 }
 
-/* The copy of an exclusion has the stricter terms of return of its source and of `account`. */
+/* The span that `account` gets from a copied exclusion. It has the stricter terms of return of the
+ * source and of the account's own rule set. A break is copied unchanged. */
 static struct span span_for(const struct state *s, struct span span, struct slice account)
 {
     struct protection protection;
@@ -108,8 +109,9 @@ static struct span span_for(const struct state *s, struct span span, struct slic
     return span_longest(span, (struct span){0, terms.return_on_request, terms.return_wait_s, true});
 }
 
-/* Gives the exclusion of `source` to each account whose own does not cover it. A break never spares
- * an account its request to return. */
+/* Copies the exclusion of account `source` to each of the person's accounts whose own exclusion
+ * does not already cover it. An account that has to request its return must still do so after a
+ * break is copied to it. */
 static void cover(struct state *s, const struct command *c, const struct person *person,
                   struct slice source, struct span span)
 {

@@ -1,7 +1,12 @@
-/* Players, their statuses and limits, and rule sets. Return values and threads are as in rules.h.
+/* Player protection: players, their statuses and limits, and rule sets.
  *
- * A change of set applies at once where it is stricter. Where it is looser, the earlier terms and
- * default limits stay for the cooling-off period that was in force. A removal is such a change. */
+ * A rule set holds the terms and default limits under which a player plays. Moving a player to
+ * another set cannot be used to escape a restriction. Where the new set is stricter, it applies at
+ * once. Where it is looser, the earlier terms and default limits stay for the cooling-off period
+ * that was in force. Removing a player's set counts as such a move.
+ *
+ * status.h has the rules of a status, person.h those of linked accounts, and rules_import.c those
+ * of an update from an import. Return values and threads are as in rules.h. */
 #ifndef FLORIN_FEATURE_PROTECTION_H
 #define FLORIN_FEATURE_PROTECTION_H
 
@@ -10,7 +15,7 @@
 rule_fn rules_rule_set_create;
 rule_fn rules_player_create;
 rule_fn rules_player_update;
-/* An update that lifts no restriction. */
+/* Applies only those parts of a player's update that lift no restriction. */
 rule_fn rules_player_tighten;
 rule_fn rules_password_set;
 
@@ -18,18 +23,20 @@ rule_fn rules_password_set;
 void rules_find_rule_set(const struct state *s, struct slice id, struct rule_set *set,
                          enum verdict *verdict);
 
-/* Keeps `terms` in force for one cooling-off period, unless the player's own are as strict. */
+/* Keeps `terms` in force for one cooling-off period, unless the player's own terms are at least as
+ * strict. */
 void protection_retain(struct protection *p, struct terms terms, uint64_t clock_ms);
 
-/* Moves *p to a set. It then borrows `id`. */
+/* Moves the player of *p to rule set `id`, which has these terms. *p then borrows `id`. */
 void protection_assign(struct protection *p, struct slice id, struct terms terms,
                        uint64_t clock_ms);
 
-/* The terms in force for *p, and those that the update brings from another copy of the player. */
+/* The terms in force for *p, tightened by any terms that the update brings from another copy of the
+ * player. */
 struct terms rules_terms_of_update(const struct state *s, const struct command *c,
                                    const struct protection *p);
 
-/* Whether the player may get a bonus with this multiple. */
+/* Whether the player's terms allow a bonus with this wagering multiple. */
 bool rules_allows_wagering(const struct state *s, struct slice player, uint32_t wagering);
 
 /* TABLE_RULE_SET has each set under its id. Return values and borrowing are as in state.h. */

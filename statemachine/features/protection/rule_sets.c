@@ -36,7 +36,8 @@ void protection_retain(struct protection *p, struct terms terms, uint64_t clock_
     if (terms_equal(terms_strictest(p->terms, terms), p->terms)) {
         return;
     }
-    /* An earlier end lies within the cooling-off period of the terms that it belongs to. */
+    /* Terms that are already being retained lose no time: the combined terms have at least their
+     * cooling-off period, and that period now starts again. */
     p->former = p->former_until_ms > clock_ms ? terms_strictest(p->former, terms) : terms;
     p->former_until_ms = clock_ms + 1000 * (uint64_t)p->former.cooling_off_s;
 }

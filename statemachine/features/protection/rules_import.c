@@ -1,12 +1,17 @@
 /* A player update from an import (SET_TIGHTEN_ONLY). An import may be repeated at any time, so it
- * must not lift a restriction that the player or staff have added since. */
+ * must not lift a restriction that the player or staff have added since.
+ *
+ * The status, the rule set and each limit of the update are compared with what the player has. The
+ * parts that are no stricter are dropped, and the rest is applied as an ordinary update. If a
+ * player has lowered an imported deposit limit from 100 to 50, repeating the import leaves it at
+ * 50. */
 #include <sys/param.h>
 
 #include "statemachine/features/protection/person.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/state/profile.h"
 
-/* An end of 0 is no end. */
+/* Whether `a_ms` is a later end than `b_ms`. An end of 0 means never. */
 static bool ends_later(uint64_t a_ms, uint64_t b_ms)
 {
     return b_ms != 0 && (a_ms == 0 || a_ms > b_ms);
@@ -45,7 +50,8 @@ static bool tightens_limit(struct state *s, const struct limits *limits,
     if (change->none || current == NULL || minor < current->amount_minor) {
         return !change->none;
     }
-    /* A default is no substitute for the player's limit, because it goes with its rule set. */
+    /* A default limit does not make the imported limit needless, because the default goes away with
+     * its rule set. */
     int64_t later_minor = !current->pending         ? current->amount_minor
                           : current->pending_amount ? current->pending_minor
                                                     : INT64_MAX;
@@ -53,8 +59,10 @@ static bool tightens_limit(struct state *s, const struct limits *limits,
     return current->set_by != change->set_by && minor <= later_minor;
 }
 
-/* An exclusion that does not lapse counts even after its `until`, unless the player has returned
- * from it. Combined with a running one, it gets the later `until` and the longer wait. */
+/* Whether an imported exclusion that does not lapse restricts the player further. Such an exclusion
+ * counts even after its `until`, unless the player has already returned from it. If another
+ * exclusion is running, the result has the later `until` and the longer wait, and update->until_ms
+ * is raised to match. */
 static bool tightens_exclusion(const struct player *p, const struct exclusion *e,
                                struct terms terms, struct command *update, uint64_t clock_ms)
 {
@@ -68,10 +76,11 @@ static bool tightens_exclusion(const struct player *p, const struct exclusion *e
                              terms.return_wait_s > e->return_wait_s);
 }
 
-/* Drops a rule set and a status that are no stricter. Another set may be looser in some field. */
+/* Drops the update's status if it is no stricter than the player's. Drops the update's rule set if
+ * the player already has one, because another set may be looser in some field. */
 static void filter_controls(struct state *s, struct player p, struct command *update)
 {
-    enum verdict unknown = VERDICT_APPLIED; /* the update rejects it */
+    enum verdict unknown = VERDICT_APPLIED; /* the update itself rejects an unknown set */
     struct protection protection;
     struct rule_set set;
 
@@ -89,7 +98,9 @@ static void filter_controls(struct state *s, struct player p, struct command *up
         (running || terms.return_on_request)) {
         tightens = tightens_exclusion(&p, e, terms, update, s->clock_ms);
     } else {
-        p.until_ms = running ? MAX(e->until_ms, s->clock_ms + 1) : p.until_ms; /* it has an end */
+        /* An exclusion that ends on request has no end in the row, but must not be compared as a
+         * permanent one. */
+        p.until_ms = running ? MAX(e->until_ms, s->clock_ms + 1) : p.until_ms;
         tightens = tightens_status(p, update, s->clock_ms);
     }
     if (!tightens) {
@@ -119,7 +130,8 @@ void rules_player_tighten(struct state *s, const struct command *c, struct decis
         }
     }
     rules_player_update(s, &update, d);
-    /* The import has created the account already, so it must not stay free to play. */
+    /* The link has failed, but the import has already created the account. The account still gets
+     * the person's exclusion, so that it is not left free to play. */
     if (d->verdict == VERDICT_TOO_MANY_ACCOUNTS && !is_legacy(s, LEGACY_FREE_SURPLUS_ACCOUNT)) {
         person_share_exclusions(s, c);
     }

@@ -4,7 +4,8 @@
 
 #include "statemachine/rules/legacy/legacy.h"
 
-/* A block that is to follow a running self-exclusion. Only rules_player_tighten makes one. */
+/* Whether the command sets a block that takes effect when the running self-exclusion ends. Only
+ * rules_player_tighten makes such a command. */
 static bool queues_block(const struct command *c)
 {
     return c->status == PLAYER_BLOCKED && (c->sets & SET_KEEPS_BLOCK) != 0;
@@ -42,7 +43,8 @@ bool status_is_forbidden(const struct state *s, const struct player *p, const st
     return c->until_ms != 0 && (until_ms == 0 || c->until_ms < until_ms);
 }
 
-/* Who is blocked, and excludes himself for a day, is not free to play after that day. */
+/* With SET_KEEPS_BLOCK, a block is remembered and resumes after the new status. A blocked player
+ * who takes a self-exclusion of one day is thus still blocked after that day. */
 static void set_status(struct player *p, const struct command *c, uint64_t clock_ms)
 {
     enum player_status before = player_status_if_open(p, clock_ms);
@@ -53,7 +55,7 @@ static void set_status(struct player *p, const struct command *c, uint64_t clock
     } else if (before == PLAYER_BLOCKED) {
         p->blocked_until_ms = player_until_at(p, clock_ms);
         p->blocked = true;
-    } /* else what is beneath a self-exclusion is beneath a longer one */
+    } /* else a block that follows the exclusion also follows its extension */
     p->status = c->status;
     p->until_ms = c->until_ms;
 }
@@ -76,7 +78,8 @@ void status_change(const struct state *s, struct player *p, struct exclusion *e,
         }
         return;
     }
-    /* A break adds no terms of return, and spares no request that is still to be made. */
+    /* A break adds no terms of return. But if the player has yet to request a return from a running
+     * exclusion, that request is still needed after the break. */
     const bool on_request =
         is_break ? running && p->until_ms == 0 : running || terms.return_on_request;
 

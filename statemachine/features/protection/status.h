@@ -1,8 +1,13 @@
-/* Changes of a player's status, closing aside. They work on copies, which the caller puts.
+/* Changes of a player's status, other than closing the account.
  *
- * A self-exclusion that does not lapse has no end in the player's row until a return is requested,
- * so a bet needs no lookup. Its terms are in struct exclusion. They read only the clock and the
- * level. */
+ * A running self-exclusion can be extended, but never shortened. It ends in one of two ways:
+ * - It lapses at the `until_ms` in the player's row.
+ * - Under terms with return_on_request, it lasts until the player asks to return and has waited
+ *   return_wait_s. The earliest time of that request is in struct exclusion. The player's row has
+ *   no end until the request is made, so a bet needs no second lookup.
+ *
+ * These functions change the caller's copies of the rows, which the caller then stores. Of the
+ * state they read only the clock and the feature level. Loop thread. */
 #ifndef FLORIN_PROTECTION_STATUS_H
 #define FLORIN_PROTECTION_STATUS_H
 

@@ -42,7 +42,7 @@ static void append_value(struct bytes *out, const char *before, struct decimal v
     bytes_append(out, text, (size_t)len);
 }
 
-/* 2026-03-31/GBP=0.86 */
+/* Appends the rate to the detail of the audit event, in the form 2026-03-31/GBP=0.86. */
 static void describe(struct bytes *out, const struct rate *rate)
 {
     char date[RATE_DATE_LEN + 1];
@@ -104,8 +104,9 @@ void rules_rates_set(struct state *s, const struct command *c, struct decision *
     d->detail = slice_of_bytes(detail);
 }
 
-/* Reads up to *room rows behind the key in `after`, which it advances. Removed rates take no room.
- * Returns 1 if more rows may follow, 0 or -1. */
+/* Appends up to *room rates that follow the key in `after`, then advances `after` and lowers *room.
+ * The empty row of a removed rate does not lower *room. Returns 1 if more rows may follow, 0 at the
+ * end, or -1. */
 static int read_rows(const struct state *s, struct slice last_date, struct bytes *after,
                      uint32_t *room, struct bytes *out, struct fault *fault)
 {

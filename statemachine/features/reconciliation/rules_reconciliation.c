@@ -2,8 +2,10 @@
 
 #include "statemachine/features/reconciliation/state_reconciliation.h"
 
-/* Saves with the same differences share what is staged, so a repeat continues where the first one
- * stopped. A save with other differences starts over, and interrupts the earlier one. */
+/* Checks a step of a save against what is staged under its id. Saves with the same differences
+ * share the staged rows, so a repeated save continues where the first stopped. A save with other
+ * differences starts over, and the next step of the earlier save then gets
+ * VERDICT_SAVE_INTERRUPTED. */
 static enum verdict admit(const struct save_step *step, const struct reconciliation_totals *totals,
                           struct reconciliation *r)
 {
@@ -64,7 +66,8 @@ void rules_reconciliation_step(struct state *s, const struct command *c, struct 
     state_put_reconciliation_totals(s, &totals);
 }
 
-/* A difference that has this person's same note already is a retry. */
+/* Checks that every listed difference exists and is open. A difference that the same person has
+ * already resolved with the same note is accepted too, because the command is then a retry. */
 static enum verdict check_resolvable(const struct state *s, const struct command *c,
                                      const struct reconciliation *r)
 {

@@ -18,11 +18,11 @@ struct reconciliation_totals {
     uint64_t bytes_today; /* stored on the UTC day of ledger time */
 };
 
-/* r->id borrows from `id`. If there is none, *r is otherwise zero. */
+/* r->id borrows from `id`. If there is no such reconciliation, the other fields of *r are zero. */
 int state_reconciliation(const struct state *s, struct slice id, struct reconciliation *r,
                          struct fault *fault);
 void state_put_reconciliation(struct state *s, const struct reconciliation *r);
-/* Also enters its number and summary. */
+/* Stores the reconciliation with its summary, and enters it under its number. */
 void state_publish_reconciliation(struct state *s, const struct reconciliation *r,
                                   struct slice summary);
 
@@ -33,7 +33,7 @@ int state_reconciliation_summary(const struct state *s, struct slice id, struct 
                                  struct fault *fault);
 int state_difference(const struct state *s, struct slice id, unsigned number,
                      struct saved_difference *d, struct fault *fault);
-/* *d may borrow from its own row, and is then invalid afterwards. */
+/* *d may borrow from the row that this call replaces. Its slices are then invalid afterwards. */
 void state_put_difference(struct state *s, struct slice id, unsigned number,
                           const struct saved_difference *d);
 
