@@ -1,4 +1,12 @@
-/* What the decisions of staff mean for later commands. */
+/* How merge decisions affect later commands (rules/legacy/hooks_merge.h).
+ *
+ * A decision is booked as a correction, so the record of the decided transaction does not show it.
+ * Suppose that the owner has rejected a bet of 30 which the stray accepted, and staff decide -30. A
+ * later win for that bet must find the bet standing, and its rollback must return the 30. The hooks
+ * here give the rules that view.
+ *
+ * A rule that is about to undo a decided transaction stops with VERDICT_DECIDED. decided_run then
+ * reverses the decision and runs the rule again, both in one draft. */
 #include <sodium.h>
 
 #include "statemachine/features/merge/merge_private.h"
@@ -38,7 +46,8 @@ static struct record record_of(struct decided decided)
     return r;
 }
 
-/* Wins do not find such a bet, so they are counted as early ones. */
+/* Describes a bet that stands only by a decision. The owner has no applied record of it, so its
+ * wins were counted as early wins, which arrive before their bet. */
 static void accept_bet(const struct money *m, const struct record *r, bool is_charged,
                        struct bet_standing *bet)
 {
@@ -163,7 +172,8 @@ static bool run_again(const struct attempt *a)
     return verdict_is_success(a->decision->verdict) && s->seq > seq_before;
 }
 
-/* Returns as run_again does. */
+/* Reverses each decision that stops the rule, and runs the rule again after each. Returns as
+ * run_again does. */
 static bool reverse_and_run(const struct attempt *a)
 {
     while (a->state->undoing.is_due) {
@@ -177,8 +187,9 @@ static bool reverse_and_run(const struct attempt *a)
     return false;
 }
 
-/* The command gets its replay or rejection with the decisions standing. Returns true if it would
- * take effect instead, without regard to them. */
+/* Runs the rule with the decisions left standing, so that a replay or an ordinary rejection reaches
+ * the caller. Returns true if the command would instead take effect without regard to the
+ * decisions; its writes must then be dropped. */
 static bool run_regardless(const struct attempt *a)
 {
     a->state->undoing.is_ignored = true;
@@ -233,7 +244,7 @@ void decided_run(rule_fn *rule, struct state *s, const struct command *c, struct
     }
     const struct attempt a = {rule, s, c, d};
 
-    s->expected = NULL; /* the rule has used up the keys that were made ahead */
+    s->expected = NULL; /* the keys that were computed ahead serve only one run of a rule */
     if (try_step(&a, reverse_and_run, true)) {
         return;
     }

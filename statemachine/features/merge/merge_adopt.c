@@ -1,8 +1,15 @@
-/* The owner adopts a stray's records.
+/* The owner adopts a stray's items.
  *
- * A record becomes the command that made it, and the ordinary rules book that with MODE_ADOPTED
- * set. If the owner has another outcome under that id, staff must decide. Only such an item is
- * tried again by a later merge. */
+ * Each record is turned back into the command that made it, and the ordinary rules book that
+ * command in MODE_ADOPTED:
+ *   the owner lacks the id                          ADOPTION_BOOKED; a rejection is copied too
+ *   the owner has the same outcome                  ADOPTION_KNOWN
+ *   the owner has another outcome                   ADOPTION_DIFFERS: staff decide
+ *   the owner lacks a record with a bonus part      ADOPTION_DIFFERS
+ *   the record follows an undecided report          ADOPTION_WAITS
+ *
+ * `screen` has the further cases. The owner stores its progress under each item's digest, so a
+ * repeated merge tries only the items that are undecided, or that have gained a twin since. */
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_dialect.h"
@@ -12,7 +19,9 @@ static bool is_void(const struct record *r)
     return r->type == COMMAND_ROLLBACK && r->actor.len > 0;
 }
 
-/* The fields of a command that acts on a transaction or round of `principal`. */
+/* Restores the fields in which a command differs from its record. The record of a void, release or
+ * settle is stored under the provider, although staff sent the command, and some records have an id
+ * that the rule has derived. */
 static void name_subject(const struct record *r, struct command *c)
 {
     bool ends_round = r->type == COMMAND_ROUND_CLOSE || r->type == COMMAND_ROUND_VOID;
@@ -65,7 +74,8 @@ static void make_command(struct adoptee *a, const struct record *r, uint64_t ori
     name_subject(r, c);
 }
 
-/* A dialect's bet reopens its round, and its refunds have no cap. */
+/* Sets whether the command is booked as a dialect's. That matters because a dialect's bet reopens
+ * its round, and its refunds have no cap. */
 static void note_dialect(struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -75,8 +85,9 @@ static void note_dialect(struct adoptee *a)
         TRY(state_dialect, a->state, r->principal, &(struct dialect_settings){0});
 }
 
-/* Whether the stray's books have the effect that the record will have here. They lack it if a
- * rollback found nothing to reverse there, and for what a round void reverses by itself. */
+/* Whether the stray's books already have the provider's or gateway's side of what the record will
+ * do here. They lack it for a rollback that found nothing to reverse on the stray, and for whatever
+ * a round void reverses at the owner. */
 static bool is_counted(const struct record *r)
 {
     if (r->type == COMMAND_ROLLBACK && r->verdict == VERDICT_APPLIED) {
@@ -85,7 +96,7 @@ static bool is_counted(const struct record *r)
     return r->verdict != VERDICT_TOMBSTONE && r->type != COMMAND_ROUND_VOID;
 }
 
-/* A retry must get the same rejection. */
+/* Records the stray's rejection at the owner, so that a retry gets the same answer. */
 static void keep_rejection(struct adoptee *a)
 {
     enum verdict verdict = a->record->verdict;
@@ -169,7 +180,8 @@ static bool agree(const struct record *own, const struct record *r)
            (r->requested_minor == 0 || slice_equal(own->currency, r->currency));
 }
 
-/* Completes the row of a new record, and closes the round that the record closed. */
+/* Copies the fields of the stray's row into the row of the newly adopted record. If the record
+ * closed its round on the stray, closes that round here too. */
 static void complete(struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -191,7 +203,8 @@ static void complete(struct adoptee *a)
     }
 }
 
-/* Whether the decision leaves the owner with the effect that the record had. */
+/* Whether the rule's verdict leaves the owner in the state that the record produced on the stray.
+ * Some rejections do, because they mean that nothing was left to do. */
 static bool has_effect(const struct adoptee *a)
 {
     enum verdict verdict = a->decision.verdict;
@@ -203,18 +216,21 @@ static bool has_effect(const struct adoptee *a)
            (verdict == VERDICT_UNKNOWN_ROUND && a->record->type == COMMAND_ROUND_CLOSE);
 }
 
-/* The result for a record that is not to be booked, or ADOPTION_BOOKED for any other. */
+/* Sorts out the records that must not simply be booked, and returns their result. Returns
+ * ADOPTION_BOOKED for a record that may be booked. */
 static enum adoption_result screen(struct adoptee *a)
 {
     const struct record *r = a->record;
 
-    /* What an earlier merge has corrected may be among the owner's own records. */
+    /* The correction of an earlier merge is not adopted, because the owner may itself have the
+     * transaction that was corrected. */
     if (r->type == COMMAND_CORRECTION &&
         (r->requested_minor == 0 || slice_is(r->category, MERGE_CATEGORY))) {
         return r->requested_minor == 0 && a->context->subject.len == 0 ? ADOPTION_KNOWN
                                                                        : ADOPTION_DIFFERS;
     }
-    /* The owner's own rules end its bonuses, and hold its settles. */
+    /* The ledger books the end of a bonus and an automatic settle by itself, and the owner's rules
+     * will do so where it is due. */
     if (r->type == COMMAND_BONUS_END || settle_is_automatic(r)) {
         return ADOPTION_KNOWN;
     }
@@ -345,7 +361,7 @@ enum adoption_result merge_adopt_record(struct adoptee *a, uint64_t origin, bool
     s->approved = &(struct approved_by){r->approver, r->approval};
     enum adoption_result result = adopt_record(a);
 
-    s->undoing.is_due = false; /* what a decision has stopped is a difference */
+    s->undoing.is_due = false; /* an undo that a decision has stopped is left to staff */
     mode_set(s, outer);
     s->actor = slice_of(NULL);
     s->approved = NULL;
@@ -366,8 +382,8 @@ static enum adoption_result adopt_item(struct state *s, const struct command *c,
     struct adoptee a = {s, &r, &item.record, .step.origin = c->origin};
     enum adoption_result result;
 
-    /* The stray has held a settle after its last call. If the owner must, it now gets the same id.
-     */
+    /* The stray's ledger booked this held settle by itself, after the call before it. If the owner
+     * has to do the same, it does so now, so that its settle gets the same id. */
     if (item.kind == MERGE_RECORD && settle_is_automatic(&r)) {
         settle_hold_deferred(s);
     }

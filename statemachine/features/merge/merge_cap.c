@@ -1,8 +1,13 @@
-/* What refunds and chargebacks can still take of a deposit after a decision.
+/* Keeps a deposit's cap right after a merge decision. The cap is what refunds and chargebacks can
+ * still take of the deposit.
  *
- * The cap follows the decided amounts, apart from what pays back a correction. A platform's
- * refunds of a duplicate deposit do not count against the payment that replaces it, so a refund of
- * that payment must state its amount. */
+ * The cap follows the decided amounts. If the owner has a deposit of 100 and staff decide that it
+ * was 120, then 120 can be refunded. The exception is the part of a decision that only pays back a
+ * duplicate which staff had taken from the player (`repaid_minor`).
+ *
+ * A platform's refunds of a duplicate deposit do not count against the payment that replaces that
+ * deposit. Florin therefore does not know what is left of such a payment, and a refund of it must
+ * state its amount. */
 #include <sys/param.h>
 
 #include "statemachine/features/merge/merge_private.h"
@@ -66,7 +71,8 @@ void merge_move_cap(const struct adoptee *a, int64_t minor)
     }
 }
 
-/* What a decision of `minor` about the deposit pays back of corrections. */
+/* The part of a decision of `minor` about the deposit that pays back corrections, and so must not
+ * raise the cap. */
 static int64_t find_repaid(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor)
 {
     const struct record *r = a->record, *own = &deposit->record;
@@ -75,7 +81,8 @@ static int64_t find_repaid(const struct adoptee *a, const struct entry_ref *depo
     merge_describe_deposit(a, own, &c);
     const bool has_gateways_figure =
         slice_equal(own->principal, r->gateway) && !slice_equal(r->principal, r->gateway);
-    /* What exceeds the difference pays back refunds or corrections. Either can be unrelated. */
+    /* Whatever the decision pays beyond the difference between the two reports pays back refunds or
+     * corrections. Not every refund or correction of the player concerns this deposit, however. */
     const wide_sum back_minor =
         has_gateways_figure ? minor : (wide_sum)minor - merge_reported_minor(a) + c.amount_minor;
     const wide_sum unexplained =

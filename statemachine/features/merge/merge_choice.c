@@ -1,7 +1,11 @@
-/* What staff can decide if the owner has another report under the id of the stray's record.
+/* Finds the choices that staff have when the owner has another report under the id of the stray's
+ * record. The two reports are either one payment (MERGE_SAME, MERGE_SAME_WITH_AMOUNT) or two
+ * (MERGE_OTHER). Where neither applies, staff give a plain amount (MERGE_AMOUNT).
  *
- * Guarantee: a choice has one meaning. If the merge cannot carry it out, or would have to guess an
- * amount, it does not offer that choice. */
+ * Each choice that is offered has exactly one meaning. If the merge cannot carry a choice out, or
+ * would have to guess an amount, it does not offer that choice. For example, MERGE_SAME without an
+ * amount is offered for two deposits only if their amounts are equal, and no refund, chargeback or
+ * debit correction has followed them. */
 #include <sys/param.h>
 
 #include "statemachine/features/merge/merge_private.h"
@@ -20,8 +24,9 @@ bool merge_was_unallocated(const struct adoptee *a)
            TRY(state_unallocated, a->state, r->gateway, r->id, &(struct unallocated){0});
 }
 
-/* What is unsettled of the record stays listed on the stray's shard. Returns false if the rules
- * reject it. */
+/* Adopts the record as a payment of its own, beside the other report. Returns false if the rules
+ * reject it. Any share that the stray's house still has in the payment stays listed on the stray's
+ * shard. */
 static bool adopt_beside(struct adoptee *a)
 {
     const uint64_t seq_before = a->state->seq;
@@ -44,7 +49,8 @@ bool merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *mi
     if (!money_sub(merge_reported_minor(a), *minor, &back_minor)) {
         return false;
     }
-    /* One sender's id is one payment, so a later merge counts on that being taken back in full. */
+    /* One sender's id names only one payment. If both reports are from the same sender, a later
+     * merge therefore relies on `other` being taken back in full. */
     const int64_t taken_minor = slice_equal(other->principal, a->record->principal)
                                     ? other->amount_minor
                                     : MAX(back_minor, 0);
@@ -96,8 +102,8 @@ static bool is_possible(const struct adoptee *a, enum merge_choice choice)
     return adopted;
 }
 
-/* Adds up the debits by which staff may have taken the deposit back. Returns false if that takes
- * too long. */
+/* Adds to *minor the debit corrections by which staff may have taken the deposit back. Returns
+ * false if the sum is incomplete, because it overflows or too many records follow the deposit. */
 static bool add_corrections(const struct adoptee *a, const struct record *deposit, int64_t *minor)
 {
     struct player player;
@@ -161,7 +167,8 @@ void merge_compare(const struct adoptee *a, struct merge_comparison *c)
     if (!same) {
         c->choices |= other && needs_own_entry(a, own) ? 0 : 1U << MERGE_AMOUNT;
     } else if (own->type == COMMAND_WITHDRAW || c->end == REPORT_REVERSED) {
-        c->choices |= 1U << MERGE_SAME; /* no undo would return an amount */
+        /* An amount is not offered, because no later undo would return it. */
+        c->choices |= 1U << MERGE_SAME;
     } else {
         c->choices |= 1U << MERGE_SAME_WITH_AMOUNT;
         c->choices |= is_complete && needs_no_amount(a, c) ? 1U << MERGE_SAME : 0;

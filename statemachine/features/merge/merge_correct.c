@@ -1,7 +1,13 @@
 /* The corrections that a merge books at the owner: offsets, payouts and the decisions of staff.
  *
- * Guarantee: over both shards, a provider's or gateway's account has each transaction as often as
- * the player's balance has it. */
+ * Guarantee: summed over both shards, a provider's or gateway's account has each transaction as
+ * often as the player's balance has it.
+ *
+ * The stray's ledger keeps its postings. An adopted record therefore posts the player's side
+ * against house:adjustment, and leaves the provider's or gateway's side to the stray's books. An
+ * offset corrects the cases in which that is not enough. If both copies have the same bet of 10,
+ * the player pays once, but the provider has been credited on both shards. An offset at the owner
+ * then moves 10 from the provider's account to house:adjustment. */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 
@@ -124,7 +130,8 @@ void merge_offset(struct adoptee *a, bool with_postings)
     book(a, &k, "offset");
 }
 
-/* The provider or gateway has the other side of a correction to the player. */
+/* Corrects the player's balance against house:adjustment, and notes the other side in
+ * a->adoption.taken, from where an offset passes it on to the provider or gateway. */
 static void correct_player(struct adoptee *a, struct correction *k, const char *word)
 {
     k->command.category = slice_of(MERGE_CATEGORY);
@@ -134,7 +141,8 @@ static void correct_player(struct adoptee *a, struct correction *k, const char *
     }
 }
 
-/* A withdrawal ends only once in a ledger, so this cannot be a confirmation. */
+/* A withdrawal can end only once in a ledger, and the owner's has been cancelled. The payout is
+ * therefore booked as a correction, and not as a confirmation. */
 void merge_adopt_payout(struct adoptee *a)
 {
     const struct record *r = a->record;

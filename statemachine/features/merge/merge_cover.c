@@ -1,7 +1,11 @@
-/* Covers the loss of a stray's records, when its shard is restored after a merge.
+/* Keeps the books right if a stray's shard is restored after a merge, and loses records that the
+ * owner has adopted.
  *
- * The owner's entries leave the provider's or gateway's side to the stray's books. Each pass marks
- * the records that the strays still have, and the owner then books that side of the others. */
+ * An adopted record leaves the provider's or gateway's side to the stray's books (merge_correct.c),
+ * so that side disappears with the stray's record. Each run of a merge, called a pass, marks the
+ * records that the strays still have. MERGE_COVER then books the missing side of every other record
+ * at the owner, by an offset. If a lost record appears again in a later pass, that offset is
+ * reversed. */
 #include "statemachine/features/merge/merge_private.h"
 
 enum { ITEMS_PER_COMMAND = 256 };

@@ -1,8 +1,17 @@
-/* The decisions of staff about what two copies of a player disagree on.
+/* Carries out staff's decisions on the items about which two copies of a player disagree.
  *
- * Guarantees: a decided id is taken at the owner, so that a resend moves nothing. The amount stays
- * with the transaction, for its undo (decided.c), for the cap on a deposit's refunds, and for the
- * number of a bet's or round's wins. */
+ * A decision gives the amount that the player gains or loses, compared with the owner's outcome. If
+ * the owner has rejected a bet of 30 that the stray accepted and the provider has booked, staff
+ * decide -30. The amount is booked as a correction. For two reports of a payment, staff say instead
+ * whether they are the same (merge_choice.c). docs/reference/older-levels/merge-decisions.md lists
+ * the cases.
+ *
+ * Guarantees:
+ * - A decision is applied whole or not at all, and only once for each item.
+ * - A decided id is taken at the owner, so that a resend moves nothing.
+ * - The amount is stored with the transaction. It then counts in the transaction's undo
+ *   (decided.c), in the cap on a deposit's refunds (merge_cap.c), and in the number of wins of a
+ *   bet or round. */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
@@ -84,8 +93,9 @@ bool merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, 
     return true;
 }
 
-/* Names the decision about the record by the transaction that has its id at the owner. All
- * assignments of a payment share that payment's. Returns whether it is another sender's. */
+/* Computes the name under which a decision about the record is stored: that of the owner's
+ * transaction with the record's id. All assignments of one payment use the payment's id. Returns
+ * whether the owner's transaction is from another sender. */
 static bool name_decision(const struct adoptee *a, uint8_t name[static HASH_BYTES])
 {
     struct record r = *a->record;
@@ -125,8 +135,10 @@ static int64_t whole_amount(const struct record *r)
     return r->debit.kind == ACCOUNT_PLAYER ? -r->requested_minor : r->requested_minor;
 }
 
-/* The provider has the whole of a bet or win that stands, but the player only the decided cash.
- * `own` is the owner's row, and `has_outcome` whether that was more than a tombstone before. */
+/* Sets a->bonus_minor for a bet or win in which the stray's bonus had a part. If the transaction
+ * stands, the provider's account must get its whole amount, while the player gets only the cash
+ * that staff have decided. The house takes over the rest. `own` is the owner's row, and
+ * `has_outcome` says whether that row was more than a tombstone before this decision. */
 static void take_over_bonus_part(struct adoptee *a, const struct entry_ref *own, bool has_outcome,
                                  int64_t minor)
 {
@@ -163,7 +175,8 @@ static bool pays_win(const struct record *r, struct decided decided)
     return is_credit && (decided.minor > 0 || decided.bonus_minor > 0);
 }
 
-/* Books the correction, and notes it with the transaction that now has the id. */
+/* Books the decision's correction, and stores the decision with the transaction that now has the
+ * id. Returns false if the decision is rejected. */
 static bool correct(struct adoptee *a, const struct command *c, struct slice item, int64_t minor)
 {
     uint8_t name[HASH_BYTES];
@@ -172,7 +185,7 @@ static bool correct(struct adoptee *a, const struct command *c, struct slice ite
     name_decision(a, name);
     TRY(state_decided, a->state, name, &earlier);
     if (decided_stands(earlier) || (minor == 0 && earlier.item.len > 0)) {
-        a->bonus_minor = 0; /* it is counted already, or the owner has undone it */
+        a->bonus_minor = 0; /* the bonus part is counted already, or was undone */
     }
     const struct decided decided = {minor, item, a->bonus_minor, a->repaid_minor};
 
@@ -187,7 +200,8 @@ static bool correct(struct adoptee *a, const struct command *c, struct slice ite
     if (a->decision.verdict != VERDICT_APPLIED) {
         return false;
     }
-    /* No amount can say that a free bet stands, and a win for it shows that it does. */
+    /* A bet of zero has no amount by which staff could say that it stands. It is still stored as
+     * decided, because a win for it would show that it does stand. */
     bool is_free_bet = a->record->type == COMMAND_BET && a->record->requested_minor == 0 &&
                        a->record->verdict == VERDICT_APPLIED && !decided_stands(earlier);
 
@@ -229,7 +243,8 @@ static bool decide_same(struct adoptee *a, const struct command *c, struct slice
     return correct(a, c, item, minor);
 }
 
-/* The owner adopts nothing of the record. `other` is the report that it then stands for, or 0. */
+/* Carries out a decision by a correction alone, without adopting the record. `other` is the seq of
+ * the owner's report that stands for the record from now on, or 0. */
 static bool decide_amount(struct adoptee *a, const struct command *c, struct slice item,
                           uint64_t other, int64_t minor)
 {
@@ -265,7 +280,8 @@ static bool decide_record(struct adoptee *a, const struct command *c, struct sli
     if (!merge_offers(&comparison, decision.choice)) {
         return false;
     }
-    if (decision.choice == MERGE_OTHER) { /* if the rules reject it, a correction has its effect */
+    /* If the rules reject the record, a correction moves its amount instead. */
+    if (decision.choice == MERGE_OTHER) {
         if (merge_adopt_other(a)) {
             return correct(a, c, item, 0);
         }
@@ -286,8 +302,9 @@ static bool decide_record(struct adoptee *a, const struct command *c, struct sli
     return decide_amount(a, c, item, comparison.seq, decision.minor);
 }
 
-/* The assignments of one payment are listed separately, and the decision about one of them answers
- * the others. Returns as decide_record does. */
+/* Decides a report that has a twin at the owner, or that waited for one. The assignments of one
+ * payment are listed separately, and the decision about one of them answers the others, so adoption
+ * is tried again first. Returns as decide_record does. */
 static bool decide_awaited(struct adoptee *a, const struct command *c, struct slice item,
                            struct merge_decision decision)
 {
@@ -299,7 +316,8 @@ static bool decide_awaited(struct adoptee *a, const struct command *c, struct sl
     return result != ADOPTION_WAITS;
 }
 
-/* Lets a record stand for a grant or reference, so that the ledger has the decision. */
+/* Decides a grant or a reference. Neither has a record, so this makes one up in *r and books a
+ * correction of zero, which puts the decision in the ledger. */
 static bool decide_other(struct adoptee *a, const struct command *c, const struct merge_item *item,
                          struct record *r, enum merge_choice choice)
 {
@@ -319,7 +337,9 @@ static bool decide_other(struct adoptee *a, const struct command *c, const struc
     return a->decision.verdict == VERDICT_APPLIED;
 }
 
-/* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
+/* If the listed record is the correction of an earlier merge's decision, replaces *item and *r by
+ * the item that was decided. Staff decide that item again, so that a later undo of its transaction
+ * finds the decision at this owner. */
 static void take_subject(const struct merge_record *listed, struct merge_item *item,
                          struct record *r)
 {

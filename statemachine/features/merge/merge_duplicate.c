@@ -1,8 +1,12 @@
-/* Takes back a deposit whose payment the player now also has by an assignment.
+/* Takes back a duplicate deposit. The player has the same payment twice if one copy has it as a
+ * deposit, and the other copy has it by the assignment of an unallocated payment.
  *
- * The assignment must be the one that stays, because the gateway's events go to the house's row.
- * Staff on another copy may have taken the same duplicate back under any id, so a later merge lists
- * the two for a decision. */
+ * The assignment must be the one that stays, because the gateway's later events go to the row of
+ * the unallocated payment. The deposit is taken back by a refund with the id ID:merged. A refund or
+ * chargeback that both the house and the player have paid is returned to the player.
+ *
+ * Staff on another copy may have taken the same duplicate back under any id. A later merge cannot
+ * recognize that, so it lists the records for a decision. */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
@@ -62,7 +66,7 @@ bool merge_may_echo_house(const struct adoptee *a)
            borne.record.type == COMMAND_UNALLOCATED && slice_equal(borne.record.original, payment);
 }
 
-/* Sets a->decision. */
+/* Runs a rule in the merge's own mode, and sets a->decision. */
 static void run(struct adoptee *a, rule_fn *rule, const struct command *c)
 {
     const struct mode *outer = mode_set(a->state, MERGE_OWN_MODE(a->state));
@@ -72,7 +76,8 @@ static void run(struct adoptee *a, rule_fn *rule, const struct command *c)
     mode_set(a->state, outer);
 }
 
-/* Tells the house what a sender has returned of `id` to the player. */
+/* Sends the gateway's event which says that only `left_minor` of refund or dispute `id` is still
+ * lost, so that the house's entry agrees with what was returned to the player. */
 static void reinstate(struct adoptee *a, struct slice id, int64_t left_minor)
 {
     const struct record *r = a->record;
@@ -89,8 +94,10 @@ static void reinstate(struct adoptee *a, struct slice id, int64_t left_minor)
     run(a, rules_gateway_event, &c);
 }
 
-/* The house has borne `id`. If the player has paid it out of the duplicate too, returns that: by a
- * reversal or, as the gateway's own would bar the house's, by lowering *minor. */
+/* The house has paid refund or dispute `id`. If the player has also paid it, out of the duplicate
+ * deposit, this returns the player's payment. A platform's entry is reversed. The gateway's own
+ * entry is not, because that reversal would use up the id that a reversal of the house's entry
+ * needs; *minor, the amount to take back, is lowered instead. */
 static void return_echo(struct adoptee *a, struct command c, uint64_t deposit_seq, struct slice id,
                         int64_t *minor)
 {

@@ -1,5 +1,12 @@
-/* Lists what a stray copy of a player has: its records, oldest first, then its dialect references
- * and grants. Each command does a bounded part. */
+/* Exports a sealed stray: first its records, oldest first, then its dialect references, and then
+ * its grants.
+ *
+ * Each command returns one page and the position of the next, so its work is bounded. The records
+ * of one atomic call stay on one page, because the owner must book them together. The owner cannot
+ * read the stray's state, so each record comes with a struct merge_record, which has what the
+ * stray's rows say about the record.
+ *
+ * Exporting also closes the stray's rounds that still wait for a result. */
 #include <stdio.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
@@ -34,8 +41,9 @@ struct export
 
 /* ---- Records ---- */
 
-/* An assignment's deposit is followed by the house's release of that payment. Its own id may be
- * from another shard. */
+/* If the deposit is the assignment of an unallocated payment, finds that payment. Such a deposit is
+ * recognized by the record after it, the house's release of the payment. The deposit's own id is no
+ * guide, because it may have been made on another shard. */
 static bool find_assigned(const struct export *x, const struct record *deposit,
                           struct unallocated *payment)
 {
@@ -53,7 +61,8 @@ static bool find_assigned(const struct export *x, const struct record *deposit,
            TRY(state_unallocated, x->state, next.gateway, next.original, payment);
 }
 
-/* Takes as many of the house's entries as a list can have. */
+/* Sets m->twins: for each of the house's entries, whether a platform has reported it too. Reads at
+ * most HANDOVER_ENTRIES_MAX entries from *in. */
 static void describe_entries(struct export *x, const struct record *r, struct cursor *in,
                              struct merge_record *m)
 {
@@ -99,7 +108,8 @@ static bool describe_deposit(struct export *x, const struct record *r, struct me
     return true;
 }
 
-/* `taken` is a refund or chargeback. */
+/* Sets m->payment to the gateway's id of the payment that `taken`, a refund or chargeback, has
+ * taken from. */
 static void name_payment(const struct export *x, const struct transaction *taken,
                          struct merge_record *m)
 {
@@ -148,7 +158,8 @@ static void describe_withdrawal(const struct export *x, const struct record *r,
     m->is_pending = hold.closed_by == 0;
 }
 
-/* Reports count a rollback or reversal under the transaction that it undoes. */
+/* Sets the category of the record's offset. Reports count a rollback or reversal under the type of
+ * the transaction that it undoes. */
 static void name_offset(struct export *x, const struct record *r, struct merge_record *m)
 {
     struct entry_ref subject = {.record = *r};
@@ -177,7 +188,9 @@ static void name_offset(struct export *x, const struct record *r, struct merge_r
     m->offset = slice_of(promo ? MERGE_OFFSET_PROMO_WIN : x->offset);
 }
 
-/* An open payment that must go to this player cannot leave the stray's shard, so staff decide. */
+/* Notes whether the record belongs to an entry by staff that a gateway's event has replaced. If
+ * that has left an open payment which must go to this player, the payment cannot leave the stray's
+ * shard, so the record is marked for a decision. */
 static void describe_replacement(const struct export *x, const struct record *r,
                                  struct merge_record *m)
 {
@@ -196,7 +209,8 @@ static void describe_replacement(const struct export *x, const struct record *r,
     }
 }
 
-/* The reversal of a stake may have split a win again since its record. */
+/* Sets the record's bonus part. The share is more current than the record, because the reversal of
+ * a stake may have split the win again. */
 static void describe_play(const struct export *x, const struct record *r, struct merge_record *m)
 {
     struct share share;
@@ -205,8 +219,8 @@ static void describe_play(const struct export *x, const struct record *r, struct
     m->bonus_minor = has_share ? share_part(&share, r->amount_minor) : r->bonus.amount_minor;
 }
 
-/* Whether a bonus has a part in a later win of the settle's provider and currency, or that takes
- * too long to tell. */
+/* Whether a bonus has a part in a later win of the settle's provider and currency. Also true if
+ * more than SEARCHED_MAX records follow the settle. */
 static bool precedes_bonus_win(const struct export *x, const struct record *settle)
 {
     struct player player;
@@ -227,8 +241,8 @@ static bool precedes_bonus_win(const struct export *x, const struct record *sett
     return r.previous > settle->seq;
 }
 
-/* A win that staff decide replaces nothing on the owner. If such a win may have replaced the
- * settle, they therefore decide the settle too. */
+/* A win with a bonus part needs a decision, and a decided win replaces no settle at the owner. If
+ * such a win may have replaced this settle, the settle is marked so that staff decide it too. */
 static void describe_settle(const struct export *x, const struct record *r, struct merge_record *m)
 {
     struct settle settle;
@@ -252,7 +266,8 @@ static void describe_correction(const struct export *x, const struct record *r,
     m->bonus_minor = decided.bonus_minor < 0 ? -decided.bonus_minor : decided.bonus_minor;
 }
 
-/* Returns false if a later command has to continue indexing a payment of level 2. */
+/* Fills *m with what the stray's state says about the record. Returns false if the record's payment
+ * is from level 2 and is not fully indexed yet; the next command continues that work. */
 static bool describe(struct export *x, const struct record *r, const struct transaction *row,
                      struct merge_record *m)
 {
@@ -324,7 +339,8 @@ static void describe_report(struct export *x, const struct record *r, const stru
     m->follows = (struct slice){(const char *)x->follows, sizeof x->follows};
 }
 
-/* A round that waits for a result goes on at the owner, so reports must stop waiting here. */
+/* A round that still waits for its result continues at the owner. It is closed on the stray, so
+ * that the reports of this shard stop waiting for it. */
 static void close_round(const struct export *x, const struct record *bet)
 {
     char provider[ID_MAX], name[ID_MAX], id[ID_MAX + 1];
@@ -382,7 +398,8 @@ static bool add_record(struct export *x, uint64_t seq, bool may_begin_call, uint
     return true;
 }
 
-/* Lowers *seq to a record of the player that is not far beyond the position. */
+/* Uses the index's samples to lower *seq to a record of the player that is not far beyond the
+ * export's position. The walk back to that position is then short. */
 static void find_sample(const struct export *x, uint64_t *seq)
 {
     struct index_key after = index_key(INDEX_SAMPLE, x->player, slice_of(NULL), x->at.seq);
@@ -405,7 +422,9 @@ static void find_sample(const struct export *x, uint64_t *seq)
     exit_close(x->state, &scan);
 }
 
-/* A player's records are linked from the newest to the oldest. */
+/* A player's records are linked from the newest to the oldest, so this collects the seqs of a
+ * stretch backwards, and then adds the records in order. The last loop completes a call that
+ * continues beyond the stretch. */
 static void export_records(struct export *x, uint64_t last_seq, struct bytes *seqs)
 {
     struct record r = {.previous = last_seq};
@@ -433,7 +452,8 @@ static void move_past(struct export *x, struct slice key)
     x->at.key = (struct slice){memmove(x->key, key.base, key.len), key.len};
 }
 
-/* The rows of early wins have a further text, and the owner derives its own. */
+/* The table also has the rows of early wins, whose keys have one more text. Those are skipped,
+ * because the owner derives its own. */
 static void add_reference(struct export *x, struct slice key, struct slice value)
 {
     struct cursor in = cursor_of(key.base, key.len);

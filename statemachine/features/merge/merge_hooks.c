@@ -1,10 +1,11 @@
-/* What an adoption means for the money rules (rules/mode.h), and the merge hooks that need
- * no decision's row. */
+/* How the money rules behave for an adopted command (rules/mode.h), and those hooks of
+ * rules/legacy/hooks_merge.h that do not read a decision's own row. decided.c has the others. */
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_dialect.h"
 
-/* Another shard has accepted the command. Only what cancels it here still applies. */
+/* Another shard has already accepted the command, so it is rejected here only if its round is
+ * voided, or if the player has no room for another currency. */
 enum verdict mode_check_exempt(const struct money *m)
 {
     const struct adoption *adoption = mode_adoption(m->state);
@@ -75,7 +76,8 @@ bool hook_was_merged(const struct state *s, struct slice player)
     return TRY(state_merge_status, s, player, &(struct merge_status){0});
 }
 
-/* An adopted record has no posting for what the house has forgiven on its first shard. */
+/* An adopted rollback has no posting for what the house wrote off on its first shard. That part is
+ * computed as what the player has neither paid nor been lent. */
 bool hook_house_part(const struct record *r, int64_t *minor)
 {
     *minor = 0;
@@ -89,7 +91,8 @@ bool hook_house_part(const struct record *r, int64_t *minor)
     return r->adopted;
 }
 
-/* A merge may have left the refunds of one payment on two deposits. */
+/* After a merge has taken a duplicate back, the refunds of one payment may be spread over two
+ * deposits. What is left of the payment is then unknown, so a refund must state its amount. */
 bool hook_needs_amount(const struct money *m)
 {
     const struct record *deposit = &m->original.record;

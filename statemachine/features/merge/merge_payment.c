@@ -1,8 +1,13 @@
-/* Adopts the records of a payment that the house has held on either copy.
+/* Adopts the records of a payment that has been unallocated on either copy's shard.
  *
- * One copy's house may have borne a refund that the other copy's player has paid, so the records of
- * the two do not correspond. The gateway's events do. They are decided again at the owner, where
- * each counts once, and what is left of the payment is assigned. */
+ * Such records cannot be adopted one by one. Suppose that a gateway reports a payment of 100 and a
+ * refund of 30. A shard that credits the player at once has a deposit of 100 and a refund of 30. On
+ * a shard where the payment is unallocated, the house pays the refund, and staff later assign a
+ * deposit of 70. The records differ, but the gateway's events are the same.
+ *
+ * The merge therefore rebuilds the gateway's events from the stray's records, and decides them
+ * again at the owner, where each event counts once. What is left of the payment is then assigned to
+ * the player. */
 #include <limits.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
@@ -22,7 +27,8 @@ static struct command event_of(const struct adoptee *a, struct slice id)
                             .currency = r->currency, .key = r->key,  .reason = r->reason};
 }
 
-/* Does nothing after a rejection. */
+/* Decides one event of the payment at the owner, and sets a->decision. Does nothing if a->decision
+ * is already a rejection. */
 static void send_event(struct adoptee *a, enum payment_event kind, struct slice id, int64_t minor)
 {
     const char payload = (char)kind;
@@ -46,8 +52,9 @@ static void send_event(struct adoptee *a, enum payment_event kind, struct slice 
     }
 }
 
-/* Whether a platform's entry under `id` is this refund or chargeback. Unless staff have said that
- * the two senders' payments are one, it must be of the gateway's own deposit, and agree in full. */
+/* Whether a platform's entry under `id` is the same refund or chargeback as the gateway's. If staff
+ * have said that the two senders' payments are one, the id and type are enough. Otherwise the entry
+ * must be against the gateway's own deposit, have the same amount, and not have been reversed. */
 static bool is_echoed(const struct adoptee *a, enum command_type type, struct slice id,
                       int64_t minor)
 {
@@ -67,8 +74,10 @@ static bool is_echoed(const struct adoptee *a, enum command_type type, struct sl
            event_left_minor(&taken) == minor;
 }
 
-/* The player may have paid it by another sender's report. Its event would not find that once the
- * house has the id. If the stray has both reports, the owner needs both. */
+/* Sends the event of a refund or chargeback, unless the player has already paid it. The player may
+ * have done so by a platform's report, which the event would no longer find once the house has the
+ * id, so the two are equated first. They stay apart if the stray has both reports, because the
+ * owner then needs both. */
 static void send_take_back(struct adoptee *a, enum command_type type, struct slice id,
                            int64_t minor, bool has_twin)
 {
@@ -100,7 +109,8 @@ static bool read_entry(struct handover_entry entry, uint8_t scale, enum command_
     return play_amount_valid(amount) && play_amount_to_minor(amount, scale, minor, &exact) == 0;
 }
 
-/* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
+/* Sends the gateway's events that one entry of the house stands for. An entry that staff or a
+ * handover have made stands for none. */
 static void send_entry(struct adoptee *a, struct handover_entry entry, bool has_twin)
 {
     struct slice stem = {entry.id.base, entry.id.len - strlen(REVERSE_SUFFIX)};
@@ -127,7 +137,8 @@ static void send_entry(struct adoptee *a, struct handover_entry entry, bool has_
     }
 }
 
-/* One that the owner rejects leaves the record to staff, but does not stop the others. */
+/* Sends the events of all of the house's entries. If the owner rejects an event, the record is left
+ * to staff, but the other events are still sent. */
 static void send_entries(struct adoptee *a)
 {
     struct cursor in = cursor_of(a->context->entries.base, a->context->entries.len);
@@ -157,7 +168,8 @@ void merge_reject_entries(struct adoptee *a)
                        .at_ms = deposit->at_ms};
     struct adoptee entry = {a->state, &r, .step.origin = a->step.origin};
 
-    /* The gateway's events of a payment that the owner's house has do not reach the player. */
+    /* If the owner's house has the payment, the gateway's events go to the house and cannot reach
+     * the player. */
     if (TRY(state_unallocated, a->state, r.gateway, context->payment, &(struct unallocated){0})) {
         return;
     }
@@ -216,7 +228,9 @@ bool merge_is_superseded(struct adoptee *a)
            slice_equal(own.record.principal, r->gateway);
 }
 
-/* The owner has the payment's id. Unless that is the payment, an entry by staff gives way. */
+/* The owner has a transaction under the payment's id. Succeeds if that is the player's deposit of
+ * this same payment. Otherwise the gateway's payment replaces it if it is an entry by staff, and is
+ * rejected if it is not. */
 static void match_entry(struct adoptee *a, struct event *e, const struct record *own, int64_t minor)
 {
     const char kind = PAYMENT_RECEIVED;
@@ -234,7 +248,8 @@ static void match_entry(struct adoptee *a, struct event *e, const struct record 
     replace_payment(&received);
 }
 
-/* Makes the owner's payment the player's, or rejects it. e->payment is valid if is_unallocated. */
+/* Makes sure that the owner has the payment and that it can go to this player, or else rejects the
+ * event. Afterwards, e->payment is valid if e->is_unallocated. */
 static void claim_payment(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
@@ -262,8 +277,8 @@ static void claim_payment(struct adoptee *a, struct event *e)
     }
 }
 
-/* After a rejection: whether the player has the payment with another amount. Staff decide only
- * that, so its refunds and disputes are adopted like any others. */
+/* After a rejection: whether the player does have the payment, but with another amount. Staff then
+ * decide only the amount, so the payment's refunds and disputes are adopted as usual. */
 static bool differs_in_amount(const struct adoptee *a, struct event *e)
 {
     struct entry_ref own;
@@ -281,7 +296,8 @@ static void adopt_deposit(struct adoptee *a, struct event *e)
     if (context->payment_minor > 0) {
         a->adoption.deposit = a->record->id;
     }
-    /* With the actor of the assignment, the gateway's events would pass for entries by staff. */
+    /* The actor and approver of the assignment are cleared for now, or the gateway's events would
+     * be recorded as entries by staff. */
     const struct approved_by *approved = s->approved;
 
     s->actor = slice_of(NULL);
@@ -297,7 +313,8 @@ static void adopt_deposit(struct adoptee *a, struct event *e)
     }
 }
 
-/* A refund or chargeback names a deposit, which may have another id here. */
+/* Adopts a refund or chargeback, and returns as merge_adopt_payment does. Its deposit may have
+ * another id at the owner, so a->step.original may be changed. */
 static bool adopt_take_back(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
@@ -309,7 +326,7 @@ static bool adopt_take_back(struct adoptee *a, struct event *e)
 
     if (is_renamed && event_find(e, id, &found) && is_by_staff(&found.record) &&
         found.transaction.rolled_by != 0) {
-        id = r->id; /* it has given way here too */
+        id = r->id; /* the entry by staff has been replaced at the owner too */
     }
     if (e->is_unallocated && event_find(e, r->id, &found)) { /* the house may have borne it */
         return found.record.type == COMMAND_UNALLOCATED;
@@ -330,7 +347,9 @@ static bool adopt_take_back(struct adoptee *a, struct event *e)
     return false;
 }
 
-/* A partial reversal has an id of its shard's making, but its event says what stays lost. */
+/* Adopts a reversal, and returns as merge_adopt_payment does. The id of a partial reversal was made
+ * by its shard, so the two copies' ids cannot be compared. It is adopted as the gateway's event
+ * instead, which states the total that stays lost. */
 static bool adopt_reversal(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
@@ -339,7 +358,8 @@ static bool adopt_reversal(struct adoptee *a, struct event *e)
     struct slice id = r->original;
     bool is_renamed = foreign_id_strip(&id, slice_of("gateway"));
 
-    /* The stray's gateway has found the platform's chargeback under its own id. */
+    /* On the stray, the gateway's event has found the platform's chargeback under the gateway's id.
+     * It must find that chargeback here too. */
     if (lost_minor > 0 && !slice_equal(r->principal, r->gateway)) {
         merge_equate_entry(a, id);
     }
@@ -366,8 +386,9 @@ static bool has_gateways_id(const struct adoptee *a)
            slice_equal(r->principal, r->gateway);
 }
 
-/* A reversal that preceded its refund or chargeback names no payment. The owner's house may have
- * borne that refund. */
+/* Adopts the tombstone of a reversal that arrived before its refund or chargeback, and so names no
+ * payment. If the owner's house has paid that refund, the reversal is sent as an event of the
+ * refund's payment. Returns as merge_adopt_payment does. */
 static bool adopt_tombstone(struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -401,8 +422,9 @@ static bool is_replaced_here(const struct adoptee *a, struct event *e)
            has_same_money(&own.record, r, r->requested_minor);
 }
 
-/* Whether the owner has a platform's deposit, or what its record takes back or reverses, among that
- * platform's ids. What the house holds under the id is then something else. */
+/* Whether the record is a platform's, and the owner has the same deposit, or the record's original,
+ * among that platform's ids. An unallocated payment under the same id is then a different
+ * payment. */
 static bool is_platforms_own(const struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -445,7 +467,8 @@ bool merge_adopt_payment(struct adoptee *a)
     return true;
 }
 
-/* Adds the stray's capped refunds. Returns whether any was news to the owner. */
+/* Adds the stray's capped refunds to the owner's. Returns whether the owner has learned anything
+ * new. */
 static bool join_capped(struct capture *own, const struct capture *stray)
 {
     bool is_news = stray->doubted && !own->doubted;
@@ -466,8 +489,9 @@ static bool join_capped(struct capture *own, const struct capture *stray)
     return is_news;
 }
 
-/* Each copy has capped only its own refunds. Their total is right if no cap was needed, and no
- * capture has both failed and succeeded. Otherwise staff get a notice. */
+/* Joins what the two copies know of a payment's capture. Each copy has capped only its own refunds.
+ * Their total is right if it does not exceed the payment, and no capture has both failed and
+ * succeeded. Otherwise staff get a notice among the kept events. */
 static void join_captures(struct adoptee *a, struct capture *own, const struct capture *stray)
 {
     const struct record *r = a->record;

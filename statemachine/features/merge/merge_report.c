@@ -1,7 +1,10 @@
-/* Two senders' reports under one id, at a gateway without shared_ids.
+/* Two senders' reports under one id. At a gateway without shared_ids, a platform and the gateway
+ * each have their own ids, so two deposits with the id "p1" may be one payment or two.
  *
- * If each copy has one of them, only staff can tell whether they are the same payment. If the stray
- * has both, its later entries count on both, so the owner gets both. */
+ * - If each copy has one of the reports, only staff can tell whether they are the same payment. The
+ *   stray's report is listed, and the records that follow it wait for the decision.
+ * - If the stray has both reports, the owner gets both, because the stray's later entries rely on
+ *   both. One of those entries may, for example, take the duplicate back. */
 #include <sys/param.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
@@ -52,8 +55,9 @@ void merge_describe_twin(struct state *s, const struct record *r, struct merge_r
     }
 }
 
-/* Whether the owner has an outcome for the record's sender. An open payment is none, and neither is
- * the rejection that preceded an assignment. */
+/* Whether the owner has an outcome under the record's id from the record's own sender. An
+ * unallocated payment that is still open does not count, and neither does the rejection that
+ * preceded an assignment. */
 static bool has_senders_report(const struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -91,8 +95,8 @@ enum report_end merge_report_end(const struct adoptee *a, const struct entry_ref
     return end.type == COMMAND_WITHDRAW_CONFIRM ? REPORT_PAID : REPORT_CANCELLED;
 }
 
-/* The gateway's own deposit beside the open payment: a restored shard has credited it before a
- * repair has told it of the handover. */
+/* Finds the gateway's own deposit of a payment that the owner also has as unallocated. A restored
+ * shard has both if it credited the payment before a repair told it of the payment's handover. */
 static bool find_deposit_beside_house(const struct adoptee *a, struct entry_ref *found)
 {
     const struct record *r = a->record;
@@ -127,7 +131,10 @@ bool merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
     if (!m->has_twin) {
         return true;
     }
-    /* A third sender's report may be one of the two. An end of one may be meant for the other. */
+    /* The stray has both reports, so the owner normally gets both. Staff must still decide if the
+     * owner's report is from a third sender, because it may repeat either of the two. They must
+     * also decide if the owner has reversed or paid out its report, because that may have been
+     * meant for the other. */
     if (m->later_twin.len > 0 && !slice_equal(found->record.principal, m->later_twin)) {
         return true;
     }
@@ -212,7 +219,8 @@ void merge_separate_entry(const struct adoptee *a, struct slice id, int64_t *los
     state_put_alias(a->state, ids, id, 0);
 }
 
-/* An assignment's id is never resent, but its payment's is. */
+/* A sender never resends the id of an assignment, which Florin has made, but the gateway may resend
+ * the id of the payment. That id gets an alias too. */
 void merge_equate_reports(const struct adoptee *a, uint64_t seq)
 {
     const struct record *r = a->record;
@@ -224,7 +232,8 @@ void merge_equate_reports(const struct adoptee *a, uint64_t seq)
         if (!TRY(state_payment, a->state, &name, &own)) {
             alias(a, r->gateway, name.id, seq);
         } else if (own.record.type == COMMAND_DEPOSIT && !verdict_is_success(own.record.verdict)) {
-            /* It counts as credited now, or its resend would be set aside. */
+            /* Mark the rejected deposit as credited, or its resend would become an unallocated
+             * payment. */
             state_put_refundable(a->state, own.record.seq, r->requested_minor);
         }
     }

@@ -1,8 +1,9 @@
-/* The owner's settles, when a decision pays a win that may be the one they stand for, or when the
- * stray's staff have voided a settle that the owner has in another form.
+/* Puts the owner's settles under review after a merge decision, so that a win is not paid twice.
  *
- * A decision is a correction, so it can neither replace a settle nor be held. The settle is held
- * instead (rules/legacy/settle/rebook.c). */
+ * An ordinary win either replaces a settle or is held. A win that staff pay by a decision is booked
+ * as a correction, which can do neither. The settle is therefore held instead: it is voided, and
+ * booked again as a held settle (rules/legacy/settle/rebook.c). The same happens if staff on the
+ * stray have voided a settle that the owner has under another id or for another amount. */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
@@ -17,7 +18,8 @@ static bool is_hold(const struct record *r)
     return r->type == COMMAND_ROLLBACK && r->actor.len > 0 && slice_is(r->reason, hold_reason);
 }
 
-/* Returns false if a rule rejects it. */
+/* Voids the settle, and books what no win has replaced of it again as a held settle. Returns false
+ * if a rule rejects either step. */
 static bool hold(const struct adoptee *a, const struct command *staff, const struct settle *settle)
 {
     const int64_t left = provisional_left(settle->provisional);
@@ -56,8 +58,9 @@ static bool hold_in_round(const struct adoptee *a, const struct command *staff, 
     return hold(a, staff, &settle);
 }
 
-/* Holds each available settle of the win's provider and currency that has this amount, or
- * SETTLES_ALL. Its work grows only with the settles that staff have paid to this player. */
+/* Holds each settle of the win's provider and currency that is not held yet and has this amount;
+ * any amount with SETTLES_ALL. The work is bounded by the number of settles that staff have paid to
+ * this player. */
 static bool hold_all(const struct adoptee *a, const struct command *staff, int64_t amount_minor)
 {
     struct settles settles;
@@ -66,7 +69,8 @@ static bool hold_all(const struct adoptee *a, const struct command *staff, int64
     if (!TRY(state_settles, a->state, a->record, amount_minor, &settles)) {
         return true;
     }
-    /* A settle that is replaced now must not become available with the rollback of its win. */
+    /* A settle that another win has replaced is not held now. This note keeps it from becoming
+     * available if that win is rolled back. */
     TRY(state_note_unmatched, a->state, a->record, a->state->seq + 1, amount_minor);
     for (uint64_t seq = settles.last_seq; settles.n_open > 0 && seq != 0;
          seq = settle.previous_seq) {
@@ -91,7 +95,7 @@ bool merge_hold_settles(const struct adoptee *a, const struct command *staff)
     struct entry_ref bet;
     struct id_space ids;
 
-    win.seq = 0; /* the stray's means nothing here */
+    win.seq = 0; /* the stray's seq means nothing in this ledger */
     TRY(state_id_space, a->state, win.principal, win.player, &ids);
     const bool has_bet = TRY(settlement_find_bet, a->state, ids, &win, &bet);
 

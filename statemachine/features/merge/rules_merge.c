@@ -1,4 +1,14 @@
-/* COMMAND_MERGE: suspends the copies of a duplicate player, and retires a stray. */
+/* COMMAND_MERGE: checks each step of a merge and passes it on. The API drives the steps in this
+ * order:
+ * 1. The owner is suspended, so that its money requests wait. The stray is sealed for good, which
+ *    fixes the history that it exports.
+ * 2. The stray exports its items (merge_export.c), and the owner adopts them (merge_adopt.c).
+ * 3. Staff decide each item that differs (merge_decide.c).
+ * 4. The stray is retired: its bonuses are forfeited, its held wins released, its withdrawals
+ *    cancelled, and its balances and debts corrected to zero.
+ * 5. The owner covers the records that no stray has any longer (merge_cover.c), and resumes.
+ *
+ * Only a sealed copy can export or retire, and only an unsealed copy can take the owner's steps. */
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
@@ -22,7 +32,8 @@ static struct command *begin_step(struct retirement *r, enum command_type type)
     return &r->step;
 }
 
-/* A rejection becomes the decision of the retirement, which can be repeated. */
+/* Runs r->step. If that step is rejected, the whole retirement gets its verdict, and can be
+ * repeated later. */
 static void run_step(struct retirement *r, rule_fn *rule)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
