@@ -41,7 +41,8 @@ static void note_cause(const struct shard_call *call, enum rpc_cause cause)
     }
 }
 
-/* The remaining workers serve local players and the calls from other shards. */
+/* Half of the HTTP workers are divided among the other shards. The other half stay free for this
+ * shard's own players and for calls from other shards. */
 unsigned shard_calls_max(const struct shard_call *call)
 {
     unsigned count = call->topology->map.count;
@@ -123,6 +124,8 @@ static bool receive_result(void *context, struct slice data)
     return true;
 }
 
+/* Whether the ticket needs more than feature level 2, so that release 0.2.0 cannot read it. See
+ * RPC_ABOVE_LEVEL_2. */
 static bool above_level_2(const struct ticket *t)
 {
     struct cursor frames = cursor_of(t->in.base, t->in.len);
@@ -142,8 +145,9 @@ static bool above_level_2(const struct ticket *t)
     return needs.level > FEATURE_LEVEL_2 || needs.activates > FEATURE_LEVEL_2;
 }
 
-/* True if the ledger has rejected a command without a record, so that another copy of the command
- * could still be applied. The caller answers VERDICT_UNCLAIMED by sending the command again. */
+/* True if the ledger has rejected a command without recording the rejection. An earlier copy of the
+ * command, whose response was lost, could then still be applied. VERDICT_UNCLAIMED does not count,
+ * because the caller answers it by sending the command again. */
 static bool leaves_id_open(const struct ticket *t)
 {
     struct cursor frames = cursor_of(t->out.base, t->out.len);
@@ -168,7 +172,7 @@ static int submit_locally(const struct shard_call *call, struct ticket *t)
     }
     int rc = ask_submit(call->shards->gate, t, shard_call_left_ms(call), call->problem);
 
-    /* This node's leader may run release 0.2.0. */
+    /* This node's leader may run release 0.2.0, which rejects a newer query as malformed. */
     return rc != 0 && t->result == RESULT_MALFORMED && t->kind == TICKET_QUERY && above_level_2(t)
                ? ask_result(t, RESULT_UPGRADE_REQUIRED, call->problem)
                : rc;
@@ -215,7 +219,8 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     }
     struct forward f = {t, .problem = call->problem};
 
-    /* Each request for a failing shard must meet the client's limits by itself. */
+    /* Requests for a failing shard do not share calls, so that the client's limits can refuse each
+     * request by itself. */
     if (rpc_client_suspects(call->shards->client, shard)) {
         send_ticket(call, shard, &f);
     } else {

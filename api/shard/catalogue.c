@@ -58,7 +58,8 @@ int catalogue_write(const struct shard_call *call, unsigned shard, struct slice 
     return c.payload.len == 0 ? 0 : shard_command(call, shard, &c, NULL);
 }
 
-/* If the entry is a map with the cluster_id of a restored shard, returns that shard in *map. */
+/* If the entry is a map that would admit the restored shard of *status, decodes it into *map and
+ * returns the shard's place there. Otherwise returns NULL. */
 static struct shard *find_admission(const struct catalogue_entry *entry,
                                     const struct shard_status *status, struct shard_map *map)
 {
@@ -84,7 +85,8 @@ int catalogue_copy(const struct shard_call *call, unsigned shard, const struct s
         struct shard_map map;
         struct shard *admitted = admits ? NULL : find_admission(&entry, status, &map);
 
-        /* Nobody else writes this entry. Two forms of it would each undo the entries after it. */
+        /* Pushes and polls stop before this map (withhold), so the shard gets only this form of it.
+         * If it got two forms, each would undo the entries after it. */
         if (admitted != NULL) {
             admitted->cluster_id = slice_of("");
             bytes_clear(&row);
@@ -100,8 +102,9 @@ int catalogue_copy(const struct shard_call *call, unsigned shard, const struct s
     return rc;
 }
 
-/* Reads into *page the home shard's entries from the shard's last one on. Returns 1 if the two
- * logs differ there. Otherwise *news is the rest of the page. */
+/* Compares the shard's last entry, `version`, with the home shard's entry of that version. Returns
+ * 1 if they differ, 0 if they agree, or -1. After 0, *news has the home shard's next entries, which
+ * borrow from *page. */
 static int compare(const struct shard_call *call, enum ticket_kind kind, unsigned shard,
                    uint64_t version, struct bytes *page, struct cursor *news)
 {
@@ -123,7 +126,9 @@ static int compare(const struct shard_call *call, enum ticket_kind kind, unsigne
     return rc;
 }
 
-/* Two logs can end alike by chance. Epochs then tell them apart, as each repair has its own. */
+/* Returns 1 if the shard's map has a later epoch than the home shard's. Two different logs can end
+ * in the same entry by chance. Their epochs then tell them apart, because each repair begins an
+ * epoch of its own. */
 static int is_ahead(const struct shard_call *call, const struct shard_status *status)
 {
     struct shard_call home = *call;
@@ -151,9 +156,11 @@ int catalogue_diverged(const struct shard_call *call, unsigned shard,
                : is_ahead(call, status);
 }
 
-/* Cuts *entries before a map with the cluster_id of a restored shard. Such a map is either of an
- * earlier restore of the same backup, or a repair is about to deliver it. Any other shard stops
- * before a map that replaces it, after which it would pass for a restored one. */
+/* Cuts *entries before the first map that the shard must not get, and returns whether there is one:
+ * - A restored shard must not get a map with its own cluster_id. Such a map is either from an
+ *   earlier restore of the same backup, or a repair is about to deliver it.
+ * - Any other shard must not get a map that replaces it. With that map it would look like a
+ *   restored shard, and not like a replaced one. */
 static bool withhold(struct slice *entries, const struct shard_status *status)
 {
     for (struct cursor in = cursor_of(entries->base, entries->len); in.left > 0;) {
@@ -197,7 +204,8 @@ static int extend(const struct shard_call *call, unsigned shard, const struct sh
     return rc;
 }
 
-/* A stale version only makes the shard receive some entries twice. */
+/* A stale read of the shard's version is enough: at worst, the shard receives some entries
+ * twice. */
 static int push_to(struct shard_call *call, unsigned shard, void *context)
 {
     struct shard_status status;
@@ -218,7 +226,8 @@ uint64_t catalogue_push(const struct shard_call *call)
                           NULL);
 }
 
-/* A linearizable read would cost the home shard a round of messages each time. */
+/* The poll uses stale reads until it finds something new, because a linearizable read would cost
+ * the home shard a round of Raft messages each time. */
 int catalogue_poll(const struct shard_call *call)
 {
     struct shard_status status;

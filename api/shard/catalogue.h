@@ -1,8 +1,16 @@
-/* Replicates the catalogue log between shards. Conventions are those of shards.h.
+/* Replicates the catalogue from the home shard to the other shards. The catalogue has the
+ * currencies, providers, gateways, keys, policies and the shard map. The home shard appends each
+ * changed row to a log, and the other shards apply that log through their own Raft logs.
  *
  * The node that takes a change pushes it to every shard before it responds. In addition, each
- * shard's leader polls the home shard, which covers the pushes that failed. Both only extend a log
- * that the home shard's continues, and neither gives a restored shard a map that readmits it. */
+ * shard's leader polls the home shard, which covers the pushes that failed.
+ *
+ * Pushes and polls give the same guarantees:
+ * - They extend a shard's log only if the home shard's log continues it. A shard that has entries
+ *   which the home shard lacks has diverged, and gets nothing until a repair.
+ * - They never give a restored shard a map that would admit it again. Only a repair may do that.
+ *
+ * Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_CATALOGUE_H
 #define FLORIN_SHARD_CATALOGUE_H
 
@@ -17,8 +25,9 @@ int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after
 /* Applies entries to a shard, in as many commands as it takes. */
 int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log);
 
-/* Applies the home shard's entries after the shard's version, whatever its log holds. Unless
- * `admits`, the maps among them lose a restored shard's cluster_id, so that it stays restored. */
+/* Applies the home shard's entries after the shard's version, without checking whether the shard
+ * has diverged. Unless `admits`, the cluster_id of a restored shard is removed from the maps among
+ * those entries, so that the shard stays restored. */
 int catalogue_copy(const struct shard_call *call, unsigned shard, const struct shard_status *status,
                    bool admits);
 

@@ -23,7 +23,8 @@ struct inquiry {
     struct claim_status of[SHARDS_MAX + 1]; /* without their slices */
 };
 
-/* A shard that lacks the home shard's epoch might still take the id after it has answered. */
+/* Asks one shard what it knows of the id. Fails if the shard's epoch is not the home shard's,
+ * because such a shard might still accept the id after it has answered. */
 static int inquire(struct shard_call *call, unsigned shard, void *context)
 {
     struct inquiry *i = context;
@@ -41,7 +42,8 @@ static int inquire(struct shard_call *call, unsigned shard, void *context)
                : rc;
 }
 
-/* Proposes *shard, unless a shard that has not been swept has the id already. */
+/* Claims the id for *shard or, if a shard that has not been swept already has the id, for that
+ * shard. Sets *shard to the owner that the home shard returns. */
 static int enter(struct shard_call *call, struct inquiry *i, unsigned *shard)
 {
     const struct claim_status *home = &i->of[SHARD_HOME];
@@ -67,7 +69,8 @@ static int enter(struct shard_call *call, struct inquiry *i, unsigned *shard)
     return rc;
 }
 
-/* Sets *shard to the owner, and adds the evidence to the command. */
+/* Finds or makes the claim of the command's id. Sets *shard to the id's owner, and c->claim_epoch
+ * to the evidence of the claim. */
 static int claim(struct shard_call *call, struct command *c, unsigned *shard)
 {
     struct inquiry i = {0};
@@ -75,8 +78,9 @@ static int claim(struct shard_call *call, struct command *c, unsigned *shard)
 
     claim_of_command(c, &i.claim);
     if (inquire(call, SHARD_HOME, &i) != 0) {
-        /* A home shard at level 2 keeps no claims. Its upgrade ends this epoch. One that was
-         * restored to level 2 declines instead, because the call is authoritative. */
+        /* A home shard at level 2 keeps no claims, so the command may go ahead without one. The
+         * evidence lapses when that shard is upgraded, which ends this epoch. A home shard that was
+         * restored to level 2 declines the call instead, because the call is authoritative. */
         c->claim_epoch = call->topology->map.epoch;
         return shard_call_needs_upgrade(call) ? 0 : -1;
     }
@@ -98,7 +102,8 @@ static struct slice first_frame(const struct bytes *frames)
     return frame_next(&in, &frame) ? frame : slice_of("");
 }
 
-/* A merge moves a deposit to its player's owner, but the claim still names the stray's shard. */
+/* A merge moves a deposit to the shard that keeps the player, but the claim still names the shard
+ * of the player's other copy. If a shard has credited the payment, this sets *shard to it. */
 static void follow_merge(const struct shard_call *call, const struct command *c, unsigned *shard)
 {
     const struct query q = {QUERY_OWNER, c->principal, c->id, .seq = OWNED_PAYMENT};
@@ -127,7 +132,8 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
     if (claim(call, &c, shard) != 0) {
         const struct problem cause = *call->problem;
 
-        /* A claim alone books nothing, so its outcome does not matter to the client. */
+        /* A claim alone books nothing, so the client gets a 503 even if the claim's outcome is
+         * unknown. */
         return problem_set(call->problem, PROBLEM_UNAVAILABLE,
                            "The home shard did not register the new id. %s",
                            cause.detail[0] != '\0' ? cause.detail : "Retry.");
@@ -173,7 +179,8 @@ static bool has_id(const struct shard_call *call, const struct command *c,
     return found;
 }
 
-/* The home shard reaches level 3 last, so any unrestored shard at level 2 rules claims out. */
+/* Whether the deployment may have claims. They begin at level 3, which the home shard reaches last,
+ * so one shard at level 2 that was not restored rules them out. */
 static bool claims_may_exist(const struct shard_call *call)
 {
     for (unsigned shard = SHARD_HOME; shard <= call->topology->map.count; shard++) {
@@ -297,8 +304,8 @@ int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **
     *t = ticket_new(TICKET_COMMANDS);
     (*t)->n_commands = first->n_commands;
     ticket_name(*t, call->request_id);
-    /* Only a finished sweep makes the home shard's answer enough. Some commands have been applied,
-     * so no failure may be a 503. */
+    /* The home shard's answer is enough only once every shard has been swept. Some of the commands
+     * may already have been applied, so every failure from here on is a 504. */
     bool done =
         claims_sweep(call) == 0 &&
         read_status(call, SHARD_HOME, TICKET_QUERY, &(struct query){.type = QUERY_CLAIM}, &reply,
@@ -327,7 +334,8 @@ int claims_unswept(const struct shard_call *call, enum ticket_kind kind, uint64_
     return rc;
 }
 
-/* A position is valid only in its own epoch. */
+/* Reads the shard's next page of ids, and enters it at the home shard. A sweep's position is valid
+ * only in its own epoch, so a page of another epoch is refused. */
 static int sweep_page(const struct shard_call *call, unsigned shard, const struct claim_status *at)
 {
     const struct query q = {QUERY_SWEEP, at->sweep.provider, at->sweep.grant, .seq = at->sweep.seq};

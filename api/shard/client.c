@@ -51,7 +51,7 @@ struct rpc_client {
 struct attempt {
     struct rpc_client *client;
     struct rpc_call *call;
-    struct shard_endpoint endpoint; /* without `health` if nothing is known of it */
+    struct shard_endpoint endpoint; /* its `health` is NULL if that is not tracked */
     struct connection *connection;
     uint64_t began_us;
     struct envelope envelope;
@@ -127,7 +127,8 @@ bool rpc_endpoints_loopback(const char *urls)
            strstr(urls, "//[::1]") != NULL;
 }
 
-/* One dead endpoint must not hide why the others decline. */
+/* Records why an attempt failed, unless an earlier attempt had a more telling cause. One
+ * unreachable endpoint must not hide why the others decline. */
 static void explain(const struct attempt *a, enum rpc_cause cause, struct slice why)
 {
     if (cause < a->call->cause) {
@@ -225,13 +226,16 @@ static unsigned count_stuck_calls(struct rpc_client *client, unsigned number)
     return count;
 }
 
-/* The time that a long-running call takes says nothing about its endpoint. */
+/* Whether the attempt counts towards its endpoint's health. The time that a long-running call takes
+ * says nothing about the endpoint. */
 static bool teaches(const struct attempt *a)
 {
     return a->endpoint.health != NULL && !a->call->long_running;
 }
 
-/* Calls that began before their shard was known to be stuck may exceed the limit for such calls. */
+/* Whether to stop waiting for this endpoint. Calls that began before their shard was known to be
+ * stuck can exceed RPC_STUCK_CALLS_MAX, so they also give up on a hung endpoint while that limit is
+ * exceeded. */
 static bool should_leave(const struct attempt *a, uint64_t now_us)
 {
     enum health_need need = need_of(a->call);
@@ -262,7 +266,8 @@ static bool keeps_waiting(struct attempt *a)
     return !view.stopping && !(unanswered && now_us > call->deadline_us);
 }
 
-/* curl_easy_perform would look up from its wait only once a second. */
+/* Runs the transfer, and checks every WAIT_POLL_MS whether to go on waiting. curl_easy_perform
+ * would allow that check only once a second. */
 static CURLcode perform(struct attempt *a)
 {
     CURLM *multi = a->connection->multi;
@@ -307,7 +312,9 @@ static struct connection *connection_new(const struct rpc_client *client, unsign
     return connection;
 }
 
-/* A pool that one principal has filled grows by half for the principals that have few calls. */
+/* Takes a connection, or returns NULL if the pool is full. A principal with less than a quarter of
+ * the limit in flight may exceed the limit by half, so that one busy provider cannot shut out the
+ * others. */
 static struct connection *acquire(const struct rpc_client *client, struct pool *pool,
                                   const struct rpc_call *call)
 {
@@ -376,7 +383,8 @@ static CURLcode transfer(struct attempt *a, CURL *curl, long left_ms)
     return code;
 }
 
-/* False if the endpoint lacks the attempt's key. */
+/* Sends the request under the attempt's key. Returns false if the endpoint does not have that
+ * key. */
 static bool try_key(struct attempt *a, CURL *curl, long left_ms)
 {
     CURLcode code = transfer(a, curl, left_ms);
@@ -407,7 +415,8 @@ static long time_left_ms(const struct rpc_call *call)
     return (long)((int64_t)(call->deadline_us - time_steady_us()) / 1000);
 }
 
-/* The further keys reach a node that has not been given this node's first one yet. */
+/* Tries each of this node's keys in turn. While keys are being rotated, the other node may not have
+ * the first key yet. */
 static void try_keys(struct attempt *a, CURL *curl)
 {
     const struct keyring *keys = a->client->keys;
@@ -433,7 +442,8 @@ static enum resolver_result resolve(const struct rpc_client *client, struct slic
     return resolve_url(client->resolver, url, (uint64_t)wait_ms, list, fault);
 }
 
-/* A look-up that outlasts the wait goes on, and serves a later call. */
+/* Resolves the endpoint's name and calls it. A DNS lookup that outlasts the wait continues in the
+ * background, and serves a later call. */
 static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
 {
     long wait_ms = at_most(left_ms / 2, CONNECT_TIMEOUT_MS);
@@ -474,7 +484,8 @@ struct choice {
     enum endpoint_rank rank;
 };
 
-/* Of the untried endpoints with the best rank, the first from `first` on. */
+/* Chooses the untried endpoint with the best rank. Among equals, it takes the first at or after
+ * index `first`. `tried` has a bit for each index. */
 static struct choice choose_endpoint(const struct shard_endpoint *endpoints, unsigned n,
                                      unsigned first, unsigned tried, enum health_need need)
 {
@@ -498,7 +509,8 @@ static bool is_accepted(const struct attempt *a)
     return a->n_frames > 0 && a->status == RPC_OK;
 }
 
-/* A node that has waited in vain also answers, shortly before the call's deadline. */
+/* A failure counts as a refusal only if it came quickly, and well before the deadline. A node that
+ * has waited in vain also answers, but only shortly before the call's deadline. */
 static enum health_outcome outcome_of(const struct attempt *a, uint64_t now_us)
 {
     uint64_t took_us = now_us - a->began_us;
@@ -531,7 +543,7 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
             return ROUND_FAILED;
         }
         if (next.rank >= ENDPOINT_DOUBTED && round == ROUND_AGAIN) {
-            break; /* it may be the leader that the others are replacing */
+            break; /* this endpoint may be the leader that the others are replacing */
         }
         if (next.rank == ENDPOINT_HUNG && call->pool == call->shard) {
             explain(&a, CAUSE_UNREACHABLE, slice_of(HEALTH_HUNG_TEXT));
@@ -570,7 +582,8 @@ enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call
         return RPC_POOL_FULL;
     }
     snprintf(call->error, sizeof call->error, "the deadline has passed");
-    /* An attempt without time for its response would turn a 503 into a 504. */
+    /* No attempt begins just before the deadline. Its response could not arrive in time, which
+     * would turn a definite 503 into a 504. */
     while ((round = try_endpoints(client, call, connection)) == ROUND_AGAIN &&
            call->pool != RPC_POOL_PROBES &&
            time_steady_us() + UINT64_C(1000) * RESPONSE_MARGIN_MS < call->deadline_us) {

@@ -1,8 +1,14 @@
 /* Calls to other shards over libcurl, with a pool of connections for each shard.
  *
- * A pool is also a bulkhead: it limits the calls in flight, so a shard that hangs cannot occupy
- * all of this node's workers, or all of a proxy's connections to this node. A call fails over
- * between the shard's endpoints, in the order of health.h. Any thread; calls block. */
+ * A call tries the shard's endpoints in the order that health.h gives, until one serves it or the
+ * deadline passes. While the shard is electing a leader, the call tries again at short intervals. A
+ * request may therefore reach the shard more than once, which is safe because every command is
+ * idempotent. `uncertain` tells the caller that an attempt may have been acted on.
+ *
+ * A pool is also a bulkhead: it limits the calls in flight, so a shard that hangs cannot occupy all
+ * of this node's workers, or all of a proxy's connections to this node.
+ *
+ * Any thread; calls block. */
 #ifndef FLORIN_SHARD_CLIENT_H
 #define FLORIN_SHARD_CLIENT_H
 
@@ -18,11 +24,12 @@ struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate 
                                   struct resolver *resolver);
 void rpc_client_free(struct rpc_client *client);
 
-/* Its calls keep no connection open, and do not wait for an election. */
+/* The pool for probes. Its calls keep no connection open, and do not wait for an election. */
 enum { RPC_POOL_PROBES = SHARDS_MAX + 1 };
 
-/* The calls that may wait for shards that make no progress, as in an election. The sample HAProxy
- * configuration has 70 connections to a node, and the rest of them must stay free. */
+/* How many calls in all may wait for shards that are stuck, which means that they make no progress,
+ * as in an election. The sample HAProxy configuration opens 70 connections to a node, and the rest
+ * of those must stay free for other shards' players. */
 enum { RPC_STUCK_CALLS_MAX = 48 };
 
 /* Lets the caller give up a call. Polled several times a second. */
@@ -34,8 +41,9 @@ struct rpc_cancel {
 struct rpc_call {
     unsigned pool; /* the shard's number, SHARD_NONE for long-running calls, or RPC_POOL_PROBES */
     unsigned in_flight_max;
-    unsigned further_requests; /* that share this call; the limits count each as a call */
-    unsigned shard; /* whose endpoints these are, or SHARD_NONE: then nothing is learned of them */
+    /* Requests beyond the first that share it; each counts in the limits. */
+    unsigned further_requests;
+    unsigned shard; /* the endpoints' shard; with SHARD_NONE, their health is not tracked */
     struct slice endpoints;
     struct slice probed;      /* if given, the only URL to try, even if it is hung or not listed */
     struct rpc_header header; /* the client fills in the times */

@@ -1,4 +1,14 @@
-/* Lets concurrent bets for another shard share a call, which costs far more CPU than a bet. */
+/* Lets concurrent bets for another shard share one call, because a call costs far more CPU than the
+ * bet that it carries. The same goes for wins, rollbacks, round closes and plays.
+ *
+ * A request is sent at once until BUSY_REQUESTS like it, in at least BUSY_CALLS calls, are in
+ * flight to that shard. A further request opens a shared call, which later requests join. The
+ * shared call is sent as one ordinary batch when the calls in flight fall below those numbers, when
+ * it is full, or after WAIT_MAX_US or a sixteenth of its time, whichever comes first. Under a light
+ * load, no request waits.
+ *
+ * Each member gets the outcome of its own command, but a failure of the call reaches all members.
+ * shards->shared_calls_lock guards the lists of calls. */
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -9,7 +19,8 @@
 
 enum { BUSY_CALLS = 2, BUSY_REQUESTS = 8, MEMBERS_MAX = 32, WAIT_MAX_US = 200000 };
 
-/* Lives on the stack of its first member's thread, which sends it. */
+/* A call and the requests that share it. It lives on the stack of its first member's thread, which
+ * also sends it. */
 struct shared_call {
     struct shard_call call;
     uint64_t kind;
@@ -20,8 +31,9 @@ struct shared_call {
     struct shared_call *next;
 };
 
-/* A shard admits or declines a ticket as a whole, so the commands of a call must agree in all that
- * decides this. Returns 0 unless the ticket is one ordinary transaction of a game. */
+/* Returns a key that is equal for tickets that may share a call, or 0 unless the ticket is one
+ * ordinary transaction of a game. A shard admits or declines a batch as a whole, so its commands
+ * must agree in everything that decides admission. */
 static uint64_t kind_of(const struct shard_call *call, const struct ticket *t)
 {
     struct command c;
@@ -36,8 +48,9 @@ static uint64_t kind_of(const struct shard_call *call, const struct ticket *t)
     return (uint64_t)t->principal << 32 | command_level(&c) << 1 | command_waits_while_closed(&c);
 }
 
-/* How many requests like `own` may wait for a call to end: none while few are in flight, and no
- * more than the client would admit. Finds their open call, or NULL. */
+/* Returns how many requests of the same kind as `own` may wait for a call to end. That is none
+ * while few are in flight, and never more than the client would admit. Sets *open to the call of
+ * that kind that still takes members, or to NULL. */
 static unsigned room_to_wait(struct shared_call *s, const struct shared_call *own,
                              struct shared_call **open)
 {
@@ -63,7 +76,8 @@ static void close_if_full(struct shared_call *s, unsigned room)
     }
 }
 
-/* A member's thread may return as soon as it is `done`. */
+/* Sends the members' commands as one ticket, and gives each member its outcome. A member's thread
+ * may return as soon as `done` is posted, so the member must not be touched after that. */
 static void send_shared(struct shared_call *s, unsigned shard, forward_fn *send)
 {
     struct forward all = {ticket_new(TICKET_COMMANDS), .further_requests = s->n - 1};

@@ -17,7 +17,8 @@ int directory_learn_shard(struct shard_call *call, unsigned shard)
     return call->topology == NULL || shard > call->topology->map.count;
 }
 
-/* Takes one byte of a reply from shard `source`. False if it names no known shard. */
+/* Sets p->shard from one byte of the reply of shard `source`. Returns false if the byte names no
+ * known shard. */
 static bool resolve(struct shard_call *call, struct placement *p, unsigned source, unsigned reply)
 {
     unsigned shard = reply == SHARD_HERE ? source : reply;
@@ -29,7 +30,8 @@ static bool resolve(struct shard_call *call, struct placement *p, unsigned sourc
     return true;
 }
 
-/* The shards whose latest call failed. They are asked last, as they may use up the time. */
+/* The shards that are stuck, or whose latest call failed. They are asked last, because they may use
+ * up the call's time. */
 static uint64_t suspects(const struct shard_call *call)
 {
     uint64_t set = 0;
@@ -156,8 +158,9 @@ static unsigned draw_shard(const struct shard_call *call, uint64_t eligible, boo
     return chosen;
 }
 
-/* A stale read will do: a node that knows of its admission has applied its restore. Below feature
- * level 3 a shard has no phase. */
+/* Adds the shard to *set if it is not open. A stale read is enough, because a node that knows that
+ * its shard was admitted has already applied the restore before that. Below feature level 3 a shard
+ * has no phase, and counts as open. */
 static int note_if_reopening(struct shard_call *call, unsigned shard, void *set)
 {
     struct bytes reply = {0};
@@ -175,8 +178,10 @@ static int note_if_reopening(struct shard_call *call, unsigned shard, void *set)
     return rc;
 }
 
-/* A player who is new to a reopening home shard may be one that it has lost. An open shard would
- * reject that player's resent transactions for good, if they came out of order. */
+/* Finds the shards that may get a new player. While the home shard is reopening, those are only the
+ * shards that are reopening too. A player who seems new may be one that the restore has lost, and
+ * an open shard would reject that player's resent transactions for good if they came out of
+ * order. */
 static int find_eligible(const struct shard_call *call, uint64_t *eligible)
 {
     struct shard_call part = shard_call_part(call, 2);
@@ -200,7 +205,9 @@ static int find_eligible(const struct shard_call *call, uint64_t *eligible)
     return 0;
 }
 
-/* A named shard that is not eligible is right only for a player who is placed already. */
+/* Chooses the shard to propose to the directory, unless the request names one. A shard that is not
+ * eligible is accepted only for a player who is already placed, because the directory then ignores
+ * the proposal. */
 static int propose(struct shard_call *call, uint64_t eligible, struct placement *p)
 {
     struct placement placed = {p->player, SHARD_NONE};
@@ -340,8 +347,9 @@ static int compare_owners(const struct owner *a, const struct owner *b)
     return 0;
 }
 
-/* A stray has no say about an id that another copy of its player has, and a retired one none about
- * an id that any other shard has. */
+/* Discards the matches of strays, the extra copies of a duplicate player
+ * (statemachine/features/merge/merge.h). A stray's match gives way if another copy of its player
+ * has the id. The match of a stray that has been merged gives way to that of any other shard. */
 static void drop_strays(struct owner matches[static SHARDS_MAX + 1])
 {
     for (struct owner *stray = matches; stray <= matches + SHARDS_MAX; stray++) {

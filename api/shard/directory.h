@@ -1,33 +1,48 @@
-/* Finds and assigns the shards of players. Conventions are those of shards.h. These functions
- * replace call->topology if they meet a shard that it does not know yet. */
+/* Finds and assigns the shards of players.
+ *
+ * The home shard's directory decides where a player lives. A new player is first entered there by a
+ * put-if-absent, and then created on the shard that the directory returns. Two concurrent creations
+ * thus reach the same shard. A placement does not change, so it can be cached. A lookup tries, in
+ * order:
+ * 1. this node's cache, which never holds an absence;
+ * 2. this node's own state, by a stale read;
+ * 3. the home shard, by a linearizable read, which is the only step that can prove an absence;
+ * 4. every shard, if the home shard does not answer. Existing players can therefore play while the
+ *    home shard is down.
+ *
+ * Conventions are those of shards.h. These functions replace call->topology if they meet a shard
+ * that it does not know yet. */
 #ifndef FLORIN_SHARD_DIRECTORY_H
 #define FLORIN_SHARD_DIRECTORY_H
 
 #include "api/shard/shards.h"
 #include "statemachine/types/shard/holding.h"
 
-/* Fills in each shard that is SHARD_NONE. A player who does not exist gets SHARD_HOME, which then
- * rejects the request in the usual way. After -1, the unresolved players still have SHARD_NONE. */
+/* Looks up each player whose shard is SHARD_NONE. A player who does not exist gets SHARD_HOME,
+ * which then rejects the request in the usual way. After -1, the unresolved players still have
+ * SHARD_NONE. */
 int directory_locate(struct shard_call *call, struct placement *players, size_t n);
 
-/* Places each player on the given shard, or by weight for SHARD_NONE. A player who was placed
- * before stays there. Each shard is overwritten with the result. While the home shard is not open
- * after a restore, no new player goes to a shard that is, except by a repair. */
+/* Places each player on the given shard or, for SHARD_NONE, on a shard drawn by weight. A player
+ * who was placed before stays there. Each placement's shard is overwritten with the result. While
+ * the home shard is reopening after a restore, only a repair may place a new player on a shard that
+ * is open. */
 int directory_place(struct shard_call *call, struct placement *players, size_t n);
 
 struct owner {
     unsigned shard; /* SHARD_HOME if none knows the id */
     enum owner_match match;
     enum standing standing;
-    char player[ID_MAX + 1]; /* whose it is, if the shard says so */
+    char player[ID_MAX + 1]; /* the id's player, if the shard names one */
 };
 
 /* Asks one shard a QUERY_OWNER. */
 int directory_match(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                     const struct query *q, struct owner *owner);
 
-/* Asks every shard a QUERY_OWNER. Fails if several match equally well, or if a shard that might is
- * unavailable. An authoritative call needs the answers of all. */
+/* Finds the shard that has an id, by asking every shard a QUERY_OWNER. Fails if several shards
+ * match equally well, or if a shard is unavailable and no other has a conclusive match. An
+ * authoritative call needs the answers of all shards. */
 int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const struct query *q,
                          struct owner *owner);
 

@@ -7,8 +7,9 @@
 #include "statemachine/base/generation.h"
 #include "statemachine/types/reopening/phase.h"
 
-/* A repair's epoch is at least the Unix time. A lower one is from release 0.2.0, whose repair also
- * succeeded on a test copy, so it does not show that the original has been given up. */
+/* A repair's epoch is at least the Unix time in seconds. A lower epoch is from release 0.2.0, whose
+ * repair also succeeded on a test copy. Such an epoch does not prove that the original cluster has
+ * been given up, so it fences nobody. */
 enum { REPAIR_EPOCH_MIN = 1000000000 };
 
 enum { FIRST_PROBE_US = 2000000 };
@@ -18,7 +19,8 @@ static bool supersedes(uint32_t later, uint32_t epoch)
     return later > epoch && later >= REPAIR_EPOCH_MIN;
 }
 
-/* The map's secret keeps a player from having the mark's name. */
+/* Appends the fence's mark for an epoch: the placement of a made-up player. The name is a hash that
+ * is keyed by the map's secret, so no real player can be given that name. */
 static void append_mark(const struct shard_call *call, uint32_t epoch, struct bytes *page)
 {
     const struct shard_map *map = &call->topology->map;
@@ -78,6 +80,7 @@ int fence_raise(const struct shard_call *call, uint32_t epoch)
     return rc < 0 ? -1 : 0;
 }
 
+/* Raises the fence if another shard's map shows that this cluster was replaced. */
 static int consider(const struct shard_call *call, const struct shard_map *peer)
 {
     struct shard_call plain = *call;
@@ -96,15 +99,18 @@ static int consider(const struct shard_call *call, const struct shard_map *peer)
     if (own.restored || call->topology->self != SHARD_HOME) {
         return 0;
     }
-    /* Only a home shard begins epochs. A second one has this cluster_id if both were restored from
-     * one backup. This node may also just lag. */
+    /* Only a home shard begins epochs, so a later epoch that this home shard lacks was begun by a
+     * rival. The rival has the same cluster_id if both were restored from one backup. But this node
+     * may also just lag, so it checks by a linearizable read. */
     if (shard_status_read(&plain, SHARD_LOCAL, TICKET_QUERY, &own) != 0) {
         return -1;
     }
     return !own.restored && supersedes(peer->epoch, own.epoch) ? fence_raise(call, own.epoch) : 0;
 }
 
-/* A home shard that was restored to before its first `shard add` has no map to show. */
+/* A home shard that was restored to a point before its first `shard add` has no map to show. If it
+ * has a later generation than this node's map names, this cluster is left over from before that
+ * restore, and is fenced. */
 static void consider_unsharded_home(const struct shard_call *call)
 {
     const struct topology *t = call->topology;
@@ -122,7 +128,8 @@ static void consider_unsharded_home(const struct shard_call *call)
     }
 }
 
-/* A stale read adds nothing to the shard's log. */
+/* Reads the shard's map, sets *epoch, and raises the fence if that is due. The read is stale, so
+ * that probes add nothing to the shard's log. */
 static int probe(const struct shard_call *call, unsigned shard, uint32_t *epoch)
 {
     const struct query q = {.type = QUERY_SHARD};
@@ -152,7 +159,8 @@ static int read_epoch(struct shard_call *call, unsigned shard, void *epochs)
     return probe(call, shard, (uint32_t *)epochs + shard);
 }
 
-/* A shard that does not answer gets no new player either. */
+/* Only the home shard must answer. If another shard does not, the new player cannot be created
+ * there anyway. */
 int fence_check_directory(const struct shard_call *call, uint64_t shards)
 {
     struct shard_call part = shard_call_part(call, 2);
@@ -198,8 +206,8 @@ static bool is_level_4(const struct shards *shards)
     return ask_view(shards->gate).feature_level >= FEATURE_LEVEL_4;
 }
 
-/* The topology cannot tell: it may come from the successor's map, which calls this shard restored.
- */
+/* This reads the shard's own status. call->topology is no guide, because it may come from the
+ * successor's map, by which this cluster looks restored. */
 bool fence_is_final(const struct shard_call *call)
 {
     struct shard_status own;
@@ -228,22 +236,26 @@ static bool serves_players(const struct ticket *t)
     return false;
 }
 
-/* Other nodes would cache what a replaced directory says. Marks are read by stale queries. */
+/* Whether a fence would stop the ticket. From level 4 that includes linearizable lookups in the
+ * directory, because other nodes would cache the answers of a replaced directory. Stale lookups
+ * pass, because they read the fence's own mark. */
 static bool is_fenced(const struct shards *shards, const struct ticket *t)
 {
     return serves_players(t) || (t->kind == TICKET_QUERY && t->in.len > 0 &&
                                  t->in.base[0] == QUERY_DIRECTORY && is_level_4(shards));
 }
 
-/* Only the catalogue shows a replacement that was restored from the same backup as this cluster. */
+/* Also polls the home shard's catalogue. A replacement that was restored from the same backup as
+ * this cluster has the same cluster_id, so only the catalogue reveals it. */
 static int probe_shard(struct shard_call *call, unsigned shard, void *context)
 {
     (void)context;
     return fence_probe(call, shard) != 0 ? -1 : shard == SHARD_HOME ? catalogue_poll(call) : 0;
 }
 
-/* Every shard takes part in a repair, so any one can tell. Bets never need another shard, so this
- * one serves its players if none answers. */
+/* Asks the other shards, once after the node's start, whether this cluster was replaced. Every
+ * shard takes part in a repair, so any one of them can tell. If none answers, this shard serves its
+ * players, because bets must not depend on another shard. */
 static void probe_once(const struct shard_call *call)
 {
     const struct topology *t = call->topology;
@@ -294,5 +306,6 @@ bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t)
         return false;
     }
     own.authoritative = false;
-    return shards_refresh(&own, SHARD_LOCAL) != 0 || own.topology->restored; /* it may lag */
+    /* Call->topology may be out of date. */
+    return shards_refresh(&own, SHARD_LOCAL) != 0 || own.topology->restored;
 }

@@ -1,15 +1,26 @@
-/* Stops a cluster that another one has replaced as its shard from serving players.
+/* Stops a cluster that another cluster has replaced as its shard from serving players. After a
+ * shard has been restored elsewhere and repaired, its old cluster may come back. If both took bets,
+ * a player could spend the same balance twice.
+ *
+ * A cluster learns that it was replaced when the home shard's catalogue, or a probe of any other
+ * shard, shows a map of a later epoch that gives its shard to another cluster or omits it. It then
+ * raises the fence, and declines every ticket that moves money, changes a player or serves a game.
+ * A node that has just started asks the other shards before it serves such a ticket. If none
+ * answers, it serves its players, because bets must not depend on another shard. A replaced cluster
+ * that can reach no other shard is therefore not stopped.
  *
  * The fence is a mark in the cluster's own directory, so it survives restarts and needs only
- * feature level 2. It holds for one epoch of the cluster's own map: a repair that includes the
- * cluster lifts it, which from level 4 on no repair does. Conventions are those of shards.h. */
+ * feature level 2. It holds for one epoch of the cluster's own map. Below level 4, a repair that
+ * includes the cluster begins a new epoch and so lifts the fence. From level 4 on, no repair does.
+ *
+ * Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_FENCE_H
 #define FLORIN_SHARD_FENCE_H
 
 #include "api/shard/status.h"
 
-/* True if a later map gives the shard of *status, which was not restored, to another cluster, or
- * omits it. */
+/* True if the cluster of *status must be fenced: it was not restored, and `later` is a map of a
+ * later repair that gives its shard to another cluster or omits the shard. */
 bool fence_is_due(const struct shard_map *later, const struct shard_status *status);
 
 /* Fences this node's shard, whose own map has this epoch. */
@@ -22,11 +33,13 @@ int fence_probe(const struct shard_call *call, unsigned shard);
 /* By a stale read: 1 if the shard is fenced at this epoch of its map, else 0 or -1. */
 int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
 
-/* Notes the epoch of this node's own map, or 0 if it is unchanged, and reads the mark. */
+/* Notes `epoch` as that of this node's own map, and reads whether the fence is up at that epoch.
+ * Pass 0 if the epoch is unchanged. */
 int fence_load(const struct shard_call *call, uint32_t epoch);
 
 /* Fails if one of these shards has been through a later repair than the home shard that answers.
- * That one's directory may then name the shard for a player who lives on another. */
+ * That home shard has then been replaced, and its directory may name the wrong shard for a
+ * player. */
 int fence_check_directory(const struct shard_call *call, uint64_t shards);
 
 bool fence_is_up(const struct shards *shards);
@@ -38,13 +51,14 @@ bool fence_is_final(const struct shard_call *call);
  * restored and has not been admitted. */
 bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
 
-/* Precedes fence_admits for a ticket of this node's own shard. The first ones after the node's
- * start that the fence would stop wait for up to two seconds, while the node asks the other shards.
- * The monitor calls it without a ticket, so that later requests do not wait. */
+/* Call this before fence_admits for a ticket of this node's own shard. After the node's start, the
+ * first tickets that a fence would stop wait here for up to two seconds, while the node asks the
+ * other shards. The monitor calls this with `t` NULL, so that later requests need not wait. */
 int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
-/* False if the ticket moves money, changes a player or serves a game, and the fence is up or
- * `addressee` is a later generation of this cluster. It is empty for this node's own tickets. */
+/* False if the ticket moves money, changes a player or serves a game, while either the fence is up
+ * or `addressee` is a later generation of this cluster. `addressee` is the cluster that the caller
+ * meant to reach, and is empty for this node's own tickets. */
 bool fence_admits(const struct shards *shards, const struct ticket *t, struct slice addressee);
 
 #endif

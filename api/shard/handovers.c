@@ -29,7 +29,8 @@ static int commit_at(struct shard_call *call, unsigned shard, void *payload)
     return shard_send(call, shard, COMMAND_HANDOVER, payload, NULL);
 }
 
-/* The holder goes first: once a former shard has committed, nobody resumes the handover. */
+/* Commits the handover on its holder, and then on the `former` shards. The order matters: once a
+ * former shard has committed, nobody resumes the handover. */
 static int commit(struct shard_call *call, const struct handover *h, uint64_t former)
 {
     struct bytes payload = {0};
@@ -54,7 +55,8 @@ int handover_run(struct shard_call *call, struct slice gateway, struct slice id,
                               .payload = {step, sizeof step}};
     struct bytes reply = {0};
     struct handover h;
-    /* A reservation is final, so the query first shows that the receiver is at level 3. */
+    /* A reservation cannot be undone, so a query first checks that the receiver is at level 3 and
+     * can take the payment. */
     bool done =
         shard_query(call, to, TICKET_QUERY, &(struct query){.type = QUERY_HANDOVER}, NULL) == 0 &&
         shard_command(call, from, &reserve, &reply) == 0 &&
@@ -102,7 +104,7 @@ int handovers_resume(struct shard_call *call, uint64_t *settled)
     unsigned reserve_ms = shard_call_left_ms(call) / 4 + 1;
     struct query q = {QUERY_HANDOVER, .seq = *settled + 1};
     struct bytes reply = {0};
-    uint64_t failed = 0; /* holders; they do not delay the handovers to others */
+    uint64_t failed = 0; /* holders that have failed; the other handovers go on */
     struct handover h;
     int state = HANDOVER_NONE;
 

@@ -27,7 +27,7 @@ unsigned health_endpoints(struct shard_health *health, struct slice urls,
     return n;
 }
 
-/* Takes the shard's lock. */
+/* Returns what is known of the endpoint, with the shard's lock held. The caller unlocks it. */
 static struct endpoint_health *lock_endpoint(struct shard_endpoint e, uint64_t now_us)
 {
     assert(e.index < SHARD_ENDPOINTS_MAX);

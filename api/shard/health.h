@@ -1,15 +1,18 @@
-/* What a node has learned about the endpoints of one other shard, from its calls and probes.
+/* What a node has learned about the endpoints of one other shard, from its calls and probes. Calls
+ * use this to avoid a node that hangs without closing its connections.
  *
- * An endpoint owes an answer from the moment a call waits for it, until it serves any call or
- * refuses one promptly. A busy endpoint therefore never owes one for long. A node whose disk hangs
- * still serves stale reads, so calls that need the shard's log have a separate account.
+ * The measure is how long an endpoint has *owed an answer*. That time starts when a call begins to
+ * wait for the endpoint, and ends when the endpoint serves any call or promptly refuses one. An
+ * endpoint that is merely busy therefore never owes an answer for long. A node whose disk hangs
+ * still serves stale reads, so the time is kept separately for calls that need the shard's log.
  *
- * When an endpoint has owed an answer for
- *   HEALTH_DOUBT_US, it is tried last, and is probed (api/monitor/watch.h);
- *   HEALTH_LEAVE_US, its calls move on, provided that another endpoint has served in the meantime;
- *   HEALTH_HUNG_US, which is longer than an election, it is hung and gets only probes.
+ * Once an endpoint has owed an answer for:
+ * - HEALTH_DOUBT_US, new calls try it last, and it is probed (api/monitor/watch.h);
+ * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has served a call in
+ *   the meantime;
+ * - HEALTH_HUNG_US, which is longer than an election, it counts as hung and gets only probes.
  *
- * Any thread. No function blocks or reads a clock; times are time_steady_us. */
+ * Any thread. No function waits for I/O or reads a clock; times are time_steady_us. */
 #ifndef FLORIN_SHARD_HEALTH_H
 #define FLORIN_SHARD_HEALTH_H
 
@@ -21,13 +24,16 @@ enum {
     HEALTH_DOUBT_US = 250000,
     HEALTH_LEAVE_US = 600000,
     HEALTH_HUNG_US = 3000000,
-    HEALTH_FORGET_US = 2000000, /* without a waiting call: nobody probes a URL outside the map */
+    /* An owed answer is forgotten after this long without a waiting call. Nobody probes a URL that
+     * has left the map, so its answer would otherwise be owed for ever. */
+    HEALTH_FORGET_US = 2000000,
     HEALTH_SUSPICION_US = 10000000, /* after a failure, until a call is served */
 };
 
 #define HEALTH_HUNG_TEXT "it has served nothing for 3 s: its node or its disk hangs"
 
-/* What a call needs of an endpoint. */
+/* What a call needs of an endpoint: only a running node, as a stale read does, or also the shard's
+ * Raft log. */
 enum health_need { NEED_NODE, NEED_LOG, HEALTH_NEEDS };
 
 struct endpoint_health {
@@ -42,7 +48,7 @@ struct shard_health {
     pthread_mutex_t lock; /* guards the rest */
     struct endpoint_health endpoints[SHARD_ENDPOINTS_MAX];
     uint64_t log_served_us; /* when any endpoint last served NEED_LOG */
-    uint64_t progress_us;   /* or NEED_NODE, while it owed nothing else */
+    uint64_t progress_us;   /* when any endpoint last served a call and owed no NEED_LOG */
     bool doubted;           /* a waiting call wants every endpoint probed */
 };
 
@@ -81,15 +87,17 @@ enum endpoint_rank health_rank(struct shard_endpoint e, enum health_need need, u
 /* Notes that a call waits for the endpoint. A caller repeats it for as long as it waits. */
 void health_wait(struct shard_endpoint e, enum health_need need, uint64_t now_us);
 
-/* True if a call that has waited since began_us should move to another endpoint. While that is
- * undecided, it asks for the probes that decide it. */
+/* True if a call that has waited since began_us should move to another endpoint. That needs
+ * evidence that the shard works elsewhere. While there is none, this asks for probes of all
+ * endpoints (health_take_doubt). */
 bool health_should_leave(struct shard_endpoint e, enum health_need need, uint64_t began_us,
                          uint64_t now_us);
 
 void health_record(struct shard_endpoint e, enum health_need need, enum health_outcome outcome,
                    uint64_t now_us);
 
-/* True if the shard has made no progress for HEALTH_DOUBT_US, of the time since busy_since_us. */
+/* True if the shard has made no progress for HEALTH_DOUBT_US. Only the time since busy_since_us
+ * counts, because an idle shard has had nothing to serve. */
 bool health_is_stuck(struct shard_health *health, uint64_t busy_since_us, uint64_t now_us);
 
 /* True, once, if a waiting call has asked for a probe of every endpoint. */

@@ -1,5 +1,7 @@
-/* An event ends only after its command has succeeded, and that command is idempotent. Any number of
- * nodes may therefore try it, and fail at any step. */
+/* A retry has three steps: it checks by queries that the event's cause has passed, submits the
+ * event, and reports the verdict to the shard that keeps the event. An event ends only after its
+ * command has succeeded, and that command is idempotent. Any number of nodes may therefore retry
+ * the same event, and each may fail at any step. */
 #include "api/shard/kept.h"
 
 #include <inttypes.h>
@@ -39,8 +41,8 @@ static int match(struct shard_call *call, struct slice gateway, struct slice id,
     return rc != 0 ? -1 : (int)owner.match;
 }
 
-/* Whether what an undo names has come: 1, 0 or -1. A refund for which the cap left nothing has only
- * a reversal. */
+/* Whether the refund or dispute that the event undoes has arrived: 1, 0 or -1. A refund of which
+ * the cap left nothing has no record of its own, so its reversal is looked for too. */
 static int has_original(struct shard_call *call, const struct command *c)
 {
     char reversal[ID_MAX + 1];

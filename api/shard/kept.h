@@ -1,5 +1,9 @@
-/* Applies kept events (types/dialect/kept.h) once their cause has passed, on whichever shard has
- * their payment. It also serves an unsharded cluster. Conventions are those of shards.h. */
+/* Retries kept events (statemachine/types/dialect/kept.h). A kept event is a gateway's event that
+ * could not be applied when it arrived, such as the refund of a payment that is not known yet. The
+ * shard that rejected the event keeps it. Once the missing payment or currency exists, the event is
+ * submitted to whichever shard has the payment.
+ *
+ * An unsharded cluster runs the same code. Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_KEPT_H
 #define FLORIN_SHARD_KEPT_H
 
@@ -9,8 +13,8 @@
 int kept_retry_payment(const struct shard_call *call, unsigned shard, struct slice gateway,
                        struct slice payment);
 
-/* Tries a few of this shard's events, those after the number *after. Advances that, and resets it
- * at the end of the list. */
+/* Tries the next few of this shard's events, beginning after the number *after. Advances *after,
+ * and resets it to 0 at the end of the list. */
 int kept_retry_next(const struct shard_call *call, uint64_t *after);
 
 #endif

@@ -24,7 +24,8 @@ static int place(struct shard_call *call, struct slice player, unsigned *shard)
     if (directory_place(call, &p, 1) != 0) {
         const struct problem cause = *call->problem;
 
-        /* A placement alone creates no player, so its outcome does not matter to the client. */
+        /* A placement alone creates no player, so the client gets a 503 even if the placement's
+         * outcome is unknown. */
         return cause.status != 504
                    ? -1
                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,
@@ -53,8 +54,9 @@ static int check_open(struct shard_call *call, unsigned shard, void *reopening)
     return rc;
 }
 
-/* A restored shard may have lost the id, and get it again. The request then goes to that shard,
- * which has the caller retry. */
+/* No shard has the id, but a shard that is reopening after a restore may have lost it, and may get
+ * it again by a resend. If there is such a shard, the request goes there, and that shard tells the
+ * caller to retry. */
 static int owner_of_unknown(const struct shard_call *call, unsigned *shard)
 {
     struct shard_call all = *call;
@@ -81,8 +83,8 @@ static int owner_of_id(struct shard_call *call, enum owned_kind kind, const stru
                : rc;
 }
 
-/* A payment for an unknown player is booked as unallocated. Placing the id makes a redelivery reach
- * the same shard even if the player has been created in between. */
+/* A payment for an unknown player is booked as unallocated. The player's id is placed all the same,
+ * so that a redelivery reaches the same shard even if the player has been created in between. */
 static int owner_of_payee(struct shard_call *call, struct slice player, unsigned *shard)
 {
     if (owner_of_player(call, player, shard) != 0) {
@@ -93,7 +95,9 @@ static int owner_of_payee(struct shard_call *call, struct slice player, unsigned
                                                                        : place(call, player, shard);
 }
 
-/* Makes the call authoritative: a restored shard may have forgotten that the payment has left. */
+/* Finds the shard that has the payment, and follows a handover to its end. Unless the payment is
+ * already credited, the call becomes authoritative, because a restored shard may have forgotten
+ * that it has handed the payment over. */
 static int find_payment(struct shard_call *call, enum owned_kind kind, const struct command *c,
                         struct owner *owner)
 {

@@ -1,15 +1,21 @@
-/* Which shard owns a command or query. Conventions are those of shards.h.
+/* Finds the shard that owns a command or query:
+ *   it names a player                      that player's shard (directory.h)
+ *   it names only a transaction or grant   the shard that has the id; every shard is asked
+ *   it is a later event of a payment       the shard that has the payment now
+ *   it assigns an unallocated payment      the player's shard, after a handover (handovers.h)
  *
- * On entry *shard is the shard that the request has chosen so far, or SHARD_LOCAL. It is kept for
- * work that names neither a player nor a transaction. */
+ * On entry, *shard is the shard that the request has chosen so far, or SHARD_LOCAL. It stays as it
+ * is for work that names neither a player nor a transaction. Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_OWNER_H
 #define FLORIN_SHARD_OWNER_H
 
 #include "api/shard/shards.h"
 
 int owner_of_player(struct shard_call *call, struct slice player, unsigned *shard);
-/* Places the player of a COMMAND_PLAYER_CREATE, and adds the evidence to the command. Moves a
- * payment that is being assigned. Sets call->authoritative if the submission must be so. */
+/* This function also has effects. For a COMMAND_PLAYER_CREATE it places the player, and puts the
+ * shard's name in the command as evidence of that placement. For an assignment it moves the payment
+ * to the player's shard. It sets call->authoritative if a restored shard must decline the
+ * command. */
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard);
 int owner_of_query(struct shard_call *call, enum ticket_kind kind, const struct query *q,
                    unsigned *shard);

@@ -1,5 +1,9 @@
-/* Remembers the shards of recent players: a set-associative cache of keyed 120-bit fingerprints.
- * It holds about two million players in 32 MiB, allocated at the first insertion. Any thread. */
+/* Remembers the shards of recent players, so that most requests need no lookup in the directory. It
+ * is a set-associative cache of keyed 120-bit fingerprints, and holds about two million players in
+ * 32 MiB, which are allocated at the first insertion.
+ *
+ * The epoch of the shard map is part of each fingerprint. A repair may move a player in the
+ * directory, and its new epoch makes all older entries miss. Any thread. */
 #ifndef FLORIN_PLACEMENT_CACHE_H
 #define FLORIN_PLACEMENT_CACHE_H
 

@@ -11,7 +11,8 @@
 
 #define RPC_PATH "/shard/v1"
 /* An HTTP header with a ticket's `principal`, in hexadecimal. It is outside the encrypted header,
- * because earlier releases reject a longer one. It decides only whose turn the ticket takes. */
+ * because earlier releases reject a longer encrypted header. It needs no protection, because it
+ * decides only in whose turn the ticket is served. */
 #define RPC_PRINCIPAL_HEADER "Florin-Turn"
 
 /* Reasons for RPC_DECLINED. The caller tells them apart by their text, so it must not change. */
@@ -40,9 +41,10 @@ enum rpc_flag {
     RPC_URGENT = 1 << 0, /* these two as in a ticket */
     RPC_EXEMPT = 1 << 1,
     RPC_AUTHORITATIVE = 1 << 2, /* a shard that was restored and not repaired must decline */
-    /* The ticket needs more than feature level 2. Release 0.2.0 would log such a command unread and
-     * stop when applying it. n_commands is therefore encoded one too high, which that release
-     * rejects as RESULT_MALFORMED. Later ones decode the commands before they submit them. */
+    /* The ticket needs more than feature level 2. Release 0.2.0 would put such a command in its log
+     * without decoding it, and then stop when applying it. With this flag, n_commands is encoded
+     * one too high, so that release rejects the ticket as RESULT_MALFORMED. Later releases decode
+     * the commands before they submit them. */
     RPC_ABOVE_LEVEL_2 = 1 << 3,
     RPC_HAS_GENERATION = 1 << 4, /* the header ends with `cluster`; only level 4 has generations */
 };

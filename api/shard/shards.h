@@ -1,7 +1,24 @@
 /* A node's knowledge of the deployment, and the submission of work to any shard.
  *
- * Any thread but the loop's; calls block until their deadline. Unless noted, functions that return
- * int return 0, or -1 with the call's problem set. */
+ * Each player lives on one shard, and no transaction involves two players, so shards need no
+ * distributed transaction. Any node accepts any request. It finds the shard that owns the work,
+ * forwards the encoded command or query as a ticket, and renders the result itself.
+ * docs/internals/sharding.md has the design.
+ *
+ *   owner.h, directory.h   which shard owns a request or a player
+ *   split.h                a batch whose players are on several shards
+ *   client.h, rpc.h        the calls between shards
+ *   catalogue.h            the settings that every shard copies from the home shard
+ *   claims.h               ids that must be unique across all shards
+ *   handovers.h            moving an unallocated payment to another shard
+ *   fence.h                stopping a cluster that another has replaced
+ *
+ * A command fails with 503 only if it is known not to have been applied. If it may have been, it
+ * fails with 504.
+ *
+ * Conventions: any thread but the loop's may call these functions, which block until
+ * they have a result or time out. Unless noted, a function that returns int returns 0, or -1 with
+ * the call's problem set. A set of shards is a uint64_t of SHARD_BIT values. */
 #ifndef FLORIN_SHARDS_H
 #define FLORIN_SHARDS_H
 
@@ -43,7 +60,7 @@ struct shards {
     atomic_bool confirmed;               /* the map has been read linearizably since the start */
     atomic_uint own_epoch, fenced_epoch; /* see fence.h */
     atomic_bool probed;         /* the other shards have been asked for the fence since the start */
-    pthread_mutex_t probe_lock; /* held while they are */
+    pthread_mutex_t probe_lock; /* held while those shards are being asked */
     pthread_mutex_t shared_calls_lock;
     struct shared_call *shared_calls[SHARDS_MAX + 1]; /* a list for each shard; see coalesce.c */
 };
@@ -67,7 +84,7 @@ struct shard_call {
     struct slice probed;   /* if given, the only endpoint to try, once and on a new connection */
     enum rpc_cause *cause; /* if given, receives why a call to another shard failed */
     struct rpc_cancel cancel;
-    uint32_t principal; /* for its tickets */
+    uint32_t principal; /* copied into each ticket of the call */
 };
 
 /* This node's own shard, even in an unsharded cluster. */
@@ -87,7 +104,8 @@ unsigned shard_call_left_ms(const struct shard_call *call);
 
 /* ask_submit, at any shard. */
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t);
-/* Both append the result's payload to *payload, which may be NULL. A rejection is a problem. */
+/* These two append the result's payload to *payload, which may be NULL. If the shard rejects the
+ * query or command, they fail with that verdict as the call's problem. */
 int shard_query(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                 const struct query *q, struct bytes *payload);
 int shard_command(const struct shard_call *call, unsigned shard, struct command *c,
@@ -101,7 +119,8 @@ int shard_send(const struct shard_call *call, unsigned shard, enum command_type 
                const struct bytes *payload, struct bytes *reply);
 /* True if the call's problem is that a shard's feature level is too low. */
 bool shard_call_needs_upgrade(const struct shard_call *call);
-/* True if it is that an endpoint's name has no address yet, which says nothing of the endpoint. */
+/* True if the call's problem is that an endpoint's name is still being resolved, which says nothing
+ * about the endpoint's health. */
 bool shard_call_awaits_dns(const struct shard_call *call);
 /* Sets the call's problem and returns -1. */
 int shard_call_reject(const struct shard_call *call, enum verdict verdict);
@@ -113,26 +132,28 @@ int shard_identify(const struct shard_call *call, unsigned shard,
                    char cluster_id[static SHORT_ID_MAX + 1]);
 /* How many requests at this node may wait for one other shard. */
 unsigned shard_calls_max(const struct shard_call *call);
-/* Addresses *rpc and sends it. `mutates`: a lost response means 504 instead of 503. */
+/* Fills in the address, pool and deadline of *rpc, and sends it. If the call `mutates`, a lost
+ * response gives 504 instead of 503. */
 int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rpc, bool mutates);
 
 /* A ticket on its way to another shard. */
 struct forward {
     struct ticket *t;
     struct problem *problem;
-    unsigned further_requests; /* that share the ticket */
+    unsigned further_requests; /* the other requests that share the ticket */
     bool failed;               /* the problem is set; otherwise the ticket has its result */
     bool uncertain;            /* a copy was sent and its response was lost */
     sem_t done;
 };
 typedef void forward_fn(const struct shard_call *call, unsigned shard, struct forward *f);
-/* Has the effect of `send`. While the shard is busy with a principal's bets, a further one waits
- * for a call to end, and then goes as one batch with those that have arrived meanwhile. */
+/* Forwards the ticket by `send`, possibly in one batch with the tickets of other threads, and
+ * returns when *f has its result. coalesce.c says when tickets share a call. */
 void coalesce_forward(const struct shard_call *call, unsigned shard, struct forward *f,
                       forward_fn *send);
 
 /* Runs `work` concurrently for each shard of a set, each with its own copy of the call. Returns the
- * set for which it failed; the call's problem is then one of theirs, a 504 if there is one. */
+ * set of shards for which `work` failed. The call's problem is then that of one failed shard, and a
+ * 504 if any shard had one. */
 typedef int shard_work_fn(struct shard_call *call, unsigned shard, void *context);
 uint64_t shards_fan_out(const struct shard_call *call, uint64_t set, shard_work_fn *work,
                         void *context);

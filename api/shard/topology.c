@@ -1,4 +1,6 @@
-/* The life cycle of struct shards, and its cache of the shard map. */
+/* The life cycle of struct shards, and its cache of the shard map. Each revision of the map is
+ * decoded once, and kept until shards_free. Threads can therefore hold a struct topology without a
+ * lock or a reference count. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -67,7 +69,9 @@ static bool names_other(const struct shards *shards, const struct topology *t)
            !slice_is(t->map.shards[t->self].cluster_id, shards->cluster_id);
 }
 
-/* Needs the lock. NULL if the map is malformed. `restored` overrules the map. */
+/* Returns the topology of an encoded map, which is added to shards->known if it is new. The caller
+ * holds the lock. `restored` marks this shard as restored whatever the map says. Returns NULL if
+ * the map is malformed or memory runs out. */
 static const struct topology *intern(struct shards *shards, struct slice self, struct slice map,
                                      bool restored)
 {
@@ -90,7 +94,8 @@ static const struct topology *intern(struct shards *shards, struct slice self, s
     t->restored = restored || names_other(shards, t);
     t->older = shards->known;
     shards->known = t;
-    /* An overruled map serves only its call: a repair may have admitted this shard meanwhile. */
+    /* A topology that is restored only by the caller's word does not become current, because a
+     * repair may have admitted this shard meanwhile. */
     if (t->restored == names_other(shards, t) && order(t) >= order(atomic_load(&shards->current))) {
         atomic_store(&shards->current, t);
     }
