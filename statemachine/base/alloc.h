@@ -1,9 +1,9 @@
-/* Allocation that does not fail, and the one way to abort.
+/* Allocators that abort the process instead of returning NULL, and the function that aborts.
  *
- * A replica that skipped a step for want of memory would differ from the others, so these
- * functions log the cause and abort instead of returning NULL. Use plain malloc where the caller
- * can refuse the request instead. The caller owns the memory and releases it with free. Any thread
- * may call these functions. */
+ * A replica that skipped a step because it lacked memory would diverge from the others, so these
+ * functions log the cause and abort. Use plain malloc where the caller can reject the request
+ * instead. The caller owns the memory and releases it with free. Any thread may call these
+ * functions. */
 #ifndef FLORIN_ALLOC_H
 #define FLORIN_ALLOC_H
 

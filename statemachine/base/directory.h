@@ -1,4 +1,6 @@
-/* Makes new names in a directory durable. Each returns 0, or -1 with errno. Any thread. */
+/* Syncs a directory, so that files which were created or renamed in it survive a crash.
+ * directory_sync_parent syncs the directory that contains `path`. Each function returns 0, or -1
+ * with errno set. Any thread. */
 #ifndef FLORIN_DIRECTORY_H
 #define FLORIN_DIRECTORY_H
 

@@ -20,7 +20,8 @@ enum {
     FEATURE_LEVEL_MAX = FEATURE_LEVEL_8,
 };
 
-/* What the leader must know about an encoded request before accepting it. Zero: not applicable. */
+/* What the leader must know about an encoded request before accepting it. A field is zero if it
+ * does not apply to the request. */
 struct request_needs {
     unsigned level;       /* the cluster must be at this level */
     unsigned activates;   /* raises the cluster to this level: every member must support it */

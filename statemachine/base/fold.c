@@ -12,9 +12,9 @@ static bool is_mark(gunichar c)
     return c >= MARK_FIRST && c <= MARK_LAST;
 }
 
-/* Writes the C library's ASCII for one character, and returns its length, or 0 if there is none.
- * The table is that of the thread's locale, so this sets C.UTF-8 meanwhile. GLib's own table lacks
- * "đ", and writes "ø" as "oe". */
+/* Writes the C library's ASCII spelling of one character, and returns its length, or 0 if there is
+ * none. iconv takes its table from the thread's locale, so the thread uses C.UTF-8 during the call.
+ * GLib's own table is not used, because it lacks "đ" and writes "ø" as "oe". */
 static size_t transliterate(struct slice character, char ascii[static ASCII_MAX])
 {
     locale_t table = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);

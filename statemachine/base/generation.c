@@ -16,7 +16,8 @@ enum {
     SUM_BYTES = 1 + 16, /* a hyphen and a CRC-64 in hex */
 };
 
-/* The ids of two shards often differ only at their ends, so a long one is not simply cut. */
+/* Shortens a cluster id so that the suffix fits. The ids of two shards often differ only at their
+ * ends, so a shortened id ends in a checksum of the whole id. */
 static char *stem_of_id(struct slice id, char out[static STEM_MAX + 1])
 {
     if (id.len <= STEM_MAX) {

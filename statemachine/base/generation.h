@@ -1,8 +1,11 @@
 /* Generations: each restore or recovery that keeps the `cluster_id` begins a new one.
  *
- * A cluster starts with generation 0. A later one is the Unix time in ms at which it was planned,
- * so it also exceeds those that its backup never knew. Backups, archives and shard maps name a
- * cluster with its generation, as in "my-florin.gen-1798361234567". Pure; any thread. */
+ * A cluster starts with generation 0. The number of a later generation is the Unix time in ms at
+ * which the restore was planned. Unlike a counter, that time also exceeds the generations that
+ * began after the backup was taken, of which the backup knows nothing.
+ *
+ * Backups, archives and shard maps name a cluster with its generation, as in
+ * "my-florin.gen-1798361234567". Generation 0 has no suffix. Pure; any thread. */
 #ifndef FLORIN_GENERATION_H
 #define FLORIN_GENERATION_H
 
@@ -10,10 +13,12 @@
 
 #define GENERATION_MAX UINT64_C(9999999999999)
 
-/* The name of a cluster's generation. A long `cluster_id` ends in a checksum. Returns `out`. */
+/* Writes the name of a cluster's generation, and returns `out`. If `cluster_id` is too long to take
+ * the suffix, the name has its first part and a checksum of the whole id. */
 char *generation_name(const char *cluster_id, uint64_t generation,
                       char out[static SHORT_ID_MAX + 1]);
 
+/* The generation in a name, or 0 if the name has no suffix. */
 uint64_t generation_of(struct slice name);
 
 /* Whether two names are generations of one cluster. */
@@ -22,7 +27,8 @@ bool generation_same_cluster(struct slice a, struct slice b);
 /* Whether `name` is a later generation of the cluster of `than`. */
 bool generation_is_later(struct slice name, struct slice than);
 
-/* The generation that follows `known`, the latest that the caller has seen. */
+/* The number for a new generation: `now_ms`, but at least one more than `known`, which is the
+ * latest generation that the caller has seen. */
 uint64_t generation_next(uint64_t known, uint64_t now_ms);
 
 #endif

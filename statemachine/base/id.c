@@ -12,7 +12,9 @@ static inline mask16 in_range(chars16 c, uint8_t low, uint8_t high)
     return (mask16)(c + (uint8_t)(INT8_MAX - high)) > (int8_t)(INT8_MAX - (high - low) - 1);
 }
 
-/* Checks the eight characters at `offset` from each end. The range from - to : is -./0123456789: */
+/* Checks 16 characters at once: eight at `offset` from the start, and eight at `offset` from the
+ * end. The two groups may overlap. The range from '-' to ':' is "-./0123456789:", so the slash is
+ * taken out again. */
 static inline bool ends_valid(const uint8_t *at, size_t len, size_t offset)
 {
     chars16 c = (chars16)(words2){load_le64(at + offset), load_le64(at + len - 8 - offset)};

@@ -16,8 +16,8 @@ enum {
 /* SHORT_ID_RULE: names of principals, keys, currencies, sessions and clusters. */
 bool id_valid(struct slice id);
 
-/* LONG_ID_RULE: ids of transactions, players, rounds and games. One that is not also id_valid needs
- * feature level 2. Ids are compared as bytes, without Unicode normalization. */
+/* LONG_ID_RULE: ids of transactions, players, rounds and games. An id that does not also pass
+ * id_valid needs feature level 2. Ids are compared as bytes, without Unicode normalization. */
 bool long_id_valid(struct slice id);
 
 /* Whether an id that is valid or absent needs feature level 2. */

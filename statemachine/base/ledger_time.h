@@ -3,8 +3,9 @@
 #define FLORIN_LEDGER_TIME_H
 
 enum {
-    /* The largest forward step that needs no confirmation, and the largest lead over real time that
-     * a clock reset leaves alone. The second use is a rule of feature level 2. */
+    /* The largest forward step of ledger time that needs no confirmation by an operator. A clock
+     * reset also does nothing unless ledger time is further ahead than this. That second use is a
+     * replicated rule of feature level 2, so the value must not change. */
     CLOCK_STEP_MAX_MS = 60000,
     /* How far the time that an operator states may be from a node's system clock. */
     CLOCK_STATED_TOLERANCE_MS = 300000,

@@ -4,7 +4,8 @@
 
 #include <stdint.h>
 
-/* The host's memory, or the limit of the process's container or cgroup (v2). Any thread. */
+/* The size of the host's memory, or the limit of the process's container or cgroup if that is
+ * lower. Any thread. */
 uint64_t memory_limit_bytes(void);
 
 /* The lowest memory.max or memory.high of the v2 cgroup `group` ("/a/b") and its parents, in the

@@ -1,9 +1,11 @@
-/* Threads for a job that reads the whole ledger: a verification, or a rebuild of the reports.
+/* A thread pool for work that reads the whole ledger: a verification, or a rebuild of the reports.
  *
- * Jobs start in the order of their submission. The pool allocates nothing for them, so its owner
- * bounds the memory by the number of jobs that it submits before it waits for the oldest.
+ * Jobs start in the order of their submission. The pool allocates nothing for a job, and its queue
+ * has no limit. The pool's owner bounds the memory in use by submitting only so many jobs before it
+ * waits for the oldest.
  *
- * All functions belong to the owner's thread. The threads inherit its priority and signal mask. */
+ * Only the owner's thread may call these functions. The pool's threads inherit that thread's
+ * priority and signal mask. */
 #ifndef FLORIN_POOL_H
 #define FLORIN_POOL_H
 
@@ -23,15 +25,16 @@ struct pool_job {
  * waits for one disk read at a time. */
 unsigned pool_threads_wanted(void);
 
-/* If the system allows fewer than `n_threads`, the pool leaves half of them to the process's other
- * work. A pool without threads runs each job within pool_submit. */
+/* Starts `n_threads` threads. If the system allows fewer, the pool takes only half as many as it
+ * could start, so that the rest of the process can still create threads. A pool without threads
+ * runs each job within pool_submit. */
 struct pool *pool_start(unsigned n_threads);
-/* Finishes the submitted jobs first. NULL is fine. */
+/* Finishes the submitted jobs, and frees the pool. Accepts NULL. */
 void pool_stop(struct pool *pool);
 
 /* Borrows the job until pool_wait has returned for it. */
 void pool_submit(struct pool *pool, struct pool_job *job);
-/* Afterwards the owner sees all that the job has written. */
+/* Waits until the job has run. The owner then sees everything that the job has written. */
 void pool_wait(struct pool *pool, const struct pool_job *job);
 
 #endif

@@ -8,7 +8,8 @@
 
 enum { STDERR_LAST_LINE_MS = 1000 };
 
-/* Whether a line of up to PIPE_BUF bytes can be written. Any thread, and signal handlers. */
+/* Waits up to `wait_ms` until a line of up to PIPE_BUF bytes can be written without blocking, and
+ * returns false on a timeout. Safe on any thread and in a signal handler. */
 static inline bool stderr_has_room(int wait_ms)
 {
     return poll(&(struct pollfd){STDERR_FILENO, .events = POLLOUT}, 1, wait_ms) != 0;

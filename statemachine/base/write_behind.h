@@ -7,8 +7,9 @@
 
 enum { WRITE_BEHIND_BYTES = 256 << 10 }; /* a good distance between `from` and `to` */
 
-/* Starts to write the bytes from offset `from` to `to`, and waits for those before. It does not
- * make them durable. Returns 0 or an errno; a later fsync does not report that error again. Does
+/* Starts the write-back of the bytes from offset `from` to `to`, and waits for the write-back of
+ * the bytes before `from`. The caller must still sync the file to make it durable. Returns 0 or an
+ * errno, which the caller must not drop: a later fsync does not report that error again. Does
  * nothing for a pipe or a device. Any thread. */
 int write_behind(int fd, uint64_t from, uint64_t to);
 

@@ -36,7 +36,8 @@ static bool descend(GString *path, const char *part)
     return found;
 }
 
-/* GLib also accepts paths and POSIX rules, so it is only given files found in tzdata. */
+/* GLib would also accept any path or POSIX rule as a zone. A name from a client must not select
+ * those, so GLib is given only a file that was found in tzdata. */
 static void load_rules(struct zone *zone)
 {
     GString *path = g_string_new(ZONE_DIRECTORY);
@@ -118,7 +119,7 @@ int64_t zone_next_transition_ms(const struct zone *zone, int64_t unix_ms)
     if (next > last) {
         return INT64_MAX;
     }
-    /* GLib does not expose the start of an interval. */
+    /* GLib does not tell when an interval starts, so a binary search finds that second. */
     while (low < high) {
         int64_t middle = low + (high - low) / 2;
 

@@ -33,7 +33,9 @@ const char *zone_abbreviation(const struct zone *zone, int64_t unix_ms);
 /* The first time after `unix_ms` at which the offset changes, or INT64_MAX. */
 int64_t zone_next_transition_ms(const struct zone *zone, int64_t unix_ms);
 
-/* A repeated local time gives its first occurrence; a skipped one gives the end of the gap. */
+/* Converts a local time to Unix time. If the clocks went back, so that the local time occurred
+ * twice, this gives the first occurrence. If the clocks skipped it, this gives the end of the
+ * gap. */
 int64_t zone_local_to_unix_ms(const struct zone *zone, int64_t local_ms);
 
 /* Day `day` lasts from zone_day_start_ms(day) up to zone_day_start_ms(day + 1), and zone_day

@@ -1,3 +1,12 @@
+/* Packs and expands blocks (block.h).
+ *
+ * Writer and reader both keep the block's expanded rows end to end in `text`. A packed row is a
+ * series of operations, each of which appends a few bytes to that text. Two packers write the same
+ * format: pack_searching looks for repeats in the whole block, as LZ77 does, and pack_quickly
+ * compares a row only with the previous row.
+ *
+ * For speed, the code reads and copies whole words and vectors, which may pass the end of the data.
+ * Both kinds of buffer have BLOCK_SLACK spare bytes for that. */
 #include "statemachine/store/block.h"
 
 #include <assert.h>
@@ -6,16 +15,17 @@
 #include <emmintrin.h>
 #endif
 
-/* An operation is one byte: its kind in the top three bits, and a count less one. Stored: never
- * renumber. */
+/* An operation starts with one byte: its kind in the top three bits, and a count n, less one, in
+ * the other five. The kinds are stored: never renumber. */
 enum operation {
-    OP_LITERAL = 0,   /* so many bytes follow */
-    OP_ZEROS = 1,     /* so many zeros */
-    OP_HEX = 2,       /* so many bytes follow, each for two of 0-9 a-f */
+    OP_LITERAL = 0,   /* n bytes follow */
+    OP_ZEROS = 1,     /* n zeros */
+    OP_HEX = 2,       /* n bytes follow, each for two digits of 0-9 a-f */
     OP_UUID_TAIL = 3, /* 12 bytes follow, for -xxxx-xxxx-xxxx-xxxxxxxxxxxx */
-    OP_COPY = 4,      /* a u16 distance follows; repeats so many bytes from that far back */
-    OP_AGAIN = 5,     /* the same with the last distance; at first, the previous row's length */
-    OP_END = 6,       /* of the row */
+    OP_COPY = 4,      /* a u16 distance follows; repeats n bytes from that far back */
+    /* Like OP_COPY with the row's last distance, which is at first the previous row's length. */
+    OP_AGAIN = 5,
+    OP_END = 6, /* of the row */
 };
 
 enum {
@@ -90,7 +100,7 @@ static bool is_uuid_tail(const uint8_t *at)
     return is_hex_4(at) && is_hex_4(at + 4);
 }
 
-/* Eight digits, as load_le64 gives them, into four bytes. */
+/* Packs eight hex digits, as load_le64 gives them, into four bytes. */
 static inline void pack_8_digits(uint8_t *out, uint64_t digits)
 {
     const uint64_t ones = 0x0101010101010101U;
@@ -101,7 +111,7 @@ static inline void pack_8_digits(uint8_t *out, uint64_t digits)
     store_le32(out, (uint32_t)(v | v >> 16));
 }
 
-/* May read six bytes too many, and write three. */
+/* May read six bytes beyond the digits, and write three bytes beyond the result. */
 static inline uint8_t *pack_hex(uint8_t *out, const uint8_t *at, size_t bytes)
 {
     for (size_t i = 0; i < bytes; i += 4) {
@@ -137,8 +147,8 @@ struct choice {
     size_t len, distance;
 };
 
-/* Remembers this place, and returns the last one whose next bytes had the same hash. That may be
- * left from another block. */
+/* Enters offset `at` in the hash table, and returns the last offset whose next COPY_MIN bytes had
+ * the same hash. The table is not cleared between blocks, so the caller must check the result. */
 static size_t swap_place(struct block_writer *w, size_t at)
 {
     uint64_t hash = (load_le64(w->text + at) << 8 * (8 - COPY_MIN)) * 0x9e3779b97f4a7c15U;
@@ -154,7 +164,9 @@ static size_t count_repeat(const uint8_t *at, size_t distance, size_t left)
     return count_equal(at, at - distance, MIN(MIN(left, distance), COUNT_MAX));
 }
 
-/* How many of the next 16 bytes are literals unless a search finds them. Most bytes are. */
+/* Counts the bytes, up to 16, before the next place where zeros, a UUID's tail, a repeat at
+ * `distance` or hex digits may begin. Only the hash table can shorten the bytes before that place.
+ * Most bytes are of that sort, so this lets the packer skip `choose` for them. */
 static inline size_t count_literals(const uint8_t *text, size_t distance)
 {
     const uint8_t *old = distance > 0 ? text - distance : text + 1; /* 0: a block's first row */
@@ -165,7 +177,8 @@ static inline size_t count_literals(const uint8_t *text, size_t distance)
                        (are_hex(a) & are_hex(b) & are_hex(c) & are_hex(load_16(text + 3))));
 }
 
-/* `found`: an earlier place that may have the same bytes. */
+/* Chooses the operation for the bytes at `text`. `found` is the hash table's candidate for a
+ * repeat, and need not match. */
 static struct choice choose(const uint8_t *text, size_t left, size_t distance, const uint8_t *found)
 {
     static const uint8_t zeros[COUNT_MAX];
@@ -225,8 +238,9 @@ static uint8_t *put_choice(uint8_t *out, struct choice c, const uint8_t *text)
     }
 }
 
-/* The next two pack the row that was copied behind the block's text, and return the block's length
- * with it. */
+/* pack_searching and pack_quickly pack the row that block_add has copied to the end of the block's
+ * text. They return the block's packed length with that row, and leave w->len alone, so that
+ * block_add can still decline the row. */
 
 static size_t pack_searching(struct block_writer *w, size_t end)
 {
@@ -255,7 +269,7 @@ static size_t pack_searching(struct block_writer *w, size_t end)
     return (size_t)(out - w->packed);
 }
 
-/* Bit i is set if byte i is. */
+/* Turns the result of a vector comparison into a mask: bit i is set if byte i is set. */
 static inline uint64_t bits_of(bytes16 mask)
 {
 #ifdef __SSE2__
@@ -269,10 +283,10 @@ static inline uint64_t bits_of(bytes16 mask)
 #endif
 }
 
-/* One bit for each of up to WINDOW bytes of a row. */
+/* Masks that describe up to WINDOW bytes of a row, with one bit for each byte. */
 struct window {
-    uint64_t same, zero, hex; /* same: as the byte at its place in the previous row */
-    uint64_t tail;            /* the end of a UUID begins here */
+    uint64_t same, zero, hex; /* same: it equals that byte of the previous row */
+    uint64_t tail;            /* a UUID's tail (OP_UUID_TAIL) begins here */
 };
 
 static inline struct window look_at(const uint8_t *text, size_t len, size_t distance)
@@ -301,7 +315,8 @@ static inline size_t count_set(uint64_t bits, size_t from)
     return (size_t)__builtin_ctzll(~(bits >> from));
 }
 
-/* A run's rows are packed again at each merge, so this looks at each byte only once or twice. */
+/* The packer for sorted runs. Compaction packs a run's rows again at each merge, so speed matters
+ * more than size, and this packer looks at each byte only once or twice. */
 static size_t pack_quickly(struct block_writer *w, size_t end)
 {
     const size_t distance = w->text_len - w->row_at;
@@ -397,7 +412,8 @@ static uint8_t *expand_uuid_tail(uint8_t *out, const uint8_t *from)
     return expand_hex(out, from, 4);
 }
 
-/* Writes up to BLOCK_SLACK bytes at `out`, and returns the end of those that count, or NULL. */
+/* Carries out one operation. It may write up to BLOCK_SLACK bytes at `out`. Returns the end of the
+ * bytes that the operation produces, or NULL if the operation is malformed. */
 static uint8_t *expand(struct cursor *in, uint8_t code, const uint8_t *text, uint8_t *out,
                        size_t *distance)
 {

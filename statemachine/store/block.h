@@ -1,8 +1,11 @@
-/* A block: consecutive rows of one table, packed into one value of the store. The format is in
- * docs/internals/formats.md.
+/* A block is a series of consecutive rows of one table, compressed into one value of the store.
+ * Blocks shrink the tables that grow with the ledger. The format is in
+ * docs/internals/formats.md#blocks.
  *
- * The packing knows nothing about a row's meaning. It shortens what the rows repeat, zeros, and
- * hexadecimal text such as UUIDs, and every row expands to exactly the bytes that were added.
+ * The packing knows nothing about a row's meaning. It shortens repeated bytes, zeros, and
+ * hexadecimal text such as UUIDs. Every row expands to exactly the bytes that were added, so hashes
+ * and digests do not depend on the packing. A row can refer to the earlier rows of its block, so a
+ * block is always read from its start.
  *
  * A writer or reader belongs to one thread, owns no other memory, and is too large for a stack. */
 #ifndef FLORIN_BLOCK_H
@@ -23,20 +26,22 @@ enum { BLOCK_PLACES_BITS = 12 };
 struct block_writer {
     size_t room;
     bool searches;
-    struct slice key;                        /* of the last row; empty: the block has none */
+    struct slice key;                        /* of the last row; empty if there is no row */
     size_t len, text_len, row_at;            /* row_at: where the last row begins in `text` */
     uint16_t places[1 << BLOCK_PLACES_BITS]; /* where bytes with this hash were last seen */
     uint8_t packed[BLOCK_ROOM_MAX + 2 * BLOCK_ROW_MAX + BLOCK_SLACK];
     uint8_t text[BLOCK_TEXT_MAX + BLOCK_SLACK];
 };
 
-/* Begins an empty block. `room`, at most BLOCK_ROOM_MAX, bounds its packed bytes and its last key
- * together. `searches` finds repeats anywhere in the block, which costs more time; otherwise only
- * those at the same place in the previous row are found. */
+/* Begins an empty block. `room`, at most BLOCK_ROOM_MAX, limits the bytes of the packed block and
+ * of its last key together, because the block is stored under that key. With `searches`, the writer
+ * finds repeats anywhere in the block, which takes more time. Without it, the writer finds only
+ * repeats at the same offset in the previous row. */
 void block_begin(struct block_writer *w, size_t room, bool searches);
 
-/* Copies a row of at most BLOCK_ROW_MAX bytes, whose key is not empty. False: it does not fit, and
- * the block is unchanged. The first row always fits, even beyond `room`. */
+/* Copies a row into the block. The row has at most BLOCK_ROW_MAX bytes, and its key is not empty.
+ * Returns false, and leaves the block unchanged, if the row does not fit. The first row always
+ * fits, even if it exceeds `room`. */
 bool block_add(struct block_writer *w, struct slice key, struct slice value);
 
 static inline struct slice block_packed(const struct block_writer *w)
@@ -51,7 +56,8 @@ struct block_reader {
     uint8_t text[BLOCK_TEXT_MAX + BLOCK_SLACK];
 };
 
-/* Borrows `packed`, which may be any bytes. */
+/* Starts to read a block, and borrows `packed`. Any bytes are safe, because block_next checks
+ * them. */
 void block_open(struct block_reader *r, struct slice packed);
 
 /* Expands the next row: 1, 0 at the end, or -1 if the block is malformed. */

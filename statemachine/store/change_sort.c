@@ -80,7 +80,8 @@ __attribute__((noinline)) static void distribute(struct item *items, struct item
     memcpy(items, spare, n * sizeof *items);
 }
 
-/* `offset` is the first key byte not yet loaded. Recurses at most once per key byte. */
+/* `offset` is the first byte of the keys that has not been loaded into `digits`. The recursion is
+ * at most one level deep for each byte of a key. */
 static void radix_sort(struct item *items, struct item *spare, size_t n, size_t offset)
 {
     uint64_t bits;
@@ -89,7 +90,8 @@ static void radix_sort(struct item *items, struct item *spare, size_t n, size_t 
         load_digits(items, n, offset);
         offset += sizeof bits;
     }
-    if (n <= INSERTION_MAX || bits == 0) { /* without bits, only trailing zeros differ */
+    /* With bits == 0, the keys differ only by trailing zeros. */
+    if (n <= INSERTION_MAX || bits == 0) {
         insertion_sort(items, n);
         return;
     }

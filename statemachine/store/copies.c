@@ -5,7 +5,7 @@
 
 #include "statemachine/base/alloc.h"
 
-/* The first is small enough for malloc's fastest path, and holds what most commands read. */
+/* The first chunk is small enough for malloc's fastest path, and holds what most commands read. */
 enum { FIRST_CHUNK_BYTES = 1000, CHUNK_BYTES = 32 << 10 };
 
 struct copies_chunk {

@@ -1,6 +1,9 @@
-/* A sorted set in memory of some keys of a table: the only ones that a scan needs to visit (see
- * queries/queues.c). Replicas differ in their shortlists, so no rule may read one. Starts as {0}.
- * One thread. */
+/* A shortlist is a sorted set, in memory, of the keys of a table whose rows may still be open, such
+ * as the pending withdrawals among all withdrawals. A scan for open rows then visits only those
+ * keys (see queries/queues.c).
+ *
+ * A list may have keys too many. It may also lack keys, unless `is_whole` is set. Replicas differ
+ * in their shortlists, so no rule may read one. A list starts as {0}, and belongs to one thread. */
 #ifndef FLORIN_SHORTLIST_H
 #define FLORIN_SHORTLIST_H
 
@@ -10,10 +13,11 @@ enum { SHORTLIST_MAX = 1 << 15 }; /* keys; an addition moves up to 512 KiB */
 
 struct shortlist {
     struct bytes keys;  /* struct slice, ascending; the list owns their bytes */
-    bool is_whole;      /* no wanted key is missing */
-    uint64_t whole_seq; /* the list may lack keys that were wanted before this record */
-    size_t checks_due;  /* two for each addition, so that unwanted keys cannot pile up */
-    size_t next_check;  /* an index */
+    bool is_whole;      /* the list has the key of every open row */
+    uint64_t whole_seq; /* only a snapshot at this seq or later can make the list whole */
+    /* Keys to check for removal. Each addition adds two, so that ended rows cannot pile up. */
+    size_t checks_due;
+    size_t next_check; /* the index of the key to check next */
 };
 
 static inline size_t shortlist_count(const struct shortlist *list)
@@ -26,12 +30,13 @@ struct slice shortlist_at(const struct shortlist *list, size_t index);
 /* The index of the first key that is not below `key`, or the count. */
 size_t shortlist_find(const struct shortlist *list, struct slice key);
 
-/* `seq` is that of the ledger's newest record. A full list is voided first. */
+/* Adds a copy of the key. `seq` is that of the ledger's newest record. If the list is full,
+ * shortlist_void empties it first. */
 void shortlist_add(struct shortlist *list, struct slice key, uint64_t seq);
 void shortlist_remove(struct shortlist *list, size_t index);
-/* Empties the list, which is then not whole. */
+/* Empties the list and marks it as not whole. `seq` is that of the ledger's newest record. */
 void shortlist_void(struct shortlist *list, uint64_t seq);
-/* Leaves {0}. */
+/* Frees the keys, and leaves the list as {0}. */
 void shortlist_release(struct shortlist *list);
 
 #endif

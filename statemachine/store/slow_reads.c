@@ -2,8 +2,10 @@
 
 #include <assert.h>
 
-/* A kept read's name is u8 is_seek, u8 table and the key. Its row is u8 whether it found anything,
- * u16 length and the key that a seek found, and the value. An empty row is out of date. */
+/* The kept reads are rows in a memtable. The key, or name, of a row is u8 is_seek, u8 table and the
+ * key that was read. Its value is a u8 that is 1 for a hit, and then the u16 length and bytes of
+ * the key that a seek found, and the value found. An empty value marks a result that is out of
+ * date. */
 enum { NAME_HEAD_BYTES = 2, NAME_BYTES_MAX = NAME_HEAD_BYTES + STORE_KEY_MAX + 1 };
 #define KEPT TABLE_META /* any table whose keys a set of changes hashes */
 
@@ -77,7 +79,8 @@ int slow_reads_read(struct slow_reads *s, const struct store *store,
     return rc;
 }
 
-/* Any new key of its table may come before the one that a seek found. */
+/* A get is out of date if its key was written. A seek is out of date after any write to its table,
+ * because a new key may come before the key that the seek found. */
 static bool is_outdated(struct slice name, const struct changes *written,
                         const uint8_t hash_key[CHANGES_HASH_KEY_BYTES])
 {

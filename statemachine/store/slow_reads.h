@@ -1,11 +1,16 @@
-/* Lets a query that waits for the disk run in slices, whatever its type.
+/* Lets any query that waits for the disk run in slices, so that bets are served in between. See
+ * docs/internals/storage.md#queries-in-slices.
  *
- * The caller's meter says when a slice is over. The next store read then fails, and the query
- * unwinds as it does after any failed read. Later it runs again from its start, on the state as it
- * is then. What the disk has delivered is kept here, so each run gets further. The last run is an
- * ordinary query on one state, and gives the same answer as without slices.
+ * 1. The caller's meter says when a slice is over. The query's next read of the store then fails,
+ *    and the query unwinds as it does after any failed read.
+ * 2. The result of each read that had to wait for the disk is kept here.
+ * 3. The query later runs again from its start, on the state as it is then. It finds the kept
+ *    results, so each run gets further.
  *
- * Commands neither pause nor read what is kept. Loop thread. */
+ * A checkpoint drops the kept results that it may have changed. The last run is therefore an
+ * ordinary query on one state, and gives the same answer as a query without slices.
+ *
+ * Commands never pause, and never read the kept results. Loop thread. */
 #ifndef FLORIN_SLOW_READS_H
 #define FLORIN_SLOW_READS_H
 
@@ -29,14 +34,16 @@ struct store_read {
     struct slice found, value; /* `found` only of a seek */
 };
 
-/* Reads during a slice: 1, 0 or -1, as the store does. The result borrows as the store's does, and
- * at most until the next slow_reads_forget. */
+/* Does a read during a slice. Returns 1, 0 or -1, as the store does; -1 with s->paused set means
+ * that the slice is over. The result borrows as the store's does, and at most until the next
+ * slow_reads_forget. */
 int slow_reads_read(struct slow_reads *s, const struct store *store,
                     const uint8_t hash_key[CHANGES_HASH_KEY_BYTES], struct store_read *read,
                     struct fault *fault);
 
-/* The store now shows `written` too: drops the results that this may have changed, or all of them
- * if no query has paused since the last call. */
+/* Call this when the store has begun to show the memtable `written`. It drops the kept results that
+ * those writes may have changed. If no query has paused since the last call, it drops all
+ * results. */
 void slow_reads_renew(struct slow_reads *s, const struct changes *written,
                       const uint8_t hash_key[CHANGES_HASH_KEY_BYTES]);
 

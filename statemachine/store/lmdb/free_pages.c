@@ -34,7 +34,8 @@ static int mark_list(struct free_pages *f, MDB_val list, bool is_free)
     return 0;
 }
 
-/* A long list that no commit has rewritten is at the same address in both snapshots. */
+/* Whether the other snapshot has the same list under this key. A long list that no commit has
+ * rewritten is at the same address in both snapshots, which spares the comparison. */
 static bool has_list(MDB_cursor *other, MDB_val key, MDB_val list)
 {
     MDB_val there;

@@ -1,10 +1,11 @@
-/* Which pages one snapshot of an LMDB file lists as free.
+/* A bitmap of the pages that one snapshot of an LMDB file lists as free.
  *
- * A free page keeps its old content, with valid checksums. A damaged page number that leads to an
- * old copy of the right page would bring back an old balance, and only this list can tell.
+ * LMDB copies a page on each write, and the old copy keeps its content, with valid checksums. A
+ * damaged page number that led to an old copy of the right page would bring back an old balance.
+ * Only LMDB's free list shows that such a page is out of date.
  *
- * It belongs to the thread of its transaction. Functions return LMDB's error, and MDB_CORRUPTED
- * for a list that names a page twice or outside the file. */
+ * The bitmap belongs to the thread of its transaction. Functions return 0 or LMDB's error. The
+ * error is MDB_CORRUPTED if the free list names a page twice, or a page outside the file. */
 #ifndef FLORIN_FREE_PAGES_H
 #define FLORIN_FREE_PAGES_H
 
@@ -13,22 +14,24 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* LMDB's handle for the list. A key is a transaction, and a value is a count followed by so many
- * page numbers. */
+/* LMDB's handle for its free list. Each key is the id of a transaction. Its value is a count,
+ * followed by that many page numbers. */
 enum { FREE_TABLE = 0 };
 
-/* Zero it first, and release it. */
+/* Starts zeroed, and needs free_pages_release. */
 struct free_pages {
     uint64_t n;      /* pages in the file */
-    uint64_t listed; /* of them, as free */
-    uint8_t *bits;   /* one for each; NULL: no page counts as free */
+    uint64_t listed; /* pages that are listed as free */
+    uint8_t *bits;   /* a bit for each page, set if free; NULL: no page counts as free */
 };
 
-/* Sets `n` and reads no list, for a short-lived reader whose answers decide nothing. */
+/* Sets only `n`, without reading the free list, so every page of the file counts as in use. That is
+ * enough for a short-lived reader whose answers decide nothing. */
 int free_pages_count(struct free_pages *f, MDB_env *env);
 
-/* Moves from the snapshot of `from` (NULL at first) to that of `to`. Both are read transactions.
- * It reads only the parts of the list that differ. After an error, only release it. */
+/* Updates the bitmap from the snapshot of `from` (NULL on the first call) to the snapshot of `to`.
+ * Both are read transactions. Only the parts of the free list that differ are applied. After an
+ * error, the caller may only release the bitmap. */
 int free_pages_move(struct free_pages *f, MDB_txn *from, MDB_txn *to);
 
 void free_pages_release(struct free_pages *f);

@@ -30,7 +30,8 @@ static size_t node_bytes(const struct node_head *node, uint16_t kind)
     return bytes + bytes % 2;
 }
 
-/* Steps from node to node by their sizes, and then crosses each one off by its offset. */
+/* First finds the nodes by stepping from each to the next by its size. Then checks that the page's
+ * offsets name each of those nodes exactly once. */
 static const char *check_nodes(const uint8_t *page, size_t bytes, const struct page_head *head)
 {
     uint8_t starts[PAGE_MOST / 8]; /* a bit for each byte of the page */

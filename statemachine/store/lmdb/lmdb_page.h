@@ -1,9 +1,10 @@
-/* One page of an LMDB file, in the layout of LMDB 0.9 on this machine (MDB_page, MDB_node and
- * MDB_db in its mdb.c). LMDB trusts its pages, so we check them. Nothing here writes a page.
+/* Reads and checks one page of an LMDB file, in the 64-bit little-endian layout of LMDB 0.9
+ * (MDB_page, MDB_node and MDB_db in its mdb.c). LMDB trusts its pages, so Florin checks them.
+ * Nothing here writes a page.
  *
- * A branch or leaf has a header, the offsets of its nodes in key order, a gap, and the nodes. LMDB
- * keeps the nodes without holes from `upper` to the end of the page. So the offsets are redundant,
- * and a page cannot hide a node without contradicting itself.
+ * A branch or leaf page has a header, the offsets of its nodes in key order, a gap, and the nodes.
+ * LMDB keeps the nodes without holes from `upper` to the end of the page. The nodes can therefore
+ * also be found without the offsets, by their sizes. If damage hides a node, the two ways disagree.
  *
  * Any thread. Results borrow from the page. */
 #ifndef FLORIN_LMDB_PAGE_H
@@ -17,7 +18,7 @@ enum {
     PAGE_OVERFLOW = 4,
     PAGE_META = 8,
     NODE_BIG = 1,        /* the value is on pages of its own */
-    NODE_TREE = 2,       /* the value is a struct lmdb_tree: only among the names */
+    NODE_TREE = 2,       /* the value is a struct lmdb_tree; only in the unnamed database */
     META_PAGES = 2,      /* the first pages, which locate everything else */
     DEPTH_MOST = 32,     /* of a tree */
     PAGE_MOST = 1 << 16, /* bytes: offsets in a page have 16 bits */
@@ -27,10 +28,12 @@ enum {
 struct page_head {
     uint64_t number;
     uint16_t pad, kind;
-    uint16_t lower, upper; /* the gap; of overflow pages how many they are, in 32 bits */
+    /* The bounds of the gap. An overflow page has its u32 number of pages here instead. */
+    uint16_t lower, upper;
 };
 
-/* In a leaf, low and high are the value's length. In a branch, they and flags are the child. */
+/* In a leaf, `low` and `high` are the halves of the value's length. In a branch, `low`, `high` and
+ * `flags` together are the child's page number. */
 struct node_head {
     uint16_t low, high, flags, key_len;
 };
@@ -50,8 +53,9 @@ struct lmdb_node {
     const uint8_t *behind; /* after the key: the value, or with NODE_BIG its first page's number */
 };
 
-/* NULL if `page`, of `bytes` bytes, is page `number` of this kind and its offsets name exactly its
- * nodes. Otherwise what is wrong. It looks at no key or value. */
+/* Returns NULL if `page`, which has `bytes` bytes, is the page `number`, is of this kind, and has
+ * offsets that name exactly its nodes. Otherwise returns what is wrong. No key or value is
+ * checked. */
 const char *lmdb_page_check(const uint8_t *page, size_t bytes, uint64_t number, uint16_t kind);
 
 /* Node `i` of a branch or leaf that passed the check. */
@@ -92,8 +96,8 @@ static inline bool lmdb_tree_is_sane(const struct lmdb_tree *tree)
            (tree->depth == 0) == (tree->entries == 0);
 }
 
-/* The child that holds `key`, or with `just_below` the keys just below it. A branch's first key
- * means nothing. */
+/* The index of the child whose range has `key`, or with `just_below` the keys just below `key`. The
+ * key of a branch's first node is ignored, as in LMDB. */
 unsigned lmdb_page_choose_child(const uint8_t *branch, struct slice key, bool just_below);
 
 #endif

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-/* One for each cursor. Starts zeroed. All are addresses in the mapping. */
+/* The state for one cursor. It starts zeroed. All members are addresses in the mapping. */
 struct read_ahead {
     uintptr_t page;  /* of the last record */
     uintptr_t start; /* where the contiguous walk began */

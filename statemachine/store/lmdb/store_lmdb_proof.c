@@ -8,12 +8,13 @@
 #define HIDDEN     "a page is missing from its tree"
 #define DISORDER   "its keys are not in order"
 
-/* The way to one leaf. Its keys lie from `low` on and below `high`; without a base, no bound. */
+/* The path from a root to one leaf. The leaf's keys must be at least `low`, and below `high`. A
+ * bound whose base is NULL does not apply. */
 struct descent {
     const struct store_lmdb *s;
     const struct free_pages *free;
     const struct lmdb_tree *root;
-    uint64_t *branches; /* a writer's: as in struct store_guard */
+    uint64_t *branches; /* as in struct store_guard; NULL for a reader */
     const uint8_t *leaf;
     struct slice low, high;
 };
@@ -36,7 +37,8 @@ int store_proof_open(struct store_lmdb *s)
     if (rc != 0 || !lmdb_pages_first_name(fd, &offset)) {
         return MDB_CORRUPTED;
     }
-    /* LMDB does not tell its mapping's address. */
+    /* LMDB does not tell its mapping's address. It follows from a key whose address and offset in
+     * the file are both known. */
     s->map = (const uint8_t *)key.mv_data - offset;
     s->page_bytes = stat.ms_psize;
     return free_pages_move(&s->free, NULL, s->read);
@@ -85,7 +87,8 @@ static struct slice last_key(const uint8_t *leaf)
     return lmdb_page_node(leaf, lmdb_page_nodes(leaf) - 1).key;
 }
 
-/* A writer also needs the keys in order: only then does LMDB's search choose the same child. */
+/* Checks a branch page. For a writer it also checks the order of the keys, because only then is
+ * LMDB's own search sure to choose the same child as `descend`. */
 static const char *check_branch(const struct descent *d, uint64_t number, unsigned level)
 {
     if (d->branches != NULL && d->branches[level] == number) {
@@ -113,7 +116,8 @@ static const char *check_branch(const struct descent *d, uint64_t number, unsign
     return NULL;
 }
 
-/* Goes down a tree that is not empty, and checks each page. NULL, or what is wrong. */
+/* Descends to the leaf for `key` in a tree that is not empty, and checks each page on the way.
+ * Returns NULL, or what is wrong. */
 static const char *descend(struct descent *d, struct slice key, bool just_below)
 {
     uint64_t number = d->root->root;
@@ -164,7 +168,8 @@ int store_prove_current(const struct store_lmdb *s, enum store_table table, MDB_
     return 0;
 }
 
-/* The cursor has left its leaf. The tree must lead to the same two leaves, one after the other. */
+/* Checks two neighbouring keys that are not on one leaf. A descent from the root must show that
+ * `before` ends its leaf, and that `after` begins the next leaf. */
 static const char *check_boundary(struct descent *d, struct slice before, struct slice after)
 {
     const char *wrong;
@@ -258,7 +263,8 @@ static bool find_value(const struct store_guard *g, const struct lmdb_node *node
            sizeof(struct page_head) + value->mv_size <= span * s->page_bytes;
 }
 
-/* A damaged key would misplace the new record, or be overwritten by it. */
+/* Verifies the checksum of every record on a leaf before a write to it. A damaged key could send
+ * the new record to the wrong place, or be overwritten by it. */
 static bool has_intact_records(const struct store_guard *g, const uint8_t *leaf)
 {
     for (unsigned i = 0; i < lmdb_page_nodes(leaf); i++) {
@@ -276,9 +282,14 @@ static bool has_intact_records(const struct store_guard *g, const uint8_t *leaf)
     return true;
 }
 
-/* A run's slot may have held another run when the transaction began, so its checksums are left to
- * the merge that reads it. A key at the edge of a leaf could belong to the next leaf, if the key
- * between them is damaged. That leaf then fails its own check. */
+/* Checks the leaf of `key` and the branches above it.
+ *
+ * The records' checksums are verified only in a table's own tree. They cover the run's number, and
+ * a run's slot may have held another run when the transaction began. The merge that reads the run
+ * verifies them instead.
+ *
+ * For a key at the edge of a leaf, the neighbouring leaf is checked too. If the separator in the
+ * branch is damaged, the key could belong to that neighbour, which then fails its own check. */
 int store_guard_key(struct store_guard *g, struct slice key)
 {
     if (g->until.base == NULL || key_compare(key, g->until) < 0) {

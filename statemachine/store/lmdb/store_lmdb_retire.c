@@ -1,11 +1,15 @@
 /* Frees the inputs of a large merge a little at a time, as the store needs pages.
  *
- * LMDB keeps the pages that one transaction frees in one list, and every commit rewrites that list
- * until it is used up: 64 MB for each commit after a merge of 32 GB. So such inputs are retired
- * instead. Nothing reads them, because the merge's output has all their keys. */
+ * LMDB keeps the pages that one transaction frees in one list, and every later commit rewrites that
+ * list until it is used up. After a merge of 32 GB, that would be 64 MB for each commit. The merge
+ * therefore does not free large inputs, but marks them as retired runs. Nothing reads a retired
+ * run, because the merge's output has all its keys.
+ *
+ * While the file has few free pages, store_retired_shrink deletes the first records of the smallest
+ * retired run. If a table runs short of slots, store_retired_drop frees a whole run at once. */
 #include "statemachine/store/lmdb/store_lmdb_work.h"
 
-enum { RECORDS_A_PAGE = 8 }; /* blocks */
+enum { RECORDS_A_PAGE = 8 }; /* a run's blocks are sized so that eight fill a page */
 
 void store_lmdb_allow_retiring(void *impl)
 {
@@ -14,7 +18,8 @@ void store_lmdb_allow_retiring(void *impl)
     s->retires = true;
 }
 
-/* Returns LMDB's error, and MDB_NOTFOUND if the run has no more than these records. */
+/* Deletes the first `records` records of a run. Returns 0 or LMDB's error. If the run has no more
+ * records than that, it deletes nothing and returns MDB_NOTFOUND. */
 static int delete_first(const struct store_work *w, const struct store_run *run, uint64_t records)
 {
     const MDB_dbi dbi = store_work_dbi(w, run->slot);
@@ -24,7 +29,8 @@ static int delete_first(const struct store_work *w, const struct store_run *run,
     MDB_val k, v;
     int rc = store_guard_begin(&guard, w->s, w->table, dbi, run->number);
 
-    /* All checks come first, and include the page that LMDB may merge the last one with. */
+    /* All pages are checked before the first deletion. That includes the page after the last
+     * record, because LMDB may merge the two pages. */
     rc = rc == 0 ? mdb_cursor_open(w->txn, dbi, &cursor) : rc;
     for (uint64_t i = 0; rc == 0 && i <= records; i++) {
         if ((rc = mdb_cursor_get(cursor, &k, &v, MDB_NEXT)) == 0) {
@@ -40,7 +46,7 @@ static int delete_first(const struct store_work *w, const struct store_run *run,
     return rc;
 }
 
-/* The smallest run goes first, so that few slots are taken. */
+/* The retired run to free next. The smallest goes first, because it gives up its slot soonest. */
 struct choice {
     enum store_table table;
     unsigned at;

@@ -6,8 +6,9 @@
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
 
-/* Blocks are sized to fill LMDB's pages. A lookup expands half a block in each run that it
- * searches, so those of runs are smaller. */
+/* Blocks are sized to fill LMDB's pages: two to a page in the ledger, and eight in a sorted run. A
+ * run's blocks are smaller because a lookup expands half a block, on average, in every run that it
+ * searches. */
 enum {
     PAGE_ROOM = 4096 - 16,
     RECORD_OVERHEAD = 2 + 8 + STORE_CHECK_BYTES, /* its offset and header in the page */
@@ -63,7 +64,8 @@ void store_rows_release(struct store_rows *rows)
     free(rows->block);
 }
 
-/* Only a ledger record repeats much of itself, and it is packed only once. */
+/* Only the ledger's blocks are searched for repeats. A ledger record repeats much of itself, and is
+ * packed only once, whereas a run's rows are packed again at each merge. */
 static void begin_block(struct store_out *out)
 {
     const bool ledger = out->table == TABLE_LEDGER;

@@ -1,5 +1,6 @@
-/* The rows of one LMDB record. A record is a single row, or a block (block.h) under the key of its
- * last row, so a search for a key finds the record that can hold it. A tree may have both kinds.
+/* Reads and writes rows as LMDB records. A record is either a single row or a block of rows
+ * (block.h), and a tree may have both kinds. A block is stored under the key of its last row, so
+ * the first record at or after a key is the only one that can hold that key.
  *
  * Everything here belongs to the thread of the cursor that it is used with. */
 #ifndef FLORIN_STORE_LMDB_ROWS_H
@@ -10,18 +11,20 @@
 #include "statemachine/store/block.h"
 #include "statemachine/store/lmdb/store_lmdb_proof.h"
 
-/* Zero it first, and release it. */
+/* Iterates over the rows of one record. Starts zeroed, and needs store_rows_release. */
 struct store_rows {
-    struct slice key, value; /* the current row; a block's is valid until the next open */
-    struct slice last;       /* the record's key, borrowed from its transaction */
-    bool more;               /* the current row is not the last */
+    /* The current row. A row from a block is valid until the next store_rows_open. */
+    struct slice key, value;
+    struct slice last; /* the record's key, borrowed from its transaction */
+    bool more;         /* the current row is not the last */
     struct block_reader *block;
 };
 
-/* Checks a record of this run (0: none), and goes to its first row. These return 0 or -1. */
+/* Verifies a record's checksum, and goes to its first row. `run` is the number of its sorted run,
+ * or 0. This function and the next two return 0 or -1. */
 int store_rows_open(const struct store_lmdb *s, enum store_table table, uint64_t run, MDB_val key,
                     MDB_val stored, struct store_rows *rows, struct fault *fault);
-/* Needs rows->more. */
+/* Goes to the next row. rows->more must be true. */
 int store_rows_next(const struct store_lmdb *s, enum store_table table, struct store_rows *rows,
                     struct fault *fault);
 /* Goes on to the first row that is not below `key`, or else to the last. */
@@ -29,8 +32,9 @@ int store_rows_seek(const struct store_lmdb *s, enum store_table table, struct s
                     struct slice key, struct fault *fault);
 void store_rows_release(struct store_rows *rows);
 
-/* Puts rows through a cursor, which it owns. Their keys ascend. Functions return LMDB's error, or
- * STORE_BAD_PAGE. */
+/* Writes rows in ascending order of their keys, through a cursor that it owns. It packs the rows
+ * into blocks where the table and the store's format allow that. Functions return 0, LMDB's error
+ * or STORE_BAD_PAGE. */
 struct store_out {
     MDB_cursor *cursor;
     enum store_table table;
@@ -44,7 +48,7 @@ int store_out_open(struct store_out *out, const struct store_lmdb *s, MDB_txn *t
                    enum store_table table, uint64_t run);
 /* `flags` are LMDB's, and must be MDB_APPEND for a STORE_PACKED table. */
 int store_out_put(struct store_out *out, struct slice key, struct slice value, unsigned flags);
-/* Writes the unfinished block. */
+/* Writes the unfinished block. Call it after the last put, because closing drops that block. */
 int store_out_flush(struct store_out *out);
 void store_out_close(struct store_out *out);
 

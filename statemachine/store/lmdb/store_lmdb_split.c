@@ -1,15 +1,15 @@
 /* Divides a table into ranges of keys, for several readers.
  *
- * The keys in a tree's branch pages already separate its leaves, so no leaf is read. Each run of a
- * table is asked, because runs can cover different keys: with ids that grow, no two runs overlap.
- */
+ * The keys in a tree's branch pages already separate its leaves, so no leaf is read. Every run of
+ * the table is consulted, because runs can cover different keys: if ids ascend, no two runs
+ * overlap. */
 #include <sys/param.h>
 
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
 
 struct boundary {
-    struct slice key; /* without a base, there is none */
+    struct slice key; /* its base is NULL if there is no boundary */
     unsigned pages;   /* the leaves between the start and the key */
 };
 
@@ -46,7 +46,8 @@ static struct boundary boundary_in_tree(const struct store_lmdb *s, const char *
         found.pages = MIN(step, left);
         number = lmdb_node_child(&child.head);
     }
-    /* The callers rely on these two, which a damaged page can break. */
+    /* The callers need a key that fits their buffers and lies after `from`. A damaged page could
+     * break either condition. */
     return found.key.len <= STORE_KEY_MAX && key_compare(found.key, from) > 0 ? found : none;
 }
 
