@@ -1,3 +1,11 @@
+/* Finds the lowest feature level that can apply a command (command_level in level.h).
+ *
+ * A node of an older release would fail to decode a newer command, or apply it differently, so the
+ * cluster must not log a command above its level. A command needs the highest of three levels:
+ * 1. the level that introduced its type (command_spec.level);
+ * 2. the level that added any field which it sets (command_spec.since);
+ * 3. the level that its values need, such as a long id in an old field, or a new flag in its
+ *    payload. Most of this file is about those values. */
 #include <sys/param.h>
 
 #include "statemachine/types/bonus/free_rounds.h"
@@ -35,6 +43,8 @@ static bool has_level_2_value(const struct command *c)
            has_level_2_item(c);
 }
 
+/* Whether a player's update uses player protection of level 3: a later kind of limit, a limit that
+ * the player did not set, or a rule set. */
 static bool has_level_3_control(const struct command *c)
 {
     for (uint8_t i = 0; i < c->n_limits; i++) {
@@ -70,6 +80,8 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
+/* The level above 3 that the keys and policies in a COMMAND_CATALOGUE need, else
+ * FEATURE_LEVEL_1. */
 static unsigned level_of_later_entries(const struct command *c)
 {
     unsigned level = FEATURE_LEVEL_1;
@@ -88,7 +100,8 @@ static unsigned level_of_later_entries(const struct command *c)
     return level;
 }
 
-/* The level of rights, terms and locks; FEATURE_LEVEL_1 if other values decide. */
+/* The level that a key's rights, a bonus's terms or the later bits of `sets` need. FEATURE_LEVEL_1
+ * means that none of them decides, and value_level goes on to the older values. */
 static unsigned level_of_later_values(const struct command *c)
 {
     struct bonus_terms terms;

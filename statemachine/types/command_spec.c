@@ -1,3 +1,5 @@
+/* The table of command types. command_spec.h explains the columns, and
+ * docs/internals/adding-a-command.md says how to add a row. */
 #include "statemachine/types/command_spec.h"
 
 #include "statemachine/types/bonus/free_rounds.h"

@@ -18,17 +18,19 @@ enum flow {
     FLOW_EITHER,
 };
 
-/* What a money command counts against its sender's allowance. */
+/* What a money command counts against its sender's allowance, which is the amount that one person
+ * may move in a day without an approval. */
 enum charge_kind {
     CHARGE_UNSTATED = 0,
     CHARGE_NOT_STAFF, /* no platform key can send it */
     CHARGE_NOTHING,
     CHARGE_RECORDS,   /* the sum of what its applied records move, hold or release */
-    CHARGE_LARGEST,   /* the largest of those: its records are the legs of one movement */
+    CHARGE_LARGEST,   /* the largest of those amounts, as its records are parts of one movement */
     CHARGE_UNBOUNDED, /* it commits to an unknown amount, which no allowance covers */
 };
 
-/* What a command is to a cluster that is not open. */
+/* Classifies a command for a restored cluster that is not open yet. While that cluster is closed,
+ * TRAFFIC_SESSION and TRAFFIC_EXTERNAL must wait (reopening/phase.h). */
 enum traffic {
     TRAFFIC_ADMIN,    /* moves no player's money, and lets nobody play */
     TRAFFIC_SESSION,  /* lets a player play */
@@ -37,19 +39,24 @@ enum traffic {
 };
 
 struct command_spec {
-    field_set needs; /* empty: only a record has this type */
+    field_set needs; /* required fields; empty if only records have this type */
     field_set may_have;
     field_set since[FEATURE_LEVEL_MAX + 1]; /* the optional fields that each later level adds */
     const char *name;
     unsigned level; /* the feature level that introduced the type */
     enum traffic traffic;
     bool (*valid)(const struct command *c); /* checks the payload, if the type has one */
-    const char *invalid;                    /* the error then; NULL: "the payload is malformed" */
-    bool catalogue;       /* only the home shard accepts it; the others copy its effect */
-    bool makes_grant;     /* its id names a grant, and is claimed across shards */
-    bool leaves_no_trace; /* it records no sender, so the API audits a person's request first */
-    bool never_deferred;  /* it is no transaction to list, so a rejected resend gets the cause */
-    bool has_preview;     /* from level 8, its dry run returns effects (staff/effects.h) */
+    /* The error if `valid` fails. NULL stands for "the payload is malformed". */
+    const char *invalid;
+    bool catalogue;   /* only the home shard accepts it; the others copy its effect */
+    bool makes_grant; /* its id names a grant, and is claimed across shards */
+    /* The command does not record its sender, so the API writes an audit event before it submits
+     * the command for a member of staff. */
+    bool leaves_no_trace;
+    /* While a restored cluster reopens, a rejection of this command is returned as it is. It is not
+     * deferred and listed for staff, as that of a resent transaction is. */
+    bool never_deferred;
+    bool has_preview; /* from level 8, its dry run returns effects (staff/effects.h) */
 
     /* Money commands. */
     bool records_key;    /* the record names the API key even if no reason is given */
@@ -62,8 +69,8 @@ struct command_spec {
     enum charge_kind charge;
     enum account_kind counterparty;
     const char *house_account; /* with ACCOUNT_HOUSE */
-    /* The command has no id and happens once for its original. Its record's id is the original's, a
-     * colon and this word. */
+    /* Set if the command has no id of its own, and can happen only once for its original. The id of
+     * its record is then the original's id, a colon and this word, as in "w1:confirm". */
     const char *id_suffix;
 };
 

@@ -1,16 +1,17 @@
-/* An attempt to confirm a withdrawal that has not succeeded (feature level 5). The money may have
- * left all the same. Pure; `principal` borrows. */
+/* An attempt to confirm a withdrawal that was rejected, or still waits for an approval (feature
+ * level 5). The withdrawal's hold remembers the attempt, because its sender may have paid the money
+ * out all the same. Pure; `principal` borrows. */
 #ifndef FLORIN_TYPES_CONFIRMATION_H
 #define FLORIN_TYPES_CONFIRMATION_H
 
 #include "statemachine/base/bytes.h"
 #include "statemachine/types/verdict.h"
 
-/* All zero: none is known. */
+/* All zero if no attempt is known. */
 struct confirmation {
     struct slice principal;
     uint64_t at_ms;
-    enum verdict verdict; /* VERDICT_PENDING until an approver has decided it */
+    enum verdict verdict; /* why it failed; VERDICT_PENDING until an approver decides */
 };
 
 void confirmation_append(struct bytes *out, const struct confirmation *c);

@@ -1,9 +1,15 @@
-/* QUERY_EVENTS: what has happened on one shard, in order of ledger time. It merges the ledger, the
- * audit log, the approvals and the expired withdrawals, and stores nothing.
+/* QUERY_EVENTS: what has happened on one shard, in order of ledger time.
  *
- * The query's payload is u8 wanted sources (bits 1 << enum event_source) and the position to
- * continue after. A `seq` other than 0 replaces that position: the feed starts at this Unix ms.
- * One query examines at most LIST_STEP_ROWS rows. Slices borrow. Pure; any thread. */
+ * Events are not stored. The query derives them by merging four sources: the ledger, the audit log
+ * (whose entries are "actions"), the approvals and the expired withdrawals. A reader keeps only a
+ * position, which says how far it has read each source. The position also has a check value. If a
+ * restore has replaced the history that the reader has seen, the reader is told so, and does not
+ * continue in another history unawares.
+ *
+ * The query's payload is a u8 with the wanted sources (bits 1 << enum event_source), and the
+ * position to continue after. A `seq` other than 0 replaces that position, and starts the feed at
+ * that Unix time in ms. One query examines at most LIST_STEP_ROWS rows. Slices borrow. Pure; any
+ * thread. */
 #ifndef FLORIN_EVENT_FEED_H
 #define FLORIN_EVENT_FEED_H
 
@@ -12,21 +18,23 @@
 /* Sent between nodes: never renumber. Each comment names an item's body. */
 enum event_source {
     EVENT_ENTRY = 0,    /* a sealed record */
-    EVENT_PLAYER = 1,   /* a sealed action that created or changed a player; never another */
+    EVENT_PLAYER = 1,   /* a sealed action, but only one that created or changed a player */
     EVENT_REQUEST = 2,  /* an approval as it was when it was requested */
     EVENT_DECISION = 3, /* an approval that a person has decided */
     EVENT_EXPIRY = 4,   /* the sealed record of a withdrawal; it expired at `expired_ms` */
 };
 
-/* A further bit of the wanted sources, which a node before 0.6.0 ignores: an item of a player with
- * a segment then has this bit in its source, and ends with the segment. */
+/* With this bit among the wanted sources, the query asks for players' segments. An item whose
+ * player has a segment then has the bit in its source byte, and ends with the segment. A node
+ * before 0.6.0 ignores the bit. */
 enum { EVENT_WITH_SEGMENT = 0x80 };
 
 /* The last item that has been read of each source. All zero is the start. */
 struct event_position {
     uint64_t seq, action, approval;
     uint64_t expired_ms, expired_seq;
-    uint64_t check; /* from that record, action and approval; it tells histories apart */
+    /* Derived from that record, action and approval, so it differs in another history. */
+    uint64_t check;
 };
 
 struct event_item {
@@ -38,10 +46,11 @@ struct event_item {
 
 /* The payload of the answer. */
 struct event_step {
-    bool diverged; /* this history does not contain the position; nothing else is set */
+    bool diverged; /* this ledger lacks the position; nothing else is set */
     bool more;     /* the step ended before the feed did */
-    /* A withdrawal has expired by this node's clock. It counts once a log entry has that time,
-     * because a confirmation with an earlier time may be on its way. */
+    /* A withdrawal has expired by this node's clock, but not yet by ledger time. The expiry becomes
+     * an event only once a log entry has reached that time, because a confirmation with an earlier
+     * time may still be on its way. */
     bool needs_entry;
     struct event_position start, end;
     struct cursor items;

@@ -1,13 +1,20 @@
-/* The ledger feed (QUERY_FEED): records, each with the context that only the state has.
+/* The ledger feed (QUERY_FEED), from which the reports are built. See docs/internals/reporting.md.
+ *
+ * A record alone does not say all that a report needs. For example, a rollback must count under the
+ * game of its original, and a win may end the wait of its round's bets. The feed therefore gives
+ * each record a context that it looks up in the state. Most of the context depends only on the
+ * ledger. A field that depends on the time of the query says so.
  *
  * A node asks only itself for the feed, so the encoding is private and works at every feature
- * level. A query with a payload gets the entries that it lists as u64 seqs. Pure; any thread. */
+ * level. A query reads a range of the ledger, or the entries whose u64 seqs its payload lists.
+ * Pure; any thread. */
 #ifndef FLORIN_FEED_H
 #define FLORIN_FEED_H
 
 #include "statemachine/types/record.h"
 
-/* What an entry does to the stakes that wait for a result in its round. */
+/* What an entry does to the stakes that wait for a result in its round. The report of stuck rounds
+ * is built from this. */
 struct feed_round {
     struct slice name;
     uint64_t opened_ms; /* 0: no round */
@@ -15,18 +22,20 @@ struct feed_round {
     int64_t stake_minor;
     enum stakes_change {
         STAKES_KEPT,
-        STAKES_SETTLED, /* none is left */
+        STAKES_SETTLED, /* no stake waits any longer */
         STAKES_SET,     /* stake_minor is their total, and bet_seq the first bet */
-        STAKE_ADDED,    /* these two: of bet_seq, in a round without a leg or with a credit for each
-                           bet */
+        /* This change and the next concern only the bet `bet_seq`. They are used for a round
+         * without a leg, and for a provider that sends a credit for each bet. */
+        STAKE_ADDED,
         STAKE_REMOVED,
     } change;
     bool had_settle; /* not encoded */
-    bool closed;     /* at the time of the query, as is the change to a round that has a leg */
+    bool closed;     /* As of the time of the query. So is `change`, if the round has a leg. */
 };
 
-/* What an entry does to the open stakes of a round of level 3. Unlike feed_round, it does not
- * depend on when the entry is read, so it can be summed over time. */
+/* What an entry does to the open stakes of a round that was opened at level 3 or later. Unlike
+ * feed_round, this does not depend on when the entry is read, so its sum gives the open stakes at
+ * any past time. */
 struct feed_stake {
     struct slice round;
     uint64_t opened_ms; /* 0: no effect */
@@ -35,8 +44,9 @@ struct feed_stake {
     enum stakes_change change; /* STAKE_ADDED, STAKE_REMOVED or STAKES_SETTLED */
 };
 
-/* The subject is the transaction that an applied record reverses, ends or releases. Any other
- * record is its own subject. */
+/* The context of a record. The "subject" of an applied record that reverses, ends or releases a
+ * transaction is that transaction: the subject of a bet's rollback is the bet. Any other record is
+ * its own subject. */
 struct feed_context {
     uint64_t effective_ms; /* the record's time, capped by later clock resets */
     uint64_t subject_seq;
@@ -45,7 +55,8 @@ struct feed_context {
     bool jackpot;     /* the subject is a win of that kind */
     struct slice game, round; /* of the subject, or of the bet that a win names */
     struct feed_round in_round;
-    struct feed_round in_bets_round; /* if the subject is an early win of another round */
+    /* The bet's round, if the subject came before a bet of another round. */
+    struct feed_round in_bets_round;
     struct feed_stake stake;
     struct feed_stake closes; /* a round that ends with this entry; applies after `stake` */
     bool in_old_round;        /* the subject's round was opened below level 3 */
@@ -53,9 +64,12 @@ struct feed_context {
     bool early_win;           /* the record names a bet that has not arrived */
     uint64_t hold_expires_ms; /* of an applied withdrawal, at the time of the query */
     int64_t freed_minor;      /* what was held of the subject, if this record ends that hold */
-    uint64_t settle_seq;      /* of the settle that it replaces, restores, voids or makes final */
-    bool settle_held;         /* it was held at that time */
-    bool is_paid_twice;       /* perhaps, at the time of the query: see describe_double_payment */
+    /* The seq of the settle that the record replaces, restores, voids or makes final. */
+    uint64_t settle_seq;
+    bool settle_held; /* that settle was held when the record was booked */
+    /* As of the time of the query, the player may have got this money twice. See
+     * describe_double_payment in queries/queries_feed.c. */
+    bool is_paid_twice;
 };
 
 struct feed_entry {
@@ -73,10 +87,12 @@ struct feed_scan {
     uint32_t limit;
     feed_visitor *visit;
     void *context;
-    /* May be NULL. A scan calls it before each step, also while it prepares its entries. It may
-     * rest. Once it returns false it must keep doing so, and the scan ends. */
+    /* May be NULL. The scan calls this function before each step, also while it prepares its
+     * entries, and ends if it returns false. The function may sleep, to let other work go first.
+     * Once it has returned false, it must keep doing so. */
     bool (*proceed)(void *context);
-    /* May be NULL. The scan keeps players' segments here for later scans, as none ever changes. */
+    /* May be NULL. A cache of players' segments, which the caller keeps from scan to scan. A
+     * player's segment never changes. */
     struct changes *segments;
 };
 

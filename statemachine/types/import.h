@@ -1,10 +1,13 @@
-/* The payload of COMMAND_IMPORT: a transaction that another wallet has booked (level 6).
+/* The payload of COMMAND_IMPORT (feature level 6): a transaction that the casino's previous wallet
+ * has booked. The import moves no money. It makes the transaction's id known, so that a retry is
+ * not booked again and a later rollback or refund finds its original.
  *
- * The command's principal is the transaction's provider or gateway, its key is the importer's, and
- * its optional until_ms is the time at which the other wallet booked it. Its other fields are those
- * of the transaction. Payload: u8 type, then the reference up to the end.
+ * The command's principal is the transaction's provider or gateway, and its key is the importer's.
+ * Its optional until_ms is the time at which the other wallet booked the transaction. Its other
+ * fields are those of the transaction. The payload is a u8 type, then the reference up to the end.
  *
- * COMMAND_IMPORT_USAGE has no payload. Its `limits` are what the player had used at until_ms.
+ * COMMAND_IMPORT_USAGE has no payload. Its `limits` say how much of each limit the player had used
+ * at until_ms.
  *
  * All functions are pure. Decoded slices borrow from their input. */
 #ifndef FLORIN_TYPES_IMPORT_H

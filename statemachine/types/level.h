@@ -6,8 +6,9 @@
 #include "statemachine/base/feature_level.h"
 #include "statemachine/types/query.h"
 
-/* The id of the COMMAND_ACTION that confirms a clock step; its name is the Unix time in ms. Being
- * an ordinary audit event, it works at level 1. */
+/* The id of the COMMAND_ACTION by which an operator confirms a large step of the clock. The
+ * command's name is the Unix time in ms. The confirmation is an ordinary audit event, so it also
+ * works at level 1. */
 #define ACTION_CLOCK_CONFIRM "clock_confirm"
 
 /* The lowest level whose nodes decode and understand a well-formed command or query. */

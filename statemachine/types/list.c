@@ -2,14 +2,15 @@
 
 #include "statemachine/types/texts.h"
 
-/* In an item's state byte: these follow it, in this order. */
+/* Bits in an item's state byte. Each says that some fields follow that byte, in this order. */
 enum {
     HAS_LIFECYCLE = 0x80, /* two bytes */
     HAS_ROUND = 0x40,     /* u64 changed_by, u8 SETTLE_ bits, i64 provisional */
     HAS_UNHELD = 0x20,    /* i64 */
 };
 enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
-enum { PENDING_REFUSED = HAS_UNHELD - 1 }; /* for ITEM_PENDING; struct confirmation follows */
+/* Stands for ITEM_PENDING with `was_refused`. A struct confirmation follows. */
+enum { PENDING_REFUSED = HAS_UNHELD - 1 };
 _Static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)

@@ -1,7 +1,9 @@
 /* QUERY_LIST: the back office's reads (feature level 2).
  *
- * One query does a bounded step of a list. It returns the items that matched, possibly none, and a
- * cursor from which the next query continues. Slices borrow. Pure; any thread. */
+ * A query runs on the main loop, where bets wait for it. One query therefore does only a bounded
+ * step of a list. It returns the items that matched, and a cursor from which the next query
+ * continues. A step can be empty although more items follow; only an empty cursor ends the list.
+ * Slices borrow. Pure; any thread. */
 #ifndef FLORIN_LIST_H
 #define FLORIN_LIST_H
 
@@ -36,14 +38,15 @@ enum list_kind {
     LIST_ROUNDS = 14,       /* round: the first record of each round of that name, with its state */
     LIST_HOUSE_ENTRIES =
         15, /* principal, id: that payment's `unallocated` records of level 3, in one step */
-    /* Level 3, newest first. An item is a sealed record, or a sealed action if it has a name. The
-     * cursor is the u64 seq and the u64 action number to continue with; 0: that part has ended. */
+    /* Level 3, newest first. An item with a name is a sealed action, and any other item is a sealed
+     * record. The cursor is the u64 seq and the u64 action number to continue with. A zero means
+     * that the records, or the actions, have ended. */
     LIST_ACTIONS = 16,   /* optional principal, id (the subject) and prefix (of the call) */
     LIST_ACTIVITY = 17,  /* principal: its actions, and the records that it caused */
     LIST_RULE_SETS = 18, /* level 3, like LIST_CURRENCIES */
     LIST_WEIGHTS = 19,   /* level 4, likewise */
-    /* player; local only. It has no items. The cursor is the u64 time by which the player has about
-     * `limit` records from from_ms on, or is empty if the history ends sooner. */
+    /* player; needs `local`. The answer has no items. Its cursor is the u64 time by which the
+     * player has about `limit` records since from_ms, or is empty if the history ends sooner. */
     LIST_HISTORY_AHEAD = 20,
     LIST_KINDS
 };
@@ -98,31 +101,40 @@ struct list_filter {
     struct slice prefix;     /* of a name; at most ID_MAX bytes */
     struct slice gateway, round;
     struct slice cursor; /* any bytes are safe */
-    bool local;          /* only in a stale query, which no older node sees: allowed at level 1 */
+    /* Allows the list at level 1. Only a stale query may set this, because such a query is answered
+     * locally and never reaches an older node. */
+    bool local;
 };
 
 struct list_item {
     enum item_state state;
     uint64_t ends_at_ms; /* when a hold expires or a round was closed; or 0 */
-    struct slice name;   /* of a pending withdrawal (level 4): the approval of its confirmation */
+    /* See enum list_kind. For a pending withdrawal, from level 4, this is the id of the approval
+     * that its confirmation waits for. */
+    struct slice name;
     struct slice body;
-    /* Of the record and of its round. Set only from level 3 on, when every node of every shard can
-     * decode them. */
+    /* The lifecycles of the record and of its round. They are set only from level 3 on, when every
+     * node of every shard can decode them. */
     enum lifecycle lifecycle, round_lifecycle;
-    int64_t unheld_minor; /* with ITEM_HELD: the part that a settle or its wins took off the hold */
+    /* With ITEM_HELD: the part of the amount that a settle or its wins have taken off the hold. */
+    int64_t unheld_minor;
     struct reached_limit limit;
-    bool was_refused; /* level 5, with ITEM_PENDING: a confirmation, which is `attempt` if known */
+    /* Level 5, with ITEM_PENDING: a confirmation of the withdrawal has failed, so the money may
+     * have been paid out. `attempt` describes that confirmation, if it is known. */
+    bool was_refused;
     struct confirmation attempt;
-    /* Of its round, likewise. */
-    uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
+    /* The rest describes the record's round, also only from level 3 on. */
+    /* The seq of the round's last change that its own records may not show, or 0. */
+    uint64_t changed_by;
     bool has_settle;
     bool settle_is_final;      /* level 4 */
-    int64_t provisional_minor; /* what no win has replaced of that settle */
+    int64_t provisional_minor; /* the part of that settle that no win has replaced */
 };
 
 /* The payload of the answer: u64 unindexed, text cursor, then the items. */
 struct list_step {
-    uint64_t unindexed;  /* not 0: the list needs an index with about this many rows to backfill */
+    /* If not 0, the list is unavailable until about this many more rows have been indexed. */
+    uint64_t unindexed;
     struct slice cursor; /* empty: the list has ended */
     struct cursor items;
 };

@@ -13,6 +13,7 @@ const char *log_position_type(const struct log_position *at)
                                                        : "unknown";
 }
 
+/* Formats a number by hand, because snprintf is not safe in a signal handler. */
 static char *put_number(char *out, uint64_t number)
 {
     char digits[24] = {0};

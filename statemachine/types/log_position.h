@@ -1,4 +1,5 @@
-/* Names one command of the Raft log, as `recover --skip` takes it. Pure; any thread. */
+/* Names one command in the Raft log, in the form that `recover --skip` takes. A command that stops
+ * every replica is reported by its position, so that an operator can skip it. Pure; any thread. */
 #ifndef FLORIN_LOG_POSITION_H
 #define FLORIN_LOG_POSITION_H
 
@@ -11,7 +12,7 @@ enum { LOG_POSITION_TEXT_MAX = 128 };
 
 struct log_position {
     uint64_t index;       /* of the entry */
-    uint32_t position;    /* within it, from 1 */
+    uint32_t position;    /* of the command within the entry, from 1 */
     struct slice command; /* borrowed */
 };
 
@@ -21,7 +22,7 @@ const char *log_position_type(const struct log_position *at);
 /* Writes "1207:2 (bet)". Safe in a signal handler. */
 const char *log_position_text(const struct log_position *at, char out[LOG_POSITION_TEXT_MAX]);
 
-/* Adds the command and the runbook to the fault of applying it. Returns -1. */
+/* Rewrites the fault of a failed apply so that it names the command and the runbook. Returns -1. */
 int log_position_blame(const struct log_position *at, struct fault *fault);
 
 #endif

@@ -1,13 +1,17 @@
-/* The one flaw of a ledger that its verifiers only warn of.
+/* Misstated records: the only flaw in a ledger that verification reports as a warning, and not as
+ * an error.
  *
- * A shard merge that adopts the end of a round writes the currency of the owner's round, but the
- * balance and debt in that of the stray's. Such a record moves nothing. Pure; any thread. */
+ * A merge of duplicate players can adopt the close or void of a round that has different currencies
+ * on the two copies. The new record then names the currency of the owner's round, but states the
+ * balance and debt in the currency of the stray's round. Such a record moves no money. Pure; any
+ * thread. */
 #ifndef FLORIN_MISSTATED_H
 #define FLORIN_MISSTATED_H
 
 #include "statemachine/types/record.h"
 
-/* Whether a merge can have written `r` so. A round void is never marked as adopted. */
+/* Whether `r` is of a kind that a merge can have misstated. Any round void qualifies, because a
+ * round void is never marked as adopted. */
 static inline bool misstated_is_possible(const struct record *r)
 {
     return r->n_postings == 0 &&

@@ -2,7 +2,8 @@
 
 #include "statemachine/types/texts.h"
 
-/* The first flags byte, and the level 2 one. */
+/* The bits of the first flags byte, and then those of the byte that level 2 added. POLICY_EXTENDED
+ * says that the second byte is present. */
 enum { POLICY_REJECT = 1, POLICY_IDS_PER_PLAYER = 2, POLICY_EXTENDED = 4 };
 enum {
     RULE_DEBT = 1,

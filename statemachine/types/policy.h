@@ -23,8 +23,11 @@ struct policy {
     uint32_t rate_per_s;  /* 0: no limit */
     bool require_session; /* bets need a live session; wins and reads need one at any time */
     bool deny_adjust;
-    bool review_settles;  /* level 3: no credit is matched with a settle or told apart from it */
-    bool silent_losses;   /* level 7: it sends nothing for a lost round; only reports read this */
+    /* Level 3: no new win replaces a settle by itself. Staff compare each credit with the open
+     * settles. */
+    bool review_settles;
+    /* Level 7: the provider sends nothing for a lost round; only for reports. */
+    bool silent_losses;
     bool shared_ids;      /* the gateway and the platforms use the same ids for its payments */
     uint8_t n_currencies; /* 0: all */
     uint8_t n_ip_allow;   /* 0: from anywhere */
@@ -64,7 +67,8 @@ static inline void policy_init(struct policy *p)
 
 bool policy_is_default(const struct policy *p);
 
-/* Copies the policies in `sets`, except the entries of max_wins: those need a currency's scale. */
+/* Copies the policies that `sets` names from the command. The caller must fill in the entries of
+ * max_wins, because converting them needs each currency's scale. */
 void policy_update(struct policy *p, const struct command *c, uint32_t sets);
 
 /* The highest level of the policies that are in `sets`, or differ from the default in `p`. */

@@ -59,7 +59,8 @@ struct slice rate_date(int64_t day, char out[static RATE_DATE_LEN + 1])
     return (struct slice){out, RATE_DATE_LEN};
 }
 
-/* A code may contain a colon, so the key ends with the length of the base. */
+/* A currency code may contain a colon, so "BASE:CURRENCY" alone could be ambiguous. The key
+ * therefore ends with the length of the base. */
 struct slice rate_key(const struct rate *rate, char out[static RATE_KEY_BYTES])
 {
     size_t len = rate_date(rate->day, out).len;

@@ -1,6 +1,7 @@
 /* Exchange rates (feature level 5). Only reports use them; the ledger never converts.
  *
- * Only the home shard has them. In the catalogue, each repair would copy years of them again.
+ * Only the home shard stores rates. They are not in the catalogue, because every repair of the
+ * shards would then copy years of rates again.
  *   COMMAND_RATES_SET  `name` is the base; the payload is 1 to RATES_PER_COMMAND rates of that base
  *   QUERY_RATES        answers with up to `limit` rates in the order of their keys: those after the
  *                      key or date in `id`, up to the date in `name`. Both are optional.
@@ -42,7 +43,7 @@ struct rate rate_take(struct cursor *in);
 /* YYYY-MM-DD. Days outside the years 1970 to 9999 give the nearest date within them. */
 struct slice rate_date(int64_t day, char out[static RATE_DATE_LEN + 1]);
 
-/* A valid id that starts with the date. */
+/* The rate's key in the store. It is a valid id and starts with the date, so rates sort by date. */
 struct slice rate_key(const struct rate *rate, char out[static RATE_KEY_BYTES]);
 
 bool rates_command_valid(const struct command *c);

@@ -1,4 +1,5 @@
-/* Checks of one record by itself, shared by the decoder and by both verifiers. */
+/* The checks that need only one record and no state: its fields are well formed, and its postings
+ * move the amount that it states, for its own player. The decoder and both verifiers share them. */
 #include "statemachine/types/command_spec.h"
 
 const char *record_id_suffix(const struct record *r)

@@ -21,7 +21,8 @@ struct compiled_zone {
     size_t rules_len;
 };
 
-/* 0, or -1 if this machine knows no such zone. Any thread; never call it in apply. */
+/* Returns 0, or -1 if this machine knows no such zone. Any thread. Apply must never call this,
+ * because it reads the machine's own tzdata. */
 int zone_rules_compile(struct slice name, struct compiled_zone *out);
 
 /* The local date, in days from 1970-01-01. Empty rules are UTC. Pure, and defined for any bytes. */

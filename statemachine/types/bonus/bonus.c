@@ -86,7 +86,7 @@ bool bonus_terms_equal(const struct bonus_terms *a, const struct bonus_terms *b)
            slice_equal(a->deposit_id, b->deposit_id);
 }
 
-/* An absent amount has one encoding. */
+/* An absent amount always gets scale 0, so that it has only one encoding. */
 static void append_amount(struct bytes *out, struct decimal amount)
 {
     bytes_append_u64(out, (uint64_t)amount.digits);

@@ -27,7 +27,8 @@ static bool is_bonus_cost(struct account a)
     return a.kind == ACCOUNT_HOUSE && slice_is(a.name, "bonus");
 }
 
-/* What the bonus has paid to the player, or to those who stand in for the player. */
+/* What bonus:PLAYER has paid to any account but house:bonus. That is the player, or the debt and
+ * shortfall accounts that pay in the player's place. */
 static wide_sum paid_out(const struct record *r)
 {
     wide_sum minor = 0;
@@ -60,13 +61,17 @@ struct bonus_flows bonus_flows_of(const struct record *r)
     for (uint8_t i = 0; i < r->n_postings; i++) {
         f.funds += credit_to_bonus(&r->postings[i]);
     }
+    /* The change of V's negative part. V was `value - change` before the record. */
     f.covered = MAX(-value, 0) - MAX(change - value, 0);
+    /* Whatever the other flows do not explain was lost to the bonus's end or its cap. */
     *(e->state == BONUS_EXPIRED     ? &f.expired
       : e->state == BONUS_FORFEITED ? &f.forfeited
                                     : &f.capped) = change + f.covered - f.converted - f.funds;
     return f;
 }
 
+/* Whether the record may take the bonus to the state that it names. Only a grant begins a bonus,
+ * only an active bonus can end, and a conversion needs the full wagering. */
 static bool may_become(const struct bonus_tally *before, const struct record *r)
 {
     const enum bonus_state state = r->bonus.state;

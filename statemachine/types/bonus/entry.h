@@ -1,11 +1,18 @@
-/* What a ledger record does to a bonus (bonus.h). A record concerns at most one.
+/* The part of a ledger record that says what the record does to a bonus (bonus.h). A record
+ * concerns at most one bonus. From these parts, reports derive the bonus liability, and
+ * verification recomputes the value of each bonus.
  *
- * Bets, wins and rollbacks post in full between player and provider. The postings that name
- * bonus:PLAYER come on top, and are not part of the record's amount:
- *   house:bonus <-> bonus:PLAYER    the net, at most one
- *   bonus:PLAYER <-> player:PLAYER  the net, at most one. Those of a debit precede it
- * If a new split takes cash that the player no longer has, debt:PLAYER or house:shortfall pays
- * bonus:PLAYER in the player's place. Reinstating the bet returns the house's part.
+ * Bets, wins and rollbacks post in full between player and provider, so that their amounts match
+ * the provider's books. Further postings name bonus:PLAYER, and are not part of the record's
+ * amount. A record has at most one net posting for each of these pairs:
+ *   house:bonus <-> bonus:PLAYER
+ *   bonus:PLAYER <-> player:PLAYER
+ * In a record that debits the player, they precede the debit. For example, a bet of 10 that takes 6
+ * from a bonus first moves 6 from bonus:PLAYER to the player, and then 10 to the provider.
+ *
+ * Reversing a stake splits the later wins of its leg again, which can take cash from the player. If
+ * the player no longer has that cash, debt:PLAYER or house:shortfall pays bonus:PLAYER in the
+ * player's place. Reinstating the bet returns the house's part.
  *
  * All functions are pure. */
 #ifndef FLORIN_TYPES_BONUS_ENTRY_H
@@ -15,31 +22,36 @@
 
 struct record;
 
-/* The accepted ways in which bonus play can yield cash early. Stored: never renumber. */
+/* The cases in which bonus play can yield cash too early. The rules allow them, and the report of
+ * exceptions lists them. Stored: never renumber. */
 enum bonus_exception {
     BONUS_NO_EXCEPTION = 0,
-    BONUS_UNMATCHED_WIN = 1, /* it pays cash that may be owed to the bonus */
-    BONUS_UNDERWAGERED = 2,  /* it raised what a converted bonus lacks of `required` */
+    BONUS_UNMATCHED_WIN = 1, /* the win pays cash that may belong to the bonus */
+    BONUS_UNDERWAGERED = 2,  /* the record leaves a converted bonus further below `required` */
 };
 
-/* All zero if the record concerns no bonus. Only an applied record does. */
+/* All zero if the record concerns no bonus. Only an applied record can concern a bonus. */
 struct bonus_entry {
     struct slice id, campaign; /* the grant's */
     enum bonus_state state;    /* right after the record */
     enum bonus_exception exception;
     int64_t value_minor; /* V, right after the record */
-    /* Never negative. A bet, win, settle, release or rollback: the bonus part of its amount, even
-     * if the win is held. A grant: what it grants. An end, or a withdrawal: the funds lost. */
+    /* Never negative. For a bet, win, settle, release or rollback, this is the bonus part of the
+     * record's amount, even if the win is held. For a grant, it is the amount granted. For the end
+     * of a bonus, or a withdrawal that forfeits it, it is the funds that the player loses. */
     int64_t amount_minor;
-    /* Signed changes. */
-    int64_t won_minor;       /* of the bonus parts of wins that stand and are not held */
-    int64_t wagered_minor;   /* the contribution */
-    int64_t required_minor;  /* by a grant or a free spin */
-    int64_t converted_minor; /* of the cash paid for the bonus */
+    /* The signed changes that the record makes to the bonus's totals. */
+    int64_t won_minor;       /* the bonus parts of wins that stand and are not held */
+    int64_t wagered_minor;   /* the stakes that count towards the wagering */
+    int64_t required_minor;  /* the wagering due, which a grant or a free-spin win raises */
+    int64_t converted_minor; /* the cash paid for the bonus */
 };
 
 /* A record's effect on the bonus liability, as signed changes:
- *   funds = granted - bets + wins - converted - expired - forfeited - capped + covered */
+ *   funds = granted - bets + wins - converted - expired - forfeited - capped + covered
+ * `capped` is value that a converted bonus does not pay, because of max_conversion. `covered` is
+ * what the house covers because V is negative: the rollback of a win of 30, when only 5 are left in
+ * bonus funds, covers 25. */
 struct bonus_flows {
     wide_sum funds, granted, bets, wins, converted, expired, forfeited, capped, covered;
 };
@@ -47,17 +59,17 @@ struct bonus_flows {
 /* All zero for a record without a bonus. */
 struct bonus_flows bonus_flows_of(const struct record *r);
 
-/* The net that its postings move from bonus:PLAYER to the player's cash. */
+/* The net amount that the record's postings move from bonus:PLAYER to the player's cash. */
 int64_t bonus_paid_to_player(const struct record *r);
 
-/* What the ledger says of a bonus so far. All zero before its grant. */
+/* A bonus as verification recomputes it from the records so far. All zero before its grant. */
 struct bonus_tally {
     enum bonus_state state;
     int64_t value_minor, cap_minor, required_minor, wagered_minor;
 };
 
-/* Advances the tally by a record of that bonus. NULL if the record states the resulting value and
- * posts exactly what follows from it; else the error. */
+/* Advances the tally by the next record of its bonus. Returns NULL if the record states the
+ * resulting value, and posts exactly what follows from that value. Otherwise returns the error. */
 const char *bonus_tally_add(struct bonus_tally *tally, const struct record *r);
 
 /* Texts id and campaign, u8 state, u8 exception, then i64 value, amount, won, wagered, required and

@@ -1,5 +1,12 @@
-/* Free rounds that Florin issues at a provider (feature level 4). The API calls the provider; the
- * ledger keeps what was asked for, and whether a request for it may have left.
+/* Free rounds that Florin issues at a provider (feature level 4).
+ *
+ * The API calls the provider, and can lose the response. So the ledger keeps what was asked for,
+ * and whether a request may have reached the provider:
+ * 1. The grant stores the rounds as pending.
+ * 2. Before each request, the API steps to unconfirmed. That step is a compare-and-set on
+ *    `attempts`, so of two callers who saw the same attempt, only one sends the next request.
+ * 3. The provider's response leads to issued, or a refusal back to pending.
+ * Cancelled is final.
  *
  * Commands:
  *   COMMAND_FREE_ROUNDS        a platform, id, player, currency, provider, game, amount (the stake
@@ -7,11 +14,12 @@
  *   COMMAND_FREE_ROUNDS_STEP   id, player; the payload is a step to any status but cancelled
  *   COMMAND_FREE_ROUNDS_CANCEL the same for cancelled, with an audit event
  *
- * An id is unique in the whole ledger. It is also entered as a grant of FREE_ROUNDS_OWNER, so that
- * shards claim and find it as they do any grant's id.
+ * An id of free rounds is unique across all shards. To achieve that, the id is also entered as a
+ * grant of the pseudo-provider FREE_ROUNDS_OWNER, which shards claim and find like any other grant
+ * (types/shard/claim.h).
  *
- * QUERY_FREE_ROUNDS: player, and either id, or limit with optional name (the id to start at). The
- * answer's payload is the rows, newest first.
+ * QUERY_FREE_ROUNDS takes a player, and either `id`, or `limit` with an optional `name` (the id to
+ * start at). The answer's payload is the rows, newest first.
  *
  * All functions are pure. Decoded slices borrow from their input. */
 #ifndef FLORIN_TYPES_FREE_ROUNDS_H
@@ -24,7 +32,8 @@
 enum {
     FREE_ROUNDS_MAX = 10000,
     FREE_ROUNDS_EXPIRES_S_MAX = 28 * 86400, /* the shortest month */
-    FREE_ROUNDS_MARGIN_S = 3600,            /* by which their bonus must outlast them */
+    /* The rounds' bonus must outlast the rounds by this much. */
+    FREE_ROUNDS_MARGIN_S = 3600,
 };
 
 /* Values are stored: never renumber. */
@@ -38,24 +47,25 @@ enum free_rounds_status {
 struct free_rounds_terms {
     uint32_t rounds, expires_s;
     bool pays_by_grant;       /* the provider's payout names no player, so it needs a grant */
-    bool wins_lack_reference; /* they may have only the provider's own id */
+    bool wins_lack_reference; /* their wins may name only the provider's id, not `reference` */
     bool has_bonus;
-    struct slice reference; /* Florin's id for them at the provider */
+    struct slice reference; /* Florin's id for the rounds at the provider */
     struct bonus_terms bonus;
-    struct decimal bonus_amount; /* level 5: the funds that it begins with; zero digits: none */
+    /* Level 5: the funds with which the bonus begins. Zero digits mean none. */
+    struct decimal bonus_amount;
 };
 
 struct free_rounds {
     struct slice id, player, currency, provider, game;
     struct slice previous;    /* the id of the player's free rounds before these, or empty */
-    struct slice provider_id; /* the provider's own id for them, or empty */
+    struct slice provider_id; /* the provider's own id for the rounds, or empty */
     struct slice granted_by, reason;
-    struct decimal bet; /* at the currency's scale */
+    struct decimal bet; /* the stake of one round, at the currency's scale */
     enum free_rounds_status status;
-    uint32_t attempts;  /* steps to unconfirmed */
-    uint64_t bonus_seq; /* or 0 */
+    uint32_t attempts;  /* the number of steps to ROUNDS_UNCONFIRMED */
+    uint64_t bonus_seq; /* of the grant of their bonus, or 0 */
     uint64_t granted_at_ms, changed_at_ms;
-    uint64_t origin; /* of the command that changed them last */
+    uint64_t origin; /* of the last step, so that a resent step changes nothing */
     struct free_rounds_terms terms;
 };
 
@@ -64,7 +74,8 @@ static inline uint64_t free_rounds_end_ms(const struct free_rounds *f)
     return f->granted_at_ms + 1000 * (uint64_t)f->terms.expires_s;
 }
 
-/* A change of status. Without proof it is `stale` if anyone has made another attempt. */
+/* A change of status. A step that is not proven gets `stale` if the rounds are issued, or if
+ * another attempt has been made since its sender read them. */
 struct free_rounds_step {
     enum free_rounds_status status;
     bool is_proven;    /* by the provider's response, or by staff */

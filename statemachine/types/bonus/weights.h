@@ -30,7 +30,8 @@ struct weight_rule weight_rule_take(struct cursor *in);
 
 bool weights_valid(struct slice weights);
 
-/* The game's rule, else the provider's, else the default. `weights` must be valid. */
+/* The percentage in the rule for the game, else in the rule for its provider, else the default.
+ * `weights` must be valid. */
 unsigned weights_percent(struct slice weights, struct slice provider, struct slice game);
 
 #endif

@@ -2,7 +2,7 @@
 
 #include "statemachine/types/texts.h"
 
-/* A zero byte, `captured` and `doubted` end the row if either is set. */
+/* If `captured` or `doubted` is set, the row ends with three bytes: zero, and those two flags. */
 enum { TAIL_BYTES = 3 };
 
 void capture_hint_append(struct bytes *out, const struct capture_hint *hint)
@@ -53,7 +53,8 @@ static struct capture_note note_take(struct cursor *in)
     return note;
 }
 
-/* A zero byte tells it from a note, whose id is never empty. */
+/* A capped refund begins with a zero byte. A note cannot, because it begins with the length of an
+ * id that is never empty. */
 static void capped_append(struct bytes *out, const struct capped_refund *refund)
 {
     bytes_append_u8(out, 0);

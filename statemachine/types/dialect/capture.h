@@ -1,7 +1,12 @@
 /* Partial captures (feature level 3).
  *
- * A gateway may release the uncaptured part of an authorization with what looks like a refund. The
- * deposit is only the captured part, so that refund must not move money. Hints identify it.
+ * A gateway may capture only a part of an authorization, and report the release of the rest like a
+ * refund. If 100 are authorized and 60 captured, the deposit is 60, and the "refund" of the other
+ * 40 must not take money from the player. The dialect adds a hint to both events, by which
+ * rules/dialect/partial_capture.c tells that release from a real refund.
+ *
+ * The same row holds a payment's capped refunds, which together never take more than the payment
+ * (rules/dialect/refund_cap.c).
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_DIALECT_CAPTURE_H
@@ -11,24 +16,29 @@
 
 enum { CAPTURE_REFUNDS_MAX = 16, CAPPED_REFUNDS_MAX = 32 };
 
-/* The reason of the reversal that bars or undoes the release. */
+/* The reason in the reversal that cancels a release. The reversal undoes a release that was booked
+ * as a refund, and otherwise keeps it from being booked. */
 #define CAPTURE_REASON "uncaptured"
-/* The reason of a capped refund of captured money. Any other may end an authorization instead. */
+/* The reason in a capped refund of captured money. An event with any other reason may only be the
+ * end of an authorization. */
 #define CAPPED_REFUND_REASON "REFUND"
 
-/* May follow PAYMENT_RECEIVED or PAYMENT_REFUNDED in the payload. A refund matches its payment if
- * it has the uncaptured amount, and is automatic or names the payment's request. */
+/* A hint may follow PAYMENT_RECEIVED or PAYMENT_REFUNDED in the payload. A refund can be the
+ * payment's release if its amount is the uncaptured amount, and it is either automatic or names the
+ * same request as the payment. */
 struct capture_hint {
     struct decimal uncaptured; /* zero for a refund */
-    struct slice request;      /* the call to the gateway that made it; empty if unknown */
-    bool automatic;            /* no call made it */
+    struct slice request;      /* the call to the gateway that caused the event, or empty */
+    bool automatic;            /* no call to the gateway caused the event */
     uint32_t made_s;           /* the gateway's Unix time of a refund; 0 if unknown */
 };
 
-/* Values are stored. */
+/* What a refund has turned out to be. Values are stored. */
 enum capture_role {
+    /* Not taken for the release so far. */
     CAPTURE_CANDIDATE = 0,
     CAPTURE_RELEASE = 1,
+    /* Was taken for the release, but then failed, so it was a real refund of the same amount. */
     CAPTURE_FAILED_RELEASE = 2,
 };
 
@@ -54,8 +64,10 @@ struct capture {
     struct capture_note refunds[CAPTURE_REFUNDS_MAX];
     struct capped_refund capped[CAPPED_REFUNDS_MAX];
     unsigned n_refunds, n_capped;
-    bool captured; /* PAYMENT_CAPTURED has come */
-    bool doubted;  /* staff may have corrected the payment, so they decide its further refunds */
+    bool captured; /* the gateway has reported PAYMENT_CAPTURED */
+    /* A capture contradicted the payment or another event, so staff may have corrected the payment
+     * by hand. Its further capped refunds are left to staff. */
+    bool doubted;
 };
 
 void capture_hint_append(struct bytes *out, const struct capture_hint *hint);

@@ -1,12 +1,17 @@
 /* Kept events (feature level 3).
  *
- * A gateway may deliver from one queue, which a failing event holds up. Its events have the flag
- * PAYMENT_KEEP: one that the ledger rejects is stored and acknowledged. The API submits it again
- * when its cause has passed (api/shard/kept.h). Events are idempotent, so it counts once.
+ * Some gateways deliver all events from one queue, so one event that keeps failing would hold up
+ * all the others. The events of such a gateway have the flag PAYMENT_KEEP. If the ledger rejects
+ * such an event, it stores ("keeps") the event, and the gateway gets a success. An example is a
+ * refund that arrives before its payment.
  *
- * COMMAND_KEPT_RETRIED reports such an attempt. It has the event's number as `name`, its `id`, and
- * the u16 verdict as `payload`. A success ends the event; a rejection becomes its cause.
- * COMMAND_KEPT_DISMISS ends the event `name` for staff, with a `reason`.
+ * The API submits a kept event again once the cause of its rejection has passed (api/shard/kept.h).
+ * Events are idempotent, so the event counts once however often that happens.
+ *
+ * COMMAND_KEPT_RETRIED reports the result of such an attempt. It has the event's number as `name`,
+ * the event's `id`, and the u16 verdict as `payload`. A success ends the kept event, and a
+ * rejection becomes the event's new cause. With COMMAND_KEPT_DISMISS, staff end the event whose
+ * number is `name`, and give a `reason`.
  *
  * QUERY_KEPT lists up to `limit` events with a number above `seq`, oldest first. `principal`
  * selects a gateway, and `id` with it the events of one payment.
@@ -35,7 +40,8 @@ struct kept_event kept_event_of(const struct command *c);
 /* Ignores number, time and cause. */
 bool kept_events_equal(const struct kept_event *a, const struct kept_event *b);
 
-/* The id that the event waits for. With PAYMENT_OF_DISPUTE, that is a dispute's. */
+/* The id of the payment that the event is about. With PAYMENT_OF_DISPUTE, this is the id of a
+ * dispute instead. */
 static inline struct slice kept_payment(const struct kept_event *k)
 {
     return k->original.len > 0 ? k->original : k->id;

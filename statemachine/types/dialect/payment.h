@@ -1,10 +1,11 @@
 /* The payload of COMMAND_PAYMENT, and unallocated payments.
  *
- * A gateway such as Stripe reports money that has already moved, so the ledger cannot decline it.
- * A payment that cannot be credited is booked to house:unallocated until staff assign or refund it.
+ * A gateway such as Stripe reports money that has already moved, so the ledger cannot decline a
+ * payment. If 50 arrive for an unknown player, they are booked to house:unallocated. They stay
+ * there until staff assign the payment to a player, or refund it.
  *
- * The payload is one byte, the event, and from level 3 a byte of flags or a hint (capture.h).
- * All functions are pure; decoded slices borrow. */
+ * The payload is one byte, an enum payment_event. From level 3, either a byte of flags or a hint
+ * (capture.h) may follow. All functions are pure; decoded slices borrow. */
 #ifndef FLORIN_DIALECT_PAYMENT_H
 #define FLORIN_DIALECT_PAYMENT_H
 
@@ -28,8 +29,9 @@ enum payment_event {
     PAYMENT_NOTICE = 10,           /* id; only staff can decide it, so it needs PAYMENT_KEEP */
 };
 
-/* How a gateway's protocol wants an event decided. Values are in the log. With flags, `reason` is
- * empty or an id: the gateway's name for the event. */
+/* Flags by which a dialect says how an event must be decided. Values are in the log. In a command
+ * with flags, `reason` is either empty or the gateway's name for the event, which must be a valid
+ * id. */
 enum payment_flag {
     PAYMENT_KEEP = 1 << 0,       /* a rejected event is kept and acknowledged: see kept.h */
     PAYMENT_CAPPED = 1 << 1,     /* the refunds that stand never take more than the payment */
@@ -43,10 +45,10 @@ static inline unsigned payment_flags(const struct command *c)
     return c->payload.len == 2 ? (uint8_t)c->payload.base[1] : 0;
 }
 
-/* Metadata keys of `unallocated` records that return money to the house. The value is the id of the
- * refund or chargeback. */
-#define UNALLOCATED_REVERSES "reverses" /* which has a record of its own */
-#define UNALLOCATED_REOPENS  "reopens"  /* which only staff had booked */
+/* Metadata keys of the `unallocated` records that undo a refund or chargeback, and so return money
+ * to house:unallocated. The value is the id of that refund or chargeback. */
+#define UNALLOCATED_REVERSES "reverses" /* it has a record of its own */
+#define UNALLOCATED_REOPENS  "reopens"  /* only staff had booked it */
 
 /* Marks a transfer between shards. The value is the handover's generation. */
 #define UNALLOCATED_HANDOVER "handover"
@@ -67,7 +69,7 @@ struct unallocated {
     uint8_t scale;
     uint64_t seq, at_ms;
     int64_t amount_minor;
-    /* Its share of house:unallocated. Negative if a chargeback exceeded the payment. */
+    /* The payment's share of house:unallocated. Negative if a chargeback exceeded the payment. */
     int64_t remaining_minor;
     /* Refunds that staff have booked and the gateway has not reported yet. */
     int64_t unconfirmed_minor;
@@ -81,6 +83,7 @@ bool payment_command_hint(const struct command *c, struct capture_hint *hint);
 unsigned payment_command_level(const struct command *c);
 
 enum unallocated_status unallocated_status(const struct unallocated *payment);
+/* `filter` is an enum unallocated_status. */
 bool unallocated_matches(const struct unallocated *payment, uint64_t filter);
 
 void unallocated_append(struct bytes *out, const struct unallocated *payment);

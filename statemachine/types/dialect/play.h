@@ -1,13 +1,15 @@
 /* The payload of COMMAND_PLAY and of its outcome: one call of a game provider's protocol.
  *
  * A play is a list of bets, wins and rollbacks that is applied in order, as a whole or not at all.
- * Unlike COMMAND_ATOMIC it has no id of its own: each step is idempotent by itself, so a list may
- * mix known and new steps. The state machine resolves what a protocol leaves out (session,
- * currency, the bet behind a reference), so that a call needs no read before its commit.
+ * Unlike COMMAND_ATOMIC, a play has no id of its own. Each step is idempotent by itself, so a play
+ * may mix known and new steps. The state machine fills in what a protocol leaves out (the session,
+ * the currency, or the bet behind a reference), so that the API needs no read before it submits the
+ * play.
  *
- * Payload: u8 flags, then steps up to the end. Step: u8 type, u8 kind, the texts id, target,
- * reference and amount (u8 length each), u16 length and metadata.
- * Result: a wallet, then one step result for each step or, after a rejection, u8 the kind of limit.
+ * Payload: u8 flags, then steps up to the end. A step is u8 type, u8 kind, the texts id, target,
+ * reference and amount (u8 length each), and the metadata with a u16 length.
+ * Result: a wallet, then a step result for each step. After a rejection, a u8 kind of limit follows
+ * the wallet instead.
  *
  * All functions are pure. Decoded slices borrow from their input. */
 #ifndef FLORIN_DIALECT_PLAY_H
@@ -43,15 +45,15 @@ struct play_step {
     /* Optional second name of a bet, unique for the provider and player. A win or rollback with a
      * known reference applies to that bet, whatever its target. */
     struct slice reference;
-    /* Decimal text in whole units, of any precision. Optional in a rollback, which is then
-     * rejected unless this is the amount of its original. */
+    /* Decimal text in whole units, of any precision. A rollback may omit it. A rollback that has an
+     * amount is rejected unless that is the amount of its original. */
     struct slice amount;
     struct slice metadata;
 };
 
-/* What QUERY_WALLET checks and returns, as bits in its `seq`. Its other fields are principal,
- * player, `name` (an optional currency) and `id` (optional: the hash of a token that must be live,
- * in hex). The answer's payload starts with a wallet. */
+/* What QUERY_WALLET checks and returns, as bits in the query's `seq`. The query also has a
+ * principal, a player, an optional currency as `name`, and an optional `id`: the hash, in hex, of a
+ * session token that must be live. The answer's payload starts with a wallet. */
 enum wallet_flag {
     WALLET_BALANCE = 1 << 0,
     WALLET_ACTIVE_PLAYER = 1 << 1, /* reject a player who may not bet */
@@ -64,7 +66,7 @@ struct wallet {
     struct slice currency; /* empty: the balance is not known */
     uint8_t scale;
     int64_t available_minor;
-    int64_t bonus_minor; /* what bonus funds add to it; the sum, `playable`, fits an int64 */
+    int64_t bonus_minor; /* playable bonus funds; the sum of both amounts fits an int64 */
 };
 
 struct step_result {
@@ -77,7 +79,8 @@ struct step_result {
 
 enum grant_status { GRANT_OPEN = 0, GRANT_PAID = 1, GRANT_CANCELLED = 2 };
 
-/* Free spins that a provider pays out under the grant's id alone. */
+/* A grant lets a provider pay out free spins under the grant's id alone. Such a payout names no
+ * player, so the grant says whose wallet gets the win. */
 struct grant {
     enum grant_status status;
     struct slice player, currency, game;

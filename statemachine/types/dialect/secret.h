@@ -1,4 +1,6 @@
-/* The stored secrets of HMAC keys and dialects, which the state machine cannot decrypt.
+/* The stored secrets of HMAC keys and dialects. The state machine holds only their ciphertext, and
+ * cannot decrypt it. QUERY_SECRETS lets a node check that it can decrypt all of them, and
+ * COMMAND_REENCRYPT moves a secret to another encryption key.
  *
  * All functions are pure. Decoded slices borrow. */
 #ifndef FLORIN_TYPES_SECRET_H
@@ -9,8 +11,8 @@
 /* Values are in the log. */
 enum secret_kind { SECRET_OF_KEY = 0, SECRET_OF_DIALECT = 1, SECRET_KINDS };
 
-/* QUERY_SECRETS takes a kind in `seq`, and returns a sequence of these for the owners after `name`.
- * An empty page is the last. */
+/* QUERY_SECRETS takes an enum secret_kind in `seq`. It returns a page of these, for the owners that
+ * sort after `name`. An empty page is the last. */
 struct stored_secret {
     struct slice owner;   /* the key or the principal */
     struct slice dialect; /* empty for a key, and for a secret of launches */
@@ -22,7 +24,9 @@ void stored_secret_append(struct bytes *out, const struct stored_secret *secret)
 /* Sets in->failed on malformed input. */
 struct stored_secret stored_secret_take(struct cursor *in);
 
-/* The payload of COMMAND_REENCRYPT (feature level 3), whose `name` is the owner. */
+/* The payload of COMMAND_REENCRYPT (feature level 3), whose `name` is the secret's owner. The
+ * command replaces the ciphertext `from` by `to`. It changes nothing if the secret has another
+ * ciphertext by then. */
 struct reencryption {
     enum secret_kind kind;
     struct slice from, to; /* of equal length */

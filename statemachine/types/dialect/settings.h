@@ -1,7 +1,10 @@
 /* The dialect settings of a provider or gateway, and changes to them.
  *
- * The state machine stores and merges settings; no rule interprets them. A change is the
- * payload of COMMAND_PRINCIPAL_CREATE or COMMAND_PRINCIPAL_UPDATE.
+ * The state machine stores the settings and merges changes into them, but no rule interprets them.
+ * A change is the payload of COMMAND_PRINCIPAL_CREATE or COMMAND_PRINCIPAL_UPDATE.
+ *
+ * When a key is replaced, the previous key can stay valid for an overlap, so that the provider and
+ * Florin need not switch at the same moment.
  *
  * All functions are pure. Decoded slices borrow from their input. */
 #ifndef FLORIN_DIALECT_SETTINGS_H
@@ -11,13 +14,14 @@
 
 enum { DIALECT_KEY_MAX = 4096 };
 
-/* What calls to the provider need (feature level 3). The order of both lists is stored. */
+/* The launch settings: what Florin needs for its own calls to the provider (feature level 3). The
+ * order of both enums is stored. */
 enum launch_text {
     LAUNCH_URL,
     LAUNCH_PROXY,
-    LAUNCH_ID,          /* the operator's name at the provider */
+    LAUNCH_ID,          /* the casino's name at the provider */
     LAUNCH_SECRET,      /* encrypted, like all that follow */
-    LAUNCH_LIST_SECRET, /* for the game list, if that has its own */
+    LAUNCH_LIST_SECRET, /* for the game list, if that has its own secret */
     LAUNCH_TEXTS,
 };
 enum launch_number { LAUNCH_TIMEOUT_MS, LAUNCH_CONCURRENCY, LAUNCH_REFRESH_S, LAUNCH_NUMBERS };
@@ -34,7 +38,7 @@ struct dialect_settings {
     uint32_t deadline_ms;       /* how long a request may wait for the ledger */
     struct slice key;           /* an encrypted secret, or a public key in PEM */
     struct slice previous_key;  /* also accepted before previous_until_ms */
-    uint64_t previous_until_ms; /* 0: no key has been replaced, or its end is forgotten */
+    uint64_t previous_until_ms; /* 0 if no key was replaced; see also dialect_settings_apply */
     struct launch_settings launch;
 };
 
@@ -50,7 +54,8 @@ static inline bool dialect_credits_each_bet(const struct dialect_settings *setti
 struct dialect_change {
     struct dialect_settings to; /* empty and zero members stay as they are */
     uint32_t options_mask;      /* the bits of to.options that apply */
-    uint8_t launch_mask;        /* the texts of to.launch that apply, then its numbers */
+    /* A bit for each text of to.launch that applies, then for each number. */
+    uint8_t launch_mask;
     bool sets_overlap;
     uint32_t overlap_s;   /* how long from now the previous key stays valid */
     struct slice summary; /* for the audit log: " name=value" pairs without secrets */
@@ -68,8 +73,9 @@ int dialect_change_decode(struct slice payload, struct dialect_change *change);
 /* The feature level that a payload needs. */
 unsigned dialect_change_level(struct slice payload);
 
-/* Merges a change. A new key makes the current key the previous one. With `keeps_end` (feature
- * level 4), previous_until_ms stays after that key has ended. */
+/* Merges a change into the settings. A new key makes the current key the previous key. A previous
+ * key whose overlap has ended is dropped. previous_until_ms then becomes 0, unless `keeps_end`
+ * (feature level 4) keeps it as a record of that end. */
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
                             uint64_t now_ms, bool keeps_end);
 

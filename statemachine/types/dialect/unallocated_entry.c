@@ -32,7 +32,8 @@ static struct unallocated_entry outgoing(const struct record *r)
                                       .internal = true};
 }
 
-/* Level 2 names what it reverses only in the record's id. */
+/* A reversal of level 2 names what it reverses only in its own id, ID:reverse. If that was too long
+ * and had to be hashed, ID cannot be recovered, and the result is empty. */
 static struct slice reversed_at_level_2(const struct record *r)
 {
     size_t suffix_len = strlen(":reverse");

@@ -1,4 +1,10 @@
-/* Tells apart the records of type `unallocated`. Each names the payment as its original.
+/* Tells what a record of type `unallocated` stands for.
+ *
+ * Every movement of a payment in house:unallocated has that one type, and names the payment as its
+ * original: the payment itself, its refunds, chargebacks and their reversals, its assignment and
+ * its handovers. Readers of the ledger need to know which it is, so this derives it from the
+ * record's direction, id and metadata.
+ *
  * Pure; any thread. Slices borrow from the record. */
 #ifndef FLORIN_UNALLOCATED_ENTRY_H
 #define FLORIN_UNALLOCATED_ENTRY_H
@@ -6,13 +12,14 @@
 #include "statemachine/types/record.h"
 
 struct unallocated_entry {
-    /* COMMAND_REFUND, COMMAND_CHARGEBACK or COMMAND_REVERSAL. COMMAND_UNALLOCATED is the payment
-     * itself or, if internal, its assignment or handover. */
+    /* COMMAND_REFUND, COMMAND_CHARGEBACK, COMMAND_REVERSAL or COMMAND_UNALLOCATED. The last is the
+     * payment itself or, with `internal`, its assignment or handover. */
     enum command_type acts_as;
-    bool internal; /* a booking by staff, or its undoing: the gateway does not list it */
-    /* Of a gateway's refund or chargeback. The record moves less if staff had booked a part. */
+    bool internal; /* staff booked it, or it undoes their booking; the gateway does not list it */
+    /* The amount that the gateway reported for a refund or chargeback, as text. The record moves
+     * less if staff had already booked a part. */
     struct slice full_amount;
-    /* The id that a reversal undoes. Level 2 did not keep one that exceeds 120 bytes. */
+    /* The id that a reversal undoes. Empty in a record of level 2 if that id exceeds 120 bytes. */
     struct slice reversed;
 };
 

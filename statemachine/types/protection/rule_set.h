@@ -1,8 +1,11 @@
 /* Rule sets (feature level 3): one jurisdiction's player protection as an immutable catalogue item.
  *
- * A player gets a copy of a set's terms and default limits on assignment, so that no later decision
- * depends on the catalogue. Pure; any thread. Slices borrow, and the take functions set in->failed
- * on bad input. */
+ * A player who is assigned to a rule set gets a copy of its terms and default limits, so that no
+ * later decision depends on the catalogue. When a player changes sets, stricter terms apply at
+ * once, and looser terms only after a cooling-off period. A change of set therefore cannot be used
+ * to skip a wait. See docs/integrating/rule-sets.md.
+ *
+ * Pure; any thread. Slices borrow, and the take functions set in->failed on bad input. */
 #ifndef FLORIN_RULE_SET_H
 #define FLORIN_RULE_SET_H
 
@@ -15,18 +18,19 @@ enum {
 };
 #define TERMS_ANY_WAGERING UINT32_MAX
 
-/* The payload of COMMAND_RULE_SET_CREATE, whose `limits` are the default limits. Also the payload
- * of a tighten-only player update that brings the terms of another copy of the player. */
+/* The payload of COMMAND_RULE_SET_CREATE, whose `limits` are the default limits. It is also the
+ * payload of a player's update with SET_TIGHTEN_ONLY, which brings the terms of another copy of
+ * that player. */
 struct terms {
     uint32_t cooling_off_s;
     uint32_t return_wait_s; /* zero without return_on_request */
     uint32_t max_wagering;
     bool confirm_increase;
-    bool return_on_request; /* a self-exclusion does not lapse */
+    bool return_on_request; /* a self-exclusion ends only when the player asks to return */
     bool withdrawals_no_expiry;
 };
 
-/* Those of a player without a rule set. */
+/* The terms of a player without a rule set. */
 static inline struct terms terms_default(void)
 {
     return (struct terms){COOLING_OFF_MS / 1000, .max_wagering = TERMS_ANY_WAGERING};
@@ -52,18 +56,22 @@ struct rule_set {
 void rule_set_append(struct bytes *out, const struct rule_set *set);
 bool rule_set_decode(struct slice row, struct rule_set *set);
 
-/* The terms of a self-exclusion that does not lapse, fixed when it begins or is extended. */
+/* The terms of a self-exclusion that ends only on request. They are fixed when the exclusion begins
+ * or is extended, so a later change of rule set does not loosen them. */
 struct exclusion {
-    uint64_t until_ms; /* the earliest request to return; kept afterwards, for repeated imports */
+    /* The earliest time at which the player may ask to return. It is kept afterwards, for repeated
+     * imports. */
+    uint64_t until_ms;
     uint32_t return_wait_s;
     bool on_request; /* these are the terms of the player's latest status */
 };
 
-/* What a player has who was ever under a rule set. */
+/* The terms that apply to a player who is, or ever was, under a rule set. */
 struct protection {
-    struct slice rule_set; /* empty after its removal */
+    struct slice rule_set; /* empty once the player has been taken out of the set */
     struct terms terms;
-    struct terms former; /* of earlier sets; where stricter, they apply until former_until_ms */
+    /* The terms of earlier sets. Where they are stricter, they apply until former_until_ms. */
+    struct terms former;
     uint64_t former_until_ms;
     struct exclusion exclusion;
 };

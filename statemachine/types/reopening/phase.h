@@ -1,10 +1,23 @@
 /* The phases in which a restored cluster returns to service (feature level 3).
  *
- * COMMAND_RESTORE: name (the new cluster's id), payload (restoration.h), by. `restore` and
- * `recover` write it as the first new entry of the log, so it is applied before any request.
- * COMMAND_OPEN: name (this cluster's id), payload (u8 enum opening), by. From level 5 on, a u64 seq
- * may follow the opening: the first record that the sender has not checked for withdrawal locks. If
- * the list of waived transactions has an unlocked player from there on, the verdict is `stale`.
+ * A restore loses the last transactions. Providers and gateways can resend them, but in any order,
+ * and an open cluster's rejections are final: a bet that overtook its deposit would be rejected for
+ * good. A restored cluster can therefore pass through three phases:
+ *   closed   only staff can act, for example to repeat their own lost changes
+ *   resend   money is booked again, but players cannot log in. A transaction that fails is not
+ *            recorded but listed (rejection.h), so that a later attempt can succeed
+ *   open     normal service
+ * See docs/reference/reopening.md.
+ *
+ * COMMAND_RESTORE has `name` (the new cluster's id), a payload (restoration.h) and `by`. `restore`
+ * and `recover` write it as the first new entry of the log, so it is applied before any request.
+ *
+ * COMMAND_OPEN has `name` (this cluster's id), a payload (u8 enum opening) and `by`. Before
+ * opening, its sender locks the withdrawals of some players on the list of waived transactions.
+ * From level 5 on, a u64 seq may follow in the payload: the first record that the sender has not
+ * checked for such locks. If the list has an unlocked player from that seq on, the verdict is
+ * `stale`, and the sender must check again.
+ *
  * QUERY_REOPENING answers with a struct reopening.
  *
  * All functions are pure. */
@@ -19,7 +32,9 @@ enum opening {
     OPENING_PLAIN = 0, /* rejected while transactions are unresolved */
     OPENING_FORCED = 1,
     OPENING_RESEND = 2,
-    OPENING_WAIVE = 3, /* the resend phase, with a waiver for what is listed (resend.h) */
+    /* The resend phase, with a waiver for the transactions that are listed now
+     * (features/reopening/resend.h). */
+    OPENING_WAIVE = 3,
     OPENINGS,
 };
 
@@ -37,13 +52,15 @@ struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
     uint32_t closings;              /* how often it has left the open phase */
-    uint64_t opened_seq;            /* the last record when it returned to that phase, or left it */
+    /* The last record when it last entered or left the open phase. */
+    uint64_t opened_seq;
 
-    /* The rejections since then (rejection.h). They stop changing when the cluster opens. */
+    /* The rejections (rejection.h) since the cluster last left the open phase. These four fields
+     * stop changing when the cluster opens. */
     uint64_t listed;
-    uint64_t waived; /* those up to this number have a waiver */
+    uint64_t waived; /* the rejections up to this number have a waiver */
     uint32_t unresolved;
-    bool overflowed; /* one did not fit */
+    bool overflowed; /* a rejection was not listed, because of REJECTIONS_MAX */
 };
 
 /* The type's traffic, or TRAFFIC_STAFF if the fields say that staff sent the command. */

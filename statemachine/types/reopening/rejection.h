@@ -1,9 +1,14 @@
 /* A transaction that a cluster could not book while it was not open (phase.h).
  *
- * QUERY_REOPENING with a limit lists the unresolved ones, from number `seq` on. They follow the
- * struct reopening: for each u8 1 and a rejection, then u8 0 and u64 the next page's `seq` or 0.
- * QUERY_WAIVED has the same pages for the records that were booked although a check failed. Their
- * `cause` is that check, and `seq` is the ledger's.
+ * Such a rejection is not final. It stays on a list, as unresolved, until another attempt is
+ * booked.
+ *
+ * QUERY_REOPENING with a limit lists the unresolved rejections, from number `seq` on. The page
+ * follows the struct reopening. Each rejection has u8 1 before it. At the end come u8 0 and the u64
+ * `seq` of the next page, or 0.
+ *
+ * QUERY_WAIVED returns pages of the same form, for the records that were booked although a check
+ * failed. There `cause` is that check, and `seq` is a position in the ledger.
  *
  * All functions are pure. */
 #ifndef FLORIN_REJECTION_H
@@ -16,11 +21,11 @@ enum { REJECTIONS_MAX = 100000 }; /* unresolved at one time */
 
 struct rejection {
     bool resolved;
-    enum command_type type; /* of a play: that of its first step */
+    enum command_type type; /* for a play, the type of its first step */
     enum verdict cause;     /* of the last attempt */
-    uint64_t at_ms;         /* likewise */
+    uint64_t at_ms;         /* of the last attempt */
     struct slice principal;
-    struct slice id;                       /* its own, or else that of what it acts on */
+    struct slice id;                       /* the transaction's id, or else that of its target */
     struct slice player, currency, amount; /* as sent; each may be empty */
 };
 

@@ -1,5 +1,14 @@
-/* Handovers (feature level 3) move an unassigned payment to another shard, with all that its later
- * events depend on. See docs/internals/sharding.md.
+/* A handover (feature level 3) moves an unallocated payment to the shard of the player who is to
+ * get it. The payment takes along everything that its later events depend on, so one shard decides
+ * all those events as a single cluster would.
+ *
+ * 1. The old shard reserves the payment, which freezes it.
+ * 2. The new shard, the holder, commits the handover, and books the remaining money in.
+ * 3. The old shard commits it too, books the money out, and keeps the handover as a pointer.
+ *
+ * No step depends on the player, so a handover is never aborted, and an interrupted one is resumed.
+ * Steps can be repeated, because a shard ignores a generation that it has passed. See
+ * docs/internals/sharding.md#handovers.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_HANDOVER_H
@@ -12,19 +21,22 @@ enum { HANDOVER_ENTRIES_MAX = 400 }; /* so that a handover fits in a command */
 
 /* The first byte of the payload of COMMAND_HANDOVER. Values are in the log. */
 enum handover_step {
-    /* Then a u8 shard. Freezes payment `id` of gateway `principal`, and returns the handover. */
+    /* A u8 shard follows. Freezes payment `id` of gateway `principal`, and returns the handover. */
     HANDOVER_RESERVE = 1,
-    /* Then a handover. Its holder books the payment in. After that, the others book it out. */
+    /* A handover follows. Its holder books the payment in. After that, the other shards book the
+     * payment out. */
     HANDOVER_COMMIT = 2,
-    /* Continues the search for records from before level 3, which a reservation has begun. */
+    /* Continues the search for the payment's records from below level 3, which a reservation has
+     * begun (struct handover_index in state/state_handover.h). */
     HANDOVER_INDEX = 3,
 };
 
-/* Stands in for an `unallocated` record on the payment's later shards. */
+/* Stands in for one `unallocated` record on the payment's later shards, which need it to recognize
+ * a repeated event or to reverse that record. */
 struct handover_entry {
     struct slice id;
     struct slice metadata;  /* of a refund or chargeback: its type and full amount */
-    int64_t returned_minor; /* by its reversals */
+    int64_t returned_minor; /* what its reversals have returned */
 };
 
 /* Immutable once it is reserved. */
@@ -47,7 +59,8 @@ enum handover_state {
 
 /* QUERY_HANDOVER names a payment by `principal` and `id`, or by its position `seq` (from 1) among
  * the shard's handovers. The answer is a u8 state and, unless that is HANDOVER_NONE, the handover.
- * Without either, it is a u8 that is 1 while HANDOVER_INDEX has work. */
+ * If the query has neither `id` nor `seq`, the answer is a u8 that is 1 while HANDOVER_INDEX has
+ * work left. */
 
 void handover_entry_append(struct bytes *out, const struct handover_entry *entry);
 struct handover_entry handover_entry_take(struct cursor *in);

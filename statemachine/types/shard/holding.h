@@ -1,4 +1,7 @@
-/* Whose an id is on one shard. It decides between shards that a restore has left with the same id.
+/* A holding says what one shard has under an id: for which player, and with what standing.
+ *
+ * Restoring shards from backups of different times can leave two shards with the same id. Each
+ * shard then reports its holding, and the caller compares the standings to choose between them.
  *
  * All functions are pure. Decoded slices borrow; holding_take sets in->failed on bad input. */
 #ifndef FLORIN_TYPES_HOLDING_H
@@ -6,20 +9,24 @@
 
 #include "statemachine/types/shard/shard.h"
 
-/* A refund with the id PAYMENT:duplicate retracts a payment that another shard has credited too. */
+/* If two shards have credited one payment, a refund with the id PAYMENT:duplicate retracts one of
+ * the credits. */
 #define RETRACTION_SUFFIX "duplicate"
 
-/* Of two copies of a player's transaction, the one with the higher standing is meant. */
+/* In ascending order. Of two copies of a transaction, a request means the copy with the higher
+ * standing. For strays, see merge.h. */
 enum standing {
-    STANDING_RETIRED,   /* it is of a stray that has been merged */
-    STANDING_RETRACTED, /* or a grant that was cancelled, or whose win was rolled back */
-    STANDING_REJECTED,  /* or the shard lacks the id */
-    STANDING_STRAY,     /* it is of a duplicate player's stray copy */
+    STANDING_RETIRED, /* it belongs to a stray that has been merged */
+    /* A payment that was retracted or replaced, or a grant that was cancelled or whose win was
+     * rolled back. */
+    STANDING_RETRACTED,
+    STANDING_REJECTED, /* the transaction was rejected, or the shard lacks the id */
+    STANDING_STRAY,    /* it belongs to the stray copy of a duplicate player */
     STANDING_OWN,
 };
 
-/* Follows the match in the answer to a QUERY_OWNER with this `limit`, which release 0.2.0 ignores.
- * QUERY_HOLDINGS answers each claim of its payload with one. */
+/* If QUERY_OWNER has this `limit`, a holding follows the match in its answer. Release 0.2.0 ignores
+ * the limit. QUERY_HOLDINGS answers each claim in its payload with a holding. */
 enum { OWNER_WITH_HOLDING = 1 };
 
 struct holding {

@@ -283,7 +283,8 @@ int64_t merge_cash_part(const struct merge_record *m, const struct record *r)
     return r->type == COMMAND_BET ? -minor : minor;
 }
 
-/* A subject is one record of the same player, and has no subject itself. */
+/* The subject of an earlier decision must be exactly one record of the same player, and must have
+ * no subject itself. */
 static bool subject_valid(struct slice subject, struct slice player)
 {
     struct cursor in = cursor_of(subject.base, subject.len);

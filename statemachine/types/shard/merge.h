@@ -1,5 +1,18 @@
-/* COMMAND_MERGE (feature level 3) moves a duplicate player's transactions from a stray copy to the
- * owner. Every step can be repeated. See docs/internals/sharding.md.
+/* COMMAND_MERGE (feature level 3) joins the two copies of a duplicate player.
+ *
+ * Below level 4, restoring shards from different histories can leave one player on two shards. The
+ * copy that the directory names is the *owner*, and the other is a *stray*. A merge gives the owner
+ * each transaction that only the stray has. If both have a deposit of 100, the owner a bet of 10
+ * and the stray a bet of 30, the player ends with 60.
+ *
+ * 1. The owner is suspended, and the stray is sealed, so that its history stays as it is.
+ * 2. The stray exports its history as items, and the owner adopts them by the ordinary rules.
+ * 3. Staff decide each item for which the owner has another outcome.
+ * 4. The stray is emptied, and the owner resumes.
+ *
+ * Every step can be repeated, so an interrupted merge is run again. Each run is a *pass*. A *twin*
+ * is another sender's report under the same id, such as a platform's report of a gateway's payment.
+ * See docs/reference/older-levels/duplicate-players.md and docs/internals/sharding.md#restores.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_MERGE_H
@@ -13,9 +26,10 @@
 /* The first byte of the payload. Values are in the log. */
 enum merge_step {
     /* At the owner. Between these two, the player's money requests get VERDICT_MERGING. */
-    MERGE_SUSPEND = 1, /* begins a pass; may have the status's `undecided` */
-    MERGE_RESUME = 2,  /* may have the status's `histories` */
-    /* At a stray. Suspends it for good, which fixes the history that it exports. */
+    MERGE_SUSPEND = 1, /* begins a pass; merge_status.undecided may follow */
+    MERGE_RESUME = 2,  /* merge_status.histories may follow */
+    /* At a stray. Suspends the stray for good, so that the history which it exports cannot
+     * change. */
     MERGE_SEAL = 3,
     /* At a sealed stray, with a position. Returns the next position and a page of items. */
     MERGE_EXPORT = 4,
@@ -29,20 +43,21 @@ enum merge_step {
     /* At the owner, with a decision and an item that differs. Carries out the decision of
      * `principal`, a platform. Returns as MERGE_ADOPT does. */
     MERGE_DECIDE = 8,
-    /* At the owner, with a u32 pass and a position, which is empty at first. Books what the strays
-     * had booked for the records that no pass since then has brought. Returns the next position, or
-     * nothing at the end. */
+    /* At the owner, with a u32 pass and a position, which is empty at first. Finds the records that
+     * were last exported before that pass, and so have been lost by a restore of the stray's shard.
+     * The owner books the provider's or gateway's side of them, which the stray had booked. Returns
+     * the next position, or nothing at the end. */
     MERGE_COVER = 9,
     /* At the owner, with an item that differs. Changes nothing, and returns a comparison. */
     MERGE_COMPARE = 10,
 };
 
-/* What staff say about an item. Values are in the log. All but the first are about the owner's
- * other report under the item's id. */
+/* What staff decide about an item that differs. Values are in the log. All choices but the first
+ * concern another report that the owner has under the item's id. */
 enum merge_choice {
     MERGE_AMOUNT,           /* the owner adopts nothing, and corrects the player by the amount */
     MERGE_SAME,             /* the two are one payment */
-    MERGE_SAME_WITH_AMOUNT, /* and the player gains the amount, compared with the owner's report */
+    MERGE_SAME_WITH_AMOUNT, /* likewise, and the player gains the amount over the owner's report */
     MERGE_OTHER,            /* they are two payments */
     MERGE_CHOICES,
 };
@@ -55,9 +70,12 @@ struct merge_decision {
 /* What has become of a withdrawal, refund or chargeback. */
 enum report_end { REPORT_STANDS, REPORT_REVERSED, REPORT_PAID, REPORT_CANCELLED, REPORT_ENDS };
 
+/* What staff need to know of the owner's side in order to decide an item. */
 struct merge_comparison {
     unsigned choices; /* bit i is set if the owner accepts choice i */
-    uint64_t seq;     /* of its other report or duplicate deposit, which the rest describes, or 0 */
+    /* The seq of the owner's other report or duplicate deposit, or 0. The other fields describe
+     * that record. */
+    uint64_t seq;
     struct slice principal, currency;
     enum report_end end;
     uint8_t scale;
@@ -76,14 +94,14 @@ struct merge_status {
     uint32_t pass;
     struct slice undecided; /* the id of a difference that stops the merge */
     struct slice histories; /* names the strays as a finished merge has left them */
-    struct slice blocked;   /* the id of a transaction whose undo has got VERDICT_DECIDED */
+    struct slice blocked;   /* the id of a transaction whose undo was given VERDICT_DECIDED */
 };
 
 enum adoption_result {
-    ADOPTION_KNOWN,   /* the owner has it already, or it has nothing left to do there */
-    ADOPTION_BOOKED,  /* by this command */
+    ADOPTION_KNOWN,   /* the owner has the item already, or nothing is left to book */
+    ADOPTION_BOOKED,  /* this command has booked the item */
     ADOPTION_DIFFERS, /* the owner has another outcome, and staff have not decided yet */
-    ADOPTION_WAITS,   /* for the decision about the payment that it follows */
+    ADOPTION_WAITS,   /* the item waits for a decision about the payment that it follows */
     ADOPTION_RESULTS,
 };
 
@@ -94,9 +112,10 @@ enum { MERGE_KEY_MAX = 3 * (1 + ID_MAX), MERGE_DIGEST_BYTES = 16 };
 
 /* The category of a correction by which a merge moves a player's money. */
 #define MERGE_CATEGORY "merge"
-/* An **offset** is a correction that moves none. It takes out of a provider's or gateway's account
- * what the stray has booked there and the owner has not taken over, or the reverse. Its category is
- * this prefix and the transaction type under which reports count it. */
+/* An *offset* is a correction that moves no player's money. It keeps the account of a provider or
+ * gateway right across the shards: it takes out what the stray has booked there and the owner has
+ * not taken over, or the reverse. Its category is this prefix, followed by the transaction type
+ * under which reports count it. */
 #define MERGE_OFFSET_PREFIX    "merge_"
 #define MERGE_OFFSET_PROMO_WIN MERGE_OFFSET_PREFIX "promo_win"
 
@@ -107,26 +126,27 @@ struct merge_position {
     struct slice key;
 };
 
-/* A record, and what its shard knows about it besides. */
+/* A stray's record, with what the stray's shard knows about it beyond the record itself. */
 struct merge_record {
     struct slice sealed;
-    bool inherited; /* these four are from its row */
+    bool inherited; /* this and the next three are from its struct transaction */
     bool reversed;
-    int64_t fee_minor; /* bound to it */
+    int64_t fee_minor; /* the fee that is bound to it */
     struct reached_limit limit;
-    bool old; /* from below level 3 */
+    bool old; /* it was booked below level 3 */
     bool closes_round;
-    bool is_pending;     /* a withdrawal */
+    bool is_pending;     /* it is a pending withdrawal */
     bool replaced;       /* an entry by staff that a gateway's event has replaced, or its undo */
     struct slice offset; /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */
-    /* The bonus part of a bet, or of a win or settle as it was last split. All of a settle that a
-     * bonus's win may have replaced. Of an earlier merge's decision: the part that still stands. */
+    /* For a bet, its bonus part. For a win or settle, the bonus part as it was last split; a settle
+     * that a bonus's win may have replaced counts in full. For an earlier merge's decision, the
+     * bonus part that still stands. */
     int64_t bonus_minor;
     struct slice subject; /* of an earlier merge's decision: the item that it decided, or empty */
 
     bool has_twin;           /* the stray has also applied another sender's report under its id */
-    struct slice later_twin; /* its sender, if this record is the earlier of the two */
+    struct slice later_twin; /* the twin's sender, if this record is the earlier of the two */
     struct slice follows;    /* the digest of the record that it takes back or ends, or empty */
     struct slice payment;    /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture;    /* of a deposit: encoded, or empty */
@@ -138,8 +158,8 @@ struct merge_record {
     int64_t payment_minor;   /* the whole payment; zero in any other record */
     bool replaces_duplicate; /* see merge_take_back_id */
     bool unsettled;          /* the house still has a share, or expects a refund */
-    struct slice entries;    /* the house's, as in a handover */
-    struct slice twins;      /* a byte for each: whether a platform has reported it too */
+    struct slice entries;    /* the payment's `unallocated` records, as in a handover */
+    struct slice twins;      /* a byte for each entry: whether a platform has reported it too */
 };
 
 struct merge_item {
@@ -151,12 +171,13 @@ struct merge_item {
     struct slice encoded; /* set by merge_item_take */
 };
 
-/* The ids under which the rules book the parts of a dispute. */
+/* The ids under which the rules book the parts of a dispute: ID, ID:rest and ID:lost. */
 enum { MERGE_PART_LOST = 2, MERGE_DISPUTE_PARTS };
 struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1]);
 
-/* The id of the refund that takes a duplicate of `deposit` back. The gateway has an outcome under
- * it if a merge has replaced that deposit, or has replaced another by it. */
+/* The id of the refund that takes a duplicate of `deposit` back. The id also serves as a mark
+ * (state_outcome), which is set if a merge has replaced that deposit, or has replaced another
+ * deposit by it. */
 struct slice merge_take_back_id(struct slice deposit, char out[static ID_MAX + 1]);
 
 void merge_status_append(struct bytes *out, const struct merge_status *status);
@@ -168,15 +189,18 @@ struct merge_decision merge_decision_take(struct cursor *in);
 void merge_comparison_append(struct bytes *out, const struct merge_comparison *c);
 struct merge_comparison merge_comparison_take(struct cursor *in);
 void merge_item_append(struct bytes *out, const struct merge_item *item);
-/* *r is the record of a MERGE_RECORD. */
+/* For a MERGE_RECORD, this also decodes the item's record into *r. */
 struct merge_item merge_item_take(struct cursor *in, struct record *r);
-/* Names an item that was taken, in every export of its history. */
+/* Identifies an item from merge_item_take. The digest is the same in every export of that history,
+ * so the owner can recognize the item in a later pass. */
 void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_DIGEST_BYTES]);
-/* Whether a decision about the record may move money. One about an undo or a settle may not,
- * because the same effect can come again under another id. */
+/* Whether a decision about the record may move money. A decision about an undo or a settle may not,
+ * because the same effect can come again under another id. Nor may a decision about the grant of a
+ * bonus. */
 bool merge_takes_amount(const struct record *r);
-/* Whether the stray's bonus has or had a part in this bet, win or settle. The owner would book it
- * in cash, so staff decide. An undo follows what the owner has made of its original. */
+/* Whether the stray's bonus has or had a part in this bet, win or settle. The owner would book that
+ * part as cash, so staff must decide the record. An undo needs no such decision, because it follows
+ * what the owner has made of its original. */
 bool merge_plays_with_bonus(const struct merge_record *m, const struct record *r);
 /* What such a bet or win has given the player in cash, apart from a conversion. */
 int64_t merge_cash_part(const struct merge_record *m, const struct record *r);

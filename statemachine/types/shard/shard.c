@@ -112,7 +112,8 @@ size_t catalogue_disabled_offset(enum catalogue_kind kind)
     if (kind == CATALOGUE_KEY) {
         return 1; /* after the role */
     }
-    return kind == CATALOGUE_PRINCIPAL ? 1 + sizeof(uint64_t) : SIZE_MAX; /* and the origin */
+    /* After the role and the origin. */
+    return kind == CATALOGUE_PRINCIPAL ? 1 + sizeof(uint64_t) : SIZE_MAX;
 }
 
 struct slice duplicate_mark(struct slice player, char out[static DUPLICATE_MARK_BYTES])

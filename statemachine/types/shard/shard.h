@@ -1,4 +1,9 @@
-/* The data of sharding (feature level 2): the shard map, catalogue entries and placements.
+/* The data types of sharding (feature level 2). Each shard is a cluster that holds some of the
+ * players. The first shard, the home shard, also keeps what all shards share:
+ *   the shard map   lists the shards and their endpoints
+ *   the catalogue   the currencies, principals, keys and similar rows. The home shard appends each
+ *                   changed row to a log, and the other shards copy the entries of that log
+ *   the directory   says which shard has each player; an entry is a placement
  * docs/internals/sharding.md describes how they are used.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
@@ -27,14 +32,15 @@ enum {
 
 struct shard {
     struct slice name;
-    struct slice cluster_id; /* a restore changes the cluster's id, which is how it is detected */
-    struct slice endpoints;  /* base URLs, separated by commas */
-    uint16_t weight;         /* its share of new players */
+    /* With its generation. A restore changes this name, which is how the restore is detected. */
+    struct slice cluster_id;
+    struct slice endpoints; /* base URLs, separated by commas */
+    uint16_t weight;        /* its share of new players */
 };
 
 /* The payload of COMMAND_SHARD_UPDATE and COMMAND_SHARD_JOIN. */
 struct shard_map {
-    uint32_t epoch;    /* a new one invalidates cached placements, sweeps and claims in flight */
+    uint32_t epoch;    /* a new epoch invalidates cached placements, sweeps and claims in flight */
     uint32_t revision; /* grows by one with each change */
     uint8_t secret[SHARD_SECRET_BYTES]; /* random; identifies the deployment */
     unsigned count;
@@ -49,7 +55,7 @@ unsigned shard_map_find(const struct shard_map *map, struct slice name);
 
 /* The answer to QUERY_SHARD. */
 struct shard_state {
-    bool empty; /* it has nothing but operator keys, so it may join */
+    bool empty; /* the cluster has nothing but operator keys, so it may join */
     uint64_t seq, catalogue_version;
     struct slice name, map; /* both empty in an unsharded cluster */
 };
@@ -64,7 +70,7 @@ enum catalogue_kind {
     CATALOGUE_DIALECT = 2,
     CATALOGUE_KEY = 3,
     CATALOGUE_MAP = 4,
-    CATALOGUE_RULE_SET = 5, /* level 3, these two */
+    CATALOGUE_RULE_SET = 5, /* this kind and the next need level 3 */
     CATALOGUE_WEIGHTS = 6,
     CATALOGUE_KINDS,
 };
@@ -93,9 +99,9 @@ struct placement {
 void placement_append(struct bytes *out, struct placement placement);
 struct placement placement_take(struct cursor *in);
 
-/* A repair marks the strays of a duplicate player by placing a derived name on their shards. That
- * needs no new command, so it works at feature level 2. QUERY_DIRECTORY ignores a copy that is
- * marked. */
+/* The name by which a repair marks the stray copy of a duplicate player (merge.h). The repair
+ * enters a placement of this name on the stray's own shard. That needs no new command, so it works
+ * at feature level 2. QUERY_DIRECTORY ignores a marked copy. */
 enum { DUPLICATE_MARK_BYTES = sizeof "duplicate:0:" + 32 };
 struct slice duplicate_mark(struct slice player, char out[static DUPLICATE_MARK_BYTES]);
 
@@ -106,18 +112,19 @@ enum owned_kind {
     OWNED_UNALLOCATED = 2,
     OWNED_PAYMENT = 3, /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
 };
-/* Its answer, as a byte. The shard with the best match owns the id. */
+/* The answer to QUERY_OWNER, as a byte. The values ascend from the weakest match to the best, and
+ * the shard with the best match owns the id. */
 enum owner_match {
     MATCH_NONE,
     MATCH_TOMBSTONE,
     MATCH_OTHER_REPORTER, /* may be an unrelated payment with the same id */
-    MATCH_SHARED_ID,      /* another reporter's, at the caller's gateway, which has shared_ids */
+    MATCH_SHARED_ID,      /* another sender's payment at the caller's gateway, with shared_ids */
     MATCH_EXACT,
     /* Level 3, for payments. */
     MATCH_MAYBE_DUPLICATE, /* unallocated since level 2; counts only if every shard answered */
     MATCH_HANDED_OVER,     /* several shards may answer with this or the next */
     MATCH_TAKEN_OVER,
-    MATCH_CREDITED_BY_OTHER, /* to a player, on a platform's report */
+    MATCH_CREDITED_BY_OTHER, /* credited to a player on a platform's report */
     MATCH_CREDITED,
     MATCH_CONCLUSIVE = MATCH_SHARED_ID, /* a weaker match counts only if every shard answered */
 };

@@ -1,12 +1,18 @@
-/* An approval: an operation above its sender's allowance, kept until a second person decides it
- * (feature level 3). All functions are pure; decoded slices borrow.
+/* Approvals (feature level 3). An operation that exceeds its sender's allowance is not applied. It
+ * is stored, as an encoded command, until a second person approves or rejects it, or it expires.
+ * With an allowance of 100, a correction of 500 thus waits for a colleague. The approval also
+ * stores the operation's *charge*, which is the money that the approver is shown and agrees to.
+ * features/approval/approval.h has the guarantees.
+ *
+ * All functions are pure; decoded slices borrow.
  *
  * COMMAND_APPROVE and COMMAND_REJECT have the approval's id as `name`. If the operation needs a
- * claim (shard/claim.h), COMMAND_APPROVE repeats it as `payload`.
+ * claim (shard/claim.h), COMMAND_APPROVE repeats the operation as its `payload`.
  *
- * QUERY_APPROVALS with `name` returns that approval. Otherwise it lists them, newest first: before
- * number `seq`, with the status that `id` names, of `principal` and for `player`, each optional.
- * The payload is u32 pending approvals, u64 `seq` of the next page or 0, then the approvals. */
+ * QUERY_APPROVALS with `name` returns that approval. Otherwise it lists approvals, newest first,
+ * with these optional filters: below the number `seq`, in the status that `id` names, of
+ * `principal`, and for `player`. The payload is the u32 count of pending approvals, the u64 `seq`
+ * of the next page or 0, and then the approvals. */
 #ifndef FLORIN_TYPES_APPROVAL_H
 #define FLORIN_TYPES_APPROVAL_H
 
@@ -42,7 +48,8 @@ struct charge {
     char player[ID_MAX + 1];
     char debit[ACCOUNT_TEXT_MAX], credit[ACCOUNT_TEXT_MAX]; /* empty unless all records agree */
     struct charged amounts[BALANCES_MAX];
-    /* Level 5: the bonus that a payment forfeits, if any. The one amount includes its funds. */
+    /* Level 5: the bonus that a payment forfeits, if any. The charge then has one amount, which
+     * includes the funds of that bonus. */
     struct {
         char id[ID_MAX + 1];
         int64_t funds_minor;
@@ -63,13 +70,15 @@ struct approval {
     struct slice operation; /* an encoded command */
 };
 
-/* An id is "SHARD-NUMBER-TAG". The tag comes from the request's origin, so an id that was lost in a
- * restore does not name the next approval of that number. */
+/* An approval's id is "SHARD-NUMBER-TAG". After a restore, a shard gives the numbers of lost
+ * approvals out again. The tag comes from the request's origin, so the id of a lost approval does
+ * not name the new approval of that number. */
 struct slice approval_id_make(unsigned shard, uint64_t number, uint64_t origin,
                               char out[static SHORT_ID_MAX + 1]);
 bool approval_id_parse(struct slice id, unsigned *shard, uint64_t *number);
 
-/* The stored status is pending until a command meets the expiry. */
+/* The status at a given time. An expiry is stored only when a later command comes across it, so
+ * until then the stored status still says pending. */
 static inline enum approval_status approval_status_at(const struct approval *a, uint64_t clock_ms)
 {
     return a->status == APPROVAL_PENDING && clock_ms >= a->expires_at_ms ? APPROVAL_EXPIRED
@@ -79,7 +88,8 @@ static inline enum approval_status approval_status_at(const struct approval *a, 
 const char *approval_status_name(enum approval_status status);
 int approval_status_parse(struct slice text, enum approval_status *status); /* 0 or -1 */
 
-/* The command's type name, or for an unallocated payment what staff do with it. */
+/* The name of the command's type. For an unallocated payment, it is the name of what staff do with
+ * the payment. */
 const char *operation_name(const struct command *c);
 
 /* The takers set in->failed on malformed input. docs/internals/formats.md has the bytes. */

@@ -1,13 +1,13 @@
 /* What a command would do to its player's money: the payload of a preview's outcome.
  *
- * It is a u8 needs_approval, followed by one effect for each currency in which the command would
- * book a record. Pure; any thread. */
+ * The payload is a u8 needs_approval, followed by one effect for each currency in which the command
+ * would book a record. Pure; any thread. */
 #ifndef FLORIN_EFFECTS_H
 #define FLORIN_EFFECTS_H
 
 #include "statemachine/types/record.h"
 
-/* FUND_HELD is held for withdrawals and for review. */
+/* FUND_HELD is the money that is held, both for withdrawals and for the review of wins. */
 enum fund { FUND_AVAILABLE, FUND_HELD, FUND_BONUS, FUND_DEBT, FUND_KINDS };
 
 struct effect_on_funds {
@@ -21,7 +21,8 @@ void effect_append(struct bytes *out, const struct effect_on_funds *effect);
 /* Returns false at the end of the input, and with in->failed set if it is malformed. */
 bool effect_next(struct cursor *in, struct effect_on_funds *effect);
 
-/* The net of the record's postings to the accounts of one kind. `name` is NULL, or selects one. */
+/* The net credit that the record's postings give to the accounts of one kind. If `name` is not
+ * NULL, only the account of that name counts. */
 wide_sum record_credit_to(const struct record *r, enum account_kind kind, const char *name);
 
 #endif

@@ -1,10 +1,13 @@
-/* The rights inside a key's stored row (rows.h), for a merge of catalogues. Pure; any thread. */
+/* Reads and narrows the rights inside a key's stored row (state/rows.h). Catalogue entries carry
+ * such rows as bytes, and a repair must merge them when shards disagree about a key. Pure; any
+ * thread. */
 #ifndef FLORIN_TYPES_KEY_ROW_H
 #define FLORIN_TYPES_KEY_ROW_H
 
 #include "statemachine/base/bytes.h"
 
-/* Leaves *row only the rights that `other`, a row of the same key, has too. */
+/* Removes from *row the rights that `other`, a row of the same key, lacks. Does nothing if either
+ * row is malformed, or if their roles differ. */
 void key_row_narrow(struct bytes *row, struct slice other);
 
 /* See rights_level. */

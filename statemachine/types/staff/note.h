@@ -1,11 +1,13 @@
-/* Notes that staff keep about a player (feature level 5). A note's text is personal data: it is in
- * no hash chain or event, and can be erased. Nothing else of a note ever changes.
+/* Notes that staff keep about a player (feature level 5). A note's text is personal data, so it is
+ * in no hash chain or event, and can be erased. Nothing else in a note ever changes. A note of the
+ * kind NOTE_CHECK records that staff have checked the player.
  *
  *   COMMAND_PLAYER_NOTE   player, id, by; payload: u8 kind, then the text
  *   COMMAND_NOTE_ERASE    player, id, by
  *
- * QUERY_NOTES: player, and either id, or limit (0: no note) with an optional seq (the number to
- * continue before). The payload is the player's notebook, then the notes, newest first.
+ * QUERY_NOTES takes a player, and either `id`, or `limit` with an optional `seq` (the number to
+ * continue before). The payload is the player's notebook, then the notes, newest first. A limit of
+ * 0 gets only the notebook.
  *
  * Slices borrow. Pure; any thread. */
 #ifndef FLORIN_TYPES_NOTE_H
@@ -24,14 +26,14 @@ enum note_kind { NOTE_PLAIN = 0, NOTE_CHECK = 1, NOTE_KINDS };
 struct note {
     uint32_t number; /* from 1 for each player */
     enum note_kind kind;
-    bool by_compliance; /* level 6: the author's key had that scope */
+    bool by_compliance; /* level 6: the author's key had the scope `compliance` */
     uint64_t at_ms;
     uint64_t erased_at_ms; /* 0: it is not erased */
     struct slice id, author;
-    struct slice text; /* empty once erased, and in a check without one */
+    struct slice text; /* empty once erased, and in a check that had no text */
 };
 
-/* What a player's notes add up to. All zero without any. */
+/* A summary of a player's notes. All zero if the player has none. */
 struct notebook {
     uint32_t n_notes;
     uint64_t checked_at_ms; /* of the latest check */

@@ -1,10 +1,15 @@
-/* A saved reconciliation (feature level 3). All functions are pure; decoded slices borrow.
+/* A saved reconciliation (feature level 3): the result of comparing a counterparty's statement with
+ * the ledger, kept so that staff can resolve its differences. All functions are pure; decoded
+ * slices borrow.
  *
- * Its summary and differences are MessagePack maps, which only the API reads. The differences do
- * not fit one command, so COMMAND_RECONCILIATION_PART stages them in order, and
- * COMMAND_RECONCILIATION_SAVE then publishes them. Until that step the id is free and no query
- * shows it. Both have the id as `name` and a struct save_step as `payload`. The second has a
- * `note` for the audit log.
+ * The summary and the differences are MessagePack maps, which only the API reads. The differences
+ * may not fit in one command, so a save has two kinds of step:
+ * 1. Each COMMAND_RECONCILIATION_PART stages the next differences.
+ * 2. COMMAND_RECONCILIATION_SAVE publishes them with the summary, and has a `note` for the audit
+ *    log.
+ * Both commands have the id as `name`, and a struct save_step as `payload`. Until the second step,
+ * the id is free and no query shows the reconciliation, so a save is all or nothing. A repeat with
+ * the same differences continues where an interrupted save stopped.
  *
  * COMMAND_RECONCILIATION_RESOLVE has `name`, a note as `reason`, and as `payload` the ascending u16
  * numbers of differences, which count from 1.

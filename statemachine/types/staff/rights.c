@@ -27,8 +27,9 @@ int scope_parse(struct slice text, enum staff_scope *scope)
     return -1;
 }
 
-/* No preset imports, and only a supervisor can act as a player. A supervisor lacks
- * `compliance`, so that nobody in support lifts its locks. */
+/* No preset has the scope `imports`. Only a supervisor has `sessions`, which lets a key act as a
+ * player. A supervisor lacks `compliance`, so that nobody in support can lift the locks that
+ * compliance has set. */
 static const struct scope_preset presets[] = {
     {"support", SCOPE_READ | SCOPE_PLAYERS | SCOPE_DISPUTES | SCOPE_BONUSES},
     {"payments", SCOPE_READ | SCOPE_PAYMENTS},

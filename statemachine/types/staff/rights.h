@@ -1,6 +1,8 @@
 /* What a key may do within its role (feature level 3): scopes, an allowance and an expiry.
  *
- * All zero restricts nothing. A value owns its data and may be copied. All functions are pure. */
+ * Scopes limit which calls the key may make. The allowance limits how much money its holder may
+ * move without an approval (approval.h). A struct rights of all zeros restricts nothing. It owns
+ * its data and may be copied. All functions are pure. */
 #ifndef FLORIN_TYPES_RIGHTS_H
 #define FLORIN_TYPES_RIGHTS_H
 
@@ -26,7 +28,7 @@ enum {
     RIGHTS_BYTES_MAX = 12 + ALLOWANCES_MAX * (1 + CURRENCY_CODE_MAX + 9),
 };
 
-/* What a principal may move alone in one UTC day on one shard. */
+/* What a principal may move without an approval, in one UTC day on one shard. */
 struct allowance {
     char currency[CURRENCY_CODE_MAX + 1];
     struct decimal amount; /* once stored it has the currency's scale, so digits are minor units */
@@ -42,13 +44,13 @@ struct rights {
     struct allowance allowances[ALLOWANCES_MAX];
 };
 
-/* Whether only a platform key can have them. */
+/* Whether these rights have scopes or an allowance, which only a platform key can have. */
 static inline bool rights_need_platform(const struct rights *r)
 {
     return r->scoped || r->limited;
 }
 
-/* Whether they are a person's, as opposed to a back end's. */
+/* Whether these are the rights of a member of staff, as opposed to those of a back end. */
 static inline bool rights_are_staff(const struct rights *r)
 {
     return rights_need_platform(r) && !r->service;
@@ -75,10 +77,12 @@ static inline bool rights_expired(const struct rights *r, uint64_t now_ms)
     return r->expires_at_ms != 0 && now_ms >= r->expires_at_ms;
 }
 
-/* The lowest feature level whose nodes can read them. */
+/* The feature level that the values in these rights need, if that is above 3; else FEATURE_LEVEL_1.
+ * The field that carries rights in a command needs level 3 by itself. */
 unsigned rights_level(const struct rights *r);
 
-/* The listed amount, or zero. It applies only if r->limited. */
+/* The allowance in this currency, or zero if the currency is not listed. It applies only if
+ * r->limited. */
 struct decimal rights_allowance(const struct rights *r, struct slice currency);
 
 /* Lists an amount and sets `limited`. 0, or -1 if the list is full, already has the currency, or
@@ -95,7 +99,8 @@ void rights_intersect(struct rights *r, const struct rights *other);
 void rights_append(const struct rights *r, struct bytes *out);
 /* Sets in->failed if they are malformed. */
 void rights_take(struct cursor *in, struct rights *r);
-/* Exactly these bytes; none are the zero value. 0, or -1. */
+/* Returns 0, or -1 unless `encoded` is exactly one struct rights. Empty input gives rights that
+ * restrict nothing. */
 int rights_decode(struct slice encoded, struct rights *r);
 bool rights_valid(struct slice encoded);
 
