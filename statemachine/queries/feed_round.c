@@ -4,10 +4,14 @@
 #include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
-/* Records of the player. A slot's feature can have a hundred free spins, each a bet and a win. */
+/* How many of the player's earlier records a search reads. The search for the paid bet behind a
+ * free spin reads more, because a slot game's feature can have a hundred free spins, each with a
+ * bet and a win. */
 enum { LOOK_BACK_MAX = 64, FEATURE_LOOK_BACK_MAX = 256 };
 
-/* A round dated after one of its records was opened before the preceding clock reset. */
+/* The opening time of the round of `r`, capped by later clock resets. If the round's time is later
+ * than that of its record `r`, the round was opened before the last reset that precedes `r`, so
+ * that reset caps it too. */
 static uint64_t effective_opening_ms(const struct state *s, const struct record *r,
                                      uint64_t opened_ms)
 {
@@ -20,7 +24,8 @@ static uint64_t effective_opening_ms(const struct state *s, const struct record 
     return state_effective_ms(s, seq, opened_ms);
 }
 
-/* Whether the bet is the first of its round, and a win came before it: 1, 0 or -1. */
+/* Whether the bet is the first of its round, and a win of the round came before it. Such a bet
+ * already has its result, and does not wait. Returns 1, 0 or -1. */
 static int was_overtaken(const struct feed_window *w, const struct record *bet,
                          const struct round *round, struct fault *fault)
 {
@@ -47,7 +52,7 @@ static int was_overtaken(const struct feed_window *w, const struct record *bet,
         }
         round_has_win |= r.type == COMMAND_WIN && win_settles(&r);
     }
-    return round_has_win && seq == 0; /* else an earlier bet may lie further back */
+    return round_has_win && seq == 0; /* if seq is not 0, an earlier bet may lie further back */
 }
 
 static enum stakes_change change_without_leg(const struct record *r, const struct record *subject)
@@ -122,7 +127,8 @@ static int was_settled(const struct feed_window *w, const struct record *bet,
     return 0;
 }
 
-/* Sets *out if `r` was the last entry when the round closed. Returns 1 then, else 0 or -1. */
+/* A call can close a round without an entry of its own. That close is attributed to the last entry
+ * before it. Returns 1 and sets *out if `r` is that entry; else returns 0 or -1. */
 static int find_close(const struct feed_window *w, const struct record *member,
                       const struct round *round, const struct record *r, struct feed_stake *out,
                       struct fault *fault)
@@ -140,7 +146,9 @@ static int find_close(const struct feed_window *w, const struct record *member,
     return rc;
 }
 
-/* A call that closes one round may end with the rollback of a transaction of another. */
+/* A call that closes one round may end with a rollback in another round. The close is then
+ * attributed to that rollback, which does not name the closed round. This finds the round through
+ * the player's recent bets. */
 static int find_other_close(const struct feed_window *w, const struct record *rollback,
                             struct feed_stake *out, struct fault *fault)
 {
@@ -208,7 +216,9 @@ int feed_describe_stakes(const struct feed_window *w, const struct record *subje
     return rc < 0 ? -1 : 0;
 }
 
-/* The provider's own close ends nothing: its dialect closes the round with every credit. */
+/* The change for a provider that sends a credit for each bet. Its dialect closes the round with
+ * every credit, so the provider's own close ends no stake's wait. A close by staff ends the wait of
+ * all. */
 static enum stakes_change change_of_own_bet(const struct record *r, const struct record *subject,
                                             const struct record *bet)
 {
@@ -223,7 +233,8 @@ static enum stakes_change change_of_own_bet(const struct record *r, const struct
     return change == STAKES_SETTLED && bet != NULL ? STAKE_REMOVED : change;
 }
 
-/* The void of a settle leaves its bet waiting again, unless that has ended in another way. */
+/* The void of a settle leaves the settle's bet waiting again, unless that bet has a win or has been
+ * rolled back. */
 static int describe_voided_settle(const struct feed_window *w, const struct record *bet,
                                   struct feed_round *out, struct fault *fault)
 {

@@ -1,14 +1,21 @@
-/* The part of a feed entry that finds stuck rounds and open stakes.
+/* The part of a feed entry from which the reports find stuck rounds and open stakes. A round is
+ * stuck if its bets have waited too long for a result.
  *
- * Nodes read an entry at different times, and must still agree once they have read all. A round
- * with a leg reports its current state, so its last entry decides. An older round reports changes
- * that depend only on the ledger. */
+ * Each node builds its own reports, and reads an entry at its own time. The nodes must still agree
+ * once they have read all entries. That holds for two different reasons:
+ * - For a round with a leg (opened at level 3 or later), each entry reports the round's current
+ *   state. Every node thus ends with the state after the round's last entry.
+ * - For an older round, each entry reports a change that depends only on the ledger.
+ *
+ * The effect on the open stakes never depends on when an entry is read. See
+ * docs/internals/reporting.md#stuck-rounds. types/feed.h defines a record's subject. */
 #ifndef FLORIN_FEED_ROUND_H
 #define FLORIN_FEED_ROUND_H
 
 #include "statemachine/queries/feed_window.h"
 
-/* The effect of `r`. `member` names the round: the subject of `r`, or its bet. 0 or -1. */
+/* Describes the effect of `r` on the waiting stakes of a round. `member` is the record that names
+ * that round: either the subject of `r`, or the subject's bet. 0 or -1. */
 int feed_describe_round(const struct feed_window *w, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault);
@@ -18,13 +25,16 @@ int feed_describe_stakes(const struct feed_window *w, const struct record *subje
                          const struct record *member, struct feed_entry *entry,
                          struct fault *fault);
 
-/* Amends the two above if the provider sends a credit for each bet, so that one credit does not end
- * the round's other stakes. `bet` is the earlier bet that the subject names, or NULL. 0 or -1. */
+/* Amends the results of the two functions above if the provider sends a credit for each bet, so
+ * that one credit does not end the wait of the round's other stakes. `bet` is the earlier bet that
+ * the subject names, or NULL. 0 or -1. */
 int feed_describe_own_bet(const struct feed_window *w, const struct record *subject,
                           const struct record *member, const struct record *bet,
                           struct feed_entry *entry, struct fault *fault);
 
-/* Sets context->promotional, which depends only on the records before the subject. 0 or -1. */
+/* Sets context->promotional and context->jackpot. A free spin's win is promotional unless a paid
+ * bet led to it. Only the records before the subject decide that, so every node gets the same
+ * answer. 0 or -1. */
 int feed_describe_promotion(const struct feed_window *w, const struct record *subject,
                             const struct record *bet, struct feed_context *context,
                             struct fault *fault);

@@ -13,7 +13,7 @@ struct feed_slot {
     struct slice sealed, provider, player, segment;
     struct slice round_row; /* empty if there is none */
     uint64_t at_ms;
-    uint32_t first; /* the slot of the round's first record, which has the rows of all */
+    uint32_t first; /* the slot of the round's first record; only it holds the rows */
     bool names_round, credits_each_bet;
 };
 
@@ -55,7 +55,8 @@ void feed_window_prefetch(const struct feed_window *w, uint64_t seq)
     }
 }
 
-/* The clock goes back only at a reset. */
+/* Time goes back only at a clock reset. So if no reset has followed it, a record before the window
+ * is no later than the record just before the window. */
 bool feed_window_predates(const struct feed_window *w, uint64_t seq, uint64_t at_ms)
 {
     const struct state *s = w->state;

@@ -1,11 +1,12 @@
 /* A range of ledger records, and the rows that the feed needs for them.
  *
- * Rounds and players have random keys, and one lookup misses the CPU cache in each of the store's
- * sorted runs. A window reads each row once, in key order, at a fraction of that cost. Reads fall
- * back to the state for a record outside the window, so results never depend on its range.
+ * Rounds and players have random keys, and each lookup misses the CPU cache in every sorted run of
+ * the store. A window instead reads each row once, in key order, at a fraction of that cost. For a
+ * record outside the window, the functions here read the state directly, so their results never
+ * depend on the window's range.
  *
- * It takes about 250 bytes per record, belongs to the state's thread, and borrows from the state,
- * which must not change meanwhile. */
+ * A window takes about 250 bytes per record, and belongs to the state's thread. It borrows from the
+ * state, which must not change while the window exists. */
 #ifndef FLORIN_FEED_WINDOW_H
 #define FLORIN_FEED_WINDOW_H
 
@@ -20,16 +21,18 @@ struct feed_window {
     struct feed_slot *slots;
 };
 
-/* Covers the scan's records, or none if it is ended. 0 or -1; release the window either way. */
+/* Loads the window for the scan's records. The window stays empty if the scan is told to stop
+ * meanwhile. Returns 0 or -1; release the window either way. */
 int feed_window_load(struct feed_window *w, const struct state *s, const struct feed_scan *scan,
                      struct fault *fault);
 void feed_window_release(struct feed_window *w);
 
-/* A record that must exist. `sealed` may be NULL. 0 or -1. */
+/* Reads a record that must exist. `sealed` may be NULL. 0 or -1. */
 int feed_window_record(const struct feed_window *w, uint64_t seq, struct record *r,
                        struct slice *sealed, struct fault *fault);
 
-/* Says that the entry will be read soon. A window is larger than the CPU's nearer caches. */
+/* Prefetches an entry that will be read soon, because a window is larger than the CPU's nearer
+ * caches. */
 void feed_window_prefetch(const struct feed_window *w, uint64_t seq);
 
 /* True if the window can tell, without reading it, that the record is dated before `at_ms`. */

@@ -1,4 +1,5 @@
-/* Who owns an id, and which ids this shard has. See types/shard/claim.h. */
+/* QUERY_CLAIM says which shard owns an id, and QUERY_SWEEP lists the ids that this shard has. See
+ * types/shard/claim.h. */
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_shard.h"
@@ -18,7 +19,8 @@ int query_claim(struct state *s, const struct query *q, struct bytes *out, struc
         (!in.failed && state_claim(s, &claim, shard.self, &status.owner, fault) != 0)) {
         return -1;
     }
-    /* Without shared_ids the directory has only what staff booked, so every shard must be asked. */
+    /* For a gateway without shared_ids, the directory has only the payments that staff booked.
+     * Every other shard then counts as unswept, so that the caller asks them all. */
     int listed = in.failed || claim.kind == CLAIM_GRANT
                      ? 1
                      : state_claims_payments(s, claim.principal, fault);

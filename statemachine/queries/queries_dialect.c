@@ -20,7 +20,8 @@ struct reading {
     struct fault *fault;
 };
 
-/* Passes on the failure of a look-up, or answers with the verdict. */
+/* Ends a query whose lookup found nothing. Returns -1 if the lookup failed (rc < 0), and otherwise
+ * answers with the verdict. */
 static int decline(struct reading *r, int rc, enum verdict verdict)
 {
     *r->verdict = verdict;
@@ -169,7 +170,9 @@ static int read_grant(struct reading *r)
     return 0;
 }
 
-/* A merge gives a payment that has left back to this shard, with its player. */
+/* Whether the payment now belongs to another shard. A merge can bring a payment that was handed
+ * over back to this shard. The payment then has a player, although its handover still says
+ * HANDOVER_SENT. */
 static bool has_left(int handover, const struct unallocated *payment)
 {
     return handover == HANDOVER_SENT && payment->player.len == 0;
@@ -228,7 +231,8 @@ static int list_payments(struct reading *r)
     return rc < 0 ? -1 : 0;
 }
 
-/* Gives the amount its currency's scale, if that exists and the amount fits it. */
+/* Converts the amount to its currency's scale, if the currency exists and the amount fits that
+ * scale. */
 static int rescale(struct reading *r, struct kept_event *k)
 {
     struct currency *currency;

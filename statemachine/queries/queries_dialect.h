@@ -3,11 +3,14 @@
  *   QUERY_DIALECT      settings, u8 disabled, policy; empty if the principal has no dialect
  *   QUERY_WALLET       see enum wallet_flag
  *   QUERY_GRANT        the grant
- *   QUERY_UNALLOCATED  without `limit`: payment `id` of gateway `principal`. With it: a page of the
- *                      payments in status `seq`, of `principal` if given, after payment `id` of
- *                      gateway `name`. Each has u8 1 before it; u8 0 and the texts gateway and id
- *                      of the next page's position follow, both empty at the end.
- */
+ *   QUERY_KEPT         see types/dialect/kept.h
+ *   QUERY_DISPUTE      likewise
+ *   QUERY_UNALLOCATED  without `limit`, the payment `id` of the gateway `principal`
+ *
+ * With a `limit`, QUERY_UNALLOCATED returns a page of the payments in the status `seq`. An optional
+ * `principal` selects a gateway, and the page starts after the payment `id` of the gateway `name`.
+ * Each payment has u8 1 before it. At the end come u8 0, and the gateway and id after which the
+ * next page starts. Both texts are empty on the last page. */
 #ifndef FLORIN_QUERIES_DIALECT_H
 #define FLORIN_QUERIES_DIALECT_H
 

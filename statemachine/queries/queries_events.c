@@ -1,7 +1,12 @@
-/* QUERY_EVENTS: see types/event_feed.h.
+/* Answers QUERY_EVENTS (types/event_feed.h) by merging four sources into one order.
  *
- * An action names the record that it follows. A request for approval and an expiry have only a
- * time, and go before the records and actions of that time. */
+ * Records and actions have an exact order, because each action names the record that it follows.
+ * Requests for approval and expiries have only a time. They go before the records and actions of
+ * the same time, and an expiry goes before a request. The decision of an approval is found through
+ * its action.
+ *
+ * A query checks the reader's position (begin), brings the list of expiries up to date
+ * (begin_expiries), and then takes the oldest item (take_next) until the step is full. */
 #include <sys/param.h>
 
 #include "statemachine/machine_private.h"
@@ -18,7 +23,7 @@ enum series { RECORDS, ACTIONS, APPROVALS, SERIES };
 struct mark {
     uint64_t at_ms; /* NEVER: there is no such item yet */
     uint64_t check;
-    uint64_t seq; /* of the record before an action */
+    uint64_t seq; /* for an action, the seq of the record that it follows */
 };
 
 struct walk {
@@ -28,8 +33,8 @@ struct walk {
     unsigned wanted;
     uint64_t newest[SERIES], read[SERIES], checks[SERIES];
     struct mark next[SERIES];
-    struct hold_expiry expired; /* the last one read */
-    struct expiries *expiries;  /* NULL if they are not read */
+    struct hold_expiry expired; /* the last expiry that was read */
+    struct expiries *expiries;  /* NULL if this query reads no expiries */
     size_t next_expiry;
     struct bytes items, approval;
     unsigned n_items;
@@ -55,7 +60,8 @@ static int read_mark(const struct walk *w, enum series series, uint64_t number, 
         *mark = (struct mark){state_effective_ms(s, action.seq, action.at_ms),
                               load_le64(action.hash), action.seq};
     } else if (series == APPROVALS && state_approval(s, number, &approval, w->fault) == 0) {
-        /* One from before a clock reset must still precede its decision. */
+        /* A request from before a clock reset can be dated in the future. It must still come before
+         * its decision, so it counts as due at once. */
         bool is_ahead = approval.requested_at_ms > w->machine->ledger_ms;
 
         *mark = (struct mark){is_ahead ? 0 : approval.requested_at_ms, approval.requested_at_ms, 0};
@@ -146,6 +152,7 @@ static int add_record(struct walk *w, enum event_source source, uint64_t seq)
     return add(w, source, sealed, r.player);
 }
 
+/* The stored approval may have been decided since. The event shows it as it was requested. */
 static int take_request(struct walk *w)
 {
     struct approval a;
@@ -161,7 +168,8 @@ static int take_request(struct walk *w)
     return add_approval(w, EVENT_REQUEST, &a);
 }
 
-/* A refused or repeated call leaves an action too. */
+/* Adds the event of a decision, if this action is the one that decided the approval. A rejected or
+ * repeated call leaves an action too, and must give no event. */
 static int take_decision(struct walk *w, const struct action *action)
 {
     struct approval a;
@@ -199,6 +207,8 @@ static int take_action(struct walk *w)
     if (is_call(&a, COMMAND_PLAYER_CREATE) || is_call(&a, COMMAND_PLAYER_UPDATE)) {
         return add(w, EVENT_PLAYER, sealed, a.subject);
     }
+    /* After a reset, new expiries can be earlier than the reader's position, so that goes back
+     * too. */
     if (is_call(&a, COMMAND_CLOCK_RESET) && w->expired.at_ms > a.at_ms) {
         w->expired = (struct hold_expiry){a.at_ms, NEVER, false};
         w->next_expiry = w->expiries == NULL ? 0 : expiries_after(w->expiries, w->expired);
@@ -250,7 +260,8 @@ static int take_next(struct walk *w)
     return rc != 0 ? -1 : 1;
 }
 
-/* 1, or 0 if this history does not contain the position. */
+/* Moves to the query's position. Returns 1, or 0 if this ledger's history does not contain that
+ * position, or -1. */
 static int begin(struct walk *w, const struct query *q)
 {
     struct cursor in = cursor_of(q->payload.base, q->payload.len);
@@ -283,8 +294,9 @@ static int begin(struct walk *w, const struct query *q)
     return position_of(w).check == p.check;
 }
 
-/* 1 once the expiries are known. After a restore they wait until the cluster is open, because the
- * confirmation of a withdrawal may be among what is resent. */
+/* Returns 1 once the expiries are known, 0 if that needs further queries, or -1. After a restore,
+ * no expiry is reported until the cluster is open, because the withdrawal's confirmation may still
+ * be resent. */
 static int begin_expiries(struct walk *w)
 {
     if (!wants(w, EVENT_EXPIRY) || state_is_reopening(w->state)) {
@@ -298,7 +310,8 @@ static int begin_expiries(struct walk *w)
     return rc;
 }
 
-/* Moves past the sources that were left out, so that a wider filter continues from here. */
+/* Runs at the end of the feed. Moves the position past the sources that the reader did not want, so
+ * that a later query with a wider filter continues from here, and gets no old events. */
 static int finish(struct walk *w, struct event_step *step)
 {
     step->needs_entry = next_expiry_ms(w) <= w->state->clock_ms;
@@ -306,7 +319,9 @@ static int finish(struct walk *w, struct event_step *step)
         w->expired = (struct hold_expiry){w->machine->ledger_ms, NEVER, false};
     } else if (w->expiries != NULL && w->expiries->top_seq > 0 &&
                w->expired.at_ms + EXPIRIES_RECENT_MS / 2 < w->machine->ledger_ms) {
-        /* The reader stays in the recent window, and still gets an expiry that a merge adds. */
+        /* Without expiries, the reader's position would age and drop out of the recent window. So
+         * it moves forward, but stays behind the present, because a merge can still add an expiry
+         * in the past. */
         w->expired = (struct hold_expiry){.at_ms = w->machine->ledger_ms - EXPIRIES_RECENT_MS / 4};
     }
     return seek(w, RECORDS, w->newest[RECORDS]);

@@ -1,4 +1,10 @@
-/* Answers QUERY_FEED (types/feed.h). */
+/* Builds the ledger feed (types/feed.h), for QUERY_FEED and for machine_feed.
+ *
+ * For each record, read_entry first finds the record's subject: it follows a rollback, reversal,
+ * release or end of a withdrawal back to the transaction that it acts on. The describe functions
+ * then fill in the context: the round and its stakes (feed_round.h), the settle that the record
+ * affects, the held money that it frees, and whether it may have paid the player twice. A window
+ * (feed_window.h) reads the rows that most records need in advance. */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
 #include "statemachine/features/settle/settle.h"
@@ -8,7 +14,9 @@
 
 enum { RECENT_RECORDS = 4, PREFETCH_AHEAD = 2 };
 
-/* Makes up the refund or chargeback that a payment's former shard has recorded. 1, 0 or -1. */
+/* After a handover, a reversal can undo a refund or chargeback whose record is on the payment's
+ * former shard. This builds a stand-in for that record from the carried entry. Returns 1, 0 or
+ * -1. */
 static int find_carried(const struct state *s, const struct record *reversal, struct record *found,
                         struct fault *fault)
 {
@@ -83,8 +91,8 @@ static enum command_type type_of_subject(const struct record *r)
     return type == COMMAND_REVERSAL ? r->type : type; /* what it reverses is unknown */
 }
 
-/* Returns `r`, or `storage` filled with its subject, or NULL on error. A rollback of a rollback
- * takes two steps. */
+/* Finds the subject of `r`. Returns `r` itself, or `storage` filled with the subject, or NULL on
+ * error. The loop takes two steps for a rollback of a rollback. */
 static const struct record *find_subject(const struct state *s, const struct record *r,
                                          struct record *storage, struct fault *fault)
 {
@@ -124,8 +132,9 @@ static int describe_settle(const struct state *s, const struct record *r,
     return 0;
 }
 
-/* A win has the round and game of its bet. If the bet came later, the win's rollback still changes
- * the bet's round, but counts under the same game as the win. */
+/* A win that names no round or game gets those of its bet. If the bet arrived after the win, the
+ * win had no game to inherit. The win's rollback then still changes the bet's round, but must count
+ * under the same game as the win did, so it inherits no game either. */
 static int describe_play(const struct feed_window *w, const struct record *subject,
                          struct feed_entry *entry, struct fault *fault)
 {
@@ -222,6 +231,8 @@ static int describe_final(const struct state *s, struct feed_entry *entry, struc
     return rc < 0 ? -1 : 0;
 }
 
+/* A win after a final settle does not replace the settle, so the player has both. The doubt ends
+ * when either is reversed. */
 static int describe_win_after_final(const struct state *s, struct feed_entry *entry,
                                     struct fault *fault)
 {
@@ -242,7 +253,9 @@ static int describe_win_after_final(const struct state *s, struct feed_entry *en
     return 0;
 }
 
-/* The doubt ends with the win's reversal, or with the void of the round's settle. */
+/* Staff have released a win as another win than the missing one, so the player keeps both the win
+ * and the settle. The doubt ends with the win's reversal, or with the void of the round's
+ * settle. */
 static int describe_another_win(const struct state *s, const struct record *win,
                                 struct feed_entry *entry, struct fault *fault)
 {
@@ -261,8 +274,9 @@ static int describe_another_win(const struct state *s, const struct record *win,
     return 0;
 }
 
-/* The record before this release has voided the settle. If other wins had replaced some of that,
- * less than this win may have been missing. The doubt ends with the win's reversal. */
+/* Staff have released a win as the missing one, and the record before the release has voided the
+ * settle. If other wins had already replaced a part of that settle, less than this win may have
+ * been missing. The doubt ends with the win's reversal. */
 static int describe_missing_win(const struct state *s, const struct record *win,
                                 struct feed_entry *entry, struct fault *fault)
 {
@@ -285,7 +299,8 @@ static int describe_missing_win(const struct state *s, const struct record *win,
     return rc < 0 ? -1 : 0;
 }
 
-/* The doubt about a cancellation ends once the payout is booked after all. */
+/* The record has freed money of a withdrawal that someone had tried to confirm, and so may have
+ * paid out. The doubt about a cancellation ends if the payout is booked after all. */
 static int describe_doubtful_end(const struct state *s, struct feed_entry *entry,
                                  struct fault *fault)
 {
@@ -301,7 +316,8 @@ static int describe_doubtful_end(const struct state *s, struct feed_entry *entry
     return 0;
 }
 
-/* A return is in doubt once its payout has been reported as paid after all of it had come back. */
+/* The return of a withdrawal is in doubt if the payout was reported as paid after all of it had
+ * been returned. */
 static int describe_return(const struct state *s, struct feed_entry *entry, struct fault *fault)
 {
     struct transaction row;
@@ -322,8 +338,9 @@ static int describe_return(const struct state *s, struct feed_entry *entry, stru
     return 0;
 }
 
-/* For an entry that may have given the player some money a second time: whether that is still so.
- */
+/* Some entries may have given the player money a second time, and the report of exceptions lists
+ * them. This sets is_paid_twice if that doubt still stands, so that the report can leave out the
+ * cases that have been cleared up. */
 static int describe_double_payment(const struct state *s, const struct record *subject,
                                    struct feed_entry *entry, struct fault *fault)
 {
@@ -375,7 +392,9 @@ int machine_feed(const struct machine *m, const struct feed_scan *scan, struct f
 {
     struct feed_window window;
     int rc = feed_window_load(&window, &m->state, scan, fault);
-    /* An entry can read hundreds of earlier records, so only the window's rows outlast it. */
+    /* A row from a block is expanded into a copy, and one entry can read hundreds of earlier
+     * records. The copies are therefore freed before each entry. The window's copies must last for
+     * the whole scan, so they are set aside first. */
     struct copies of_window = *m->state.layers.copies;
 
     *m->state.layers.copies = (struct copies){0};

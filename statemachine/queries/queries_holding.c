@@ -1,10 +1,10 @@
-/* Whose an id is on this shard. See types/shard/holding.h. */
+/* Finds this shard's holding of an id: the player, and the standing. See types/shard/holding.h. */
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/features/merge/merge.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* 1, 0 or -1. */
+/* Whether a refund PAYMENT:duplicate has been applied and still stands: 1, 0 or -1. */
 static int is_retracted(struct state *s, struct slice gateway, struct slice payment,
                         struct fault *fault)
 {
@@ -59,7 +59,8 @@ static int holding_of_payment(struct state *s, const struct claimed_id *claim, s
     } else if (rc == 0 && (rc = state_payment(s, &name, &found, fault)) == 1 &&
                found.record.type == COMMAND_DEPOSIT) {
         rc = holding_of_entry(s, &found, h, fault);
-        /* After a merge, the payment that replaced it may still be on the stray's shard. */
+        /* A deposit that the gateway has replaced counts as retracted. After a merge, the payment
+         * that replaced it may still be on the stray's shard, and must rank higher. */
         if (rc == 0 && (rc = state_is_replaced(s, claim->principal, claim->id, fault)) == 1) {
             h->standing = STANDING_RETRACTED;
         }

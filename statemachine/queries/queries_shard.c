@@ -1,3 +1,9 @@
+/* Answers the queries of sharding. Most of them only encode a row.
+ *
+ * QUERY_OWNER needs more. A request that names only an id, such as a gateway's refund, must go to
+ * the shard that has that id, and several shards may know the id: by a tombstone, another sender's
+ * report, a handover or a restore. Each shard therefore answers with how well it matches (enum
+ * owner_match), and the caller chooses the best. */
 #include "statemachine/queries/queries_shard.h"
 
 #include <sys/param.h>
@@ -18,7 +24,7 @@ static int read_state(const struct state *s, struct bytes *out, struct fault *fa
     return 0;
 }
 
-/* As many entries as fit in one command. */
+/* Appends the entries after the version `after`, as many as fit in one command. */
 static int read_catalogue(const struct state *s, uint64_t after, struct bytes *out,
                           struct fault *fault)
 {
@@ -84,8 +90,10 @@ static int is_open_at_stray(struct state *s, const struct payment_name *name, st
     return rc;
 }
 
-/* A merge adopts a rejected or replaced deposit without its open payment. Such a deposit ranks
- * below the stray's payment, which ranks below one that the owner's shard holds too. */
+/* A merge adopts a rejected or replaced deposit, but leaves the unallocated payment of that id on
+ * the stray's shard. Events must still reach that payment. So such a deposit gets MATCH_TOMBSTONE,
+ * which ranks below the stray's payment (MATCH_OTHER_REPORTER). The stray's payment in turn ranks
+ * below a payment that the owner's shard holds too. */
 static int match_deposit(const struct state *s, const struct record *deposit, struct fault *fault)
 {
     if (deposit->verdict != VERDICT_APPLIED) {
@@ -100,8 +108,9 @@ static int match_deposit(const struct state *s, const struct record *deposit, st
                                                              : MATCH_CREDITED_BY_OTHER;
 }
 
-/* The matches of level 3; else MATCH_NONE, or -1. Level 2 could book a payment on two shards, and
- * its events then belong where a player got the money. */
+/* Returns one of the matches for payments that level 3 added, or MATCH_NONE if none applies, or -1.
+ * Level 2 could book a payment on two shards. The payment's events then belong on the shard where a
+ * player got the money. */
 static int match_payment(struct state *s, const struct query *q, struct fault *fault)
 {
     const struct payment_name name = {q->principal, q->id, .gateway = q->principal};
@@ -162,7 +171,7 @@ static int match_transaction(struct state *s, const struct query *q, struct hold
     return holding_of_entry(s, &found, h, fault) != 0 ? -1 : (int)match;
 }
 
-/* Likewise. *h starts as that of a missing id. */
+/* Returns an enum owner_match, or -1. The caller sets *h to the holding of a missing id. */
 static int match_owner(struct state *s, const struct query *q, struct holding *h,
                        struct fault *fault)
 {

@@ -10,7 +10,7 @@
 int query_for_shard(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
 
-/* Its parts for QUERY_CLAIM, QUERY_SWEEP and QUERY_HOLDINGS. */
+/* The parts of query_for_shard that answer QUERY_CLAIM, QUERY_SWEEP and QUERY_HOLDINGS. */
 int query_claim(struct state *s, const struct query *q, struct bytes *out, struct fault *fault);
 int query_sweep(const struct state *s, const struct query *q, struct bytes *out,
                 struct fault *fault);

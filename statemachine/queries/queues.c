@@ -1,15 +1,22 @@
-/* The queues that wait for staff. Their tables also keep every item that has ended, so each queue
- * has a shortlist of the keys that may be open, and its list visits only those.
+/* Makes the lists of staff's four queues fast: pending withdrawals, held wins, closed accounts with
+ * funds, and unallocated payments.
  *
- * A put that can open an item adds its key (state_shortlist). Another thread finds the older keys
- * in a checkpoint; until then a list scans its table. The state decides about every key, so a key
- * too many costs only time. */
+ * The tables of these queues also keep every item that has ended, so a scan would mostly read old
+ * rows. Each queue therefore has a shortlist in memory of the keys that may be open
+ * (store/shortlist.h), and its list visits only those keys.
+ *
+ * - A put that can open an item adds its key (state_shortlist).
+ * - After a start, another thread finds the older keys in a checkpoint (machine_read_queues), and
+ *   the loop then merges them in. Until then a list scans its whole table.
+ * - The loop checks a few keys at a time, and removes those of ended items (machine_tidy_queues).
+ *
+ * A list still reads the state for each key, so a key too many costs only time. */
 #include "statemachine/machine_private.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/store/scan.h"
 
-enum { CHECKS_AT_ONCE = 16 }; /* of each queue; bets wait meanwhile */
+enum { CHECKS_AT_ONCE = 16 }; /* keys of each queue; bets wait during the checks */
 
 /* Whether the item of a row may be open, now or later without another put: 1, 0 or -1. */
 typedef int open_fn(const struct state *s, struct slice key, struct slice value,
@@ -20,7 +27,8 @@ static bool is_pending(const struct state *s, const struct hold *hold)
     return hold->closed_by == 0 && hold->expires_at_ms > s->clock_ms;
 }
 
-/* A settle that wins have replaced stays, as their rollback makes it a held win again. */
+/* A held settle counts as open even after wins have replaced it, because a rollback of those wins
+ * makes it a held win again. */
 static int is_open_hold(const struct state *s, struct slice key, struct slice value,
                         struct fault *fault)
 {
@@ -89,14 +97,17 @@ static const struct {
     [QUEUE_PAYMENTS] = {TABLE_DIALECT, is_open_payment},
 };
 
-/* A key has no row if its put was in a draft that was dropped. */
+/* Removes the key from the shortlist if its item has ended. A key may also have no row at all, if
+ * its put was in a draft that was dropped. */
 int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t ledger_ms,
                 struct fault *fault)
 {
     const uint64_t clock_ms = s->clock_ms;
     struct slice value;
 
-    s->clock_ms = ledger_ms; /* by which a withdrawal can still be kept */
+    /* A query's clock can be ahead of ledger time. A withdrawal that has expired only by that clock
+     * can still be kept by a confirmation, so ledger time decides. */
+    s->clock_ms = ledger_ms;
     int rc = layers_get(&s->layers, queues[queue].table, key, &value, fault);
 
     rc = rc == 1 ? queues[queue].is_open(s, key, value, fault) : rc;
@@ -128,7 +139,9 @@ int machine_tidy_queues(struct machine *m, struct fault *fault)
     return 0;
 }
 
-/* Withdrawals are many, and their holds can be read in the order of the disk. */
+/* Adds the row's key to `found` if its item is open. Withdrawals are many, so they are found by a
+ * scan of TABLE_HOLD, which reads in the order of the disk. The scan of their index would need
+ * random lookups for each. */
 static int sift_row(const struct state *s, enum queue queue, struct slice key, struct slice value,
                     struct shortlist *found, struct fault *fault)
 {
@@ -147,7 +160,8 @@ static int sift_row(const struct state *s, enum queue queue, struct slice key, s
     return rc < 0 ? -1 : 0;
 }
 
-/* What it has found is whole unless it was stopped, or found too much. */
+/* Collects the keys of a queue's open items. If the shortlist overflows, found->is_whole ends up
+ * false. After a stop or an error, the caller must not use the result. */
 static int sift(const struct state *s, enum queue queue, struct shortlist *found,
                 const atomic_bool *stop, struct fault *fault)
 {

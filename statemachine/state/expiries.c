@@ -9,7 +9,8 @@
 
 enum { STEP_ROWS = 500, SHORTEST_HOLD_MS = 1000 };
 
-/* With a day to spare for the clock of a merged history. */
+/* The longest that a hold can last, with a day to spare, because a merge can adopt a hold that was
+ * dated by another shard's clock. */
 #define LONGEST_HOLD_MS (UINT64_C(1000) * (HOLD_EXPIRES_S_MAX + 86400))
 
 static int compare(const void *left, const void *right)
@@ -20,7 +21,8 @@ static int compare(const void *left, const void *right)
                                 : (a->seq > b->seq) - (a->seq < b->seq);
 }
 
-/* 1 with the expiry of the record, 0 if it has none or has ended in another way. */
+/* Returns 1 with the expiry of the withdrawal `seq`, or 0 if the withdrawal never expires or has
+ * been confirmed or cancelled. */
 static int read_expiry(const struct state *s, uint64_t seq, struct hold_expiry *expiry,
                        struct fault *fault)
 {
@@ -41,6 +43,7 @@ static int read_expiry(const struct state *s, uint64_t seq, struct hold_expiry *
     return hold.seq == seq && hold.closed_by == 0 && hold.expires_at_ms != HOLD_NEVER;
 }
 
+/* Removes the expiries that have ended or lie before the window, but keeps the window's bound. */
 static void prune(struct expiries *e)
 {
     size_t kept = 0;
@@ -103,14 +106,18 @@ static int continue_pass(struct expiries *e, const struct state *s, struct fault
     }
     scan_close(&scan);
     if (rc < 0) {
-        e->continues_seq = began_seq; /* a paused query repeats this step, so that it ends */
+        /* A query that was paused (store/slow_reads.h) repeats this same step. Its kept reads then
+         * let it finish. */
+        e->continues_seq = began_seq;
         return -1;
     }
     insert(e, found, n);
     return 0;
 }
 
-/* Opening a scan walks the memtables, so a busy ledger gets only one pass a second. */
+/* Whether no new pass is needed yet. Opening a scan walks the memtables, so a busy ledger gets only
+ * one pass a second. A new hold lasts at least that long, so it is listed by the time it
+ * expires. */
 static bool is_current(const struct expiries *e, const struct state *s)
 {
     return e->continues_seq == 0 &&
@@ -123,6 +130,8 @@ bool expiries_cover(const struct expiries *e, struct hold_expiry last)
            (e->last.at_ms == UINT64_MAX || compare(&last, &e->last) < 0);
 }
 
+/* Empties the window and starts it at `after`, if a clock reset has changed the expiries, or if the
+ * window does not cover `after` and no pass is under way. */
 static void move_window(struct expiries *e, const struct state *s, struct hold_expiry after)
 {
     uint64_t reset_ms = s->n_resets > 0 ? s->resets[s->n_resets - 1].to_ms : 0;

@@ -1,9 +1,18 @@
-/* The withdrawals that have expired or still may, in order of their expiry.
+/* The withdrawals that have expired or still may, in order of their expiry. The event feed needs
+ * this order, because an expiry leaves no record in the ledger.
  *
- * No table has that order, so a node derives it in memory from the index of withdrawals, when it is
- * first asked. It keeps two windows of bounded size: one for the readers near the present, and
- * one for all others. To fill one, it reads the withdrawals from a year before its start. Functions
- * that return int return -1 if a read fails, and may then be called again. Loop thread. */
+ * No table has that order, so a node derives it in memory when it is first asked. To bound the
+ * memory, the node keeps only two *windows*, each of which is a range of expiries. The recent
+ * window starts EXPIRIES_RECENT_MS before the present, and serves the readers that keep up. The
+ * other window moves to wherever another reader is.
+ *
+ * A window is filled by *passes* over the index of withdrawals, a bounded step at a time. A hold
+ * can last up to a year, so the first pass reads back to a year before the window's start. Later
+ * passes read only the newer withdrawals. A withdrawal can be confirmed or cancelled after it was
+ * listed, so a reader must ask expiries_stands before it reports the expiry.
+ *
+ * Functions that return int return -1 if a read fails, and may then be called again. Loop
+ * thread. */
 #ifndef FLORIN_EXPIRIES_H
 #define FLORIN_EXPIRIES_H
 
@@ -11,21 +20,23 @@
 
 struct hold_expiry {
     uint64_t at_ms, seq;
-    bool ended; /* otherwise than by expiring; it waits to be removed */
+    bool ended; /* this expiry will not happen; it waits to be removed from the list */
 };
 
 enum { EXPIRIES_MAX = 1 << 20 }; /* of a window, at 24 bytes each */
 #define EXPIRIES_RECENT_MS (UINT64_C(64) * 86400000)
 
-/* A window. Starts as {0}. `list` is freed by its owner. */
+/* A window. It starts as {0}, and its owner frees `list`. */
 struct expiries {
-    struct hold_expiry after, last; /* its bounds; `last` is in the list once that has been full */
+    /* The window covers the expiries after `after`, up to `last`. There is no upper bound until the
+     * list has been full; from then on, `last` is its final item. */
+    struct hold_expiry after, last;
     struct hold_expiry *list;
     size_t n, n_ended;
     uint64_t covered_seq;   /* the list has the withdrawals up to here */
     uint64_t top_seq;       /* a pass reads the index from here down to covered_seq */
-    uint64_t top_ms;        /* ledger time when it began */
-    uint64_t continues_seq; /* the last one that it has read; 0: no pass is under way */
+    uint64_t top_ms;        /* ledger time when that pass began */
+    uint64_t continues_seq; /* the last seq that the pass has read; 0: no pass is under way */
     uint64_t reset_ms;      /* of the last clock reset, which may have changed the expiries */
 };
 
@@ -33,24 +44,26 @@ struct expiry_windows {
     struct expiries recent, other;
 };
 
-/* Whether the window knows the expiry that follows this one. */
+/* Whether the window's range includes the expiry that follows `last`. */
 bool expiries_cover(const struct expiries *e, struct hold_expiry last);
 
-/* The window to update for a reader at `last`. It may have to be filled for another reader first,
- * and does not cover `last` then. */
+/* Returns the window to update for a reader whose last expiry was `last`. A window does not move
+ * during a pass, so it may not cover `last` yet. The caller then helps to finish that pass, and
+ * asks again. */
 struct expiries *expiries_window(struct expiry_windows *all, const struct state *s,
                                  uint64_t ledger_ms, struct hold_expiry last);
 
-/* Does a bounded step, and keeps at most `n_max` expiries. 1 if the list then has all of the window
- * up to s->clock_ms, else 0. It stays empty below feature level 2, and until the index is complete.
- */
+/* Does a bounded step of a pass, and keeps at most `n_max` expiries. Returns 1 if the list then has
+ * every expiry of the window up to s->clock_ms, else 0. Below feature level 2, and until the index
+ * is complete, the list stays empty and the result is 1. */
 int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms, size_t n_max,
                     struct fault *fault);
 
-/* The index of the first expiry after this one, or e->n. */
+/* The index of the first expiry after `last`, or e->n. */
 size_t expiries_after(const struct expiries *e, struct hold_expiry last);
 
-/* 1 if the withdrawal at that index is unconfirmed and uncancelled, and still has its expiry. */
+/* Returns 1 if the withdrawal at that index is neither confirmed nor cancelled, and still has that
+ * expiry. Otherwise marks the expiry as ended, and returns 0. */
 int expiries_stands(struct expiries *e, const struct state *s, size_t index, struct fault *fault);
 
 #endif

@@ -1,5 +1,6 @@
-/* What the state needs of the features' rows. The features define these. Return values and threads
- * are as in state.h. */
+/* Functions that the state layer calls, but that the features define, because they concern the
+ * features' rows. The features rank above this layer, so it cannot include their headers. Return
+ * values and threads are as in state.h. */
 #ifndef FLORIN_STATE_HOOKS_H
 #define FLORIN_STATE_HOOKS_H
 
@@ -9,22 +10,22 @@
 int state_load_reopening(struct state *s, struct fault *fault);
 int state_load_expiry(struct state *s, struct fault *fault);
 
-/* features/reopening: the record that stands for a payment which this principal has resent after
- * another booked it. */
+/* features/reopening: finds the record behind an alias. An id becomes an alias when its principal
+ * resends a payment that another principal has already booked. */
 int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
                 struct fault *fault);
 
-/* A closing or a merge makes them. */
+/* Aliases arise only after the cluster has been closed, or in a merge, which needs level 3. */
 static inline bool state_may_have_aliases(const struct state *s)
 {
     return s->reopening.closings > 0 || s->level >= FEATURE_LEVEL_3;
 }
 
-/* features/approval. No approval stays pending beyond `latest_ms`. 0 or -1. */
+/* features/approval: makes every pending approval expire by `latest_ms` at the latest. 0 or -1. */
 int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault);
 
-/* features/merge: whether the payment that is being adopted differs from any other sender's report
- * under its id. */
+/* features/merge: whether the payment that a merge is adopting is a different payment from any
+ * other sender's report under the same id. */
 bool hook_is_distinct(const struct state *s);
 
 #endif

@@ -7,7 +7,7 @@
 static const struct slice NONE = {"", 0};
 static const char PROGRESS_KEY[] = {INDEX_PROGRESS};
 
-/* Its own inverse. */
+/* Converts a position to its form in a key, and back. Inverting the bits sorts the newest first. */
 static uint64_t ordered(unsigned kind, uint64_t position)
 {
     return htobe64(kind >= INDEX_CURRENCY ? ~position : position);
@@ -67,7 +67,8 @@ void index_record_keys(const struct record *r, struct id_space ids, struct index
     if (ids.player.len > 0) {
         add(sink, INDEX_SCOPED_ID, r->id, r->player, r->seq);
     }
-    /* Sampling by hash, unlike by seq, cannot fall into step with the traffic. */
+    /* The sample is chosen by the record's hash. Every 64th seq could fall into step with regular
+     * traffic, and never hit some players. */
     if (r->hash[0] % INDEX_SAMPLE_EVERY == 0) {
         add(sink, INDEX_SAMPLE, r->player, NONE, r->seq);
     }
@@ -94,7 +95,9 @@ void index_record(struct state *s, const struct record *r, struct id_space ids,
     }
     if (p->n_held > 1) {
         add(sink, INDEX_CURRENCY, r->player, r->currency, r->seq);
-        if (n_held_before == 1) { /* where the unindexed records of the first currency end */
+        /* The player has just got a second currency. The records so far are all in the first
+         * currency and have no entries of this kind, so mark where they end. */
+        if (n_held_before == 1) {
             add(sink, INDEX_CURRENCY, r->player, p->held[0], r->previous);
             add(sink, INDEX_ONE_CURRENCY, r->player, NONE, r->previous);
         }
@@ -194,7 +197,7 @@ int index_progress(const struct state *s, struct index_progress *p, struct fault
 bool index_has_stored_old(const struct state *s)
 {
     const struct store *store = &s->layers.store;
-    struct fault ignored; /* the slow way meets it again */
+    struct fault ignored; /* after an error, the caller's ordinary scan meets it again */
     struct slice row;
 
     /* The progress row ends with records_left. */

@@ -1,11 +1,11 @@
 /* Secondary indexes for back-office reads (feature level 2, TABLE_INDEX).
  *
  * An entry is a key without a value: u8 kind, u64 hash of a name, u32 hash of a second name, and a
- * big-endian u64 position. Hashes keep the keys short. They can collide, so a reader checks the
- * record that an entry points to.
+ * big-endian u64 position. The kinds that list the newest first store the position inverted. Hashes
+ * keep the keys short, but can collide, so a reader must check the record that an entry points to.
  *
- * Data from level 1 is backfilled in bounded steps during apply, so all replicas make the same
- * progress. Functions that return int return -1 if the replica is broken. Loop thread. */
+ * Data from level 1 is indexed in bounded steps during apply (backfill.h), so all replicas make the
+ * same progress. Functions that return int return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_INDEX_H
 #define FLORIN_INDEX_H
 
@@ -25,7 +25,8 @@ enum index_kind {
     INDEX_WITHDRAWAL = 17, /* player; a second entry has no name, for the list of all players */
     INDEX_HELD_WIN = 18,   /* likewise */
     INDEX_SESSION = 19,    /* likewise; the position is the opening time, followed by the id */
-    /* Level 3, not backfilled: only records of that level, and the actions after the first one. */
+    /* Level 3. These are not backfilled. They cover only the records from the first of that level
+     * on, and the actions that follow that record. */
     INDEX_PERSON = 24,    /* record_person */
     INDEX_ACTION_BY = 25, /* principal; the position is the action's number */
     INDEX_ACTION_ON = 26, /* subject; likewise */
@@ -60,7 +61,8 @@ struct index_sink {
     void *context;
 };
 
-/* The keys that those two put, except the currency kinds, which depend on the player's past. */
+/* The keys that index_record and index_session put. The kinds for currencies are left out, because
+ * they depend on the player's past. */
 void index_record_keys(const struct record *r, struct id_space ids, struct index_sink sink);
 void index_session_keys(const struct session_info *session, struct index_sink sink);
 
@@ -69,8 +71,8 @@ void index_person_keys(const struct state *s, const struct record *r, struct ind
 void index_action_keys(const struct state *s, const struct action *a, struct index_sink sink);
 struct index_sink index_sink_of(struct state *s);
 
-/* Gives a level 1 rollback the round of its original, which later rollbacks record. *r then no
- * longer matches its hash. */
+/* A rollback of level 1 does not record the round of its original, as later rollbacks do. This
+ * fills that round in, after which *r no longer matches its hash. */
 int index_inherit_round(const struct state *s, struct record *r, struct fault *fault);
 
 struct index_progress {
@@ -85,8 +87,9 @@ static inline bool index_is_complete(const struct index_progress *p)
 }
 
 int index_progress(const struct state *s, struct index_progress *p, struct fault *fault);
-/* True if the last checkpoint has the entries of all records from below level 3. Replicas differ in
- * this, so it may only save work. */
+/* True if the last checkpoint has the index entries of all records from below level 3, so that a
+ * search for them can skip the memtables. Replicas take their checkpoints at different times, so
+ * the answer may save work, but must never change a result. */
 bool index_has_stored_old(const struct state *s);
 void index_put_progress(struct state *s, const struct index_progress *p);
 

@@ -16,7 +16,8 @@ enum row {
     ROW_PAST_CLOSE = 'c'
 };
 
-/* Live sessions remembered per player and provider. A bet in an older one must name it. */
+/* The most live sessions that are remembered for one player and provider. A bet in an older session
+ * must name that session. */
 enum { VISITS_MAX = 32 };
 
 static struct slice row_key(enum row row, struct slice name, struct slice suffix,
@@ -203,7 +204,8 @@ int state_apply_epoch(const struct state *s, struct session *session, struct fau
     if (s->level < FEATURE_LEVEL_2 || info->closed_at_ms != 0) {
         return 0;
     }
-    /* The player's row is cached, and a missing epoch row would cost a search of the store. */
+    /* The epoch is first compared with the player's row, which is cached. Looking for an epoch row
+     * that does not exist would cost a search of the store. */
     rc = state_player(s, info->player, &p, fault);
     if (rc < 1 || p.session_epoch == session->epoch) {
         return rc < 0 ? -1 : 0;
@@ -216,7 +218,8 @@ int state_apply_epoch(const struct state *s, struct session *session, struct fau
         return state_damaged(fault, "session epoch of", info->player);
     }
     ended_at_ms = load_le64((const uint8_t *)ended.base);
-    /* A session that had expired by then stays "expired", unless a clock reset would revive it. */
+    /* A session that had expired before its epoch ended stays "expired" and is not "closed", unless
+     * a clock reset has since put its expiry back into the future. */
     if (ended_at_ms < info->expires_at_ms || s->clock_ms < info->expires_at_ms) {
         info->closed_at_ms = ended_at_ms;
     }
@@ -276,8 +279,8 @@ int state_note_session(struct state *s, const struct session *session, struct fa
     return 0;
 }
 
-/* Until the level 1 sessions are backfilled, any player may have one. A wrong rejection would be
- * permanent. */
+/* Until the sessions of level 1 are backfilled, any player may have a session that the visits lack.
+ * A wrong rejection would be permanent, so the doubt counts in the player's favour. */
 static int may_have_old_session(const struct state *s, struct fault *fault)
 {
     struct index_progress progress;

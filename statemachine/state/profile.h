@@ -4,11 +4,11 @@
  *   'm' player            metadata (metadata.h); empty once erased
  *   's' player            segment (level 3)
  *   'r' player            struct protection (level 3)
- *   'p' player            the texts of the person's accounts; empty once unlinked (level 6)
- *   'c' player, u64 seq   empty: that entry closed a round, since reopened or voided (level 3)
+ *   'p' player            the ids of the person's linked accounts; empty once unlinked (level 6)
+ *   'c' player, u64 seq   no value: that entry closed a round, since reopened or voided (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
- *   'v' player, provider  ids of the sessions that may be live, newest first
+ *   'v' player, provider  the "visits": ids of the sessions that may be live, newest first
  *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_PROFILE_H
@@ -37,41 +37,45 @@ struct person {
     char accounts[PERSON_ACCOUNTS_MAX][ID_MAX + 1];
 };
 
-/* *texts is empty if the player is linked to no other. */
+/* *texts is the ids of the player's linked accounts, each with a u8 length. It is empty if the
+ * player is linked to no other. */
 int state_player_accounts(const struct state *s, struct slice player, struct slice *texts,
                           struct fault *fault);
-/* Returns 0, with the player as the only account, if it is linked to no other. */
+/* If the player is linked to no other, this returns 0 with the player as the only account. */
 int state_person(const struct state *s, struct slice player, struct person *person,
                  struct fault *fault);
 /* Puts the row of each account. */
 void state_put_person(struct state *s, const struct person *person);
 
-/* A close may have no entry of its own, and a round forgets it when it is reopened or voided.
- * These keep it, so that a report gets the same history whenever it is indexed. The lookup returns
- * 1, 0 or -1. */
+/* A call can close a round without an entry of its own, and the round's row forgets the close when
+ * the round is reopened or voided. These two functions remember such a past close, so that a report
+ * gets the same history whenever it is indexed. The lookup returns 1, 0 or -1. */
 void state_put_past_close(struct state *s, struct slice player, uint64_t closed_by);
 int state_past_close(const struct state *s, struct slice player, uint64_t seq, struct fault *fault);
 
-/* 0 or -1: a zone that a player names always exists. */
+/* Returns 0 or -1. A zone that a player names always exists, so a missing zone counts as damage. */
 int state_zone_rules(const struct state *s, struct slice zone, struct slice *rules,
                      struct fault *fault);
 void state_put_zone_rules(struct state *s, struct slice zone, struct slice rules);
 
-/* Ends all of a player's sessions in constant time by starting a new epoch. The caller puts *p. */
+/* Ends all of a player's sessions in constant time. Each session carries the player's epoch from
+ * when it was opened, and this starts a new epoch. The caller must put *p. */
 void state_end_sessions(struct state *s, struct slice player, struct player *p);
 /* Marks a decoded session as closed if its epoch has ended. state_session does this. 0 or -1. */
 int state_apply_epoch(const struct state *s, struct session *session, struct fault *fault);
 
-/* Records a session for the two lookups below. Idempotent. 0 or -1. */
+/* Adds a session to the visits of its player and provider, for the two lookups below. Idempotent. 0
+ * or -1. */
 int state_note_session(struct state *s, const struct session *session, struct fault *fault);
 /* Whether the player has ever had a session with the provider. While sessions from level 1 are
  * still being indexed the answer is yes, so that no rightful win is rejected. */
 int state_had_session(const struct state *s, struct slice player, struct slice provider,
                       struct fault *fault);
-/* The same for a live session that allows the currency. */
+/* Whether the player has a live session with the provider that allows the currency. The answer is
+ * also yes while sessions from level 1 are being indexed. */
 int state_has_live_session(const struct state *s, struct slice player, struct slice provider,
                            struct slice currency, struct fault *fault);
-/* Reads what these three may read, for fetch.h. */
+/* Reads the rows that the three functions above may read, to prefetch them (fetch.h). */
 void state_read_visits(const struct state *s, struct slice player, struct slice provider);
 
 #endif

@@ -6,7 +6,7 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/staff/approval.h"
 
-/* s->clock_ms is the new time already. */
+/* A reset from `from_ms` to s->clock_ms, which already has the new time. */
 struct rewind {
     struct state *s;
     uint64_t from_ms;
@@ -17,7 +17,8 @@ struct rewind {
 typedef int row_fn(const struct rewind *w, struct slice key, struct slice value,
                    struct fault *fault);
 
-/* Moves a deadline; false if it lies in the past by both clocks, or never comes. */
+/* Moves a deadline. Returns false, without a change, if the deadline has passed by both clocks or
+ * never comes. */
 static bool shift(const struct rewind *w, uint64_t *deadline_ms)
 {
     if (*deadline_ms <= w->s->clock_ms || *deadline_ms == HOLD_NEVER) {
@@ -135,7 +136,8 @@ static int rewind_limits(const struct rewind *w, struct slice key, struct slice 
     return changed;
 }
 
-/* Two passes, because nothing may be written during a scan. */
+/* Takes two passes, because nothing may be written during a scan. The first pass collects the keys
+ * of the rows that must change, and the second changes those rows. */
 static int rewind_table(struct state *s, uint64_t from_ms, enum store_table table, row_fn *row,
                         struct fault *fault)
 {

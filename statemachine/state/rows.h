@@ -1,11 +1,12 @@
 /* The rows of the state as types, and their stored format. state.h reads and writes them.
  *
- * How each is stored (integers little-endian, text = u8 length and bytes); what stands in brackets
- * is left out when it is all zero, and was not there in format 1 (in a key: where ids are unique
- * for the principal; not there before format 3):
+ * The list gives each table's key and value. Integers are little-endian, and a text is a u8 length
+ * and bytes. A part in brackets is left out when it is all zero, and did not exist in format 1. In
+ * a key, the bracketed part is left out where ids are unique for the whole principal, and did not
+ * exist before format 3.
  *   currency     code                           u8 scale, u64 origin
  *   principal    name                           u8 role, u64 origin [u8 disabled, policy as in
- *                                               query.h]
+ *                                               types/policy.h]
  *   key          key id                         u8 role, u8 disabled, 32 bytes hash, u64 origin,
  *                                               text principal [text sealed: an hmac key]
  *   player       name                           u8 status, u64 created at ms, u64 origin,
@@ -25,11 +26,11 @@
  *                                               closed, authenticated at ms, u32 reminder s,
  *                                               u64 origin, 32 bytes token hash [level 2: u32
  *                                               epoch, text currency]
- *   token        32 bytes token hash            session id; the session's own hash says whether it
- *                                               is still this one
+ *   token        32 bytes token hash            session id; the session's own hash says whether
+ *                                               the token is still current
  *   round        texts provider, player, round  u64 opened at, u64 closed at, u64 closed by seq,
  *                                               u32 bets, text currency
- *   hold         as of a transaction            u64 seq, u64 closed by seq, u64 expires at ms,
+ *   hold         as for a transaction           u64 seq, u64 closed by seq, u64 expires at ms,
  *                                               i64 minor units, texts player, currency, gateway
  *   limit        player                         u8 n, n limits: u8 kind, u8 period, text currency,
  *                                               u8 bits (1 an amount, 2 pending, 4 pending is an
@@ -40,8 +41,9 @@
  *   meta         "format" u32, "applied" u64, "chain" u64 seq and 32 bytes hash, "clock" u64,
  *                "directory" u64, from format 4 on: "actions" u64 number and 32 bytes hash of the
  *                newest, u64 seq that it holds; and "term" u64 index, u64 term of that entry: only
- *                if the index is the applied one, for a program that does not know it leaves an old
- *                one there
+ *                valid if that index is the applied one, because an older program, which does not
+ *                know "term", leaves a stale value there
+ *
  * From feature level 2 on, where they are not zero:
  *   balance      an i128 where an i64 is too small; a player's ends with i64 debt, i64 under review
  *                and, after an opening balance, u8 1
@@ -49,38 +51,43 @@
  *                client's id that contains a slash has u8 1 before it
  *   round        u8 flags and the fields that they announce (state_play.c); level 2 has only 1,
  *                voided
+ *
  * From level 3 on, where they are not zero:
  *   balance      after a player's debt and review, u64 counted_from for each period; then i64
- *                paid out for each period
+ *                paid out for each period. A purse that has had a bonus ends with struct
+ *                purse_bonus and u8 2, or 3 after an opening balance
  *   limit        bits 8: the operator's, 16: a rule set's, 32: pending needs confirmation, 64: u32
  *                wait s follows
- *                a purse that has had a bonus ends with struct purse_bonus and u8 2, or 3 after an
- *                opening balance
  *   player       bit 64: early wins; bit 128: suspended
  *   key          after `sealed`, which may then be empty, its rights (types/staff/rights.h)
+ *
  * From level 4 on, where they are not zero:
  *   player       ends with u8 1: withdrawals are locked
  *   round        ends with u32 later_bets
- *   hold         ends with u8 1: it is kept
+ *   hold         ends with u8 1: is_kept
  *   session, hold and limit end with a u32 stamp (rewinds.h); a session then has its epoch and
  *   currency. In a player's balance it is a u64 before the last byte, whose bit 8 announces it
+ *
  * From level 5 on:
- *   player       that u8 is 2 if compliance has locked them
+ *   player       that u8 is 2 if compliance has locked the withdrawals
  *   hold         that u8 is 2, and struct confirmation follows it, if the attempt is known
+ *
  * From level 6 on:
  *   hold         that u8 is 3, and struct attempts follows the confirmation, once there is one
+ *
  * From level 7 on:
  *   player       the status has bit 128 for a break
  *   hold         that u8 has bit 4 for paid_reported, and bit 8 for paid_after_return
+ *
  * From level 8 on:
  *   transaction  the byte of a correction has bit 4 for corrects_void
  *
- * A change of this needs a new STATE_FORMAT.
+ * Any change to these formats needs a new STATE_FORMAT.
  *
- * A withdrawal's confirmation and cancelling stand among the transactions under the withdrawal's id
- * with "/confirm" or "/cancel" behind it, apart from clients' ids (derived_ids). The id of an
- * atomic call is one of its principal's transaction ids, too, and leads to its items' records:
- * rules_atomic.c. */
+ * The confirmation and the cancellation of a withdrawal are stored among the transactions, under
+ * the withdrawal's id with "/confirm" or "/cancel" appended. Those keys are kept apart from the ids
+ * of clients (derived_ids). The id of an atomic call is also one of its principal's transaction
+ * ids, and leads to the records of its items (rules_atomic.c). */
 #ifndef FLORIN_STATE_ROWS_H
 #define FLORIN_STATE_ROWS_H
 
@@ -90,9 +97,9 @@
 #include "statemachine/types/staff/rights.h"
 
 enum {
-    /* What is written; older ones are read, too. Format 3: a program that knows only older ones
-     * would look for a player's ids where no player's are. Format 4: there are actions, and the
-     * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
+    /* The format that is written at each feature level. Older formats are still read. A new format
+     * keeps older programs from misreading the state: format 3 added ids that are unique per
+     * player, format 4 added actions, and format 5 added a block beneath a self-exclusion. */
     STATE_FORMAT = 12, /* at feature level 8 */
     STATE_FORMAT_LEVEL_7 = 11,
     STATE_FORMAT_LEVEL_6 = 10,
@@ -102,31 +109,33 @@ enum {
     STATE_FORMAT_LEVEL_2 = 6, /* adds the meta entries "level" and "resets" */
     STATE_FORMAT_LEVEL_1 = 5,
     STATE_FORMAT_OLDEST = 1,
-    STATE_FORMAT_ACTIONS = 4, /* from which on there are actions */
+    STATE_FORMAT_ACTIONS = 4, /* the first format that has actions */
     HOLDS_MAX = 64,           /* active at a time, for one player and currency */
     MS_PER_DAY = 86400000,
 };
 
-/* A currency that was used since the start, kept by code so that every bet finds it at once. */
+/* A currency that has been used since the node started. It is kept in memory, so that a bet needs
+ * no lookup in the store. */
 struct currency {
     char code[CURRENCY_CODE_MAX];
     uint8_t code_len;
     uint8_t scale;
     uint64_t origin;
-    wide_sum sum; /* of all changes of all balances since the start: zero after every command */
+    wide_sum sum; /* of all changes to balances since the start; zero after every command */
 };
 
 struct principal {
     enum role role;
     uint64_t origin;
-    bool disabled; /* for the api: commands that are in the log already are honoured */
+    bool disabled; /* only the API checks this; commands already in the log are honoured */
     struct policy policy;
 };
 
-/* Whose ids: a principal's, or where those are unique per player, its ids for one player. */
+/* A namespace of transaction ids. It is a principal's, or, if that principal's ids are unique only
+ * per player, the principal's for one player. */
 struct id_space {
     struct slice principal;
-    struct slice player; /* empty: for all of them */
+    struct slice player; /* empty: the ids are unique across all players */
     bool derived; /* holds the names that the ledger derives from ids, such as "w1/confirm" */
 };
 
@@ -140,9 +149,9 @@ struct key {
     enum role role;
     bool disabled;
     uint64_t origin;
-    const uint8_t *secret_hash; /* a bearer key's; else zeros */
+    const uint8_t *secret_hash; /* of a bearer key; else zeros */
     struct slice principal;
-    struct slice sealed; /* an hmac key's; else empty */
+    struct slice sealed; /* the encrypted secret of an HMAC key; else empty */
     struct rights rights;
     struct slice subject;  /* a sign-on key's, which always has an expiry; else empty */
     uint64_t signed_on_ms; /* when its latest sign-on began; 0: never */
@@ -156,7 +165,8 @@ static inline enum key_kind key_kind_of(const struct key *k)
     return k->sealed.len > 0 ? KEY_HMAC : KEY_BEARER;
 }
 
-/* Operators make all other keys, so one such key must always remain. */
+/* Whether this is an enabled operator's key without an expiry. Operators create all other keys, so
+ * one such key must always remain. */
 static inline bool key_is_lasting_operator(const struct key *k)
 {
     return k->role == ROLE_OPERATOR && !k->disabled && k->rights.expires_at_ms == 0;
@@ -166,20 +176,21 @@ struct player {
     enum player_status status; /* as set; see player_status_at */
     uint64_t until_ms;
     bool is_break; /* level 7: the self-exclusion consists of breaks alone */
-    bool blocked;  /* beneath a self-exclusion: what is left when that is over */
+    bool blocked;  /* a block that applies once the self-exclusion has ended */
     uint64_t blocked_until_ms;
     uint64_t created_at_ms;
     uint64_t origin;
-    uint64_t last_seq; /* head of the player's link through the ledger; 0: none yet */
+    /* The seq of the player's newest record, which links to the earlier records; 0: none yet. */
+    uint64_t last_seq;
     uint32_t reminder_s;
-    bool has_limits; /* there is something in TABLE_LIMIT, so that most players need no look-up */
+    bool has_limits; /* TABLE_LIMIT has a row; this spares most players a lookup */
     bool has_password;
     bool has_early_wins; /* a win has named a bet that had not arrived (settlement.h) */
     bool suspended;      /* by a merge: its money commands get VERDICT_MERGING */
     bool frozen;
     bool withdrawals_locked;
     bool locked_by_compliance; /* only with withdrawals_locked */
-    bool closed;               /* overrides `status`, which applies again after a reopening */
+    bool closed;               /* overrides `status` until the account is reactivated */
     uint32_t session_epoch;    /* sessions of earlier epochs have ended (profile.h) */
     struct slice time_zone;    /* empty: UTC */
     struct slice zone_rules;   /* of that zone; loaded with the player, not stored in its row */
@@ -197,20 +208,21 @@ struct active_hold {
     uint64_t expires_at_ms;
 };
 
-/* Mirrors what a balance shows of a player's bonuses (bonus/state_bonus.h). */
+/* A copy of what a balance needs to know of the player's bonuses (features/bonus/state_bonus.h). */
 struct purse_bonus {
-    uint64_t seq; /* of the active one's grant; 0: none, and the next two are stale */
+    uint64_t seq; /* of the active bonus's grant; 0: none, and the next two fields are stale */
     int64_t funds_minor;
     uint64_t expires_at_ms;
-    uint64_t spins_seq, spins_until_ms; /* the newest whose spins have no reference; or zeros */
+    /* The seq and expiry of the newest bonus whose free spins have no reference, or zeros. */
+    uint64_t spins_seq, spins_until_ms;
 };
 
-/* What a player has in one currency. */
+/* A purse is a player's balance record: what the player has in one currency. */
 struct purse {
     int64_t balance_minor;
     int64_t debt_minor;   /* mirrors the account debt:PLAYER, negated, so a bet needs no lookup */
     int64_t review_minor; /* the part of the balance that is held wins */
-    bool migrated;        /* it has had its opening balance */
+    bool migrated;        /* the purse has had its opening balance */
     bool has_had_bonus;   /* otherwise `bonus` is unset */
     bool has_had_settle;  /* false spares each win a lookup (provisional.h) */
     uint32_t day;         /* the player's day that `used` was brought up to */
@@ -224,13 +236,14 @@ struct purse {
     uint8_t n_holds;
 };
 
-/* Level 6: all confirmations of a withdrawal that have not succeeded. */
+/* Level 6: a summary of all the confirmations of a withdrawal that have not succeeded. */
 struct attempts {
     uint64_t count;
     int64_t largest_minor;
-    bool by_several; /* principals */
+    bool by_several; /* more than one principal has sent them */
 };
 
+/* The hold of a withdrawal: money that stays in the balance, but cannot be spent. */
 struct hold {
     uint64_t seq;       /* of its withdrawal */
     uint64_t closed_by; /* seq of what confirmed or cancelled it; 0: none */
@@ -238,14 +251,16 @@ struct hold {
     int64_t amount_minor;
     struct slice player, currency, gateway;
     bool is_kept;                /* someone has tried to confirm it, so it never expires */
-    struct confirmation attempt; /* level 5: who has, and why in vain */
+    struct confirmation attempt; /* level 5: who tried, and why that failed */
     struct attempts attempts;
-    bool paid_reported;     /* level 7: a confirmation with `paid` was booked or replayed */
-    bool paid_after_return; /* level 7: the first of them came when the whole payout had returned */
+    bool paid_reported; /* level 7: a confirmation with `paid` was booked or replayed */
+    /* Level 7: the first such confirmation came after the whole payout had been returned. */
+    bool paid_after_return;
 };
 
-/* Whether its money may have been paid out. An approver who rejects a confirmation says that it was
- * not, but speaks only for that confirmation's sender. */
+/* Whether the hold's money may have been paid out, although no confirmation has succeeded. An
+ * approver who rejects a confirmation says that the money was not paid. That speaks only for the
+ * sender of that confirmation, so the doubt remains if several principals have tried. */
 static inline bool hold_may_be_paid(const struct hold *h)
 {
     return h->is_kept &&
@@ -259,17 +274,18 @@ struct session {
     uint32_t epoch; /* the player's session_epoch when it was opened */
 };
 
-/* The bets of a round since it was last settled, and the wins that followed. The counts leave out
- * what was rolled back. */
+/* A round's current leg: the bets since the round was last settled, and the wins that have followed
+ * them. A round whose leg has bets but no win waits for a result. The counts leave out what was
+ * rolled back. */
 struct leg {
     uint64_t since;     /* the seq at which it began; 0 if the round was opened below level 3 */
-    uint64_t first_bet; /* its seq; 0 until there is one */
+    uint64_t first_bet; /* the seq of its first bet; 0 until there is one */
     uint32_t bets, wins;
     int64_t stake_minor; /* saturates */
 };
 
-/* The amounts of the wins that may replace a settle. From level 4 only the last one matters: staff
- * have marked the settle final. */
+/* Which wins may replace a settle, by their amount. From level 4 on, only SETTLE_TAKES_FINAL
+ * matters: staff have marked the settle as final, so no win replaces it. */
 enum settle_takes { SETTLE_TAKES_ANY, SETTLE_TAKES_EQUAL, SETTLE_TAKES_NONE, SETTLE_TAKES_FINAL };
 
 /* The last settle of a round (provisional.h). */
@@ -285,37 +301,38 @@ struct provisional {
 };
 
 struct round {
-    struct slice currency; /* of what opened it */
+    struct slice currency; /* of the transaction that opened the round */
     uint64_t opened_at_ms;
     uint64_t closed_at_ms;
     uint64_t closed_by; /* seq of what closed it; 0: it is open */
-    uint32_t bets;      /* applied ones, less those rolled back */
-    bool voided;        /* by staff: it takes no wins either */
+    uint32_t bets;      /* applied bets, less those rolled back */
+    bool voided;        /* by staff; unlike a closed round, it takes no wins either */
 
     /* Level 3. */
     uint64_t reopened_by; /* seq of the last record that reopened it, or 0 */
-    uint32_t wins;        /* unreversed ones of level 3 that settle (settlement.h) */
+    uint32_t wins;        /* unreversed wins of level 3 that are results (win_settles) */
     struct leg leg;
     uint64_t changed_by; /* the last record of another round that paid or took a win of this one */
     struct provisional provisional;
-    uint64_t bonus_leg; /* names its last leg with a stake, if that has a bonus (state_bonus.h) */
+    /* Identifies the round's last leg with a stake, if that leg has a bonus (state_bonus.h). */
+    uint64_t bonus_leg;
 };
 
-/* A limit of a player, with what is pending. */
+/* A limit of a player, with any change that is pending. */
 struct limit {
     enum limit_kind kind;
     enum limit_period period;
     struct slice currency;
-    bool has_amount; /* none: only something pending keeps it here */
+    bool has_amount; /* false: no limit applies now; the entry has only a pending change */
     int64_t amount_minor;
     bool pending;
-    bool pending_amount; /* false: the limit goes */
+    bool pending_amount; /* false: the pending change removes the limit */
     int64_t pending_minor;
     uint64_t effective_at_ms;
     /* Level 3. */
     enum limit_setter set_by;
     uint32_t wait_s;         /* the cooling-off period of what is pending */
-    bool needs_confirmation; /* once due, it applies only when it is requested again */
+    bool needs_confirmation; /* once due, the change applies only if it is requested again */
 };
 
 struct limits {
@@ -323,19 +340,26 @@ struct limits {
     uint8_t n;
 };
 
+/* The row under a transaction's id. It leads to the transaction's record, and holds what has become
+ * of the transaction since, because a record never changes. */
 struct transaction {
-    uint64_t seq;       /* 0: nothing came under this id yet, only its rollback */
+    uint64_t seq;       /* of its record; 0: only its rollback has arrived so far */
     uint64_t rolled_by; /* seq of the rollback that reversed or tombstoned it; 0: none */
     uint64_t origin;
 
     /* Level 2. */
     uint64_t released_by; /* seq of a held win's release; 0: none */
-    uint64_t wins;        /* that settle a bet (settlement.h) */
-    int64_t taken_minor;  /* of a deposit, by chargebacks and refunds that stand; of those, by
-                             partial reversals; of a confirmation, by returns */
-    uint64_t deposit_seq; /* of an applied chargeback or refund; a return has its confirmation's */
-    /* For replays; kept here so that the record can keep its version 1 encoding. */
-    int64_t unavailable_minor; /* balance less available, right after it */
+    uint64_t wins;        /* of a bet: the number of wins that settle it (settlement.h) */
+    /* How much has been taken back. For a deposit, that is by the chargebacks and refunds that
+     * stand. For a chargeback or refund, it is by partial reversals. For a withdrawal's
+     * confirmation, it is by returns. */
+    int64_t taken_minor;
+    /* For an applied chargeback or refund, the seq of its deposit. For the return of a withdrawal,
+     * the seq of the confirmation. */
+    uint64_t deposit_seq;
+    /* A replay needs these to repeat the first response. They are kept here so that the record can
+     * keep its version 1 encoding. */
+    int64_t unavailable_minor; /* balance less available, right after the transaction */
     struct reached_limit limit;
     bool inherited; /* its record has the round and game of its original, or the round of its bet */
 
@@ -347,9 +371,11 @@ struct transaction {
     /* Level 3, of a win that followed a settle, and of the reversal of either (provisional.h). */
     uint64_t settle_seq;
     int64_t prepaid_minor; /* the part of a win that the settle had already made available */
-    /* Level 3, of an adopted one: bit `1 << period` for each limit period that began after it. */
+    /* Level 3, of an adopted or imported transaction: bit `1 << period` for each limit period whose
+     * usage does not include the transaction, such as a period that began after it. Undoing the
+     * transaction frees no usage in those periods. */
     uint8_t past_periods;
-    struct bonus_balance bonus; /* level 3: right after it, for replays */
+    struct bonus_balance bonus; /* level 3: right after the transaction, for replays */
     /* Level 7, of a held credit: the part that has lowered the loss already (netting.h). */
     int64_t offset_minor;
     /* Level 7, of a win that corrects the result of an earlier leg: it is no result of its own. */

@@ -41,7 +41,8 @@ void settlement_add_win(struct state *s, struct entry_ref *bet)
     state_put_transaction(s, bet->ids, bet->record.id, &bet->transaction);
 }
 
-/* The currency sets it apart from the key of a dialect's reference. */
+/* The key of a bet's early wins, from the bet or from one of its wins. It ends with the currency,
+ * which sets it apart from the key of a dialect's reference in the same table. */
 static struct slice early_key(const struct record *r, char out[static STORE_KEY_MAX])
 {
     size_t len =
@@ -99,6 +100,7 @@ int settlement_remove_win(struct state *s, struct id_space ids, const struct rec
     if (index_progress(s, &progress, fault) != 0) {
         return -1;
     }
+    /* A win of level 1 is in the count only once the backfill has reached it. */
     if (win->seq > progress.records_left) {
         bet.transaction.wins--;
         state_put_transaction(s, ids, win->bet, &bet.transaction);

@@ -1,10 +1,13 @@
-/* The link from a win to its bet (feature level 2).
+/* The link from a win to its bet (feature level 2). This has nothing to do with a *settle*, which
+ * is staff's payment of a missing win.
  *
- * A bet's row counts the applied, unreversed wins that settle it. It does so under every policy,
- * and the backfill adds the wins of level 1, so a later switch to `once` covers all of them.
+ * A bet's row counts the applied, unreversed wins that name the bet. Under the policy `settlement:
+ * once`, the rules use that count to give a bet only one result. The count is kept under every
+ * policy, and the backfill adds the wins of level 1, so a provider can be switched to `once` at any
+ * time.
  *
- * From level 3 a win may precede its bet. TABLE_REFERENCE counts such wins under the provider,
- * player, bet and currency, and the bet takes the count when it arrives.
+ * From level 3 on, a win may arrive before its bet. TABLE_REFERENCE counts such early wins under
+ * the provider, player, bet and currency, and the bet takes over that count when it arrives.
  *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_SETTLEMENT_H
@@ -12,14 +15,16 @@
 
 #include "statemachine/state/state.h"
 
-/* Whether a win is the result of play. A prize that names no bet can arrive at any time. */
+/* Whether a win is the result of a bet or round. A promotional or jackpot win that names no bet is
+ * not, because it can arrive at any time. */
 static inline bool win_settles(const struct record *win)
 {
     return win->bet.len > 0 || win->win_kind == WIN_PLAIN || win->win_kind == WIN_FREESPIN;
 }
 
-/* 1 if `win` names an applied bet of its player and currency; else 0. For a win from below level 3,
- * the bet must be the earlier one. A win that is being decided has seq 0. */
+/* Returns 1 if `win` names an applied bet of its own player and currency, else 0. For a win from
+ * below level 3, the bet must also be the earlier record. A win that is still being decided has seq
+ * 0. */
 int settlement_find_bet(const struct state *s, struct id_space ids, const struct record *win,
                         struct entry_ref *bet, struct fault *fault);
 

@@ -5,11 +5,14 @@
  *   'g' provider, id    grant
  *   'u' gateway, id     unallocated payment
  *   'c' gateway, id     capture of a payment (level 3)
- *   'o' gateway, id     the gateway has reported the outcome of this chargeback (level 3)
+ *   'o' gateway, id     a mark: the gateway has reported the outcome of this chargeback (level 3).
+ *                       The rules also set marks under derived ids, to remember other facts
  *
  * state_handover.h and state_kept.h list further rows of that table.
- * TABLE_REFERENCE maps (provider, player, reference) to the id of a bet, and is written once.
- * It also holds the early wins of settlement.h.
+ *
+ * TABLE_REFERENCE maps a provider, player and reference to the id of a bet. Each such row is
+ * written once. The table also holds the early wins of settlement.h.
+ *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_STATE_DIALECT_H
 #define FLORIN_STATE_DIALECT_H
@@ -19,7 +22,8 @@
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/settings.h"
 
-/* Without an id, or without both names, the key is a prefix. */
+/* Builds a key of TABLE_DIALECT. With an empty id, or an empty principal and id, the result is a
+ * prefix for a scan. */
 struct slice dialect_key(char kind, struct slice principal, struct slice id,
                          char out[static STORE_KEY_MAX]);
 
@@ -42,7 +46,7 @@ void state_put_reference(struct state *s, struct slice provider, struct slice pl
 int state_unallocated(const struct state *s, struct slice gateway, struct slice id,
                       struct unallocated *payment, struct fault *fault);
 void state_put_unallocated(struct state *s, const struct unallocated *payment);
-/* For scans. Without an id, or without both, the key is a prefix. */
+/* The key of a payment. With an empty id, or an empty gateway and id, it is a prefix for a scan. */
 struct slice unallocated_key(struct slice gateway, struct slice id, char out[static STORE_KEY_MAX]);
 int unallocated_decode(struct slice value, struct unallocated *payment, struct fault *fault);
 
@@ -52,6 +56,7 @@ int state_capture(const struct state *s, struct slice gateway, struct slice paym
 void state_put_capture(struct state *s, struct slice gateway, struct slice payment,
                        const struct capture *capture);
 
+/* Returns 1 if the id has a mark ('o'). */
 int state_outcome(const struct state *s, struct slice gateway, struct slice id,
                   struct fault *fault);
 void state_put_outcome(struct state *s, struct slice gateway, struct slice id);

@@ -1,8 +1,9 @@
 /* The state of handovers (feature level 3), in TABLE_DIALECT with the keys of state_dialect.h:
  *
  *   'h' gateway, payment   u8 state, and the latest handover
- *   'n' gateway, payment   the ids of its records on all shards, without transfers
- *   'e' gateway, id        the payment's id, and an entry that a handover brought
+ *   'n' gateway, payment   the ids of the payment's records on all shards, except the records
+ *                          that move it between shards
+ *   'e' gateway, id        the payment's id, and an entry that a handover has brought
  *   'l' u64                gateway and payment of the shard's nth handover; for 0, their number
  *   'i'                    struct handover_index
  *
@@ -18,11 +19,12 @@ int state_handover(const struct state *s, struct slice gateway, struct slice pay
                    struct handover *handover, struct fault *fault);
 int state_handover_at(const struct state *s, uint64_t position, struct handover *handover,
                       struct fault *fault);
-/* Also gives it the next position. 0 or -1. */
+/* Stores the handover, and adds its payment to the end of the list ('l'). 0 or -1. */
 int state_put_handover(struct state *s, enum handover_state state, const struct handover *handover,
                        struct fault *fault);
 
-/* *ids is a sequence of texts, which stops growing beyond HANDOVER_ENTRIES_MAX. Both 0 or -1. */
+/* *ids is a sequence of texts. It stops growing at one more than HANDOVER_ENTRIES_MAX, which shows
+ * that the payment has too many records for a handover. Both functions return 0 or -1. */
 int state_entry_ids(const struct state *s, struct slice gateway, struct slice payment,
                     struct cursor *ids, struct fault *fault);
 int state_add_entry_id(struct state *s, struct slice gateway, struct slice payment, struct slice id,
@@ -33,12 +35,14 @@ struct carried_entry {
     struct handover_entry entry;
 };
 
-/* It is newer than a local record of that id, which a payment has if it has come back. */
+/* Finds an entry that a handover has brought. If a payment has left this shard and come back, the
+ * shard also has its own record under that id. The carried entry is then the newer of the two. */
 int state_carried(const struct state *s, struct slice gateway, struct slice id,
                   struct carried_entry *carried, struct fault *fault);
 void state_put_carried(struct state *s, struct slice gateway, const struct carried_entry *carried);
 
-/* Level 2 wrote no 'n' rows. They are filled in on demand, backwards through the ledger. */
+/* Level 2 wrote no 'n' rows. When an older payment is to be handed over, the rows are filled in by
+ * reading the ledger backwards as far as that payment. This is the progress of that search. */
 struct handover_index {
     uint64_t from_seq;   /* the records from here on are covered */
     uint64_t wanted_seq; /* of the oldest payment that was to be reserved */

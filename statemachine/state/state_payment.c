@@ -1,14 +1,23 @@
-/* Finds a payment whoever reported it.
+/* Finds a payment by its id, whoever reported it.
  *
- * A payment's row is always among its reporter's ids. `shared_ids` only widens the search, so it
- * also covers the payments made before it was turned on. What staff report is among
- * the gateway's ids, and every reporter finds it there. */
+ * A platform and a gateway can both report a payment, and each principal has its own ids. A
+ * payment's row is always stored among the ids of its reporter. The gateway's policy `shared_ids`
+ * only widens the search to the other reporters, so it also covers the payments from before it was
+ * turned on. A payment that staff report is stored among the gateway's ids, and every reporter
+ * finds it there.
+ *
+ * state_payment looks in this order:
+ * 1. among the caller's own ids;
+ * 2. for an alias, which a resend after a restore or a merge has left under the caller's id;
+ * 3. among the ids of all platforms and gateways. If several have the id, the earliest report
+ *    counts. If they name different gateways, the id is ambiguous and nothing is found. */
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 
-/* Fills s->payers with a u8 role and a text for each platform and gateway. */
+/* Fills s->payers with a u8 role and a name for each platform and gateway. The list is reused until
+ * s->directory changes. */
 static int list_payers(struct state *s, struct fault *fault)
 {
     struct slice name, value;
@@ -34,6 +43,8 @@ static int list_payers(struct state *s, struct fault *fault)
     return rc;
 }
 
+/* Looks among one reporter's ids. Returns 1 if the payment is there and the caller in `name` may
+ * see it, else 0 or -1. */
 static int reported_by(const struct state *s, struct slice reporter,
                        const struct payment_name *name, struct entry_ref *found,
                        struct fault *fault)
@@ -69,7 +80,8 @@ static int reported_by(const struct state *s, struct slice reporter,
            (r->actor.len > 0 && state_is_level_3(s, r->seq));
 }
 
-/* Whether only the sender's own ids count. A refund still finds any sender's deposit. */
+/* Whether only the sender's own ids count, because a merge is adopting a payment that differs from
+ * other senders' reports under its id. A refund still finds any sender's deposit. */
 static bool is_distinct(const struct state *s, const struct payment_name *name)
 {
     return hook_is_distinct(s) && (!name->any_reporter || name->same_player);
@@ -112,7 +124,8 @@ static int reported_by_any(struct state *s, const struct payment_name *name, str
              (name->one_player && !slice_equal(other.record.player, found->record.player)))) {
             return 0;
         }
-        /* The earliest report, so that a retry finds the same payment. */
+        /* The earliest report counts, so that a retry finds the same payment as the first
+         * attempt. */
         if (rc == 1 && any && other.record.seq < found->record.seq) {
             *found = other;
         }
@@ -142,8 +155,8 @@ int state_assignment(const struct state *s, const struct payment_name *name,
                        fault);
 }
 
-/* The other principal's payment that the caller has resent after a restore, or that staff have
- * declared the same in a merge. */
+/* Follows an alias to another principal's payment. The caller has resent that payment after a
+ * restore, or staff have declared the two reports the same in a merge. */
 static int reported_again(const struct state *s, const struct payment_name *name,
                           struct entry_ref *found, struct fault *fault)
 {

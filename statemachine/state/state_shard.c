@@ -76,7 +76,7 @@ int state_is_empty(const struct state *s, struct fault *fault)
 
     rc = rc != 0 ? rc : has_data(s, TABLE_RULE_SET, fault);
     rc = rc != 0 ? rc : has_data(s, TABLE_WEIGHTS, fault);
-    /* Only a platform can create players. */
+    /* Only a platform can create players, so a cluster with nothing but operators has no player. */
     rc = rc != 0 ? rc : has_data(s, TABLE_PRINCIPAL, fault);
     return rc < 0 ? -1 : rc == 0;
 }
@@ -96,8 +96,9 @@ int state_locate(const struct state *s, struct slice player, unsigned *shard, st
     return rc < 0 ? -1 : 0;
 }
 
-/* A player who happens to have the mark's name is no mark, and on the home shard, which has no
- * strays, neither is that player's directory entry. */
+/* A real player's id could equal a mark's name, and must not be taken for the mark. On the player's
+ * own shard, such an id gives SHARD_HERE. On the home shard, it has a directory entry, but the home
+ * shard has no strays. */
 int state_is_stray(const struct state *s, struct slice player, struct fault *fault)
 {
     char mark[DUPLICATE_MARK_BYTES];

@@ -18,10 +18,10 @@
 #include "statemachine/state/state.h"
 #include "statemachine/types/shard/claim.h"
 
-/* Fills all but `empty`. Returns 0 in an unsharded cluster. */
+/* Fills every field but `empty`. Returns 0 in an unsharded cluster. */
 int state_shard(const struct state *s, struct shard_state *shard, struct fault *fault);
 void state_put_shard(struct state *s, struct slice name, struct slice map);
-/* The encoded roster; empty, with 0, if there is none. */
+/* Gets the encoded roster. If there is none, *roster is empty and the result is 0. */
 int state_roster(const struct state *s, struct slice *roster, struct fault *fault);
 void state_put_roster(struct state *s, struct slice roster);
 /* 1 if the cluster holds nothing but operators and their keys. */
@@ -37,7 +37,7 @@ void state_put_placement(struct state *s, struct placement placement);
 
 /* What the shard map says about this cluster. All zero without shards. */
 struct shard_identity {
-    unsigned self; /* SHARD_NONE while it is joining */
+    unsigned self; /* this cluster's shard number; SHARD_NONE while it is joining */
     unsigned count;
     uint32_t epoch;
 };
@@ -46,28 +46,30 @@ struct shard_identity {
 int state_shard_identity(const struct state *s, struct shard_identity *identity,
                          struct fault *fault);
 
-/* 1 if the principal is a gateway whose payment ids are claimed. */
+/* Returns 1 if the principal is a gateway whose payment ids need a claim (types/shard/claim.h). */
 int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault);
 /* The same for one payment. A deposit by staff needs a claim even without shared_ids. */
 int state_claims_payment(const struct state *s, struct slice principal, bool by_staff,
                          struct fault *fault);
-/* *shard is the directory's entry, else `self` if this shard has the id, else SHARD_NONE. The home
- * shard's own ids therefore need no sweep. Returns 0 or -1. */
+/* Finds the owner of an id. *shard is the directory's entry, else `self` if this shard has the id,
+ * else SHARD_NONE. The home shard's own ids therefore need no sweep. Returns 0 or -1. */
 int state_claim(struct state *s, const struct claimed_id *claim, unsigned self, unsigned *shard,
                 struct fault *fault);
 void state_put_claim(struct state *s, const struct claimed_id *claim, unsigned shard);
-/* Each epoch begins at the start. Returns 0 or -1. */
+/* Gets the position of a shard's sweep. A position from another epoch does not count, so each epoch
+ * sweeps from the start. Returns 0 or -1. */
 int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sweep *sweep,
                 struct fault *fault);
 void state_put_sweep(struct state *s, const struct claim_page *page);
 
 int state_catalogue_entry(const struct state *s, uint64_t version, struct slice *encoded,
                           struct fault *fault);
-/* Appends a row, if it exists, to the catalogue log. Returns 0 or -1. */
+/* Appends the current value of a catalogue row to the catalogue log, from which the other shards
+ * copy it. Does nothing if the row does not exist, or the cluster is unsharded. Returns 0 or -1. */
 int state_publish(struct state *s, enum catalogue_kind kind, struct slice name,
                   struct fault *fault);
-/* Stores another shard's entry and its row, unless the log has that very entry. Returns 0 if the
- * entry would leave a gap. */
+/* Stores an entry from another shard's catalogue log, and the row in it, unless this shard's log
+ * already has that very entry. Returns 1, or 0 if the entry would leave a gap in the log, or -1. */
 int state_adopt(struct state *s, const struct catalogue_entry *entry, struct fault *fault);
 
 #endif

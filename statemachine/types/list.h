@@ -123,8 +123,8 @@ struct list_item {
      * have been paid out. `attempt` describes that confirmation, if it is known. */
     bool was_refused;
     struct confirmation attempt;
-    /* The rest describes the record's round, also only from level 3 on. */
-    /* The seq of the round's last change that its own records may not show, or 0. */
+    /* This field and the rest describe the record's round, also only from level 3 on. `changed_by`
+     * is the seq of the round's last change that its own records may not show, or 0. */
     uint64_t changed_by;
     bool has_settle;
     bool settle_is_final;      /* level 4 */

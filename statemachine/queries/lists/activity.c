@@ -1,7 +1,9 @@
-/* The audit log with filters, alone or merged with the records that one principal caused.
+/* LIST_ACTIONS and LIST_ACTIVITY: the audit log with filters, either alone or merged with the
+ * ledger records that one principal caused.
  *
- * Both are walked from the newest position down: along an index as far as it reaches, and one by
- * one through what was written below level 3. */
+ * Actions and records each have a walk from the newest position down, and the list takes whichever
+ * is newer. A walk follows an index as far as that reaches. What was written below level 3 is not
+ * indexed, so from there on the walk examines every position. */
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/store/scan.h"
 
@@ -52,7 +54,8 @@ static bool is_not_too_late(const struct step *step, const struct action *a)
     return step->filter->to_ms == 0 || time_of(step->state, a) <= step->filter->to_ms;
 }
 
-/* Lowers *number to the last action for which `holds` is true, or to 0. */
+/* Lowers *number to the last action for which `holds` is true, or to 0. This is a binary search, so
+ * `holds` must also be true for every earlier action. */
 static int find_last(const struct step *step, uint64_t *number,
                      bool (*holds)(const struct step *step, const struct action *a))
 {
@@ -126,7 +129,9 @@ static int visit_action(struct step *step, struct walk *w, const struct action *
     return descend(step, w, w->at - 1);
 }
 
-/* Below level 3, the resolution of an unallocated payment names only the key. 1, 0 or -1. */
+/* Whether the query's principal caused the record: 1, 0 or -1. Below level 3, the record that
+ * resolves an unallocated payment names only the key that was used, so the key's principal is
+ * looked up. */
 static int wants_record(const struct step *step, const struct record *r)
 {
     struct key key = {.principal = record_person(r)};
@@ -157,7 +162,8 @@ static int visit_record(struct step *step, struct walk *w)
     return descend(step, w, w->at - 1);
 }
 
-/* An action follows the record whose seq it holds. */
+/* Visits the newer of the next action and the next record. An action comes after the record whose
+ * seq it holds. */
 static int visit_newer(struct step *step, struct walk *records, struct walk *actions)
 {
     struct action a;

@@ -1,5 +1,9 @@
-/* A player's filtered history. Records link to the player's previous one, so a list is a walk down
- * that chain. The indexes only tell where to enter the chain and where to stop. */
+/* Lists a player's history, with filters.
+ *
+ * Each record links to its player's previous record, so the history needs no index of its own: a
+ * list is a walk down that chain. The indexes only tell where to enter the chain and where to stop.
+ * For example, INDEX_SAMPLE has about one in 64 of the player's records, so a list for a past time
+ * can enter the chain shortly after that time. */
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/store/scan.h"
 
@@ -34,8 +38,8 @@ static int begin(struct step *step, struct walk *w)
     return rc < 0 ? -1 : 0;
 }
 
-/* The first and last seq among the next `most` index entries after `key` that have its names.
- * Returns their number, or -1. */
+/* Reads up to `most` index entries after `key` that have the same kind and names. Sets *first and
+ * *last to the first and last of their seqs, and returns their number, or -1. */
 static int index_range(const struct step *step, struct index_key key, int most, uint64_t *first,
                        uint64_t *last)
 {
@@ -67,14 +71,14 @@ static int is_own(const struct step *step, uint64_t seq)
     return slice_equal(r.player, step->query->player);
 }
 
-/* A record of the player at or shortly after w->newest. */
+/* Finds where to enter the chain: a record of the player at w->newest, or shortly after it. */
 static int find_entry(const struct step *step, const struct walk *w, uint64_t *seq)
 {
     int rc;
 
     *seq = w->newest;
     rc = is_own(step, *seq);
-    if (rc == 0) { /* our own cursors point here */
+    if (rc == 0) { /* a cursor from an earlier step is the seq of such a record */
         rc = is_own(step, ++*seq);
     }
     while (rc == 0) {
@@ -165,6 +169,9 @@ int list_history_ahead(struct step *step)
     return 0;
 }
 
+/* The balance at a past time is in the player's last record in that currency up to that time.
+ * INDEX_CURRENCY finds that record, but covers only the time since the player has held several
+ * currencies. Before that, every record is in the player's first currency. */
 int list_balance_at(struct step *step)
 {
     struct slice player = step->query->player, currency = step->query->name;

@@ -13,7 +13,9 @@ static int indexed_record(const struct step *step, struct slice key, struct reco
     return state_record(step->state, index_position(key), r, step->fault);
 }
 
-/* The search reads the queue of approvals, which therefore counts towards the step's rows. */
+/* For a pending withdrawal without an expiry, finds the confirmation that waits for an approval, or
+ * that has failed. The search reads the queue of approvals, so the queue's length counts towards
+ * the step's rows. */
 static int describe_confirmation(struct step *step, const struct record *withdrawal,
                                  const struct hold *hold, struct list_item *item)
 {
@@ -154,7 +156,8 @@ static int read_lifecycle(const struct step *step, const struct record *r, enum 
 static int add_with_lifecycle(struct step *step, struct list_item item, const struct record *r)
 {
     if (step->state->level < (r->type == COMMAND_WITHDRAW ? FEATURE_LEVEL_7 : FEATURE_LEVEL_3)) {
-        item.lifecycle = LIFECYCLE_NONE; /* a released level keeps its answers */
+        /* A released feature level must keep giving the same answers. */
+        item.lifecycle = LIFECYCLE_NONE;
     } else if (r->verdict == VERDICT_APPLIED && r->type != COMMAND_WITHDRAW &&
                read_lifecycle(step, r, &item.lifecycle) != 0) {
         return -1;
@@ -201,7 +204,8 @@ int list_by_scoped_id(struct step *step)
     return step_scan_index(step, INDEX_SCOPED_ID, step->query->id, step->query->player, record_row);
 }
 
-/* An id that was only ever rolled back leads to that rollback. */
+/* Looks the id up among one principal's ids. If only a rollback of the id has arrived, that
+ * rollback is listed. */
 static int principal_row(struct step *step, struct slice name)
 {
     struct transaction t;
@@ -240,7 +244,8 @@ int list_record(struct step *step)
     return rc == 1 ? add_if_wanted(step, &step->subject) : rc;
 }
 
-/* A platform and a gateway can both act on one payment. */
+/* A record that names the subject's id must be of the same principal, or else of the same gateway,
+ * because a platform and a gateway can both act on one payment. */
 static int reference_row(struct step *step, struct slice key)
 {
     const struct record *subject = &step->subject;
@@ -330,7 +335,8 @@ int list_round(struct step *step)
     return step_scan_index(step, INDEX_ROUND, step->filter->round, step->query->player, round_row);
 }
 
-/* A player's entries are adjacent, so step->subject is enough to list a round once. */
+/* Lists only the first record of each round. The index entries of one player are adjacent, so it is
+ * enough to remember the last listed record, in step->subject. */
 static int first_of_round_row(struct step *step, struct slice key)
 {
     struct round round = {.opened_at_ms = 0};

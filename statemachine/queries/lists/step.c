@@ -65,6 +65,7 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
         step->n_rows++;
         const uint32_t n_items = step->n_items;
 
+        /* A shortlisted key that gave no item may have ended, so queue_check gets to remove it. */
         if (row(step, key) != 0 || (scan.only != NULL && step->n_items == n_items &&
                                     queue_check(step->state, step->queue, key,
                                                 step->machine->ledger_ms, step->fault) != 0)) {

@@ -13,7 +13,7 @@ struct step {
     const struct list_filter *filter;
     struct fault *fault;
     struct record subject; /* a record that a list keeps from row to row */
-    enum queue queue;      /* whose items are all that step_scan needs to visit */
+    enum queue queue;      /* if set, step_scan visits only the keys on this queue's shortlist */
 
     enum verdict verdict;
     struct bytes items;
@@ -30,10 +30,10 @@ static inline bool step_matches(struct slice filter, struct slice value)
 
 bool step_is_full(const struct step *step);
 bool step_wants_state(const struct step *step, enum item_state state);
-/* By player, principal, gateway, type and round. */
+/* Whether the record passes the query's filters: player, principal, gateway, type and round. */
 bool step_wants_record(const struct step *step, const struct record *r);
 
-/* Both supply the item's body. */
+/* These two add an item. Its body is the record `seq`, or the encoded answer. */
 int step_add_record(struct step *step, struct list_item item, uint64_t seq);
 void step_add_answer(struct step *step, struct list_item item, enum query_type type,
                      const struct answer *a);

@@ -61,16 +61,17 @@ struct bonus_terms {
     struct slice campaign;       /* a label for reports */
     struct slice spins_provider; /* empty: no free spins */
     struct slice spins_game;     /* empty: any game of that provider */
-    /* Level 4: links to a provider's free spins and to a deposit. */
-    /* The provider's id of the free spins. If it is set, only wins that name this id match. */
+    /* Level 4: the provider's id of the free spins. If it is set, only wins that name this id
+     * match. */
     struct slice spins_reference;
-    /* A refund or chargeback of this deposit forfeits the bonus. */
+    /* Level 4: a refund or chargeback of this deposit forfeits the bonus. */
     struct slice deposit_gateway, deposit_id;
     /* Level 5, `late_spins`: a free-spin win that arrives after the conversion is held for
      * review. */
     bool reviews_late_spins;
 };
 
+/* The "links" are the two terms of level 4. */
 static inline bool bonus_terms_have_links(const struct bonus_terms *t)
 {
     return t->spins_reference.len > 0 || t->deposit_id.len > 0;

@@ -5,7 +5,8 @@
  * 1. The grant stores the rounds as pending.
  * 2. Before each request, the API steps to unconfirmed. That step is a compare-and-set on
  *    `attempts`, so of two callers who saw the same attempt, only one sends the next request.
- * 3. The provider's response leads to issued, or a refusal back to pending.
+ * 3. The provider's confirmation leads to issued. A refusal leads back to pending, unless an
+ *    earlier request may have succeeded.
  * Cancelled is final.
  *
  * Commands:

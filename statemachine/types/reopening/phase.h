@@ -52,7 +52,7 @@ struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
     uint32_t closings;              /* how often it has left the open phase */
-    /* The last record when it last entered or left the open phase. */
+    /* The ledger's last seq when the cluster last entered or left the open phase. */
     uint64_t opened_seq;
 
     /* The rejections (rejection.h) since the cluster last left the open phase. These four fields

@@ -112,7 +112,7 @@ size_t catalogue_disabled_offset(enum catalogue_kind kind)
     if (kind == CATALOGUE_KEY) {
         return 1; /* after the role */
     }
-    /* After the role and the origin. */
+    /* A principal's row has the byte after the role and the origin. */
     return kind == CATALOGUE_PRINCIPAL ? 1 + sizeof(uint64_t) : SIZE_MAX;
 }
 

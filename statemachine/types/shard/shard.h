@@ -32,7 +32,7 @@ enum {
 
 struct shard {
     struct slice name;
-    /* With its generation. A restore changes this name, which is how the restore is detected. */
+    /* Includes the cluster's generation. A restore changes this name, and is detected by that. */
     struct slice cluster_id;
     struct slice endpoints; /* base URLs, separated by commas */
     uint16_t weight;        /* its share of new players */
