@@ -1,4 +1,5 @@
-/* Runs another program and turns its failure into a fault. Any thread; a struct belongs to one. */
+/* Runs another program, such as age or rclone, and turns its failure into a fault that quotes the
+ * program's last messages. Any thread; a struct child belongs to one thread. */
 #ifndef FLORIN_ARCHIVE_CHILD_H
 #define FLORIN_ARCHIVE_CHILD_H
 
@@ -15,22 +16,26 @@ struct child {
     int messages; /* a memory file with its standard error */
 };
 
-/* Starts argv[0] from PATH. `in` and `out` stay the caller's; -1 stands for no input, and for
- * output that joins the messages. Returns 0, after which child_wait must follow, or -1. */
+/* Starts argv[0] from PATH, with the descriptors `in` and `out` as its standard input and output.
+ * The caller keeps both descriptors. If `in` is -1, the child reads /dev/null. If `out` is -1, the
+ * child's output joins its messages. Returns 0, after which the caller must call child_wait, or -1
+ * with the fault. */
 int child_start(struct child *c, const char *name, const char *const *argv, int in, int out,
                 struct fault *fault);
 
-/* The same with these variables in place of the caller's. */
+/* Like child_start, but the child gets `environment` in place of the caller's variables. */
 int child_start_with(struct child *c, const char *name, const char *const *argv,
                      char *const *environment, int in, int out, struct fault *fault);
 
-/* Waits for up to `ms`. child_wait must still follow. */
+/* Waits for up to `ms`, and returns whether the child has ended. The child is not reaped, so the
+ * caller must still call child_wait. */
 bool child_ends_within(const struct child *c, unsigned ms);
 
-/* The end of what it has written so far, on one line. */
+/* Copies the end of the child's messages so far into `text`, as one line of printable ASCII. */
 void child_last_messages(const struct child *c, char text[static CHILD_MESSAGE_BYTES + 1]);
 
-/* Returns 0 if it exited with 0. Otherwise -1, and the fault ends with its last messages. */
+/* Waits until the child ends, and releases it. Returns 0 if the child exited with 0. Otherwise
+ * returns -1, and the fault ends with the child's last messages. */
 int child_wait(struct child *c, struct fault *fault);
 
 #endif

@@ -10,8 +10,8 @@
 #include "statemachine/base/generation.h"
 #include "statemachine/base/ledger_time.h"
 
-/* A history's last seq is known only by replaying it. A refusal waits for that only if the base
- * backup has at most this many ledger entries, which is about a gigabyte. */
+/* Only a replay finds a history's last seq. The message of a refusal is worth that wait only if the
+ * base backup has at most this many ledger entries, which is about a gigabyte. */
 enum { LISTING_REPLAY_SEQ_MAX = 4000000 };
 
 static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
@@ -27,7 +27,9 @@ static int explain_no_base(const struct archive_target *t, const struct archive_
                      bases->files[0].seq, archive_time(bases->files[0].clock_ms, time));
 }
 
-/* An earlier base of the same history leads to the same state. One of another history does not. */
+/* Opens `base`, or else the newest earlier base backup of the same history that can be opened. Such
+ * a backup replays to the same state, whereas a backup of another history does not. If none opens,
+ * the fault is that of `base`. */
 static int open_base(struct replay *r, const struct archive_target *t,
                      const struct archive_bases *bases, const struct archive_file *base,
                      struct fault *fault)
@@ -52,7 +54,8 @@ static int open_base(struct replay *r, const struct archive_target *t,
 
 /* --- the histories --- */
 
-/* A time in the future comes from a wrong clock, and says nothing about the order. */
+/* Keeps the latest time seen. A time in the future comes from a wrong clock and says nothing about
+ * the order of the histories, so it is ignored. */
 static int note_time(void *context, uint64_t index, uint64_t time_ms)
 {
     uint64_t *latest_ms = context;
@@ -64,7 +67,8 @@ static int note_time(void *context, uint64_t index, uint64_t time_ms)
     return 0;
 }
 
-/* It reads two segments, because a disaster may have cut the last one short. */
+/* Returns the Unix time of a history's last entry, without applying any entry. The last two
+ * segments are read, because a disaster may have cut the last segment short. */
 static uint64_t end_ms(const struct archive_target *t, const struct archive_file *last_base)
 {
     struct replay reader = {.target = t};
@@ -86,7 +90,9 @@ static bool wants_latest(const struct archive_target *t)
     return t->seq == UINT64_MAX && t->time_ms == UINT64_MAX;
 }
 
-/* The result borrows `bases`, and the caller frees its `all`. */
+/* Lists the histories that have a base backup, with the end times that history.h needs. `chosen`
+ * names the history that has the point. The result borrows `bases`, and the caller frees its
+ * `all`. */
 static struct histories read_histories(const struct archive_target *t,
                                        const struct archive_bases *bases, const char *chosen)
 {
@@ -109,7 +115,8 @@ static struct histories read_histories(const struct archive_target *t,
     return list;
 }
 
-/* Returns false if *seq is only that of the last base backup. */
+/* Sets *seq to the history's last seq. If the history is too large to replay, or the replay fails,
+ * sets *seq to the seq of the last base backup and returns false. */
 static bool find_last_seq(const struct archive_target *t, const struct archive_file *last_base,
                           uint64_t *seq)
 {
@@ -159,7 +166,10 @@ static int check_overlap(const struct archive_target *t, const struct histories 
                      older->last_base->history, newer->last_base->history);
 }
 
-/* The newest history is the archive's latest point only if no older one has later entries. */
+/* For a target that is the archive's end. The newest history has the latest point only if no older
+ * history has later entries. Later entries of the same generation are an error. Later entries of
+ * another generation have already passed check_overlap, so they count as clock skew and give only a
+ * warning. */
 static int check_latest(struct replay *r, const struct histories *list, struct fault *fault)
 {
     const struct history *twin = history_outlasting(list, r->seal.clock_ms, true);
@@ -266,7 +276,8 @@ int choice_check_opened(struct replay *r, struct fault *fault)
 
 /* --- the replay --- */
 
-/* Whether some history of another shard reaches the target's time. */
+/* Whether `directory` belongs to another shard than the target's, and has a history that reaches
+ * the target's time. */
 static bool sibling_reaches(const struct archive_target *t, const char *directory)
 {
     struct archive_target other = *t;
@@ -284,8 +295,10 @@ static bool sibling_reaches(const struct archive_target *t, const char *director
     return reaches;
 }
 
-/* An idle shard writes no entries, so only other shards show that the archiver still ran. A later
- * history of the same cluster shows a gap instead. */
+/* Whether a history that ends before the target's time may end there because its shard was idle. An
+ * idle shard writes no log entries, so only another shard's archive can show that the archiver was
+ * still running. If the same cluster has a later history, the shard was not idle: its archive has a
+ * gap. */
 static bool may_be_idle(const struct replay *r, const struct archive_bases *bases)
 {
     const char *history = r->base.history;
@@ -341,8 +354,8 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
     }
     const struct archive_file *base = history_base(&bases, target);
     struct histories list = read_histories(target, &bases, base != NULL ? base->history : "");
-    /* A replay can take hours, so an overlap is looked for before it too. The time of a seq is not
-     * known yet; it is no earlier than that of its base. */
+    /* A replay can take hours, so look for an overlap before the replay as well as after it. The
+     * time of a target seq is not known yet, but is no earlier than the time of its base backup. */
     int rc =
         base == NULL || list.chosen == NULL
             ? 0

@@ -1,25 +1,37 @@
-/* Reaches a point of an archive: reads the facts that history.h decides from, and replays the
- * chosen history. The rules of replay.h apply. */
+/* Chooses the history and the base backup from which a target is restored, and replays them.
+ *
+ * An archive can hold several histories of one shard, and more than one may cover the target.
+ * history.h has the rules that choose among them. This module reads the facts that those rules need
+ * from the archive, and explains each refusal. choice_replay has four steps:
+ *  1. Take the last base backup before the target.
+ *  2. Refuse if another generation was live at the same time, unless the target names a history.
+ *  3. Replay. If the base backup is unusable, fall back on an earlier one of the same history.
+ *  4. Check the other histories again, now that the time of the point is known.
+ *
+ * Results, ownership and threads are as in replay.h. See also docs/reference/archive.md. */
 #ifndef FLORIN_ARCHIVE_CHOICE_H
 #define FLORIN_ARCHIVE_CHOICE_H
 
 #include "cluster-config/archive/replay.h"
 
-/* replay_open on the newest usable base before the target, replay_run, then choice_check_point.
- * Call replay_close after any result. */
+/* Does the four steps above, and leaves the restored state in *r. Call replay_close after any
+ * result. */
 int choice_replay(struct replay *r, const struct archive_target *target, struct fault *fault);
 
-/* Unless the target names a history, fails if another history puts the finished replay's point in
- * doubt. For an overlap of two generations, it lists the histories on stderr. If the target is the
- * archive's end, it warns of a newer history that has no base. */
+/* Step 4 alone, for a replay that has finished. Fails if another history puts the replay's point in
+ * doubt, and does nothing if the target names a history. If two generations overlap, both histories
+ * are described on stderr. If the target is the archive's end, and a newer history has no base
+ * backup, r->warning says so. */
 int choice_check_point(struct replay *r, struct fault *fault);
 
 /* Prints each history of the target's shard on stderr, with the time at which it ends. */
 void choice_list_histories(const struct archive_target *target);
 
-/* Fails if the finished replay ends in a restore that has not opened, although the target names no
- * history and an earlier cluster has one. That restore may have been a mistake, and its point would
- * be repeated unnoticed. It then lists the histories on stderr. */
+/* Guards against restoring a mistaken restore. Fails, and lists the histories on stderr, if all of
+ * these hold: the finished replay ends in a restored cluster that had not been opened yet, the
+ * archive has a history of an earlier cluster, and the target names no history. The operator may be
+ * restoring again because the first restore chose a wrong point, and the default history would
+ * repeat that point unnoticed. */
 int choice_check_opened(struct replay *r, struct fault *fault);
 
 #endif

@@ -16,8 +16,9 @@
 
 #include "cluster-config/archive/target.h"
 
-/* A generation may seem to outlast the start of its successor by less than this. The start comes
- * from the archiver's clock, and the end from the old leader's. */
+/* A generation may seem to outlast the start of its successor by less than this, which is taken for
+ * clock skew. The successor's start comes from the archiver's clock, and the old generation's end
+ * from its leader's clock. */
 enum { HISTORY_SKEW_MS = 60000 };
 
 /* A history that has a base backup. Times are Unix times. */
@@ -27,27 +28,32 @@ struct history {
     uint64_t ended_ms;                    /* of the last entry; 0 unless history_needs_end */
 };
 
-/* A shard's histories, oldest first, and the one among them that has the point. */
+/* A shard's histories, oldest first. `chosen` points to the history that has the wanted point. */
 struct histories {
     struct history *all;
     size_t n;
     const struct history *chosen;
 };
 
-/* The base from which the target is reached: the last one before it, in the newest history that has
- * such a base. NULL if there is none. */
+/* Returns the base backup from which to replay: the last one before the target, in the newest
+ * history that has such a backup. Returns NULL if there is none. */
 const struct archive_file *history_base(const struct archive_bases *bases,
                                         const struct archive_target *target);
 
-/* Whether the functions below read this history's `ended_ms`, which costs a download. */
+/* Whether the functions below read this history's `ended_ms`. Finding that time can cost a
+ * download, so the caller fills it in only where needed. `wants_latest` means that the target is
+ * the archive's end. */
 bool history_needs_end(const struct histories *list, const struct history *h, bool wants_latest);
 
-/* A history of another generation that puts the chosen one's point in doubt, or NULL. A point is in
- * doubt anywhere in the newer of two such histories, and in the older from the newer's start on. */
+/* Returns a history of another generation that overlaps the chosen history and puts the point at
+ * `point_ms` in doubt, or NULL. Of two overlapping histories, every point of the newer history is
+ * in doubt. A point of the older history is in doubt from the newer history's start on. */
 const struct history *history_overlapping(const struct histories *list, uint64_t point_ms);
 
-/* An older history that has entries after `end_ms`, where the chosen one ends, or NULL. Within one
- * generation, this means that a second archiver has uploaded to the same place for a while. */
+/* Returns an older history that has entries after `end_ms`, the end of the chosen history, or NULL.
+ * `same_generation` selects either the histories of the chosen one's generation or all the others.
+ * A result within one generation means that a second archiver has uploaded to the same place for a
+ * while. */
 const struct history *history_outlasting(const struct histories *list, uint64_t end_ms,
                                          bool same_generation);
 

@@ -203,7 +203,8 @@ int archive_list_bases(const char *shard_dir, const char *history, struct archiv
     return rc;
 }
 
-/* The buckets if `bucket` is NULL, else its segments. */
+/* Lists the history's buckets if `bucket` is NULL. Otherwise fetches that bucket, and lists its
+ * segments. */
 static int list_log(struct archive_remote *remote, const char *shard_dir, const char *history,
                     const struct dirent *bucket, struct archive_listing *out, struct fault *fault)
 {

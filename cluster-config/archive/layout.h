@@ -3,11 +3,16 @@
  *   DIR/shard-ID/TIME-CLUSTER/base/INDEX-SEQ-CLOCK.zst[.age]
  *                            /log/FIRST/FIRST-LAST.zst[.age]
  *
- * TIME-CLUSTER is a history: one cluster's log without a gap, and base backups taken along it.
- * Names alone say what a file covers, so an archiver needs no private key. Other names are ignored.
+ * TIME-CLUSTER is a history: one cluster's Raft log without a gap, and the base backups taken along
+ * that log. A base backup, or "base", is a whole copy of the state at a log index. A segment holds
+ * the log entries FIRST to LAST. Segments are grouped in directories called buckets, each named
+ * after its first entry, so that a reader lists and downloads only the buckets that it needs.
  *
- * Functions that return int give 0, or -1 with the fault. A missing directory is an empty one.
- * Any thread; a struct belongs to one thread at a time. */
+ * A file's name alone says what the file covers, so an archiver can continue an encrypted archive
+ * without the private key. Files with other names are ignored.
+ *
+ * Functions that return int give 0, or -1 with the fault. A missing directory counts as empty. Any
+ * thread; a struct belongs to one thread at a time. */
 #ifndef FLORIN_ARCHIVE_LAYOUT_H
 #define FLORIN_ARCHIVE_LAYOUT_H
 
@@ -45,19 +50,22 @@ char *archive_time(uint64_t unix_ms, char out[static ARCHIVE_TIME_BYTES]);
 void archive_history_name(uint64_t unix_ms, const char *cluster_id,
                           char out[static ARCHIVE_HISTORY_BYTES]);
 
-/* The cluster id within a history's name, or NULL if it is no such name. */
+/* Returns the cluster id within a history's name, as a pointer into `history`. Returns NULL if the
+ * text is not a history's name. */
 const char *archive_history_cluster(const char *history);
 
-/* The Unix time in such a name. */
+/* Returns the Unix time in a history's name. */
 uint64_t archive_history_began_ms(const char *history);
 
 /* The file's path below its shard's directory. Returns `out`. */
 char *archive_file_name(const struct archive_file *file, char out[static ARCHIVE_NAME_BYTES]);
 
-/* Reads the last component of such a path. The caller has set history, is_base and bucket. */
+/* Parses the last component of a file's path into *file, whose history, is_base and bucket the
+ * caller has set. Returns false unless archive_file_name would give exactly that name. */
 bool archive_file_parse(const char *name, struct archive_file *file);
 
-/* Directory entries in ascending order. Release it after any result. */
+/* Directory entries in ascending order, with numbers compared by value. Call
+ * archive_listing_release after any result. */
 struct archive_listing {
     struct dirent **entries;
     size_t n;
@@ -81,14 +89,18 @@ int archive_list_bases(const char *shard_dir, const char *history, struct archiv
 typedef int archive_visit_fn(void *context, const struct archive_file *segment,
                              struct fault *fault);
 
-/* Visits, in order, the segments that have entries beyond `after`. They may overlap or leave holes.
- * Returns 0, -1, or the visitor's other result. Memory does not grow with their number.
- * Here and below, `remote` is NULL if all files are local. */
+/* Visits, in order, the segments that have entries beyond the log index `after`. Segments may
+ * overlap or leave holes, which the visitor must check. Returns 0, -1, or the visitor's first
+ * result other than 0. Only one bucket is listed at a time.
+ *
+ * Here and below, each bucket is fetched from `remote` before it is listed. `remote` is NULL if all
+ * files are local. */
 int archive_each_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
                          uint64_t after, archive_visit_fn *visit, void *context,
                          struct fault *fault);
 
-/* The newest segment, and the number of segments in its directory: 0 if the history has none. */
+/* Finds the history's newest segment, and counts the segments in that segment's bucket. If the
+ * history has no segment, *n_in_bucket is 0 and *segment is unchanged. */
 int archive_last_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
                          struct archive_file *segment, size_t *n_in_bucket, struct fault *fault);
 

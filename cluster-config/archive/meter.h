@@ -19,7 +19,8 @@ struct stage_meter {
 
 struct stage_meter stage_meter_begin(const char *stage);
 
-/* `done` and `total` have any one unit. It is cheap enough to call for each buffer or file. */
+/* `done` and `total` may have any unit, but the same one. The call is cheap enough to make for each
+ * buffer or file. */
 void stage_meter_show(struct stage_meter *m, uint64_t done, uint64_t total);
 
 /* Clears a terminal's line. */

@@ -107,7 +107,8 @@ int packed_write(struct packed_content from, const struct packed_recipients *rec
     close(ends[0]);
     int rc = started == 0 ? compress_content(from, ends[1], fault) : -1;
     close(ends[1]);
-    /* If both fail, age has the cause. */
+    /* If both the compression and age fail, age's fault wins, because age closing the pipe is what
+     * made the write fail. */
     return started != 0 || child_wait(&age, fault) != 0 ? -1 : rc;
 }
 
@@ -123,14 +124,16 @@ static int deliver(struct packed_content to, const uint8_t *data, size_t len, st
     return 0;
 }
 
-/* A packed file that is being read. Its offset tells the progress, also while age reads it. */
+/* A packed file that is being read. The offset of `fd` gives the progress. That also works while
+ * age reads the file, because a child shares the offset. */
 struct source {
     int fd;
     uint64_t bytes;
     struct stage_meter *meter; /* or NULL */
 };
 
-/* Returns 0, -1, or 1 with a fault if the input ends within the frame. */
+/* Returns 0, or -1 with the fault. Returns 1, also with a fault, if the input ends within the zstd
+ * frame: the cause may then be that age has failed. */
 static int decompress(ZSTD_DCtx *zstd, const struct source *file, int from,
                       struct packed_content to, struct fault *fault)
 {
@@ -142,7 +145,8 @@ static int decompress(ZSTD_DCtx *zstd, const struct source *file, int from,
         if (file->meter != NULL && file->meter->is_shown) {
             stage_meter_show(file->meter, (uint64_t)lseek(file->fd, 0, SEEK_CUR), file->bytes);
         }
-        /* zstd takes a frame's last byte only after it has delivered everything. */
+        /* zstd consumes a frame's last byte only after it has delivered all output, so no flush is
+         * needed after this loop. */
         for (ZSTD_inBuffer in = {packed, (size_t)n, 0}; in.pos < in.size;) {
             ZSTD_outBuffer out = {plain, sizeof plain, 0};
 
@@ -177,7 +181,7 @@ static int decrypt(ZSTD_DCtx *zstd, const struct source *file, const char *ident
     close(ends[1]);
     int rc = started == 0 ? decompress(zstd, file, ends[0], to, fault) : -1;
     close(ends[0]);
-    /* After an error of ours, age only reports the closed pipe. */
+    /* If decompress has failed by itself, keep its fault: age would only report the closed pipe. */
     return started != 0 || child_wait(&age, rc < 0 ? &secondary : fault) != 0 ? -1 : rc;
 }
 

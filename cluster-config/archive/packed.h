@@ -12,13 +12,15 @@
 
 enum { PACKED_RECIPIENTS_MAX = 16 };
 
-/* Each is a public key, or the path of a file of public keys. None: no encryption. */
+/* Those who can decrypt a file. Each element is a public key, or the path of a file of public keys.
+ * With no element, files are not encrypted. */
 struct packed_recipients {
     const char *keys[PACKED_RECIPIENTS_MAX];
     size_t n;
 };
 
-/* Content is a file's, from its start, or else in memory. */
+/* Where the plain content is read from or written to: the file `fd`, or `memory` if `fd` is -1. A
+ * file that is packed is read from its start. Both are borrowed. */
 struct packed_content {
     int fd; /* -1 if there is none */
     struct bytes *memory;
@@ -29,12 +31,13 @@ struct packed_content {
 int packed_write(struct packed_content from, const struct packed_recipients *recipients, int out,
                  struct fault *fault);
 
-/* Appends the content of the file at `path`. `identity` is the path of age's private keys, or NULL
- * for a file that is not encrypted. After -1, `to` may hold a part. */
+/* Decodes the file at `path`, and appends its content to `to`. `identity` is the path of age's
+ * private keys, or NULL for a file that is not encrypted. After a failure, `to` may hold a part of
+ * the content. */
 int packed_read(const char *path, const char *identity, struct packed_content to,
                 struct fault *fault);
 
-/* The same, and it shows its progress on the meter. */
+/* Like packed_read, but shows the progress on `meter`. */
 int packed_read_watched(const char *path, const char *identity, struct packed_content to,
                         struct stage_meter *meter, struct fault *fault);
 

@@ -31,11 +31,13 @@ struct plan {
 /* The caller owns the result. */
 json_t *plan_to_json(const struct plan *plan);
 
-/* Leaves clock_ms zero. */
+/* Parses a plan's JSON. The time in the file is only for people, so each seal's clock_ms stays
+ * zero. */
 int plan_parse(struct slice text, struct plan *plan, struct fault *fault);
 int plan_read(const char *path, struct plan *plan, struct fault *fault);
 
-/* The point of the cluster with this configured id, or NULL. */
+/* Returns the point of the cluster whose configured id, without a generation, is `cluster_id`.
+ * Returns NULL if the plan has no such point. */
 const struct plan_point *plan_find(const struct plan *plan, const char *cluster_id);
 
 #endif

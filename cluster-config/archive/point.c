@@ -28,6 +28,8 @@ int point_open_archive(struct point *p, const struct archive_target *target, str
 {
     int rc = choice_replay(&p->replay, target, fault);
 
+    /* A replay skips files that it cannot read, so it can succeed although a download has failed.
+     * Its result would then lack data that the remote has. */
     if (target->remote != NULL && target->remote->failure.text[0] != '\0') {
         rc = fault_set(fault, "%s", target->remote->failure.text);
     }

@@ -15,19 +15,23 @@ struct point {
     struct replay replay; /* all zero for a backup */
 };
 
-/* Both borrow their argument. Call point_close after any result. */
+/* The two ways to fill in a point. Each borrows its `file` or `target` until point_close. Call
+ * point_close after any result. */
 int point_find_backup(struct point *p, const char *file, struct fault *fault);
 int point_open_archive(struct point *p, const struct archive_target *target, struct fault *fault);
 
-/* point_find_backup reads only the seal, and this opens the machine. Neither checks the digest. */
+/* Opens the machine of a backup, of which point_find_backup has read only the seal. Neither
+ * function checks the backup's digest. */
 int point_open_backup(struct point *p, struct fault *fault);
 
-/* Of the backup, or of the base from which the archive's point was reached. Borrowed. */
+/* Returns the digest of the backup or, for a point of an archive, of the base backup from which the
+ * point was replayed. The result borrows from *p. */
 const uint8_t *point_backup_digest(const struct point *p);
 
 void point_close(struct point *p);
 
-/* The names in a state's shard map. Without one, it is the home shard and the only shard. */
+/* The shards in a state's shard map, and the state's own shard. A state without a map is the home
+ * shard, and the only shard. */
 struct shard_names {
     char own[SHORT_ID_MAX + 1];
     char all[SHARDS_MAX][SHORT_ID_MAX + 1];

@@ -13,7 +13,7 @@
 
 enum { LOOK_EVERY_MS = 500 };
 
-/* Whether the "NAME=VALUE" is one of rclone's variables that rclone.h excepts. */
+/* Whether this "NAME=VALUE" is kept from rclone, for the reason that rclone.h gives. */
 static bool is_withheld(const char *variable)
 {
     static const char *const prefixes[] = {

@@ -10,8 +10,8 @@
 
 #include "statemachine/base/report.h"
 
-/* The remote's files and directories down to `depth`, as an array of {Path, IsDir}. The caller owns
- * it. Output that is anything else is an error. */
+/* Lists the remote's files and directories down to `depth`. *entries gets an array of {Path,
+ * IsDir}, which the caller owns. Any other output of rclone is an error. */
 int rclone_list(const char *remote, unsigned depth, json_t **entries, struct fault *fault);
 
 /* Copies the file or directory `name`, which starts with a slash, to the same name below `dir`.

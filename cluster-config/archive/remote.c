@@ -133,8 +133,8 @@ static bool is_placeholder(const char *path)
     return entry == NULL;
 }
 
-/* A placeholder is replaced whole or not at all. Half a bucket would pass for the end of the log.
- */
+/* Downloads beside the placeholder and then renames, so that the placeholder is replaced whole or
+ * not at all. Half a bucket would pass for the end of the log. */
 static void fill_placeholder(struct archive_remote *remote, const char *path, const char *stage)
 {
     const char *name = path + strlen(remote->dir);

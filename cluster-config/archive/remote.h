@@ -1,10 +1,17 @@
-/* An archive on an rclone remote, of which a local directory holds only what has been read.
+/* Reads an archive from an rclone remote on demand, so that a restore downloads only the base
+ * backup and the segments that its point needs.
  *
- * The directory has every history, an empty file for each base backup, and an empty directory for
- * each bucket of segments. So a reader sees the whole archive, and fetches a base or a bucket when
- * it gets there. The file ARCHIVE_DOWNLOAD_NOTE marks the directory as such a download. A reader
- * that has no remote then fails when it gets to a placeholder, instead of taking it for the end of
- * the archive. A full `rclone copy` fills every placeholder, and so makes the directory whole.
+ * A local directory mirrors the remote with placeholders: it has every history, an empty file for
+ * each base backup, and an empty directory for each bucket of segments. A reader can therefore list
+ * the whole archive, and fetches a base backup or a bucket when it gets there.
+ *
+ * A part that was not downloaded never passes for the end of the archive:
+ *  - A placeholder is replaced whole or not at all.
+ *  - The file ARCHIVE_DOWNLOAD_NOTE marks the directory as a partial download. A later reader that
+ *    has no remote fails when it gets to a placeholder.
+ *  - The first failure is kept, and every later fetch fails with it.
+ *
+ * A full `rclone copy` fills every placeholder, and so makes the directory whole.
  *
  * Functions give 0, or -1 with the fault. A struct belongs to one thread. */
 #ifndef FLORIN_ARCHIVE_REMOTE_H
@@ -19,19 +26,22 @@
 struct archive_remote {
     const char *name; /* borrowed; NULL for an earlier download, into which nothing is fetched */
     const char *dir;  /* borrowed */
-    /* Empty, or why nothing more is fetched. Readers pass over unreadable files, so their result
-     * counts only while this is empty. */
+    /* Empty, or the failure that has ended all fetching. Readers skip unreadable files, so a
+     * reader's result counts only if this is still empty afterwards. */
     struct fault failure;
 };
 
-/* Lists the remote `name` into `dir`. It keeps the files that `dir` already has. */
+/* Lists the remote `name`, and creates the placeholders in `dir`. Files that `dir` already has are
+ * kept. */
 int archive_remote_open(struct archive_remote *remote, const char *name, const char *dir,
                         struct fault *fault);
 
-/* Returns `storage`, set up without a name, if `dir` is an earlier download. Otherwise NULL. */
+/* If `dir` is an earlier partial download, sets up *storage to detect its placeholders without
+ * fetching anything, and returns `storage`. Otherwise returns NULL. */
 struct archive_remote *archive_remote_of_download(struct archive_remote *storage, const char *dir);
 
-/* Brings a base or a bucket below `dir` up to date. With a NULL remote it does nothing. */
+/* Brings the base backup or bucket at `path`, which lies below remote->dir, up to date. Does
+ * nothing if `remote` is NULL. */
 int archive_remote_fetch(struct archive_remote *remote, const char *path, struct fault *fault);
 
 #endif

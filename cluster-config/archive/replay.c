@@ -1,3 +1,14 @@
+/* replay.h has the guarantees. Two kinds of target need more than one pass over the log.
+ *
+ * A seq. Only applying a command shows whether it books a ledger entry beyond the target, and a
+ * command cannot be taken back. So the first pass runs until it overshoots, and notes the command.
+ * The second pass starts from the last checkpoint, and stops before that command. A command that
+ * cannot be applied is handled in the same way, which finds the last point that can be restored.
+ *
+ * A time. A leader whose clock was in the future has written entries with times beyond the target,
+ * although they were booked before it. So if the entry that stops the replay jumps ahead, the
+ * replay scans the following times. If they come back to the target or before it, the clock was
+ * wrong, and the replay continues. */
 #include "cluster-config/archive/replay.h"
 
 #include <errno.h>
@@ -17,7 +28,8 @@
 
 enum { CHECKPOINT_BYTES = 64 << 20, RESIDENT_BYTES = 256 << 20, IDENTITY_TRIES = 3 };
 
-/* Results of a step, besides 0 and -1. */
+/* Results of applying the log, besides 0 (go on) and -1. REACHED: the replay stands where it should
+ * stop. OVERSHOT: the machine has applied a command too many, or has failed in one. */
 enum { REACHED = 1, OVERSHOT = 2 };
 
 static int unpack(const struct replay *r, const struct archive_file *file, struct packed_content to,
@@ -42,7 +54,7 @@ static int unpack(const struct replay *r, const struct archive_file *file, struc
     int rc = packed_read_watched(path, identity, to, &meter, fault);
 
     stage_meter_end(&meter);
-    /* An earlier base would not fit either. */
+    /* A full disk ends all downloads, because an earlier base backup would not fit either. */
     if (rc != 0 && remote != NULL && strstr(fault->text, strerror(ENOSPC)) != NULL) {
         fault_set(&remote->failure, "%s has no room for the base backup", r->directory);
     }
@@ -58,7 +70,8 @@ static int blame(const struct archive_file *file, struct fault *fault)
     return fault_set(fault, "%s: %s", archive_file_name(file, name), cause.text);
 }
 
-/* Without the filter of known ids, every new id would be looked up in the store. */
+/* Loads the Bloom filter of known ids when the machine asks for that. Without the filter, every new
+ * id would be looked up in the store. */
 static int read_ids(struct machine *m, struct fault *fault)
 {
     const atomic_bool never = false;
@@ -180,7 +193,9 @@ static int check_chain(struct replay *r, const uint8_t *head, struct fault *faul
                      d->index, d->seq, d->hash);
 }
 
-/* Returns REACHED if it stopped within the entry, which is then complete for the machine. */
+/* Applies the commands of one log entry. Returns 0, -1, OVERSHOT, or REACHED if the replay stops
+ * before or within the entry. An entry that was applied in part is ended here, so that the machine
+ * can be checkpointed. */
 static int apply_commands(struct replay *r, const struct log_page_entry *e, struct fault *fault)
 {
     struct entry_header header;
@@ -313,7 +328,7 @@ void replay_each_time(struct replay *r, const char *history, uint64_t after, rep
                          &scan, &ignored);
 }
 
-/* Shows how far the replay is by the measure in which its end is known. */
+/* Shows the progress in the unit of the target: time, seq, or else log index. */
 static void show_progress(struct replay *r)
 {
     const struct archive_target *t = r->target;
@@ -383,6 +398,8 @@ static int apply_log(struct replay *r, struct fault *fault)
     return rc;
 }
 
+/* Looks for a later entry whose time is back at the target or before it. Ends the scan when it
+ * finds such an entry, or when none can be expected any more. */
 static int find_return(void *context, uint64_t index, uint64_t time_ms)
 {
     struct replay *r = context;
@@ -392,12 +409,13 @@ static int find_return(void *context, uint64_t index, uint64_t time_ms)
         r->wrong_clock_until = index;
         return REACHED;
     }
-    /* By the wrong clock, more time has passed than was left until the target. */
+    /* Give up once more time has passed on the suspect clock than was left until the target. A
+     * correct clock would be beyond the target by now. */
     return time_ms > r->stop_ms + (target_ms - r->seal.clock_ms) + CLOCK_STEP_MAX_MS ? REACHED : 0;
 }
 
-/* Whether the entry that stopped the replay came from a clock that was in the future, and was set
- * back before the target time. */
+/* Whether the entry that stopped the replay came from a clock that was in the future, and that was
+ * set back before the target's time. If so, wrong_clock_until lets the replay pass that entry. */
 static bool clock_returns(struct replay *r)
 {
     uint64_t applied = machine_applied_index(r->machine);
@@ -409,7 +427,9 @@ static bool clock_returns(struct replay *r)
     return r->wrong_clock_until > applied;
 }
 
-/* The state's pages depend on the base and on this process, so the digest covers the position. */
+/* Checkpoints the state, and completes the seal. The bytes of the LMDB file depend on the base
+ * backup and on this process, so the digest covers the position instead. Every node that replays to
+ * the same point therefore gets the same digest. */
 static int finish(struct replay *r, struct fault *fault)
 {
     struct backup_seal *seal = &r->seal;
@@ -443,7 +463,8 @@ int replay_doubt_base(const struct replay *r, struct fault *fault)
                      archive_file_name(&r->base, name));
 }
 
-/* Adds the last point to the fault. Returns -1. */
+/* Adds the last point that can be restored to the fault. After a divergence, that is the last seq
+ * at which the replay agreed with the leader. Returns -1. */
 static int name_last_point(const struct replay *r, struct fault *fault)
 {
     char time[ARCHIVE_TIME_BYTES];
@@ -468,8 +489,9 @@ int replay_run(struct replay *r, struct fault *fault)
     while (rc == REACHED && clock_returns(r)) {
         rc = apply_log(r, fault);
     }
-    /* Only applying a command shows that it passes the seq. Commands without a record, such as an
-     * exclusion, may precede it and must be kept. */
+    /* The second pass. It stops just before the command that overshot, and not as soon as the
+     * target's seq is booked, because commands without a ledger entry, such as an exclusion, may
+     * lie in between and must be kept. */
     if (rc == OVERSHOT) {
         rc = open_machine(r, fault) != 0 ? -1 : apply_log(r, fault);
     }

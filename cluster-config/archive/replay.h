@@ -1,9 +1,17 @@
 /* Rebuilds a state from an archive: unpacks a base backup, then applies the later log entries with
  * the production state machine. The archive is only read.
  *
- * The state lies unencrypted in a private directory under the target's work_dir until
- * replay_close. Functions that return int give 0, or -1 with the fault. A struct replay belongs to
- * one thread, and borrows its target. */
+ * A replay that succeeds has the state that the cluster had at the target. It checks that each file
+ * holds what its name says, that no log entry is missing, and that its own hash chain contains the
+ * chain heads that the leader put into the log. Where the replay stops depends on the target:
+ *   a time        before the first log entry with a later time
+ *   a seq         before the first command that would book a ledger entry beyond that seq
+ *   a log index   after that entry
+ *   none          at the end of the history
+ *
+ * The state lies unencrypted in a private directory under the target's work_dir until replay_close.
+ * Functions that return int give 0, or -1 with the fault. A struct replay belongs to one thread,
+ * and borrows its target. */
 #ifndef FLORIN_ARCHIVE_REPLAY_H
 #define FLORIN_ARCHIVE_REPLAY_H
 
@@ -12,7 +20,7 @@
 #include "statemachine/backup.h"
 #include "statemachine/divergence.h"
 
-/* Added to state_path, it names the base's report database, if it has one. */
+/* Appended to state_path, this names the base backup's report database, if the backup has one. */
 #define REPLAY_REPORTS_SUFFIX "-reports"
 
 struct replay {
@@ -22,9 +30,12 @@ struct replay {
     char directory[ARCHIVE_PATH_MAX];
     char state_path[ARCHIVE_PATH_MAX]; /* the LMDB file */
     struct machine *machine;
-    /* The position reached. Its digest names that position, whichever base led there. */
+    /* The position reached. After replay_run, the seal's digest identifies that position, and is
+     * the same whichever base backup the replay began with. */
     struct backup_seal seal;
-    /* The first command beyond the target's seq, or that cannot be applied, once it is known. */
+    /* Once known, the command before which the second pass stops (see replay.c): the first that
+     * goes beyond the target's seq, or that cannot be applied. `stop_command` counts from 0 within
+     * the log entry, and `overshot_seq` is the seq after the command that went too far. */
     uint64_t stop_index;
     uint32_t stop_command;
     uint64_t overshot_seq;
@@ -40,12 +51,14 @@ struct replay {
     uint64_t last_index; /* of the history, if the meter needs it */
 };
 
-/* Unpacks and checks one base. Call replay_close after any result. */
+/* Unpacks the base backup into a new private directory, checks it against its name, and opens
+ * r->machine on it. Call replay_close after any result. */
 int replay_open(struct replay *r, const struct archive_target *target,
                 const struct archive_file *base, struct fault *fault);
 
-/* Fails if the identity opens none of the first segments around that base. This spares the download
- * of base backups that it cannot open either. */
+/* Tries the target's private key on up to three segments from that base backup on, and fails if it
+ * can read none of them. Segments are small, so a wrong key is found before a large base backup is
+ * downloaded in vain. */
 int replay_try_identity(const struct archive_target *target, const struct archive_file *base,
                         struct fault *fault);
 
@@ -53,14 +66,16 @@ int replay_try_identity(const struct archive_target *target, const struct archiv
  * before the target; the fault then names the last point that can be restored. */
 int replay_run(struct replay *r, struct fault *fault);
 
-/* Adds to the fault what to do if the base came from a faulty node. Returns -1. */
+/* Adds to the fault how to try an earlier base backup, in case this one came from a faulty node.
+ * Returns -1. */
 int replay_doubt_base(const struct replay *r, struct fault *fault);
 
 /* Return 0 to continue. */
 typedef int replay_time_fn(void *context, uint64_t index, uint64_t time_ms);
 
-/* Visits the time of each command entry of any history behind `after`, without applying it. Skips
- * what it cannot read. */
+/* Visits the Unix time of each log entry with commands beyond the index `after`, without applying
+ * the entry. `history` need not be the replay's own, and *r needs only its target. Unreadable
+ * segments are skipped. */
 void replay_each_time(struct replay *r, const char *history, uint64_t after, replay_time_fn *visit,
                       void *context);
 

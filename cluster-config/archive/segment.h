@@ -19,12 +19,12 @@ struct segment_reader {
     struct cursor pages, entries;
 };
 
-/* Checks that `data` is whole and is what the file's name says. Returns 0 with a reader that
- * borrows `data`, or -1 with the fault. */
+/* Checks that `data` is a whole segment, with the history and the entries that the file's name
+ * gives. Returns 0 with a reader that borrows `data`, or -1 with the fault. */
 int segment_open(struct segment_reader *reader, struct slice data, const struct archive_file *file,
                  struct fault *fault);
 
-/* False at the end. */
+/* Reads the next log entry, which borrows from the segment's data. Returns false at the end. */
 bool segment_next(struct segment_reader *reader, struct log_page_entry *entry);
 
 #endif

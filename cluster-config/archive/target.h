@@ -17,21 +17,24 @@ struct archive_target {
     const char *history;  /* NULL: any */
     const char *identity; /* the path of age's private keys, or NULL */
     const char *work_dir; /* where it is replayed; NULL: $TMPDIR, or /var/tmp */
-    /* The state before the first command that would pass either. UINT64_MAX: no limit. */
+    /* The target is the state before the first command that would go beyond this seq or this Unix
+     * time. In these four fields, UINT64_MAX means no limit. */
     uint64_t seq, time_ms;
-    uint64_t index;      /* the last entry to apply; likewise */
-    uint64_t base_index; /* the newest base backup to try; likewise */
+    uint64_t index;      /* the last log entry to apply */
+    uint64_t base_index; /* the log index of the newest base backup to try */
 };
 
-/* Whether any is given that only an archive takes, and the error if the source is none. */
+/* archive_options_given tells whether an option that only an archive takes is given. This is the
+ * error for such an option if the source is not an archive. */
 #define ARCHIVE_OPTIONS_MISPLACED                                                                  \
     "--identity, --history, --to-seq and --to-time need the directory of an archive"
 bool archive_options_given(const struct archive_options *options);
 
 bool archive_is_directory(const char *path);
 
-/* Returns 0, or -1 with a usage error. Without a shard, `dir` must have exactly one. The target
- * borrows `dir` and the options' strings, and a copy of the target borrows the original. */
+/* Fills in *target from the options. Returns 0, or -1 with a usage error. If the options name no
+ * shard, `dir` must have exactly one. The target borrows `dir` and the options' strings. It can
+ * point into itself, so a copy is valid only as long as the original. */
 int archive_target_read(struct archive_target *target, const char *dir,
                         const struct archive_options *options, struct fault *fault);
 

@@ -20,7 +20,8 @@ bool process_ends_within(pid_t child, unsigned ms, int *status)
     return ended != 0;
 }
 
-/* Replaces a path with the start of that file, or with "". */
+/* `text` holds a path. Replaces the path with the start of that file's content, or with "" if the
+ * file cannot be read. */
 static void load(char text[static TEXT_BYTES])
 {
     int fd = open(text, O_RDONLY | O_CLOEXEC);

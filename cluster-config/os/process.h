@@ -1,5 +1,6 @@
-/* A child process together with its descendants. They stay in the caller's process group, so that
- * they can ask at its terminal and get its interrupts. Any thread. */
+/* Watches and signals a child process together with its descendants. The child gets no process
+ * group of its own, so that it can prompt at the caller's terminal and receives the caller's
+ * interrupts. The descendants are therefore found through /proc. Any thread. */
 #ifndef FLORIN_CLUSTER_CONFIG_PROCESS_H
 #define FLORIN_CLUSTER_CONFIG_PROCESS_H
 
@@ -10,8 +11,9 @@
 /* Waits for about `ms`. If it returns true, the child is reaped, and *status is waitpid's. */
 bool process_ends_within(pid_t child, unsigned ms, int *status);
 
-/* Sends `signal`, unless that is 0, to the process and its descendants. Returns a number that
- * changes whenever one of them reads or writes. */
+/* Sends `signal`, unless that is 0, to the process and its descendants. Returns the sum of their
+ * I/O counters, which changes whenever one of the processes reads or writes. A caller compares two
+ * sums to see whether there was progress. */
 uint64_t process_visit(pid_t pid, int signal);
 
 #endif
