@@ -1,8 +1,17 @@
+/* decide.h has the rules. For each shard, `look` first merges the nodes' facts into a view. Then
+ * one of three functions chooses the move:
+ *   begin    no new generation is known to have had a leader: stop the nodes, and recover them
+ *   finish   a new generation has or may have committed: bring in its other voters, and clean up
+ *   undo     take the recoveries back, and start the old members again
+ *
+ * Each is a list of refusals and steps in order of priority, joined by ||. `refuse` and `take`
+ * return false for an empty set of nodes, so the first that applies to some node is the move. */
 #include "cluster-config/site/decide.h"
 
 #include <sys/param.h>
 
-/* The exploration in tests/failover leaves out one refusal at a time, and must notice each. */
+/* The exploration in tests/failover defines this to leave out one refusal at a time. It must then
+ * find a failure, which shows that the refusal is needed. */
 #ifndef SITE_OMITS
 #define SITE_OMITS(refusal) false
 #endif
@@ -10,13 +19,15 @@
 /* What the reached nodes of a shard know together. */
 struct view {
     const struct site_group *g;
-    node_set recovered; /* they keep the log of an earlier generation */
+    node_set recovered; /* these nodes still keep the log of an earlier generation */
     node_set tentative; /* recovered, and not known to have had a leader in the new generation */
     struct site_members newest; /* of the newest generation that has or may have committed */
-    struct site_members origin; /* what a failover made it from; zero once it has had standbys */
-    node_set current;           /* readable, and in the newest generation */
-    node_set standbys;          /* those of the newest generation that can begin a failover */
-    node_set heirs;             /* the voters with which the failover from `origin` can finish */
+    /* The members from which a failover made `newest`; zero if that is unknown, or if `newest` has
+     * standbys of its own. */
+    struct site_members origin;
+    node_set current;  /* readable, and in the newest generation */
+    node_set standbys; /* the standbys of `newest` that can begin a failover */
+    node_set heirs;    /* the voters with which the failover from `origin` can finish */
 };
 
 static bool refuse(struct site_move *m, enum site_refusal refusal, node_set nodes)
@@ -60,7 +71,8 @@ static bool ends_later(const struct site_node *a, const struct site_node *b)
                                         : a->last_index > b->last_index;
 }
 
-/* The one of these nodes whose log ends last, or none of none. */
+/* Returns the node whose log ends last, by term and then by index. An empty set gives an empty
+ * set. */
 static node_set latest(const struct site_group *g, node_set nodes)
 {
     node_set best = first_of(nodes);
@@ -95,7 +107,8 @@ static node_set based_on(const struct view *v, uint64_t generation)
     return found;
 }
 
-/* A node may have missed a change of the members, so the latest change counts. */
+/* Returns the generation's members. A node may have missed a change of the members, so the
+ * configuration with the highest log index counts. */
 static struct site_members members_of(const struct site_group *g, uint64_t generation)
 {
     struct site_members best = {.generation = generation};
@@ -113,6 +126,9 @@ static struct site_members members_of(const struct site_group *g, uint64_t gener
     return best;
 }
 
+/* Sets `origin` and `heirs` if the newest generation looks like the result of a failover, which
+ * makes every member a voter. A voter that is still on the origin's data is an heir too, provided
+ * that some reached node has the lead log for it to follow. */
 static void find_heirs(struct view *v)
 {
     node_set made = v->current & v->recovered;
@@ -128,8 +144,10 @@ static void find_heirs(struct view *v)
     v->heirs &= v->newest.voters;
 }
 
-/* A generation that had a leader may have committed. But it has not, if another one that was made
- * from the same data is known to have. */
+/* Returns the newest generation that has or may have committed. A recovered generation that has had
+ * a leader may have committed, even if no reached node knows so. The exception is a generation
+ * whose origin is already known to be replaced: another generation made from the same data has
+ * committed, so this one has not. */
 static uint64_t newest_generation(const struct view *v)
 {
     const struct site_group *g = v->g;
@@ -185,7 +203,8 @@ static bool refuse_unfenced(const struct site_group *g, struct site_members old,
                   set_size(loose & ~old.voters) > 1 ? loose : loose & old.voters);
 }
 
-/* Brings every named node into the generation that `team` has, and starts it. */
+/* Brings every named node into the generation of the nodes in `team`, which have been recovered
+ * already. Then starts the named nodes, and waits until they serve. */
 static bool join(const struct view *v, node_set team, struct site_move *m)
 {
     const struct site_group *g = v->g;
@@ -209,7 +228,8 @@ static void finish(const struct site *site, const struct view *v, struct site_mo
     {
         const struct site_node *node = &g->nodes[n];
 
-        /* A recovery that began later, and was left behind, stays disabled without a mark. */
+        /* A node whose abandoned recovery has a later generation gets no mark. It only stays
+         * disabled. */
         unmarked |= only_if(node->now.generation < m->generation && node->successor < m->generation,
                             NODE_BIT(n));
     }
@@ -224,7 +244,10 @@ static void finish(const struct site *site, const struct view *v, struct site_mo
            take(m, STEP_CLEAN, g->named & v->recovered));
 }
 
-/* The nodes of a recovery that has begun on the named nodes and suits all of them, or none. */
+/* Looks for an interrupted recovery that can be continued with the named nodes, and returns the
+ * nodes that it has recovered so far, or none. All named nodes must be voters of that recovery, and
+ * a majority of them. If some have yet to follow, the lead log must still exist, and their own logs
+ * must not end later than the recovered log. */
 static node_set begun_team(const struct view *v)
 {
     const struct site_group *g = v->g;
@@ -244,7 +267,9 @@ static node_set begun_team(const struct view *v)
     return 0;
 }
 
-/* The lead is the named node whose log ends last. An old member may have a tail for it. */
+/* Returns the lead: the named node whose log ends last. Also sets m->source to the old member with
+ * the latest tail for the lead, among those that are not fenced and whose log reaches back to the
+ * end of the lead's log. m->unsaved gets the old members that have still later entries. */
 static node_set choose_lead(const struct view *v, struct site_move *m)
 {
     const struct site_group *g = v->g;
@@ -279,8 +304,9 @@ static bool refuse_beginning(const struct site *site, const struct view *v, stru
            refuse_unfenced(g, v->newest, m);
 }
 
-/* No new generation is known to have committed. A recovery that does not suit the named nodes is
- * taken back. Only a stopped node can tell where its log ends, and that its recovery is pending. */
+/* No new generation is known to have committed. An interrupted recovery is continued if it suits
+ * the named nodes, and is taken back otherwise. The nodes are stopped first, because only a stopped
+ * node can tell exactly where its log ends, and whether its recovery is pending. */
 static void begin(const struct site *site, const struct view *v, struct site_move *m)
 {
     const struct site_group *g = v->g;
@@ -300,6 +326,8 @@ static void begin(const struct site *site, const struct view *v, struct site_mov
     }
 }
 
+/* If every named node already serves as a voter, and keeps nothing of a recovery, there is nothing
+ * to do. */
 static void fail_over(const struct site *site, const struct view *v, struct site_move *m)
 {
     const struct site_group *g = v->g;
@@ -314,8 +342,9 @@ static void fail_over(const struct site *site, const struct view *v, struct site
     }
 }
 
-/* A generation commits on at least two standbys. So none has, if all standbys but one show that
- * they have had no leader in a later generation. The named hosts only lead to the others. */
+/* An undo needs proof that no new generation has committed. A commit takes at least two of the
+ * standbys, so the proof is that all standbys but one have had no leader in a later generation.
+ * Every standby counts, named or not: the named hosts serve only to find the other members. */
 static void undo(const struct view *v, struct site_move *m)
 {
     const struct site_group *g = v->g;
@@ -346,7 +375,8 @@ static void decide_shard(const struct site *site, const struct site_group *g, st
     }
 }
 
-/* Once the new generation is open, the archiver may rightly run again. */
+/* A failover stops the archivers only while it is under way. After the failover the operator may
+ * have started an archiver again, and a repeated command must leave that archiver alone. */
 static void decide_archivers(const struct site *site, bool under_way, struct site_move *m)
 {
     const struct site_group *g = &site->archivers;

@@ -1,9 +1,23 @@
-/* The decision of a failover or an undo: from the hosts' facts to the next step, or to a refusal
- * with its way out. Pure; any thread. docs/reference/failover.md gives the reasons for each rule.
+/* Decides the next step of a failover or of its undo from the hosts' facts, or refuses and says
+ * what to do instead. Pure; any thread.
  *
- * The caller surveys the hosts, runs the step that site_decide names, and surveys again. A run
- * must first cancel, on each host that it reaches, the steps of earlier runs that are still on
- * their way. */
+ * A failover makes the standbys of a second site the voters of a new generation. Its guarantee is
+ * that two clusters never take bets for the same players, wherever a run is interrupted and
+ * whichever hosts answer. Three rules give that guarantee:
+ *  - A failover begins only from standbys of the newest generation that any reached host knows.
+ *  - Every member that is left behind must be stopped or fenced first. One standby may be neither,
+ *    because a generation needs two nodes to commit.
+ *  - A recovery can be taken back until the new generation has had a leader. From then on the
+ *    generation may have taken bets, so only a majority of its own voters can finish the failover.
+ *
+ * A node is "named" if its host is on the command line. The "lead" is the standby with the latest
+ * log. It is recovered first, and the other standbys "follow" by taking its log, the "lead log". A
+ * "tail" is the entries that an old member has beyond the end of the lead's log.
+ * docs/reference/failover.md has all rules and facts.
+ *
+ * The decision keeps no state, so any run can be repeated. The caller surveys the hosts, runs the
+ * step that site_decide names, and surveys again. A run must first cancel, on each host that it
+ * reaches, the steps of earlier runs that are still on their way (host.h). */
 #ifndef FLORIN_SITE_DECIDE_H
 #define FLORIN_SITE_DECIDE_H
 
@@ -22,33 +36,37 @@ typedef uint32_t node_set;
     for (node_set n##_left = (set), n; n##_left != 0 && ((n) = set_first(n##_left), true);         \
          n##_left &= n##_left - 1)
 
+/* The Raft configuration of one generation, as some node knows it. */
 struct site_members {
     uint64_t generation;
-    uint64_t index; /* of the log entry that has them */
+    uint64_t index; /* of the log entry with this configuration */
     node_set all, voters;
 };
 
 struct site_node {
-    struct site_members now;    /* of a node that is not readable, only the generation */
-    struct site_members before; /* before the recovery whose old log it keeps; else all zero */
-    uint64_t successor;         /* the generation that has replaced it, or 0 */
-    /* Its log, without the last entry of a pending recovery. Exact only while it does not run. */
+    struct site_members now; /* only the generation, if the node is not readable */
+    /* The members before the node's recovery, while it keeps the old log; otherwise all zero. */
+    struct site_members before;
+    uint64_t successor; /* the generation that has replaced it, or 0 */
+    /* The extent of the node's log, without the last entry of a pending recovery. The values are
+     * exact only while the node is stopped. */
     uint64_t first_index, last_index, last_term;
 };
 
-/* The nodes of one shard, or the archivers. Only a reached node has facts. */
+/* The nodes of one shard, or the archivers. Each set holds the nodes of which its comment is true.
+ * Only a reached node has facts. */
 struct site_group {
     node_set named;  /* on the command line */
     node_set fenced; /* the operator states that these are cut off */
     node_set reached;
-    node_set readable; /* its members are known */
+    node_set readable; /* the node's members are known */
     node_set running;
-    node_set serving;   /* it runs, and knows a leader */
+    node_set serving;   /* runs, and knows a leader */
     node_set stopped;   /* by a STEP_STOP, and neither enabled nor started since */
-    node_set committed; /* it knows that its generation has committed */
-    node_set pending;   /* it does not run, and its log ends with the entry of its recovery */
-    node_set lead_log;  /* it has the lead log of its generation */
-    node_set low_level; /* its feature level has no generations */
+    node_set committed; /* knows that its generation has committed an entry */
+    node_set pending;   /* stopped, and has seen no leader since its recovery */
+    node_set lead_log;  /* keeps the lead log of its generation */
+    node_set low_level; /* is below feature level 4, which brought generations */
     struct site_node nodes[SITE_NODES_MAX];
 };
 
@@ -63,7 +81,7 @@ struct site {
     struct site_group shards[SITE_SHARDS_MAX];
 };
 
-/* In their order. Each shard finishes a step before any shard begins a later one. */
+/* The steps, in their order. Each shard finishes a step before any shard begins a later step. */
 enum site_step {
     STEP_STOP_OLD, /* stop and disable a node that is not named */
     STEP_STOP_ARCHIVER,
@@ -87,15 +105,15 @@ enum site_refusal {
     REFUSAL_UNREADABLE,
     REFUSAL_REPLACED, /* named nodes are not of the newest generation */
     REFUSAL_VOTERS,   /* named nodes vote, and no failover under way has made them */
-    REFUSAL_STRANGER, /* named nodes are not members, or not voters of the new generation */
+    REFUSAL_STRANGER, /* named nodes are not members, or not the new generation's voters */
     REFUSAL_TOO_FEW,
     REFUSAL_LEVEL,
     REFUSAL_LEFTOVER, /* standbys still keep the files of an earlier recovery */
     REFUSAL_ARCHIVE,
     REFUSAL_UNFENCED,
-    REFUSAL_COMMITTED, /* of an undo, as are the following */
+    REFUSAL_COMMITTED, /* this and the following refusals are those of an undo */
     REFUSAL_UNPROVEN,
-    REFUSAL_INCOMPLETE, /* all is undone but on the nodes that did not answer */
+    REFUSAL_INCOMPLETE, /* all is undone, except on the nodes that did not answer */
     REFUSALS,
 };
 
@@ -103,17 +121,19 @@ enum site_refusal {
 struct site_move {
     enum site_refusal refusal;
     enum site_step step;
-    node_set nodes;   /* the step's, or the cause of the refusal */
-    node_set source;  /* at most one: of the tail for STEP_LEAD, of the lead log for STEP_FOLLOW */
-    node_set instead; /* the nodes to name after a refusal; none: only disaster recovery helps */
-    node_set old;     /* the members that this failover leaves behind */
-    node_set unsaved; /* of those, the ones with entries that STEP_LEAD cannot append */
-    uint64_t generation; /* the newest one that has or may have committed */
+    node_set nodes; /* the nodes that take the step, or that cause the refusal */
+    /* At most one node: it supplies the tail for STEP_LEAD, or the lead log for STEP_FOLLOW. */
+    node_set source;
+    /* The nodes to name after a refusal; if empty, only disaster recovery helps. */
+    node_set instead;
+    node_set old;        /* the members that this failover leaves behind */
+    node_set unsaved;    /* the old members with entries that STEP_LEAD cannot append */
+    uint64_t generation; /* the newest generation that has or may have committed */
 };
 
 struct site_plan {
-    enum site_refusal refusal; /* the first among the groups' */
-    enum site_step step;       /* without a refusal; only the groups with this step act */
+    enum site_refusal refusal; /* the groups' refusal that comes first in the enum */
+    enum site_step step;       /* valid if nothing is refused; only the groups with this step act */
     struct site_move archivers, shards[SITE_SHARDS_MAX];
 };
 

@@ -7,7 +7,8 @@
 
 #define DISASTER "docs/operating/disaster-recovery.md"
 
-/* `cause` takes the hosts. Without `remedy`, the way out is the move's `instead`. */
+/* The message of each refusal. The %s in `cause` gets the hosts or shards. If there is no `remedy`,
+ * the message tells the operator to name the hosts in the move's `instead`. */
 static const struct {
     const char *cause, *remedy;
 } refusals[REFUSALS] = {
@@ -45,7 +46,8 @@ int site_fail(const char *message)
     return SITE_FAILED;
 }
 
-/* Adds a name to the keys of the object, which keeps their order. */
+/* Adds a name to a set. The set is the keys of a JSON object, which drops duplicates and keeps the
+ * order of insertion. */
 static void note(json_t *names, const char *name)
 {
     json_object_set_new(names, name, json_true());
@@ -59,7 +61,8 @@ static void note_nodes(json_t *names, const struct roll *roll, node_set nodes)
     }
 }
 
-/* Prints the format, whose %s gets the names, unless there are none. Then it forgets the names. */
+/* Prints `format` with the names in place of its %s, and empties the set. Prints nothing if the set
+ * is empty. */
 static void say(FILE *to, const char *format, json_t *names, char separator)
 {
     struct bytes list = {0};
@@ -254,7 +257,8 @@ static void note_culprits(json_t *names, const struct run *run)
     }
 }
 
-/* Why a host that gave its facts is a cause all the same. */
+/* A host can cause a refusal although it has answered with its facts. Prints the reason for each
+ * such host. */
 static void explain_hosts(const struct run *run, const json_t *culprits)
 {
     for (size_t i = 0; i < run->remotes.n; i++) {

@@ -7,8 +7,8 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
-/* The body of a 200 response, which the caller owns, or NULL with the fault. `key` may be NULL.
- * FLORIN_CA names the authority for HTTPS. */
+/* Returns the JSON body of a 200 response, which the caller owns, or NULL with the fault. `key` is
+ * an API key, or NULL. The variable FLORIN_CA names the certificate authority for HTTPS. */
 json_t *site_fetch(const char *url, const char *path, const char *key, struct fault *fault);
 
 /* The field's text, or "" without one. It borrows from the object. */

@@ -27,12 +27,15 @@ struct host {
     struct fault no_node; /* why the configuration cannot be read */
     uint64_t idle_s;
     bool beats, starts_node;
-    int fd;        /* of CONFIG.failover, locked; -1 if there is none */
-    json_t *marks; /* its content: run, node (the id that was stopped) and archiver */
+    int fd; /* of CONFIG.failover, locked; -1 if there is none */
+    /* That file's content: `run`, `node` (the id of the node that a failover has stopped) and
+     * `archiver` (whether a failover has stopped the archiver). */
+    json_t *marks;
     struct fault *fault;
 };
 
-/* Tells the workstation of any progress. False once there has been none for too long. */
+/* If `moved`, tells the workstation of the progress and sets *moved_us to now. Returns false once
+ * there has been no progress for idle_s. */
 static bool goes_on(const struct host *h, bool moved, uint64_t *moved_us)
 {
     fputs(moved && h->beats ? HOST_BEAT : "", stderr);
@@ -40,10 +43,13 @@ static bool goes_on(const struct host *h, bool moved, uint64_t *moved_us)
     return monotonic_us() - *moved_us < h->idle_s * 1000000;
 }
 
-/* The program reads this process's input, and writes to `out`. Returns 0 if it succeeds. */
+/* Runs a program, and kills it and its descendants if they make no progress. The program reads this
+ * process's input, and writes to `out`. Returns 0 if it succeeds, or -1 with the fault. */
 static int execute(const struct host *h, bool as_florin, int out, const char *const *command)
 {
-    /* systemd itself ends a start that makes no progress. */
+    /* The node is no descendant of systemctl, so its reads and writes cannot be watched. A start
+     * counts as progress while the unit is activating: systemd itself ends a start that is
+     * stuck. */
     const char *const *is_starting =
         WORDS("sh", "-c", "systemctl is-active florind | grep -qx activating");
     const struct host quiet = {.idle_s = h->idle_s, .fault = h->fault};
@@ -110,7 +116,8 @@ static int close_host(struct host *h, int rc)
     return rc;
 }
 
-/* One write of less than a sector, so that a crash leaves the old marks or the new ones. */
+/* Sets one field of CONFIG.failover, durably. The file is replaced by one write of less than a
+ * sector, so that a crash leaves either the old marks or the new marks. */
 static int set_mark(struct host *h, const char *name, json_t *value)
 {
     char text[128];
@@ -127,7 +134,7 @@ static int set_mark(struct host *h, const char *name, json_t *value)
     return 0;
 }
 
-/* Without a configuration it is -1, which no node has. */
+/* A host without a valid configuration gets the id -1, which no node has. */
 static json_int_t node_id(const struct host *h)
 {
     return h->has_node ? (json_int_t)h->config.node_id : -1;
@@ -144,7 +151,8 @@ static bool is_wildcard(const char *address)
     return strncmp(address, "0.0.0.0:", 8) == 0 || strncmp(address, "[::]:", 5) == 0;
 }
 
-/* The URL of a listener. A wildcard is reached at the host of the address `at`. */
+/* Returns the URL of a listener. If the listener's address is a wildcard, the URL takes the host
+ * part of the address `at` instead. */
 static json_t *url_of(const char *scheme, const char *listener, const char *at)
 {
     const char *host = is_wildcard(listener) && strchr(at, ':') != NULL ? at : listener;
@@ -209,7 +217,8 @@ static void add_status(const struct host *h, const char *key, json_t *facts)
     json_decref(list);
 }
 
-/* `replayed` is the end of a log that need not be replayed, or NULL. */
+/* Returns the node's facts, which the caller owns. `replayed` is NULL, or the "TERM/INDEX" of a
+ * log's end that the run has seen replayed already (replay.h). */
 static json_t *node_facts(const struct host *h, const char *key, const char *replayed)
 {
     if (!h->has_node) {
@@ -259,7 +268,9 @@ int host_facts(const char *config, const char *key, struct fault *fault)
 
 /* --- steps --- */
 
-/* Applying counts as progress only up to the log's first known end, because a log grows forever. */
+/* Polls `path` on the local node until it answers 200. Fails if the service ends or makes no
+ * progress. With a key, applying log entries counts as progress, but only up to the end that the
+ * log had at first: the log of a live cluster grows forever, and the wait would never time out. */
 static int await(const struct host *h, const char *path, const char *key)
 {
     uint64_t moved_us = monotonic_us(), applied = 0, goal = 0;
@@ -296,8 +307,9 @@ static int drop(const struct host *h, const char *name)
     return as_florin(h, WORDS("rm", "-rf", in_data(h, name, path)));
 }
 
-/* Writes the folder to this process's output. With `from`, the folder is the node's own log, and
- * only the files that continue another log after that entry are taken. */
+/* Writes the folder `name` of the data directory to this process's output, as a compressed tar
+ * file. With `from`, the folder is the node's own log, and only the files that are needed to
+ * continue another log after that index are taken. */
 static int pack(const struct host *h, const char *name, const char *from)
 {
     static const char compressor[] = "gzip -1"; /* a failover waits for it */
@@ -319,7 +331,8 @@ static int pack(const struct host *h, const char *name, const char *from)
                                         "--verbatim-files-from", "-T", "-"));
 }
 
-/* Makes the folder from this process's input. */
+/* Replaces the folder `name` of the data directory with the tar file on this process's input, and
+ * writes the folder's path to `path`. */
 static int unpack(const struct host *h, const char *name, char path[static PATH_BYTES])
 {
     if (drop(h, name) != 0 || as_florin(h, WORDS("mkdir", in_data(h, name, path))) != 0) {
@@ -338,7 +351,9 @@ static int recover(const struct host *h, const char *const *options, const char 
     return as_florin(h, w.list);
 }
 
-/* The first argument is the node whose log is the input, or 0. The others go to `recover`. */
+/* Recovers this node as the lead. The first argument is the id of the old member whose log arrives
+ * on this process's input as the tail, or 0 without a tail. The other arguments go to `florind
+ * --recover`. */
 static int lead(const struct host *h, const char *const *arguments)
 {
     char path[PATH_BYTES], tail[2 * PATH_BYTES];
@@ -355,7 +370,8 @@ static int lead(const struct host *h, const char *const *arguments)
     return drop(h, "tail") != 0 ? -1 : rc;
 }
 
-/* The copy stays, so that the other standbys can follow if the lead is lost. */
+/* Recovers this node from the lead log on this process's input. The copy of that log is kept, so
+ * that the other standbys can follow this node if the lead is lost. */
 static int follow(const struct host *h)
 {
     char path[PATH_BYTES];
@@ -437,7 +453,8 @@ int host_step(const char *config, char *const *words, struct fault *fault)
     struct slice name = slice_of(words[0]);
     bool peeks = slice_is(name, "peek") || slice_is(name, "can-read"); /* they change nothing */
 
-    /* The lock must outlast the programs that it protects, also when the connection is lost. */
+    /* This process holds the lock, and must do so until its programs have ended. So it must survive
+     * the loss of the ssh connection. */
     signal(SIGHUP, SIG_IGN);
     signal(SIGPIPE, SIG_IGN);
     if (open_host(&h, !peeks) != 0 ||

@@ -1,26 +1,31 @@
-/* The part of florin-site that runs as root on a host: `facts`, and the steps of a run.
+/* The part of florin-site that runs as root on a host: the command `facts`, and the steps of a run.
  *
- * The file CONFIG.failover names the run that last claimed the host, and the services that a
- * failover has stopped. A step holds that file's lock, and does nothing unless its own run is named
- * there. So a claim waits for a step that is running, and cancels one that has not begun. */
+ * A step that has timed out on the workstation may still reach its host later, and must not disturb
+ * a later run. So each run has a random name, and first claims the host by writing that name to the
+ * file CONFIG.failover. A step holds that file's lock, and does nothing unless the file names the
+ * step's own run. A claim therefore waits for a step that is running, and cancels any step of
+ * another run that has not begun.
+ *
+ * The same file records which services a failover has stopped. One thread. */
 #ifndef FLORIN_SITE_HOST_H
 #define FLORIN_SITE_HOST_H
 
 #include "statemachine/base/report.h"
 
-/* What a step writes among its messages whenever it has made progress. */
+/* A step writes this byte to stderr whenever it has made progress. The workstation gives up on a
+ * step whose stderr stops growing, and removes the byte from the messages that it shows. */
 #define HOST_BEAT "\006"
 
 /* Prints the facts. With an operator's `key`, a running node is asked too. Returns 0, or -1 with
  * the fault. */
 int host_facts(const char *config, const char *key, struct fault *fault);
 
-/* `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. Each program that the step starts is
- * killed after SECONDS without reading or writing. Returns 0, or -1 with the fault.
+/* Runs one step. `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. Each program that the
+ * step starts is killed after SECONDS without reading or writing. Returns 0, or -1 with the fault.
  *
- * Three steps print the facts, and read the key from their input: `peek` belongs to no run, `claim`
- * gives the host to RUN, and `look` is an ordinary step of RUN. Their ARGUMENT, if any, goes to
- * `florind --facts --replayed`. */
+ * Three steps print the facts, and read an operator's key from their input: `peek` belongs to no
+ * run, `claim` gives the host to RUN, and `look` is an ordinary step of RUN. Their ARGUMENT, if
+ * any, goes to `florind --facts --replayed`. */
 int host_step(const char *config, char *const *words, struct fault *fault);
 
 #endif

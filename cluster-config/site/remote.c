@@ -76,7 +76,8 @@ static const char *user_of(const struct remotes *remotes, const struct remote *h
     return host->user;
 }
 
-/* On disk, because it may get a whole Raft log. */
+/* Opens an unnamed temporary file. It lies on disk and not in memory, because a command's output
+ * can be a whole Raft log. */
 static int scratch_file(void)
 {
     const char *folder = getenv("TMPDIR");
@@ -84,7 +85,8 @@ static int scratch_file(void)
     return open(folder != NULL ? folder : "/var/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
 }
 
-/* For a connection that is tried repeatedly, or to a host that is fenced. */
+/* The shorter ssh time-out: for connections that are tried repeatedly or go to a fenced host, and
+ * between keep-alive messages. */
 static unsigned brief_s(const struct remotes *remotes)
 {
     return MAX(remotes->timeout_s / 6, 5);
@@ -147,9 +149,12 @@ static void read_error(struct job *job)
     close(job->messages);
 }
 
-/* ssh exits with 255 for all of its own failures, so only its messages tell whether the port gave
- * no answer. Any other text counts as an answer, which is the safe side. The last message is about
- * a name's last address; only the debug messages show that an earlier address has refused. */
+/* Whether a failed attempt shows that the host gave no answer. With --via, any failure does.
+ *
+ * ssh exits with 255 for all of its own failures, so only its messages tell whether the port gave
+ * no answer. Any other text counts as an answer, which is the safe side. If a name has several
+ * addresses, the last message is about the last address, and only the debug messages show that an
+ * earlier address has refused the connection. */
 static bool is_silence(const struct remotes *remotes, int status, const char *error)
 {
     static const char *const causes[] = {"timed out", "No route to host", "Network is unreachable",
@@ -168,7 +173,9 @@ static bool is_silence(const struct remotes *remotes, int status, const char *er
     return remotes->via.n > 0 ? status != 0 : found && status == W_EXITCODE(255, 0);
 }
 
-/* Moves the job on, `now_ms` after its first attempt began. */
+/* Starts, checks or ends the job's current attempt. `now_ms` counts from the first attempt. With
+ * `probes`, the job tests for silence, and a silent attempt is repeated until SILENCE_MS has
+ * passed. */
 static void tend(const struct remotes *remotes, struct job *job, uint64_t now_ms, uint64_t limit_ms,
                  bool probes)
 {
@@ -260,7 +267,8 @@ bool remotes_run(struct remotes *remotes, unsigned limit_s)
     return run_jobs(remotes, limit_s, false);
 }
 
-/* `true` also runs on a host with an earlier release, which must not pass for a lost one. */
+/* The probe is the command `true`, because that also works on a host with an earlier release, which
+ * must not pass for a lost host. */
 bool remotes_find_silent(struct remotes *remotes)
 {
     for (size_t i = 0; i < remotes->n; i++) {

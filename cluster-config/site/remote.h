@@ -1,4 +1,9 @@
-/* The hosts of one run of florin-site, and commands on them through ssh or --via. One thread. */
+/* The hosts of one run of florin-site, and commands on those hosts through ssh or --via.
+ *
+ * The caller gives each host its next command, and remotes_run runs all the commands in parallel.
+ * This module also decides which hosts a bare --fenced covers: those that give no answer at all
+ * during 30 s of attempts. A host that refuses a connection or a login is alive, so it never counts
+ * as silent over ssh. One thread. */
 #ifndef FLORIN_SITE_REMOTE_H
 #define FLORIN_SITE_REMOTE_H
 
@@ -12,24 +17,26 @@ enum { REMOTES_MAX = 1024, REMOTE_NAME_BYTES = 256, REMOTE_ERROR_BYTES = 1024 };
 
 enum remote_state {
     REMOTE_UNASKED,
-    REMOTE_REACHED, /* its last command succeeded */
+    REMOTE_REACHED, /* the last command succeeded */
     REMOTE_FAILED,
-    REMOTE_SILENT, /* it failed, and never answered during the time that a bare --fenced demands */
+    REMOTE_SILENT, /* gave no answer during the time that a bare --fenced demands */
 };
 
 struct remote {
-    char name[REMOTE_NAME_BYTES], user[REMOTE_NAME_BYTES]; /* user "": that of the first host */
-    bool named, archiver, fenced;                          /* on the command line */
+    /* User "": the user of the first named host. */
+    char name[REMOTE_NAME_BYTES], user[REMOTE_NAME_BYTES];
+    bool named, archiver, fenced; /* on the command line */
     enum remote_state state;
     char error[REMOTE_ERROR_BYTES]; /* the end of the last command's messages */
-    json_t *facts;                  /* owned; NULL if it has not told them */
+    json_t *facts;                  /* owned; NULL if the host has not given its facts */
     json_t *replay;                 /* owned; what this run knows of its log (replay.h), or NULL */
-    bool changed;                   /* by a step, since it told them */
+    bool changed;                   /* a step has run on the host since it gave its facts */
 
-    /* The next command: remotes_run takes each host that has one. */
+    /* The host's next command, which remotes_run runs and then clears. If empty, the host is
+     * skipped. */
     struct words command;
     int input;  /* a file to read from its start, or -1; borrowed */
-    int output; /* afterwards, a file with what it printed; owned, or -1 */
+    int output; /* afterwards, a file with the command's output; owned, or -1 */
 };
 
 struct remotes {
@@ -39,18 +46,22 @@ struct remotes {
     struct remote *all[REMOTES_MAX]; /* owned */
 };
 
-/* Whether the text is safe as a word of a remote shell, and is no option. */
+/* Whether the text can be passed to a remote shell without quoting, and cannot be taken for an
+ * option. */
 bool remote_is_word(const char *text);
 
-/* Finds or adds the host of "[USER@]HOST". NULL if that is no such name, or with too many hosts. */
+/* Finds or adds the host of "[USER@]HOST". `remotes` owns the result. Returns NULL if the text is
+ * not such a login, or if there are too many hosts. */
 struct remote *remote_get(struct remotes *remotes, const char *login);
 
-/* Runs the commands at once, and kills those that print no message for `limit_s`. Sets each host's
- * state. False if any failed. */
+/* Runs the hosts' commands in parallel, and kills any command that prints no message for `limit_s`.
+ * Sets the state of each of those hosts, and prints the errors. Returns false if any command
+ * failed. */
 bool remotes_run(struct remotes *remotes, unsigned limit_s);
 
-/* Keeps trying each host that is unasked and not fenced, until it answers or counts as silent. A
- * host that answers stays unasked. True if some host was silent, or hung. */
+/* For a bare --fenced. Keeps trying each host that is unasked and not fenced, until the host
+ * answers or counts as silent. A host that answers stays REMOTE_UNASKED. Returns true if some host
+ * was silent, or hung. */
 bool remotes_find_silent(struct remotes *remotes);
 
 void remotes_release(struct remotes *remotes);

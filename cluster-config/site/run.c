@@ -73,7 +73,8 @@ static bool may_have_changed(const struct remote *host)
     return host->facts != NULL && (host->changed || !true_at(host->facts, "stopped"));
 }
 
-/* Gets the facts of the hosts that `is_due` selects. Returns whether there was such a host. */
+/* Gets the facts of the hosts that `is_due` selects, and returns whether there was such a host.
+ * `how` is the step that prints them: peek, claim or look (host.h). */
 static bool ask(struct run *run, const char *how, bool (*is_due)(const struct remote *),
                 unsigned limit_s)
 {
@@ -135,7 +136,8 @@ static bool shard_serves(const json_t *shard)
     return serves;
 }
 
-/* Each such shard is probed once in a run. Returns whether one of them does not serve. */
+/* Finds the shards that have no named host, and probes each of them once in a run. Returns whether
+ * one of those shards does not serve. */
 static bool find_other_shards(struct run *run)
 {
     bool missing = false;
@@ -171,7 +173,8 @@ static bool has_unreadable(const struct site *site)
     return found;
 }
 
-/* Asks every host that the facts lead to, and decides. Returns an exit code. */
+/* Asks each member that the known facts mention and that has not been asked yet, until no new
+ * member turns up. Then fills in run->plan. Returns an exit code. */
 static int decide(struct run *run, const char *how)
 {
     struct site *site = &run->survey.site;
@@ -183,7 +186,8 @@ static int decide(struct run *run, const char *how)
             fprintf(stderr, "florin-site: %s\n", fault.text);
             return SITE_USAGE;
         }
-        refused = !run->undo && has_unreadable(site); /* so that no other host delays that */
+        /* Such a failover is refused anyway, so do not wait for the other hosts. */
+        refused = !run->undo && has_unreadable(site);
     } while (!refused && ((run->bare_fenced && remotes_find_silent(&run->remotes)) ||
                           ask(run, how, is_unasked, run->remotes.timeout_s)));
     site->undo = run->undo;
@@ -235,6 +239,8 @@ static char *endpoints_of(const struct run *run, unsigned s)
     return (char *)urls.base;
 }
 
+/* If the home shard is among the named hosts, sets FLORIN_ENDPOINTS to its new nodes, for florinctl
+ * and for the final message. */
 static void point_at_home(const struct run *run)
 {
     for (unsigned s = 0; s < run->survey.site.n_shards; s++) {
@@ -247,7 +253,8 @@ static void point_at_home(const struct run *run)
     }
 }
 
-/* A node refuses an endpoint that is slow to connect, as one that has just started can be. */
+/* Retries until --timeout has passed, because a node refuses an endpoint that is slow to connect,
+ * and a node that has just started can be slow. */
 static bool set_endpoints(const struct run *run, const char *shard, const char *urls)
 {
     uint64_t deadline_us = monotonic_us() + run->remotes.timeout_s * UINT64_C(1000000);
@@ -281,7 +288,8 @@ static bool admit(struct run *run)
     return run->admitted;
 }
 
-/* Keeps a text for a command until the step is over. */
+/* A command only borrows its words. This gives `text` to the array `texts`, which lives until the
+ * step is over, and returns the string. */
 static const char *keep(json_t *texts, json_t *text)
 {
     json_array_append_new(texts, text);
@@ -316,8 +324,8 @@ static struct remote *source_of(const struct run *run, unsigned s)
     return reads && m->source != 0 ? run->survey.shards[s].hosts[set_first(m->source)] : NULL;
 }
 
-/* The lead needs an old member's log only after its own state. A lead of 0.8.0 does not say where
- * that ends, and gets the whole log. */
+/* The lead needs an old member's log only from the last entry in the lead's own store on. A lead of
+ * 0.8.0 does not report that index, and gets the whole log. */
 static void add_tail_options(const struct run *run, unsigned s, struct words *w, json_t *texts)
 {
     const struct remote *lead = run->survey.shards[s].hosts[set_first(run->plan.shards[s].nodes)];
@@ -352,7 +360,8 @@ static bool fetch_logs(struct run *run)
     return done;
 }
 
-/* Each recovery that has read a source's log has replayed that log on its own state. */
+/* A recovery that has read a source's log has also replayed it, so the next inspection need not
+ * (replay.h). */
 static void inherit_replays(const struct run *run)
 {
     for (unsigned s = 0; s < run->survey.site.n_shards; s++) {
@@ -482,7 +491,7 @@ int run_steps(struct run *run)
 {
     unsigned limit_s = run->remotes.timeout_s * STEP_TIMEOUTS;
 
-    run->bare_fenced = false; /* it covers only the hosts that the plan has shown */
+    run->bare_fenced = false; /* a bare --fenced covers only the hosts that the plan has shown */
     ask(run, "claim", has_facts, limit_s);
     for (int round = 0; round < ROUNDS_MAX; round++) {
         int code = decide(run, "claim");

@@ -1,5 +1,11 @@
-/* One run of `florin-site failover` or `undo`: it surveys the hosts, asks site_decide, and runs the
- * step, until nothing is left to do. It decides nothing itself. One thread. */
+/* One run of `florin-site failover` or `undo`. It has two phases:
+ *  1. run_prepare inspects the hosts without changing them, shows the plan, and asks the operator.
+ *  2. run_steps claims the hosts, which cancels the steps of earlier runs (host.h). It then
+ *     repeats: ask site_decide, run that step on the hosts, and get their facts again.
+ *
+ * The run ends when nothing is left to do, or at the first refusal or failed step. Every decision
+ * is made in decide.h from the hosts' facts, so a run that has failed can simply be repeated. One
+ * thread. */
 #ifndef FLORIN_SITE_RUN_H
 #define FLORIN_SITE_RUN_H
 
@@ -22,14 +28,13 @@ struct run {
     char id[24], limit_s[16];
 };
 
-/* Surveys the hosts without changing them, shows the plan, and asks. Returns an exit code, and sets
- * *proceed if run_steps is to follow. */
+/* Phase 1. Returns an exit code, and sets *proceed if the caller is to call run_steps. */
 int run_prepare(struct run *run, bool *proceed);
 
-/* Returns an exit code. */
+/* Phase 2. Returns an exit code. */
 int run_steps(struct run *run);
 
-/* Releases the hosts too. */
+/* Releases what the run owns, including its hosts, but not *run itself. */
 void run_release(struct run *run);
 
 #endif

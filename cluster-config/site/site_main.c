@@ -1,4 +1,8 @@
-/* florin-site: parses the command line, and keeps that of a failover for a later `undo`. */
+/* The main program of florin-site. It parses the command line, and runs a failover or an undo
+ * (run.h), or a host's part of one (host.h).
+ *
+ * While a failover is under way, its command line is kept in a file of the operator's account, the
+ * "record". `undo` without hosts reads its hosts and options from there. */
 #include <errno.h>
 #include <getopt.h>
 #include <sodium.h>
@@ -237,7 +241,8 @@ static const char *setting(const char *name, const char *otherwise)
     return value != NULL && value[0] != '\0' ? value : otherwise;
 }
 
-/* Without the record, an undo only needs its hosts named, so a failure stops nothing. */
+/* A failure here only gives a warning, because an undo also works without the record if the
+ * operator names the hosts. */
 static void write_record(char *path, const json_t *record)
 {
     for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {

@@ -11,7 +11,8 @@ struct reading {
     struct fault *fault;
 };
 
-/* The node's number in the group. After a failure it is 0. */
+/* Returns the node's number in the group, and adds the node if it is new. If the group is full,
+ * sets r->failed and returns 0. */
 static unsigned place_of(struct reading *r, uint64_t id)
 {
     unsigned n = 0;
@@ -93,7 +94,8 @@ static bool is_fenced(const struct remote *host)
     return host->fenced || host->state == REMOTE_SILENT;
 }
 
-/* A node is where a host says that it has the node, and otherwise at its peer address. */
+/* Assigns each host that reports a node of this cluster to that node. If two hosts report the same
+ * node, a named host wins. read_members later assigns the other members by their peer addresses. */
 static void place_hosts(struct reading *r)
 {
     for (size_t i = 0; i < r->remotes->n; i++) {
@@ -113,8 +115,9 @@ static void place_hosts(struct reading *r)
     }
 }
 
-/* A host without a valid configuration can still be stopped. One with another node is not the
- * member's host, so that member counts as not reached. */
+/* A member's host that has no valid configuration counts as reached, because its service can still
+ * be stopped. A host that reports another node is not the member's host, so that member counts as
+ * not reached. */
 static void read_shard(struct reading *r)
 {
     place_hosts(r);

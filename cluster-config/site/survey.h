@@ -1,4 +1,5 @@
-/* Turns the facts that hosts have told into the input of site_decide. It asks no host. */
+/* Turns the hosts' JSON facts into the input of site_decide: groups the named hosts by cluster, and
+ * numbers each cluster's members. It contacts no host. One thread. */
 #ifndef FLORIN_SITE_SURVEY_H
 #define FLORIN_SITE_SURVEY_H
 
@@ -6,7 +7,8 @@
 #include "cluster-config/site/remote.h"
 #include "statemachine/base/report.h"
 
-/* Who the nodes of one struct site_group are. It borrows from the hosts and their facts. */
+/* The id and the host of each node of one struct site_group, by the node's number there. A roll
+ * borrows from the hosts and their facts. */
 struct roll {
     const char *cluster;
     unsigned n;
@@ -20,8 +22,8 @@ struct survey {
 };
 
 /* Fills in the groups and `unknown_host`, and clears the rest. A member's host that is not among
- * the remotes yet is added, as unasked. Returns 0, or -1 with the fault if two named hosts have one
- * node, or if the facts exceed a limit. */
+ * the remotes yet is added, as unasked. Returns 0, or -1 with the fault if two named hosts have the
+ * same node, or if the facts exceed a limit. */
 int survey_read(struct survey *survey, struct remotes *remotes, struct fault *fault);
 
 #endif

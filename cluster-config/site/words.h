@@ -7,7 +7,8 @@
 
 enum { WORDS_MAX = 160 };
 
-/* A list that ends with NULL. It lives until the end of its block. */
+/* A list that ends with NULL, and lives until the end of its block. A NULL among the arguments ends
+ * the list early, which callers use to leave out an option and its value. */
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 struct words {
