@@ -163,7 +163,7 @@ static int take_successor(struct arguments *a, const char *text, struct fault *f
     return 0;
 }
 
-/* What is wrong with the options that name a point, or NULL. */
+/* Returns what is wrong with the options that name a source or a point to restore, or NULL. */
 static const char *source_misfit(const struct arguments *a)
 {
     struct archive_options point = a->archive;
@@ -225,7 +225,8 @@ static const char *follow_misfit(const struct arguments *a)
     return source_misfit(a);
 }
 
-/* What is wrong with options that are each known, or NULL. */
+/* Returns what is wrong with the combination of the options, or NULL. `n_left` counts the words
+ * that are not options. */
 static const char *misfit(const struct arguments *a, int n_left)
 {
     const struct recover_options *r = &a->recovery;
@@ -272,7 +273,7 @@ static const char *misfit(const struct arguments *a, int n_left)
         return "--skip and --overrule-leader go with --recover";
     }
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
-        return "too many other nodes"; /* none is left out: it might be the best one */
+        return "too many other nodes"; /* dropping one could drop the node with the best log */
     }
     return r->lead || r->follow != NULL || r->undo || r->replaced_by != 0 ? follow_misfit(a)
                                                                           : source_misfit(a);
@@ -293,7 +294,8 @@ static int take_option(struct arguments *a, const struct option_row *row)
     return 0;
 }
 
-/* getopt takes whatever follows an option as its value, also another option. */
+/* getopt takes whatever follows an option as its value, even another option. Returns true, after a
+ * message, if the current value is one of our options or an abbreviation of one. */
 static bool swallows_option(const struct option_row *rows, int n_rows, const char *last_word)
 {
     if (optarg == NULL || optarg != last_word || strncmp(optarg, "--", 2) != 0) {

@@ -11,8 +11,8 @@ struct arguments {
     const char *configs[CONFIG_MEMBERS_MAX];
     size_t n_configs;
     bool format, join, check, facts;
-    bool help, version;  /* the words after either are not read */
-    const char *restore; /* the backup */
+    bool help, version;  /* the words after either option are not read */
+    const char *restore; /* the backup, or the archive's directory */
     const char *plan, *remote, *operator_key;
     bool strict;
     struct restore_options restoring;

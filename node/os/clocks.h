@@ -1,4 +1,5 @@
-/* The process's clocks. Any thread. The argument is ignored, so that they fit callbacks. */
+/* The process's clocks. Any thread. The argument is ignored; it lets the functions serve as
+ * callbacks. */
 #ifndef FLORIN_CLOCKS_H
 #define FLORIN_CLOCKS_H
 

@@ -8,5 +8,5 @@ void node_fatal(void *node, const struct fault *fault)
 {
     (void)node;
     logfmt_fatal("node", fault);
-    _exit(EXIT_FATAL); /* no clean-up: what is in memory can't be vouched for */
+    _exit(EXIT_FATAL); /* no clean-up, because the state in memory may be wrong */
 }

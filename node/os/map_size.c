@@ -9,7 +9,8 @@
 #define GIB (UINT64_C(1) << 30)
 #define TIB (UINT64_C(1) << 40)
 
-/* Two stores are mapped while a snapshot is installed. The third share is for everything else. */
+/* The address space must have room for this many maps. Two stores are mapped while a snapshot is
+ * installed, and the third share is for everything else. */
 enum { ADDRESS_SPACE_SHARES = 3 };
 
 static bool can_map(uint64_t bytes)

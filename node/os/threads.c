@@ -102,7 +102,8 @@ int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault)
     if (available < needed) {
         return too_few_threads(available, needed, fault);
     }
-    /* libuv starts its pool at the first use, and aborts if other processes have taken the room. */
+    /* libuv starts its pool at the first use, and aborts if it cannot. Start the pool now, before
+     * other processes use up the limit. */
     uv_queue_work(loop, request, do_nothing, NULL);
     return 0;
 }
@@ -110,6 +111,8 @@ int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault)
 int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct fault *fault)
 {
     unsigned wanted = *http_threads == 0 ? HTTP_THREADS_AUTO_MAX : *http_threads;
+    /* Reserve the heap's address space during the measurement, so that the probes' stacks cannot
+     * count on it. */
     void *heap = mmap(NULL, LATE_HEAP_BYTES, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     unsigned available, room;
 

@@ -1,8 +1,10 @@
-/* Fits the node's threads to what the host allows.
+/* Fits the node's threads to what the host allows. A node that is short of threads then refuses to
+ * start, or starts with fewer HTTP workers, instead of failing later when it needs a thread.
  *
- * The room is measured by starting idle threads, because no file states it. It depends on
- * RLIMIT_NPROC, the pids.max of every enclosing cgroup, the kernel's limits, the address space, and
- * what other processes use of each. A measurement that reaches a limit exhausts it for a moment.
+ * No file states how many more threads a process can start. The number depends on RLIMIT_NPROC, the
+ * pids.max of every enclosing cgroup, the kernel's limits, the address space, and what other
+ * processes use of each. So the number is measured by starting idle threads. A measurement that
+ * reaches a limit exhausts that limit for a moment.
  *
  * Main thread, at startup. Each function returns 0, or -1 with a fault that gives the remedy. */
 #ifndef FLORIN_THREADS_H

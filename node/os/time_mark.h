@@ -16,7 +16,8 @@ struct time_mark {
 
 void time_mark_load(struct time_mark *m, const char *directory, const char *name);
 
-/* Updates the file only if it would be off by `tolerance_ms` or more. */
+/* Sets the time in memory. To save writes, the file is updated only if the time has gone back, or
+ * has advanced by `tolerance_ms` or more. */
 void time_mark_set(struct time_mark *m, uint64_t unix_ms, uint64_t tolerance_ms);
 
 #endif

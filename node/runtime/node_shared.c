@@ -9,10 +9,12 @@
 #include "node/os/logfmt.h"
 #include "node/datadir/filter_file.h"
 
-/* So many at least, each synced before the next: all else that waits for the disk has its turn. */
+/* A full checkpoint goes to the disk in at least this many parts, each synced before the next, so
+ * that other writes get their turn in between. */
 enum { CHECKPOINT_PARTS = 8 };
 
-/* Eight million ids before the filter grows. A node with small memtables starts smaller. */
+/* The initial size of the Bloom filter of ids, which holds eight million ids before it grows. A
+ * node with small memtables starts with a smaller filter. */
 enum { FILTER_BYTES = 16 << 20 };
 
 void node_wake(void *node)
@@ -48,7 +50,8 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
     }
     const char *owner = machine_reopening(*machine)->cluster;
 
-    /* It would pass for a snapshot that arrived ahead of the log. */
+    /* Refuse a state of a later generation than the log's. Otherwise that state would pass for a
+     * snapshot that arrived ahead of the log. */
     if (generation_is_later(slice_of(owner), slice_of(n->cluster_name))) {
         fault_set(fault,
                   "the state belongs to %s, and the log to the earlier %s. A recovery cannot be "

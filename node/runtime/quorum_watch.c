@@ -9,7 +9,7 @@ enum { LOOK_EVERY_MS = 1000, REPEAT_EVERY_MS = 60000, GRACE_ELECTION_TIMEOUTS = 
 
 struct voters {
     unsigned total, connected; /* including this node */
-    unsigned both_ways;        /* the connected ones that also reach this node */
+    unsigned both_ways;        /* the connected voters that have also connected to this node */
     bool leader_connected;
     char unreachable[STATUS_MEMBERS_MAX * sizeof ",18446744073709551615"];
 };

@@ -4,7 +4,9 @@
 
 #include "node/runtime/node_private.h"
 
-/* A drill copy may have the configuration of production, which it must neither join nor stop. */
+/* A drill copy may have the configuration of production, which it must neither join nor stop. This
+ * bit puts the copy's generation above GENERATION_MAX, so succession_meet ignores the copy on
+ * production's nodes, and production on the copy's. */
 #define SHOWN_BY_DRILL (UINT64_C(1) << 63)
 
 int succession_open(struct node *n, struct fault *fault)
@@ -35,7 +37,8 @@ void succession_observe(struct node *n)
                "why=\"%s\" remedy=\"check the space and permissions of data_dir\"", fault.text);
     }
     atomic_store_explicit(&n->keeper.view.tentative, !n->lineage.committed, memory_order_release);
-    /* What a drill copy shows stops nobody. */
+    /* A drill copy need not show that it is tentative, because its generation stops no node
+     * anyway. */
     bool withholds = !n->lineage.committed && !n->keeper.restoration.drill;
 
     peer_links_set_standing(n->links, n->empty    ? HANDSHAKE_EMPTY

@@ -1,8 +1,15 @@
-/* What a node does about generations (generation.h). Loop thread.
+/* Keeps a node from before a restore or recovery from serving beside the cluster that has replaced
+ * it. Each restore or recovery begins a new generation (statemachine/base/generation.h), and nodes
+ * show their generation in the peer handshake.
  *
- * Nodes of different generations exchange no frame. One that meets a later generation stops for
- * good, unless it is empty and waits to join: then it takes that generation and starts again. A
- * generation stops no node, shard or archiver before it has committed its first entry. */
+ * Nodes of different generations exchange no frame. When a node meets a later generation:
+ *  - A node with data records its successor (node/datadir/lineage.h) and exits with EXIT_REMOVED.
+ *    It refuses every later start too.
+ *  - An empty node that waits to join takes the later generation, and starts again.
+ *
+ * A generation stops no node, shard or archiver before it has committed its first entry. So a
+ * single node that was restored by mistake cannot stop a running cluster. A drill copy's generation
+ * neither stops production nor is stopped by it. Loop thread. */
 #ifndef FLORIN_SUCCESSION_H
 #define FLORIN_SUCCESSION_H
 
@@ -13,20 +20,23 @@
 
 struct node;
 
-/* Reads the generation from the log's directory, and names the cluster. 0, or -1 with the fault. */
+/* Reads the generation from the log's directory, and sets n->cluster_name from it. Returns 0, or -1
+ * with the fault. */
 int succession_open(struct node *n, struct fault *fault);
 
-/* What the node shows in peer handshakes. */
+/* Returns the generation that the node shows in peer handshakes. A drill copy shows a value that no
+ * real generation has. */
 uint64_t succession_shown(const struct node *n);
 
-/* Tells the peer links and the API whether the generation has committed. After each pump, and once
- * before the loop runs. */
+/* Records when the generation has committed, and tells the peer links and the API whether it has.
+ * Call this once before the loop runs, and after each pump. */
 void succession_observe(struct node *n);
 
 /* False, after a log line, if a later generation has replaced the node. */
 bool succession_may_serve(const struct node *n);
 
-/* peer_options.on_generation */
+/* The callback peer_options.on_generation: `peer` has shown another generation. If that is a later
+ * generation, the node ends as described above. */
 void succession_meet(void *node, uint64_t peer, uint64_t generation);
 
 #endif

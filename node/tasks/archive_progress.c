@@ -1,6 +1,3 @@
-/* The archive is complete up to the time of the first command that it lacks. If it lacks none, it
- * is complete up to the report. So the time follows the clock on an idle cluster, and stands still
- * once the archiver dies or its uploads fail. */
 #include "node/tasks/archive_progress.h"
 
 #include <sys/param.h>
@@ -58,7 +55,8 @@ void archive_progress_report(struct archive_progress *p, uint64_t archived,
     /* If the entry is gone or unreadable, the time stands still. */
     log_scan(p->log, search.covered + 1, page->commit_index, skip_to_command, &search, &fault);
     if (search.time_ms != 0) {
-        /* A command from a clock in the future must not keep the lag at 0. */
+        /* The missing command may carry a time from a clock in the future. Repeated reports without
+         * progress must then not move the mark, or the lag would stay at 0. */
         if (moved || search.time_ms <= now_ms) {
             time_mark_set(&p->complete, MIN(search.time_ms, now_ms), SAVE_EVERY_MS);
         }

@@ -23,7 +23,9 @@ void bonus_timer_advance(struct bonus_timer *timer, const struct machine *machin
 {
     const struct driver *driver = replica_driver(replica);
     uint64_t due_ms = machine_next_expiry_ms(machine), applied = replica_applied_index(replica);
-    /* Otherwise the last one was lost, or ledger time does not follow this clock yet. */
+    /* If an entry has been applied since the last submission, and more bonuses are due by ledger
+     * time, submit again at once. Otherwise wait for RETRY_MS: the last command may be lost, or
+     * ledger time may not follow this node's clock yet. */
     bool has_backlog = applied != timer->applied_index && due_ms <= machine_clock_ms(machine);
 
     if ((has_backlog || (due_ms <= now.unix_ms && now.monotonic_ms >= timer->retry_at_ms)) &&

@@ -56,7 +56,8 @@ static void *run(void *context)
     while (!stops_within(watch, LOOK_EVERY_MS)) {
         uint64_t age_ms = writer_sync_age_us(o->writer) / 1000;
 
-        /* A process that was frozen in the middle of a write has seen no hung disk. */
+        /* Count at most LOOK_EVERY_MS for each look. If the whole process was frozen in the middle
+         * of a write, the write is old, but the disk has not hung. */
         seen_ms = age_ms < seen_ms + LOOK_EVERY_MS ? age_ms : seen_ms + LOOK_EVERY_MS;
         if (o->timeout_ms != 0 && seen_ms >= o->timeout_ms) {
             errand_begin(&watch->last_words);

@@ -1,7 +1,10 @@
-/* Watches the Raft log's writes from a thread of its own, because a hung write may be the main
- * loop's. It logs a write that takes seconds, and ends the process with EXIT_DISK_STALL when one
- * has taken the configured time: the node's supervisor and its clients then see a crash.
- * The log may be on the hung disk too, so yet another thread writes the lines.
+/* Ends a node whose disk hangs, so that its supervisor and its clients see a crash instead of a
+ * node that never answers.
+ *
+ * The watch logs a write of the Raft log that takes seconds, and ends the process with
+ * EXIT_DISK_STALL when a write has taken `timeout_ms`. It has a thread of its own, because the hung
+ * write may be the main loop's. The node's log lines may go to the hung disk too, so yet another
+ * thread writes them, and the process exits even if that thread hangs.
  *
  * One thread starts and stops the watch. */
 #ifndef FLORIN_DISK_WATCH_H
@@ -17,7 +20,7 @@ struct disk_watch_options {
     const struct writer *writer; /* borrowed until disk_watch_stop, as is the reporter */
     struct reporter *reporter;
     uint64_t node_id;
-    unsigned timeout_ms; /* 0: the process never ends for this */
+    unsigned timeout_ms; /* 0: only warn, and never end the process */
 };
 
 struct disk_watch {

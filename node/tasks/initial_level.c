@@ -77,6 +77,8 @@ bool initial_level_advance(struct initial_level *task, struct replica *replica, 
         return true;
     }
     gate_view(gate, &view);
+    /* Nothing is left to do if the level is reached, or if the ledger had keys before this node
+     * found it empty: that cluster is not new. */
     if (view.feature_level >= task->level ||
         (task->found_new_ms == 0 && view.directory_version != 0)) {
         task->level = 0;
@@ -84,7 +86,7 @@ bool initial_level_advance(struct initial_level *task, struct replica *replica, 
     }
     if (task->found_new_ms == 0) {
         if (!leads_caught_up(task, replica)) {
-            return true; /* the key's own read waits for the same entries */
+            return true; /* the first key's own read waits for the same entries */
         }
         task->found_new_ms = now_ms;
     }

@@ -1,10 +1,14 @@
-/* Raises a new cluster to its initial feature level.
+/* Raises a new cluster to its initial feature level, so that the operator need not upgrade a
+ * cluster that was just created.
  *
  * Every log starts at level 1. A leader that finds a ledger without keys submits the ordinary
- * upgrade command, ahead of the first operator key. If a founding member is absent, the cluster
- * starts at level 1 and this node upgrades it when that member connects. An older founding
- * member lowers the level to its own. If this node restarts first, the upgrade is left to the
- * operator. Loop thread only. */
+ * upgrade command, ahead of the first operator key. The special cases are:
+ *  - A founding member runs an older release. The cluster gets the highest level of that member.
+ *  - A founding member is absent. After a short wait the cluster starts at level 1, and this node
+ *    upgrades it when that member connects. If this node restarts before then, the upgrade is left
+ *    to the operator.
+ *
+ * Loop thread only. */
 #ifndef FLORIN_INITIAL_LEVEL_H
 #define FLORIN_INITIAL_LEVEL_H
 

@@ -7,7 +7,8 @@
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
 
-/* On its worker's stack, and listed while that waits. */
+/* One question. It lives on the stack of the worker that asks, and is in the list only while that
+ * worker waits. */
 struct inquiry {
     uint64_t number;
     struct slice question;

@@ -1,7 +1,9 @@
-/* Keeps the Raft log from the position that an archiver last read on this node.
+/* Keeps the Raft log entries that an archiver has not read yet, so that a slow or restarting
+ * archiver leaves no gap in the archive.
  *
  * The entries stay until the archiver has been silent for `hold_ms`, they exceed `max_bytes`, or
- * the disk runs low. Raft does not see them: only the removal of segment files is delayed. */
+ * the disk runs low. A dead archiver therefore cannot fill the disk. Raft does not see the retained
+ * entries: only the removal of their segment files is delayed. */
 #ifndef FLORIN_LOG_RETENTION_H
 #define FLORIN_LOG_RETENTION_H
 
@@ -16,13 +18,15 @@ struct log_retention {
     uint64_t hold_ms, max_bytes;
 
     pthread_mutex_t lock; /* guards the rest */
-    uint64_t from;        /* the next entry that the archiver needs; 0: there is none */
+    uint64_t from;        /* the next entry that the archiver needs; 0: nothing is held */
+    /* The monotonic time at which the hold ends, unless the archiver reads again. */
     uint64_t until_ms;
     bool disk_low;
 };
 
-/* The caller fills in the constant fields first. After a restart the archiver's position is
- * unknown, so the whole log is kept if it was here `idle_ms` ago. */
+/* The caller fills in the constant fields first. `idle_ms` is the time since an archiver was last
+ * known to be current. After a restart the archiver's position is unknown, so the whole log is held
+ * for what is left of `hold_ms` after `idle_ms`. */
 void log_retention_init(struct log_retention *r, uint64_t idle_ms);
 void log_retention_release(struct log_retention *r);
 

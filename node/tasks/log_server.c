@@ -13,7 +13,8 @@
 
 static_assert((int)LOG_ENTRY_MAX <= (int)LOG_PAGE_PAYLOAD_MAX, "every entry fits into a page");
 
-/* A node is current while it has everything that its leader had committed this long ago. */
+/* A node is "current" while it has everything that its leader had committed this long ago. Only a
+ * current node can tell that the archive lacks nothing. */
 enum { CURRENT_MS = 3000 };
 
 struct log_server {
@@ -24,7 +25,9 @@ struct log_server {
     atomic_uint_fast64_t committed;
     atomic_uint_fast64_t current_until_ms;
 
-    /* Main loop. Under load a follower is always a little behind, so it chases a fixed target. */
+    /* Main loop only. Under load a follower is always a little behind the leader's latest commit
+     * index. So `target` keeps the index that the leader had at `target_ms`. Once the node has
+     * reached that index, it is known to be up to date as of that time. */
     uint64_t target, target_ms;
 };
 
@@ -99,7 +102,8 @@ static enum log_feed_result read_page(void *impl, const struct log_request *requ
                             .current = node_now_ms(NULL) < s->current_until_ms,
                             .drill = s->options.drill};
 
-    page.commit_index = s->committed; /* after `current`, so that it is at least as recent */
+    /* Read after `current`, so that the index is at least as recent. */
+    page.commit_index = s->committed;
     if (page.after <= page.commit_index && request->stored + 1 >= log_first_index(log)) {
         log_retention_hold(&s->retention, request->stored + 1);
     }
@@ -112,7 +116,7 @@ static enum log_feed_result read_page(void *impl, const struct log_request *requ
     int rc = log_scan(log, page.after + 1, page.commit_index, append_entry, out, fault);
 
     if (out->len > LOG_PAGE_HEADER_BYTES || rc == 0) {
-        return LOG_FEED_OK; /* the next request meets whatever ended this one */
+        return LOG_FEED_OK; /* if an error cut the page short, the next request gets that error */
     }
     return rc == LOG_SCAN_MISSING ? LOG_FEED_COMPACTED : LOG_FEED_FAILED;
 }

@@ -1,6 +1,9 @@
 /* Serves this node's committed Raft log to archivers (api/backend/log_feed.h).
  *
- * Workers read the segment files themselves. The main loop only publishes how far they may read. */
+ * An archiver gets only entries that are committed and durable on this node. HTTP workers read the
+ * segment files themselves, and the main loop only publishes how far they may read, so an archiver
+ * does not delay the loop. Each request also renews the hold on the entries that the archiver still
+ * needs (log_retention.h), and reports how far its uploads have come (archive_progress.h). */
 #ifndef FLORIN_LOG_SERVER_H
 #define FLORIN_LOG_SERVER_H
 
@@ -19,7 +22,7 @@ struct log_server_options {
 struct log_server;
 
 struct log_server *log_server_new(const struct log_server_options *options);
-void log_server_free(struct log_server *s); /* no worker may be inside */
+void log_server_free(struct log_server *s); /* no worker may still be using the feed */
 struct log_feed log_server_feed(struct log_server *s);
 
 /* The archive has every command before this Unix time, as far as this node knows. 0: never. */

@@ -1,8 +1,10 @@
-/* Decides by the clock when a query has kept the main loop waiting for the disk long enough.
+/* Decides when a query has kept the main loop waiting for the disk long enough, and must pause so
+ * that bets are served. The time between two pauses is a slice.
  *
- * Only store reads that were slow count, so a query on a warm store runs to its end. Each slice
- * starts the query again (statemachine/store/slow_reads.h). A slice therefore also waits at least
- * as long as it has computed, which keeps repeated work below half of the query's time.
+ * Only store reads that were slow count, so a query on a warm store runs to its end. A slice ends
+ * once such reads have taken QUERY_SLICE_US. But each slice starts the query again from its
+ * beginning (statemachine/store/slow_reads.h), so a slice also goes on until it has waited as long
+ * as it has computed. That keeps repeated work below half of the query's time.
  *
  * Main loop. Times are microseconds of a monotonic clock. */
 #ifndef FLORIN_QUERY_SLICE_H
@@ -21,7 +23,7 @@ struct query_slice {
     uint64_t waited_us; /* the sum of the slow reads */
 };
 
-/* Starts a slice. The meter borrows it. */
+/* Starts a slice, and returns the meter to run the query with. The meter borrows *slice. */
 struct read_meter query_slice_begin(struct query_slice *slice, uint64_t (*now_us)(void));
 
 #endif

@@ -15,7 +15,8 @@ enum {
     LATE_INTERVALS = 2,
 };
 
-/* The file is a hint, and is not synced. Without a valid one the scrub starts again. */
+/* The content of the file `scrub`. The file is only a hint, and is not synced: if it is missing or
+ * invalid, the scrub starts from the beginning. */
 struct saved {
     struct scrub_progress progress;
     uint64_t checksum;
@@ -58,7 +59,8 @@ static bool proceeds(void *context)
     return !s->part.stop;
 }
 
-/* The loop leaves `progress` alone while this runs. */
+/* Runs on the part's thread. Returns 0 if more of the store follows, 1 at its end, or -1 with the
+ * fault. Reading `progress` is safe, because the loop leaves it alone while a part runs. */
 static int read_part(void *context, const atomic_bool *stop, struct fault *fault)
 {
     struct scrubber *s = context;

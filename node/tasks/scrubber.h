@@ -1,12 +1,14 @@
 /* Reads the node's whole store in the background, so that damage is found while the other replicas
  * are intact.
  *
- * A scrub begins every `interval_ms`. It reads one part a second: 2 MiB, or as much as it needs to
- * finish within the interval. Each part has its own short snapshot, so LMDB keeps reusing pages.
- * The position is saved beside the store after each part, and a restart continues from there.
+ * A scrub begins every `interval_ms`. It reads one part a second: at least 2 MiB, and up to 64 MiB
+ * if that is needed to finish within the interval. Each part has its own short snapshot, so LMDB
+ * keeps reusing pages. The position is saved beside the store after each part, and a restart
+ * continues from there.
  *
- * Damage is logged and shown in the status, and the node keeps running: it stops by itself before
- * it would use the damaged page, and until then its vote counts. The scrub stays at the damage.
+ * Damage is logged and shown in the status, but the node keeps running, so that its vote still
+ * counts. That is safe, because the node stops by itself before it would use the damaged page. The
+ * scrub does not go past the damage, and tries the same part again every minute.
  *
  * Loop thread. Each part runs on a thread of its own. */
 #ifndef FLORIN_SCRUBBER_H
@@ -39,9 +41,9 @@ struct scrubber {
     char path[PATH_MAX];
     struct scrub_progress progress;
     uint64_t next_part_ms; /* monotonic */
-    bool failed, damaged;  /* the last part */
+    bool failed, damaged;  /* the result of the last part */
 
-    struct errand part; /* while it runs, what follows is its own */
+    struct errand part; /* while a part runs, its thread owns the fields below */
     struct store_scrub_position position;
     uint64_t part_bytes;
     struct work_pace pace;

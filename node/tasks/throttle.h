@@ -1,9 +1,12 @@
-/* Slows apply gradually while checkpoints fall behind. Without it, writers would run at full speed
- * until the memtables reach their hard limit, and then stall until a checkpoint of that size ends.
+/* Slows apply gradually while checkpoints fall behind. Without the throttle, writers would run at
+ * full speed until the memtables reach their hard limit, and then stall until a checkpoint of that
+ * size ends.
  *
- * After an entry, apply rests for as long as the entry took, times a factor. The factor is zero
- * until the next checkpoint is overdue. It grows with the backlog, and without bound as the
- * memtables approach the limit. On a leader the commit window then fills, which slows the clients.
+ * After a log entry, apply rests for as long as the entry took, times a factor. The factor is zero
+ * until the next checkpoint is overdue: one checkpoint is still being written, and the active
+ * memtable is already above `from_bytes`. The factor grows with that backlog, and without bound as
+ * the memtables approach the limit. One entry's rest is at most THROTTLE_REST_MAX_US. On a leader
+ * the commit window then fills, which slows the clients.
  *
  * Main loop. Times are microseconds of a monotonic clock. */
 #ifndef FLORIN_THROTTLE_H
@@ -23,18 +26,21 @@ struct throttle {
 
 struct throttle_entry {
     uint64_t began_us, ended_us;
-    uint64_t active_bytes, frozen_bytes; /* the memtables after it */
+    uint64_t active_bytes, frozen_bytes; /* the memtables' sizes after the entry */
 };
 
+/* Adds the rest that is due after an applied entry. */
 void throttle_applied(struct throttle *t, const struct throttle_entry *entry);
 
-/* A checkpoint has ended, and with it the backlog that the current rest was for. */
+/* Ends the current rest. Call this when a checkpoint has ended, because that removes the backlog
+ * for which apply was resting. */
 void throttle_release(struct throttle *t, uint64_t now_us);
 
 /* How long apply has rested so far. It never decreases. */
 uint64_t throttle_rested_us(const struct throttle *t, uint64_t now_us);
 
-/* Timers count milliseconds, so shorter rests add up before apply pauses. */
+/* Whether apply must wait now. Timers count whole milliseconds, so shorter rests add up until they
+ * exceed one millisecond. */
 static inline bool throttle_holds(const struct throttle *t, uint64_t now_us)
 {
     return t->resume_us > now_us + 1000;

@@ -1,5 +1,9 @@
-/* The digests of the tables at a given log index. A view of the last checkpoint applies the entries
- * up to that index in its own memory, so the main loop neither stops there nor takes any part. */
+/* Computes the digests of the store's tables at a given log index, so that replicas can be compared
+ * at the same position.
+ *
+ * The calling thread opens a view of the last checkpoint, and applies the log up to that index in
+ * the view's own memory. So the main loop need not stop at the index, and does none of the work. If
+ * the checkpoint is already beyond the index, the result is VAULT_PASSED. */
 #include "node/tasks/vault_private.h"
 
 #include "consensus/replica/entry.h"

@@ -7,7 +7,7 @@
 
 enum { RETRY_MS = 60000 };
 
-/* Results of an attempt. Any other means that it could not run. */
+/* Results of an attempt. Any other result means that the attempt could not run, and is retried. */
 enum { PASSED = 1, CANCELLED = 0, FAILED = -2 };
 
 static bool proceeds(void *context, unsigned percent)
@@ -23,7 +23,8 @@ static int verify(void *context, const atomic_bool *stop, struct fault *fault)
 {
     struct verifier *v = context;
     struct audit_report audit = {.go_on = proceeds, .context = v};
-    struct fault ignored; /* the mark stays, so the next start finds the cause again */
+    /* If the cause cannot be written, the mark still stays, so the next start verifies again. */
+    struct fault ignored;
     struct machine *view;
 
     if (machine_view(v->options.machine, &view, fault) != 0) {
@@ -46,7 +47,8 @@ static int verify(void *context, const atomic_bool *stop, struct fault *fault)
         return CANCELLED;
     }
     if (strncmp(fault->text, "store ", strlen("store ")) == 0 && !store_lmdb_is_damage(fault)) {
-        return -1; /* a read failed, such as for lack of memory */
+        /* A read failed, such as for lack of memory; that says nothing about the books. */
+        return -1;
     }
     (void)unverified_mark_failed(v->options.data_dir, fault->text, &ignored);
     return FAILED;

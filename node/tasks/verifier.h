@@ -1,11 +1,14 @@
-/* Runs the verification that a restore or recovery has postponed (node/datadir/unverified.h).
+/* Runs the verification that a restore or recovery has postponed with --verify-later. Such a node
+ * has a mark in its data directory (node/datadir/unverified.h).
  *
- * It recomputes the books of the last checkpoint on a thread that yields to bets, and then removes
- * the mark or writes the cause into it. The node keeps serving meanwhile. While there is a mark,
- * each start and each installed snapshot begins again from the first record.
+ * The verifier recomputes the books of the last checkpoint on a thread that yields to bets, while
+ * the node keeps serving. If the books are in order, the verifier removes the mark. If not, it
+ * writes the cause into the mark. As long as there is a mark, each start and each installed
+ * snapshot begins the verification again from the first record.
  *
- * LMDB reuses no pages meanwhile. So the verification is cancelled once half of the store's free
- * space is gone, and begins again when there is more than it first had.
+ * LMDB cannot reuse pages while the verifier reads its snapshot, so the store grows. An attempt is
+ * therefore cancelled once half of the store's free space is gone. The next attempt begins only
+ * when more space is free than at the start of the cancelled attempt.
  *
  * Loop thread. */
 #ifndef FLORIN_VERIFIER_H
@@ -27,11 +30,12 @@ struct verifier_options {
 struct verifier {
     struct verifier_options options;
     enum status_books books;
-    uint64_t due_ms;     /* monotonic; UINT64_MAX: never */
-    uint64_t free_bytes; /* when the running or cancelled attempt began; otherwise 0 */
+    uint64_t due_ms; /* monotonic; UINT64_MAX: never */
+    /* The free space when the running or cancelled attempt began; otherwise 0. */
+    uint64_t free_bytes;
     atomic_uint percent; /* 0 unless an attempt runs */
     struct errand attempt;
-    struct work_pace pace; /* the attempt's own */
+    struct work_pace pace; /* used only by the attempt's thread */
 };
 
 void verifier_open(struct verifier *v, const struct verifier_options *options);
