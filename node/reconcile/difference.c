@@ -27,7 +27,8 @@ const char *finding_name(enum finding finding)
     return names[finding];
 }
 
-/* An empty value is left out of an object. */
+/* Writes one field: its value, or its name in a CSV header. An object omits a field whose value is
+ * empty. */
 static void put(struct row *r, const char *key, const char *value, bool is_number)
 {
     if (r->format == AS_OBJECT) {

@@ -1,4 +1,6 @@
-/* A statement row or ledger record, reduced to what is compared. Plain data. */
+/* An item: a statement's row or a ledger record, reduced to what a reconciliation compares. Amounts
+ * are in units of 10^-9 of their currency, so that they compare without knowing its scale. Plain
+ * data; any thread. */
 #ifndef FLORIN_RECONCILE_ITEM_H
 #define FLORIN_RECONCILE_ITEM_H
 
@@ -10,14 +12,16 @@ enum { ITEM_NO_TIME = -1 };
 
 struct amounts {
     nanos net; /* positive towards the player */
-    nanos bet; /* by round: the stakes, so that the wins are net + bet */
+    nanos bet; /* only in a comparison by round: the stakes, so that the wins are net + bet */
 };
 
 struct item {
     struct amounts amounts;
     int64_t time_ms;
-    struct slice shard; /* of a record; borrowed from the ledger source */
-    uint32_t pair_hash; /* of a gateway's record: of its id, or of the id that it reverses */
+    struct slice shard; /* the shard of a record; borrowed from the ledger source */
+    /* Of a gateway's record: a hash of its id or, for a reversal, of the id that it reverses, so
+     * that a refund and its reversal have the same hash. */
+    uint32_t pair_hash;
     enum verdict verdict;
     enum item_type type;
     bool no_amount;    /* a rollback row that leaves the amount to the ledger */
@@ -27,7 +31,7 @@ struct item {
     bool paid_twice;   /* a final settle has paid this win too, and still stands */
 
     bool in_file;
-    uint64_t position;               /* line or seq */
+    uint64_t position;               /* a row's line in the file, or a record's seq */
     char id[RECORD_ID_MAX + 1];      /* of the transaction or the round */
     char player[ID_MAX + 1];         /* may be empty */
     char payout[RECORD_ID_MAX + 1];  /* of a booked payout or return: the withdrawal's id */
@@ -42,10 +46,12 @@ enum item_type item_type_parse(struct slice name, enum account_kind counterparty
 
 void item_set_names(struct item *item, struct slice id, struct slice player, struct slice currency);
 
-/* Replaces *out with bytes that sort by id, by player if `key_has_player`, then ledger before file,
- * then by position. They are for this process only. */
+/* Replaces *out with the item's encoding for the external sort. Encoded items sort by id, then by
+ * player if `key_has_player`, then with the ledger's items before the file's, then by position. The
+ * encoding contains pointers, so it is valid only within this process. */
 void item_encode(const struct item *item, bool key_has_player, struct bytes *out);
-/* Returns the encoded id and player key, which borrows from `in`. */
+/* Decodes an item, and returns its key: the encoded id, and the player if `key_has_player`. The key
+ * borrows from `in`. */
 struct slice item_decode(struct cursor in, bool key_has_player, struct item *item);
 
 #endif

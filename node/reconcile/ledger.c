@@ -1,4 +1,10 @@
-/* Translates ledger records into what the counterparty's statement should list. */
+/* Translates each ledger record into the item that the counterparty's statement should list for it.
+ *
+ * A record and its row can differ in more than their format. The statement has the counterparty's
+ * own id, which a dialect may have stored in another form. It may list a reversal under the id of
+ * the original. It has the full amount, including any part that became debt or that the house
+ * covered. And it lacks what the counterparty never saw, such as a settle, which is staff's payment
+ * of a missing win. */
 #include "node/reconcile/run.h"
 
 #include <ctype.h>
@@ -32,8 +38,10 @@ static void copy_round(const struct record *r, char round[static RECORD_ID_MAX +
     snprintf(round, RECORD_ID_MAX + 1, "%.*s", (int)name.len, name.base);
 }
 
-/* A rollback of 0.1.0 names only its original, and a win may name only its bet. A transaction
- * without a round stands for itself. Each lookup invalidates the record of the previous one. */
+/* Finds the round under which a record is compared. A record need not name its round: a rollback of
+ * 0.1.0 names only its original, and a win may name only its bet. So these references are followed.
+ * A transaction without any round counts as a round of its own, under its id. The id is copied at
+ * each step, because each lookup invalidates the previous lookup's record. Returns 1 or -1. */
 static int round_of(struct run *run, const struct record *r, struct slice *round)
 {
     enum { REFERENCES_MAX = 2 }; /* rollback to win to bet */
@@ -55,8 +63,9 @@ static int round_of(struct run *run, const struct record *r, struct slice *round
     return found < 0 ? -1 : 1;
 }
 
-/* What the counterparty paid. Unlike the record's amount, the postings include a shortfall or debt.
- */
+/* Returns what the counterparty paid towards the player, which is negative if it received money.
+ * The sum is taken from the postings, because the record's amount omits a shortfall or debt. For
+ * example, a chargeback of 100 that took 30 from the player and left a debt of 70 gives -100. */
 static nanos net_of(const struct record *r)
 {
     bool outgoing = r->debit.kind == ACCOUNT_PLAYER || r->credit.kind == ACCOUNT_GATEWAY;
@@ -70,7 +79,7 @@ static nanos net_of(const struct record *r)
     return (outgoing ? -minor : minor) * nanos_unit(r->scale);
 }
 
-/* A settle or its void. */
+/* Whether the record is a settle, or staff's void of a settle. */
 static bool is_provisional(const struct record *r)
 {
     struct slice original = r->original;
@@ -79,7 +88,9 @@ static bool is_provisional(const struct record *r)
            (r->actor.len > 0 && foreign_id_strip(&original, slice_of(SETTLE_ID_SUFFIX)));
 }
 
-/* No statement lists a provisional win by id, but a round's total includes what is left of it. */
+/* Sets *id to the transaction's or the round's id, and returns as ledger_item does. By transaction,
+ * settles are left out, because the provider has no id for them. By round, a round's total includes
+ * the part of a settle that no win has replaced yet. */
 static int provider_item(struct run *run, const struct record *r, struct item *item,
                          struct slice *id)
 {
@@ -99,7 +110,8 @@ static int provider_item(struct run *run, const struct record *r, struct item *i
     return round_of(run, r, id);
 }
 
-/* The payment's id, given that of a record which staff have booked for it: ID:WORD:SEQ. */
+/* A record that staff have booked for a payment has the id PAYMENT:WORD:SEQ. If *id has that form
+ * with this word, shortens it to the payment's id and returns true. */
 static bool strip_staff_suffix(struct slice *id, const char *word)
 {
     struct slice rest = *id;
@@ -173,7 +185,8 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     return !(assigned && item->type == ITEM_DEPOSIT);
 }
 
-/* Sets item->paid_twice unless staff have voided the settle. The lookup invalidates *r. */
+/* If the record is a win that a final settle had paid before, sets item->paid_twice, unless staff
+ * have voided that settle since. Returns 1 or -1. The lookup may invalidate *r. */
 static int check_final_settle(struct run *run, const struct record *r, struct item *item)
 {
     struct ledger_source *ledger = run->request->ledger;
@@ -240,6 +253,7 @@ int ledger_find_distant(struct run *run, const struct item *row, struct item *it
     if (found != 1) {
         return found;
     }
+    /* A record within the scanned time has been offered to match.c already. */
     bool scanned = (int64_t)r.at_ms >= run->scan_from_ms && (int64_t)r.at_ms < run->scan_to_ms;
     /* Under original_ids a reversal is not listed by its own id. */
     if (scanned || !slice_is(r.id, row->id) ||

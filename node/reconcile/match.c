@@ -1,8 +1,20 @@
-/* Pairs the sorted items. All items with one key form a group, with the ledger's first.
+/* Pairs the sorted items, and gives each pair or unpaired item its finding.
  *
- * A group usually has one item of each side. It has more when a row is duplicated, when several
- * refunds carry their payment's id, or when players share an id. Equal items are paired first, so
- * that one wrong row yields one difference. */
+ * All items with one key form a group, with the ledger's items first. A group usually has one item
+ * of each side. It has more if a row is duplicated, if several refunds carry their payment's id, or
+ * if players share an id. Each group is finished in these steps:
+ *  1. Net the uncaptured part of a payment against its charge. A charge of 100 and an uncaptured
+ *     part of 40 compare as one deposit of 60.
+ *  2. Pair rows with ledger items, in several passes from the most alike to the least. Equal items
+ *     are paired first, so that one wrong row yields one difference.
+ *  3. Report each unpaired row. It is a duplicate, was booked outside the scanned time, or is
+ *     missing in the ledger.
+ *  4. Drop the unpaired ledger items that cancel each other, such as a refund that the gateway
+ *     refused and its reversal.
+ *  5. Report the other unpaired ledger items that moved money in the period.
+ *
+ * A payout and its return may have different ids, and so fall into different groups. If unpaired,
+ * they are put aside, sorted by their withdrawal, and examined in a second pass. */
 #include "node/reconcile/run.h"
 
 #include <stdlib.h>
@@ -14,7 +26,9 @@ struct group {
     struct bytes key;
     struct side ledger[GROUP_MAX], file[GROUP_MAX];
     size_t n_ledger, n_file;
-    size_t n_reported; /* leading rows that are kept only to recognize their duplicates */
+    /* Leading rows that have been reported already, because the group was full, and are kept only
+     * to recognize their duplicates. */
+    size_t n_reported;
 };
 
 static bool amounts_equal(struct amounts a, struct amounts b)
@@ -38,8 +52,9 @@ static struct side side_of(const struct run *run, const struct item *item)
     return s;
 }
 
-/* A row's amounts. The ledger supplies what the row does not say, such as a rollback's direction.
- */
+/* Returns a row's amounts for a comparison with `booked`. The ledger item supplies what the row
+ * does not say: the amount of a rollback without one, and the direction of a rollback or of a row
+ * without a type. */
 static struct amounts amounts_against(const struct run *run, const struct item *row,
                                       const struct item *booked)
 {
@@ -54,6 +69,8 @@ static struct amounts amounts_against(const struct run *run, const struct item *
     return a;
 }
 
+/* Returns the ways in which the two sides differ, as bits of enum mismatch. A row may have either
+ * the ledger item's whole amount, or the part of it that falls in the period. */
 static unsigned mismatches(const struct run *run, const struct side *file,
                            const struct side *ledger)
 {
@@ -109,7 +126,9 @@ static bool can_recur(const struct run *run, enum item_type type)
             (type == ITEM_REFUND || type == ITEM_CHARGEBACK || type == ITEM_ROLLBACK));
 }
 
-/* An earlier or paired item of the same side that sides[i] repeats, or NULL. */
+/* Returns the item of the same side that sides[i] duplicates, or NULL. That is a paired item or an
+ * earlier row. Where an id can rightly occur several times, only a row with the same time and
+ * amount counts as a duplicate. */
 static const struct side *repeated(const struct run *run, const struct side *sides, size_t n,
                                    size_t i)
 {
@@ -131,6 +150,7 @@ static const struct side *repeated(const struct run *run, const struct side *sid
     return NULL;
 }
 
+/* The passes that pair a group's items, from the strictest to the most lenient. */
 enum likeness { SAME_AND_SAME_PERIOD, SAME, SAME_TYPE, SAME_ID, LIKENESSES };
 
 static bool alike(const struct run *run, enum likeness likeness, const struct side *file,
@@ -152,7 +172,8 @@ static bool alike(const struct run *run, enum likeness likeness, const struct si
     }
 }
 
-/* A single cluster would have rejected the second use, so it matches no row. */
+/* Whether ledger item `l` repeats an id that another shard has booked too. A single cluster would
+ * have rejected the second use of the id, so the item must not be paired with a row. */
 static bool reuses_id_of_other_shard(const struct group *g, size_t l)
 {
     const struct item *item = &g->ledger[l].item;
@@ -244,7 +265,8 @@ static struct side *find_unpaired(struct side *sides, size_t n, enum item_type t
     return NULL;
 }
 
-/* The row of a charge that `rest` can lower or, if `whole`, cancel. */
+/* Returns the row of a charge from which the uncaptured row `rest` can be deducted, or NULL. If
+ * `whole`, the deduction must cancel the charge entirely. */
 static struct side *charge_of(struct group *g, const struct item *rest, bool whole)
 {
     for (struct side *s = g->file; s < g->file + g->n_file; s++) {
@@ -257,7 +279,8 @@ static struct side *charge_of(struct group *g, const struct item *rest, bool who
     return NULL;
 }
 
-/* The ledger has only the captured part of a payment. Returns the amount of a rest, or zero. */
+/* Deducts each uncaptured row from its charge, for a ledger that has only the captured part of a
+ * payment. Returns the amount of the last deduction, or zero. */
 static nanos deduct_uncaptured(struct group *g, bool whole)
 {
     nanos uncaptured = 0;
@@ -276,7 +299,8 @@ static nanos deduct_uncaptured(struct group *g, bool whole)
     return uncaptured;
 }
 
-/* The release of the uncaptured part may have been booked as a refund, and then reversed. */
+/* The ledger may have booked the release of the uncaptured part as a refund, and then reversed that
+ * refund. The statement lists neither, so the two cancel each other. */
 static void cancel_release(struct group *g, nanos uncaptured)
 {
     struct side *refund = find_unpaired(g->ledger, g->n_ledger, ITEM_REFUND, &(nanos){-uncaptured});
@@ -287,7 +311,7 @@ static void cancel_release(struct group *g, nanos uncaptured)
     }
 }
 
-/* The unpaired reversal of a refund, if both are of this period. */
+/* Returns the unpaired reversal of a refund, if both fall in the period, or else NULL. */
 static struct side *reversal_of(struct group *g, const struct side *refund)
 {
     for (struct side *s = g->ledger; s < g->ledger + g->n_ledger; s++) {
@@ -300,8 +324,9 @@ static struct side *reversal_of(struct group *g, const struct side *refund)
     return NULL;
 }
 
-/* A gateway that refuses a refund lists neither the refund nor its reversal. The row of a second,
- * equal refund may have been paired with the first. */
+/* A gateway that refuses a refund lists neither the refund nor its reversal, so the two cancel each
+ * other. If a second, equal refund succeeded, its row may have been paired with the refused refund.
+ * So any unpaired refund of that amount is cancelled, and not necessarily `refund`. */
 static void cancel_refused(struct group *g, const struct side *refund)
 {
     struct side *reversal = reversal_of(g, refund);
@@ -313,9 +338,10 @@ static void cancel_refused(struct group *g, const struct side *refund)
     }
 }
 
-/* The ledger has the whole authorization, and refunds what was not captured. Unless the statement
- * lists that refund, or the refund was reversed, the statement has only the captured part, or
- * nothing. */
+/* For a ledger that has booked the whole authorization as a deposit, and the uncaptured part as a
+ * refund. The statement then has only the captured part, or nothing, so the refund is deducted from
+ * the deposit: a deposit of 100 and such a refund of 40 match a row of 60. If the statement lists
+ * the refund, or the refund was reversed, it is compared as an ordinary refund. */
 static void deduct_unlisted(struct group *g)
 {
     struct side *deposit = find_unpaired(g->ledger, g->n_ledger, ITEM_DEPOSIT, NULL);
@@ -341,7 +367,8 @@ static int report_lone_entry(struct run *run, const struct side *ledger)
         run, &(struct comparison){ledger->near_edge ? CUT_OFF : MISSING_IN_FILE, .ledger = ledger});
 }
 
-/* Items sort by `id`, and a return may have another id than its withdrawal. */
+/* Items sort by `id`. A return may have another id than its withdrawal, so the second pass sorts
+ * payouts and returns with the withdrawal's id in that field. */
 static struct item with_ids_swapped(const struct item *item)
 {
     struct item swapped = *item;
@@ -359,8 +386,9 @@ static int defer_payout(struct run *run, const struct item *item)
     return sorter_add(run->payouts, &run->buffer, &run->fault) == 0 ? 0 : run_storage_failed(run);
 }
 
-/* A gateway that refuses a payout lists neither the payout nor its return. Both must be of this
- * period: if an earlier statement lists the payout, then the return's missing row matters. */
+/* Reports one withdrawal's payout and returns that have no row, unless they add up to zero: a
+ * gateway that refuses a payout lists neither the payout nor its return. Only the amounts within
+ * the period count. If an earlier statement lists the payout, the return's missing row matters. */
 static int finish_payout(struct group *g)
 {
     bool one_currency = true;
@@ -392,7 +420,9 @@ static int add_to_payout(struct group *g, struct item *swapped)
 static int finish_group(struct group *g)
 {
     deduct_unlisted(g);
-    /* A payment has several charges if some have failed, and a failure takes back a whole one. */
+    /* A payment has several charges if some have failed, and each failure takes back a whole
+     * charge. Deduct those first, so that a partial capture is deducted from the charge that
+     * remains. */
     (void)deduct_uncaptured(g, true);
     nanos uncaptured = deduct_uncaptured(g, false);
     int rc = report_rows(g);
@@ -427,7 +457,8 @@ static int finish_group(struct group *g)
     return rc;
 }
 
-/* Adds a transaction to the sum of its round or list. False if it is the first in its currency. */
+/* Adds a transaction to the sum of its round, or of the list that the provider sent it in. There is
+ * one sum for each currency. Returns false if the transaction's currency has no sum yet. */
 static bool merge(struct side *sums, size_t n, const struct side *s)
 {
     for (struct side *sum = sums; sum < sums + n; sum++) {
@@ -457,7 +488,7 @@ static int add_to_group(struct group *g, struct item *item)
         statement_orient(&g->run->statement, item);
     }
     struct side s = side_of(g->run, item);
-    if (item->unknown_type) { /* it must not pass for the payment whose id it has */
+    if (item->unknown_type) { /* never paired, or it could pass for the payment whose id it has */
         g->run->outside_period += !s.in_period;
         return s.in_period ? result_add(g->run, &(struct comparison){MISSING_IN_LEDGER, .file = &s})
                            : 0;
@@ -468,12 +499,14 @@ static int add_to_group(struct group *g, struct item *item)
             return 0;
         }
     }
-    /* The step that has the list's own id need not be the first in the ledger. */
+    /* A rollback that the provider sent as one list has one row, but a record for each step, so the
+     * steps are summed. The step with the list's own id need not be the first in the ledger. */
     bool in_list = item->continues || (*n > 0 && sides[0].item.continues &&
                                        slice_equal(sides[0].item.shard, item->shard));
     if (in_list && merge(sides, *n, &s)) {
         return 0;
     }
+    /* A later row replaces the row of a round that was still in progress. */
     if (*n > g->n_reported && sides[*n - 1].item.in_progress &&
         strcmp(sides[*n - 1].item.currency, item->currency) == 0) {
         --*n;

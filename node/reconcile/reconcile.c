@@ -12,14 +12,16 @@ static int bad_input(struct problem *problem, const struct fault *fault)
     int len = csv_excerpt(slice_of(fault->text), sizeof problem->detail - 1);
 
     problem_set(problem, PROBLEM_MALFORMED, "%.*s", len, fault->text);
-    /* problem_set replaces all that is not ASCII, but users have to recognize their values. */
+    /* problem_set replaces every character that is not ASCII. Users must be able to recognize the
+     * values that the message quotes from their file, so valid UTF-8 is put back. */
     if (utf8_printable((struct slice){fault->text, (size_t)len})) {
         snprintf(problem->detail, sizeof problem->detail, "%.*s", len, fault->text);
     }
     return -1;
 }
 
-/* Under `strict`, the list of unread columns, which may exceed a fault and a problem's detail. */
+/* Returns the message with which `strict` refuses unread columns, or NULL. That message is kept
+ * apart, because its list of columns may be too long for a fault or a problem's detail. */
 static const char *strict_refusal(const struct statement *s)
 {
     return s->table.options.strict ? (const char *)s->unread->base : NULL;
@@ -80,7 +82,8 @@ static void choose_period(struct run *run)
     run->scan_to_ms = run->to_ms < INT64_MAX ? run->to_ms + margin_ms : INT64_MAX;
 }
 
-/* A statement of fees alone would find the counterparty's whole history missing. */
+/* Whether the user must give a period. A statement without transactions, such as one of fees alone,
+ * covers no days, and every record in the counterparty's history would count as missing from it. */
 static bool needs_period(const struct run *run)
 {
     const struct reconcile_options *given = &run->request->options;

@@ -1,12 +1,16 @@
-/* Compares a provider's or gateway's statement with the ledger by an external sort-merge join:
+/* Compares a provider's or gateway's statement with the ledger, and lists every difference. It
+ * moves no money. The method is an external sort-merge join:
  *
  * 1. statement.c turns the file's rows into items.
  * 2. ledger.c does the same for the counterparty's records in the period and a margin around it.
+ *    The margin finds a bet that the provider dates at 23:59:59 on the period's last day, and the
+ *    ledger two seconds later.
  * 3. All items are sorted on disk by transaction id or round.
  * 4. match.c pairs the items of each id, and result.c collects the differences.
  *
- * Memory use does not depend on the size of the statement or the ledger. The contract is in
- * api/backend/reconciler.h. */
+ * Memory use does not depend on the size of the statement or the ledger. Threads, ownership and
+ * errors are as in api/backend/reconciler.h. docs/integrating/reconciliation.md has the rules as
+ * users see them. */
 #ifndef FLORIN_RECONCILE_H
 #define FLORIN_RECONCILE_H
 

@@ -5,7 +5,8 @@
 #include "api/files/scratch.h"
 #include "statemachine/types/staff/reconciliation.h"
 
-/* Valid until the next call. NULL with the problem set. */
+/* Returns the currency's totals, and adds them if they are new. The result is valid until the next
+ * call. Returns NULL with the problem set. */
 static struct currency_total *total_of(struct run *run, const char *code)
 {
     struct currency_total *t = run->totals, *end = t + run->n_totals;
@@ -134,7 +135,8 @@ static void write_totals(const struct run *run, struct writer *w)
     writer_close_list(w);
 }
 
-/* Comparing nothing with nothing must not pass for agreement. */
+/* Whether nothing was compared because the whole statement lies outside the period. That finds no
+ * difference, but must not pass for agreement. */
 static bool covers_another_period(const struct run *run)
 {
     for (enum finding f = 0; f < FINDINGS; f++) {

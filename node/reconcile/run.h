@@ -40,6 +40,7 @@ struct side {
     uint64_t partner; /* the position of the other side, if paired */
 };
 
+/* A settle that may have paid a win which the ledger lacks (settles.c). */
 struct settle_hint {
     struct item names; /* only its id, player and currency */
     char round[RECORD_ID_MAX + 1];
@@ -58,8 +59,8 @@ struct comparison {
     const struct side *file, *ledger; /* one may be NULL */
     unsigned mismatches;
     uint64_t first_line, first_seq;   /* DUPLICATED: the first occurrence, where known */
-    const struct settle_hint *settle; /* that may have paid the row's win, or NULL */
-    bool settles_unknown;             /* none was found, but not all were searched */
+    const struct settle_hint *settle; /* the settle that may have paid the row's win, or NULL */
+    bool settles_unknown;             /* no settle was found, but not all were searched */
 };
 
 struct currency_total {
@@ -84,7 +85,8 @@ struct run {
     bool scanned_all;                 /* the ledger has nothing beyond the margins */
     bool key_has_player;
     struct sorter *items, *differences;
-    struct sorter *payouts; /* booked payouts and returns without a row, by their withdrawal */
+    /* Booked payouts and returns without a row, sorted by their withdrawal. */
+    struct sorter *payouts;
     struct bytes buffer;
     char round[RECORD_ID_MAX + 1]; /* of the ledger record being translated */
     struct fault fault;
@@ -105,7 +107,8 @@ static inline int run_storage_failed(struct run *run)
 
 /* ledger.c. Returns 1 and the item, 0 if a statement would not list the record, or -1. */
 int ledger_item(struct run *run, const struct record *r, struct item *item);
-/* The same for a row's transaction, if it was booked outside the scanned time. */
+/* Looks up a row's transaction by its id, in case it was booked outside the scanned time. Returns
+ * as ledger_item does. */
 int ledger_find_distant(struct run *run, const struct item *row, struct item *item);
 /* Whether the dialect may have accepted this row's transaction without a record. */
 bool ledger_may_omit(const struct run *run, const struct item *row);
@@ -113,7 +116,9 @@ bool ledger_may_omit(const struct run *run, const struct item *row);
 /* match.c. Consumes run->items and run->payouts. */
 int match_items(struct run *run);
 
-/* settles.c. Every scanned record is noted. settles_find may start another scan of the ledger. */
+/* settles.c. Call settles_note for every scanned record. If the comparison is of a win that the
+ * ledger lacks, settles_find then sets its `settle` or `settles_unknown`. It may start another scan
+ * of the ledger, so the first scan must have ended. */
 void settles_note(struct run *run, const struct record *r);
 int settles_find(struct run *run, struct comparison *c);
 
@@ -125,7 +130,7 @@ int skipped_write(struct run *run, struct writer *w);
 int result_add(struct run *run, const struct comparison *c);
 int result_write(struct run *run);
 
-/* difference.c. Append to `out` in the format of the response. */
+/* difference.c. The last two append to `out`, in the format of the response. */
 const char *finding_name(enum finding finding);
 void difference_render(const struct run *run, const struct comparison *c, unsigned scale,
                        struct bytes *out);

@@ -157,7 +157,7 @@ static int read_period(struct settings *s, const struct reconcile_options *o, st
                            o->file_tz);
 }
 
-/* "B:bet,W:win" */
+/* Reads the option `types`, a list such as "B:bet,W:win". */
 static int read_aliases(struct settings *s, const char *list, struct fault *fault)
 {
     while (list != NULL && *list != '\0') {

@@ -1,4 +1,6 @@
-/* A request's options, merged with its profile and validated. One thread. */
+/* The settings of a reconciliation, validated. Each setting comes from the request's options, or
+ * else from its profile, or else from the defaults. A profile is the set of options for one known
+ * layout of statement, such as Stripe's. One thread. */
 #ifndef FLORIN_RECONCILE_SETTINGS_H
 #define FLORIN_RECONCILE_SETTINGS_H
 
@@ -37,8 +39,10 @@ struct settings {
         enum item_type type;
     } aliases[TYPE_ALIASES_MAX];
     size_t n_aliases;
-    bool reports_unknown_types; /* as differences, since a gateway may add types to its report */
-    bool has_foreign_types;     /* an alias is not ASCII */
+    /* A row of an unknown type is a difference, and not an error, because a gateway may add types
+     * to its report. */
+    bool reports_unknown_types;
+    bool has_foreign_types; /* an alias is not ASCII */
     struct csv_options csv;
     const char *profile;            /* or NULL */
     enum account_kind counterparty; /* 0 in a preview without one */
@@ -55,12 +59,13 @@ struct settings {
     uint64_t cutoff_s, margin_h, limit;
 };
 
-/* Borrows the request's strings; *s must not move. 0 or -1. Release *s in either case. */
+/* Fills in *s, which borrows the request's strings and points to itself, so it must not be moved.
+ * Returns 0, or -1 with the fault. Call settings_release in either case. */
 int settings_read(struct settings *s, const struct reconcile_request *request, struct fault *fault);
 void settings_release(struct settings *s);
 
-/* The built-in profile whose id, round or type column the table has in place of the expected id,
- * or NULL. */
+/* Recognizes a built-in profile by the name of its id, round or type column. Returns the profile's
+ * name, or NULL if none fits or if the table has the id or round column that *s expects. */
 const char *settings_detect_profile(const struct settings *s, const struct csv_table *table);
 
 /* What a value of the type column means, or ITEM_UNTYPED. */

@@ -1,5 +1,15 @@
-/* Finds the settle that may have paid a win which the ledger lacks. A settle has no id of the
- * provider's, so this is a hint for staff: it changes no finding and no sum. */
+/* Finds the settle that may have paid a win which the ledger lacks, so that staff do not pay that
+ * win a second time.
+ *
+ * A settle is staff's payment of a missing win. It does not have the provider's id for the win, so
+ * the statement's row still counts as missing in the ledger. For example, staff have settled a
+ * round with 50, and the statement lists a win of 50 for that player. The difference then says
+ * "possibly paid already", and names the settle. This is only a hint: it changes no finding and no
+ * sum.
+ *
+ * A settle qualifies if it has the row's player and currency, and has been neither voided nor
+ * wholly replaced by the provider's win. A settle of the row's amount is preferred, and is required
+ * if the row has no player or no type. */
 #include <sys/param.h>
 
 #include "node/reconcile/run.h"
@@ -61,8 +71,9 @@ void settles_note(struct run *run, const struct record *r)
     }
 }
 
-/* Staff often settle after the period has ended. Beyond a minimum, this at most doubles the scan.
- */
+/* Reads on beyond the scanned time, because staff often settle after the period has ended. To bound
+ * the cost, it reads as many records as the first scan did, or LATER_RECORDS_MIN if that is
+ * more. */
 static int scan_later(struct run *run)
 {
     struct ledger_source *ledger = run->request->ledger;

@@ -110,7 +110,8 @@ static int select_columns(struct statement *s, struct fault *fault)
     return 0;
 }
 
-/* A column that serves another field is no rival, nor is the date beside a time. */
+/* Refuses to guess a field's column if another column, a "rival", could be that field too. A column
+ * that serves another field is no rival, nor is the date beside a time. */
 static int check_rivals(struct statement *s, struct fault *fault)
 {
     struct csv_table *t = &s->table;
@@ -133,8 +134,9 @@ static int check_rivals(struct statement *s, struct fault *fault)
     return 0;
 }
 
-/* A statement without a player column is compared without players, so it assumes none. A built-in
- * profile knows the unit of its own amount columns. */
+/* Refuses the file if an unread column contradicts what is assumed about its currency or unit.
+ * Nothing is assumed about players, because a statement without a player column is compared without
+ * players. Nor is the unit an assumption if a built-in profile has chosen the amount columns. */
 static int check_assumptions(struct statement *s, struct fault *fault)
 {
     const struct settings *settings = &s->settings;
@@ -231,7 +233,8 @@ static bool is_total_row(const struct statement *s)
     return filled == 0 || lacks_currency || (filled < mapped - 1 && !may_be_name);
 }
 
-/* The second line of a workbook's row whose compared cells are all merged or empty. */
+/* Whether the row only continues the workbook's row above it: each compared cell is empty, or
+ * merged with a cell above. */
 static bool continues_row(const struct statement *s)
 {
     for (enum column c = 0; c < COLUMNS; c++) {
@@ -242,7 +245,8 @@ static bool continues_row(const struct statement *s)
     return s->table.options.spreadsheet;
 }
 
-/* PayPal tags each row, and its footers have sums as well as counts. */
+/* Whether the row is a header or footer of a PayPal report, which tags each row in its first
+ * column. Those footers have sums as well as counts. */
 static bool is_tagged_footer(const struct statement *s)
 {
     return slice_is(s->table.header.cells[0], "CH") &&
@@ -267,7 +271,8 @@ static bool is_count_row(const struct statement *s)
            item_type_parse(row->cells[0], s->settings.counterparty) == ITEM_UNTYPED;
 }
 
-/* The reversal of a refund or chargeback is listed under its payment instead. */
+/* Whether the row is a payout or its return, which have the withdrawal's id in payout_column. The
+ * reversal of a refund or chargeback is listed under its payment instead. */
 static bool concerns_payout(const struct statement *s, const struct item *item)
 {
     return item->type == ITEM_WITHDRAWAL ||
@@ -301,7 +306,8 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
     return csv_check_dropped(t, s->dropped_currency, currency, fault);
 }
 
-/* Asks the ledger once. A failure is left to the comparison, which asks again. */
+/* Returns the currency's scale, for which the ledger is asked only once. Without an answer, returns
+ * the largest scale. A failure is not reported here, because the comparison asks again. */
 static int scale_of(struct statement *s, const char *currency)
 {
     size_t i = 0;
@@ -393,7 +399,8 @@ static void read_skipped(struct statement *s, struct item *item)
     s->skipped_as = text(s, COLUMN_TYPE);
 }
 
-/* A row of an unknown type concerns a payment if it has a reference and an amount. */
+/* Reads a row whose type the profile does not know. If the row has a reference and an amount, it
+ * may concern a payment, and becomes a difference. Otherwise it is skipped. */
 static void read_unknown(struct statement *s, struct item *item)
 {
     bool has_amount =
@@ -416,7 +423,8 @@ static int read_item(struct statement *s, struct item *item, struct fault *fault
             text(s, COLUMN_TYPE).len > 0) {
             read_unknown(s, item);
         }
-        /* "*:skip" must not swallow the types that could not be decoded. */
+        /* A type that is not recognized is an error. So is a type in an unknown encoding, if the
+         * user's aliases are not ASCII: it may be one of them, and "*:skip" must not swallow it. */
         if ((item->type == ITEM_UNTYPED && !item->unknown_type) ||
             (s->settings.has_foreign_types && text(s, COLUMN_TYPE).len > 0 &&
              s->table.row.looks[s->columns[COLUMN_TYPE]] == CSV_LOOKS_FOREIGN)) {

@@ -1,4 +1,12 @@
-/* Reads a statement's rows as items. One thread. A fault describes an error in the user's input. */
+/* Reads a statement's rows as items.
+ *
+ * Providers and gateways each have their own layout, so the columns are found by their headers. The
+ * columns that exist also decide, unless the user does, whether a row is a transaction or a whole
+ * round. Call the functions in this order: statement_open, statement_map, statement_next for each
+ * row, and only then statement_orient for each item. Rows that are not compared, such as fees and
+ * totals, come as ITEM_SKIP, so that the result can count them.
+ *
+ * One thread. A fault describes an error in the user's input. */
 #ifndef FLORIN_RECONCILE_STATEMENT_H
 #define FLORIN_RECONCILE_STATEMENT_H
 
@@ -9,7 +17,7 @@ enum { STATEMENT_ZONES_MAX = 32, STATEMENT_SCALES_MAX = 64 };
 struct statement {
     struct settings settings;
     struct csv_table table;
-    int dropped_currency; /* by csv_table_find_dropped */
+    int dropped_currency; /* a currency column that the user has chosen to ignore */
     int columns[COLUMNS]; /* positions in the file, or CSV_NO_COLUMN */
     int date_column;      /* holds the date if the time column has only a time of day */
     int status_column;    /* of a round */
@@ -17,10 +25,11 @@ struct statement {
     bool by_round;
     bool has_round_totals; /* a row is a whole round, with its bet and win */
 
-    /* Of the rows read so far. */
-    int64_t first_ms, last_ms;      /* INT64_MAX and 0 without times */
-    int64_t sign_votes[ITEM_TYPES]; /* positive amounts less negative ones */
-    bool guessed_zone;              /* a time had no zone, so it was read in tz */
+    /* These describe the rows that have been read so far. */
+    int64_t first_ms, last_ms; /* INT64_MAX and 0 without times */
+    /* For each type, the rows with a positive amount less those with a negative amount. */
+    int64_t sign_votes[ITEM_TYPES];
+    bool guessed_zone; /* a time had no zone, so it was read in tz */
     struct {
         char name[ZONE_NAME_MAX + 1];
         struct zone *zone; /* NULL if tzdata has none of this name */
@@ -42,17 +51,19 @@ int statement_open(struct statement *s, const struct reconcile_request *request,
                    struct fault *fault);
 void statement_close(struct statement *s);
 
-/* Maps as many columns as it can. Returns -1 if the rows cannot be read with those. If `strict`
- * refuses unread columns, the reason is in *unread and not in the fault. */
+/* Finds the column of each field, and maps as many as it can even after an error. Returns 0, or -1
+ * if the rows cannot be read with these columns. If `strict` refuses unread columns, the reason is
+ * in *unread and not in the fault. */
 int statement_map(struct statement *s, struct fault *fault);
 
-/* 1 and an item with the amount as written; 0 at the end; or -1. An ITEM_SKIP has a currency and an
- * amount if the row's are readable. */
+/* Reads the next row. Returns 1 and an item whose amount has the sign that the file gives it, 0 at
+ * the end, or -1. An ITEM_SKIP has a currency and an amount only if the row's are readable. */
 int statement_next(struct statement *s, struct item *item, struct fault *fault);
 
-/* Turns an amount as written into one that is positive towards the player, once all rows are read.
+/* Makes an item's amount positive towards the player. Call it only after all rows have been read.
  * Statements differ in which types they write as negative, so the sign that most rows of a type
- * have counts as its normal direction. */
+ * have counts as that type's normal direction. If most bets are written as 5, a bet of 5 becomes
+ * -5, and a bet of -5 becomes 5 and shows up as a difference. */
 void statement_orient(const struct statement *s, struct item *item);
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */

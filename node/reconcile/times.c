@@ -3,7 +3,7 @@
 
 #include <strings.h>
 
-/* As in created_utc or "Date (UTC)". */
+/* Whether a column's name ends with UTC, as in created_utc or "Date (UTC)". */
 static bool names_utc(struct slice name)
 {
     name.len -= name.len > 0 && name.base[name.len - 1] == ')';
@@ -36,8 +36,9 @@ static const struct zone *zone_named(struct statement *s, struct slice name)
     return s->zones[i].zone;
 }
 
-/* A time's own offset comes first. A column named for UTC yields only to file_tz; any other takes
- * the row's zone, file_tz or tz. */
+/* Converts a row's time. Its zone is the first of these that exists: an offset in the time itself,
+ * the row's zone column, file_tz, and tz. If the time's column is named for UTC, the zone column is
+ * ignored, and UTC takes the place of tz. */
 static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, struct fault *fault)
 {
     bool utc = names_utc(s->table.header.cells[s->columns[COLUMN_TIME]]);
@@ -54,7 +55,8 @@ static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, s
         return 0;
     }
     s->guessed_zone = true;
-    /* tz settles a name such as BST if it goes by that name. */
+    /* An abbreviation such as BST can mean several zones. It is accepted only if tz goes by that
+     * abbreviation at that time. */
     if (name.len > 0 && !csv_name_in(name, zone_abbreviation(s->settings.file_zone, *out))) {
         return csv_cell_error(&s->table, s->columns[COLUMN_ZONE], fault,
                               "is unknown or names several time zones; set file_tz (--file-tz), "
