@@ -34,8 +34,8 @@ struct side {
     struct item item;
     struct amounts inside; /* the part that falls in the period */
     bool in_period;        /* at least in part */
-    bool near_edge;
-    bool netted; /* a deposit from which an uncaptured part has been deducted */
+    bool near_edge;        /* outside the period, or within cutoff_s of its start or end */
+    bool netted;           /* a deposit from which an uncaptured part has been deducted */
     bool paired;
     uint64_t partner; /* the position of the other side, if paired */
 };

@@ -1,5 +1,9 @@
-/* Whether staff have checked a player since the player met a report's condition. Checks are notes,
- * which only the state machine has, so it is asked once for each row. */
+/* Finds whether staff have checked a player since the player reached a threshold or became dormant.
+ * An earlier check does not count: a check in March does not cover a threshold that is reached in
+ * May.
+ *
+ * A check is a note on the player. Only the state machine has the notes, so it is asked once for
+ * each row of the report. */
 #include <unistd.h>
 
 #include "api/backend/ask.h"
@@ -8,7 +12,8 @@
 
 static const struct asker asker = {.name = "reporting", .timeout_ms = 2000, .exempt = true};
 
-/* A report waits for the ledger's head, which a check does not move. It is an audit event. */
+/* A report waits for the ledger's head, but a check is an audit event and does not move that head.
+ * So this waits until the node has applied the cluster's newest audit event too. */
 int checks_await(const struct player_scan *scan)
 {
     const struct query query = {QUERY_ACTIONS_BEFORE, .limit = 1};
@@ -36,7 +41,7 @@ int checks_await(const struct player_scan *scan)
     return MIN(rc, 0);
 }
 
-/* A player who has left this shard has no check here. 0 or -1. */
+/* Reads the player's notes. A player who has left this shard has no check here. Returns 0 or -1. */
 static int read_notebook(const struct player_scan *scan, struct slice player, struct notebook *book)
 {
     const struct query query = {QUERY_NOTES, .player = player};
@@ -63,8 +68,9 @@ static int read_notebook(const struct player_scan *scan, struct slice player, st
     return 0;
 }
 
-/* The time of a threshold's hit is only known to its bucket. A check within that bucket counts if
- * it follows all of the player's entries there. 1, 0 or -1. */
+/* The time at which a threshold was reached is known only to the bucket. A check within that bucket
+ * counts only if it follows all of the player's entries there. Returns 1 if the check counts, 0 if
+ * not, or -1. */
 static int follows_bucket(const struct player_scan *scan, struct slice player, int64_t start_ms,
                           const struct notebook *book)
 {

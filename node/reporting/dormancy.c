@@ -1,7 +1,10 @@
-/* Whether a player with a balance has been idle for some days.
+/* The condition of the report `dormant`: the player has a balance, and has been idle for some days.
+ * Activity is a bet, deposit or withdrawal request, even a rejected one, or the opening of a
+ * session.
  *
- * The series rule out most active players. They know neither sessions nor requests that moved no
- * money, so the state machine is asked about each of the others, in short steps. */
+ * The player's series shows applied bets and deposits, which rules out most active players cheaply.
+ * But a series knows neither sessions nor requests that moved no money. So for each remaining
+ * player, the state machine is asked for the history and the sessions, in short steps. */
 #include "api/backend/ask.h"
 #include "node/reporting/rows_players.h"
 
@@ -16,10 +19,12 @@ struct search {
     struct player_finding *finding;
 };
 
-/* Gets items newest first. Returns 1 to end the list, 0 to continue, or -1. */
+/* Is called with each item of a list, newest first. Returns 1 to end the list, 0 to continue, or
+ * -1. */
 typedef int item_visitor(struct search *search, struct slice body);
 
-/* Without any activity, the oldest entry remains as the finding. */
+/* Stops at the newest activity. If there is none, the finding is left with the player's oldest
+ * entry, since which the player counts as idle. */
 static int visit_entry(struct search *search, struct slice body)
 {
     struct record r;
@@ -112,7 +117,8 @@ static int walk(struct search *search, struct slice player, struct list_filter l
     return rc;
 }
 
-/* After a clock reset, only the feed knows the time at which an entry counts. Returns 1 or -1. */
+/* After a clock reset, an entry may count at an earlier time than its record has, and only the feed
+ * knows that time. Corrects the finding's time. Returns 1 or -1. */
 static int redate(struct search *search)
 {
     struct bytes buffer = {0};

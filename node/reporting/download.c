@@ -1,4 +1,5 @@
-/* Receives a copy of another member's report database. */
+/* Receives a copy of another member's report database, which spares a node that is far behind a
+ * rebuild from the ledger. The follower's thread. */
 #include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -18,7 +19,8 @@ struct download {
     struct fault fault;
 };
 
-/* One sync of the whole file would keep the Raft log's syncs waiting for the disk. */
+/* Syncs each piece, because one sync of the whole file would keep the Raft log's syncs waiting for
+ * the disk. */
 static bool receive(void *download, struct slice piece)
 {
     struct download *d = download;

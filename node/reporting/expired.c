@@ -1,6 +1,11 @@
-/* A withdrawal expires without a ledger entry, and an attempt to confirm it removes its expiry
- * without one. So only the state can say whether a hold whose time has passed did expire. The
- * follower asks once and books the answer; a report asks only about later expiries. */
+/* Finds which withdrawals have expired, so that reports no longer count their money as held.
+ *
+ * The ledger cannot tell. A withdrawal expires without an entry. An attempt to confirm it removes
+ * its expiry, also without an entry, and the hold is then "kept". So only the state can say whether
+ * a hold whose time has passed did expire.
+ *
+ * The follower asks once for each hold, after the ledger's time has passed the expiry, and books
+ * the answer in SERIES_EXPIRED. A report asks only about the later expiries. */
 #include "node/reporting/rows.h"
 
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
@@ -21,7 +26,9 @@ static bool check_hold(void *context, const struct feed_entry *entry)
     return true;
 }
 
-/* A hold that had expired by the last checkpoint can no longer be kept. Returns 1 to go on. */
+/* Checks holds against the last checkpoint, which costs the main loop nothing. The checkpoint's
+ * answer is final for a hold whose time had passed by then, because an expired hold can no longer
+ * be kept. Returns 1 if the caller should go on with another view, 0 if not, or -1. */
 static int check_in_view(struct machine *view, void *context, struct fault *fault)
 {
     struct check *c = context;

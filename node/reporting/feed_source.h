@@ -1,8 +1,12 @@
-/* Reads this node's ledger feed from any thread but the main loop.
+/* Reads this node's ledger feed (statemachine/types/feed.h) from any thread but the main loop.
  *
  * Entries up to the last checkpoint come from a read-only view of the store, so a rebuild never
- * makes the main loop wait for the disk. Newer entries are in memory and are requested from the
- * loop. */
+ * makes the main loop wait for the disk. Newer entries exist only in the main loop's memory, and
+ * are requested from the loop with stale queries, a few hundred at a time.
+ *
+ * A snapshot install replaces the machine. The main loop then sets `detaching`, and waits until
+ * every view of the old machine is closed. Whoever holds a view must therefore check that flag
+ * often. */
 #ifndef FLORIN_FEED_SOURCE_H
 #define FLORIN_FEED_SOURCE_H
 
@@ -27,18 +31,19 @@ struct feed_source {
 void feed_source_init(struct feed_source *source, struct gate *gate);
 void feed_source_release(struct feed_source *source);
 
-/* Main loop: switches to another machine, or to none. Waits for the scans of the old
- * one, which can then be closed. */
+/* Main loop: switches to another machine, or to none if `machine` is NULL. Waits for the views of
+ * the old machine to end, after which that machine can be closed. */
 void feed_source_attach(struct feed_source *source, const struct machine *machine);
 
-/* Calls `read` with a view of the last checkpoint, and returns its result; 0 if there is no view
- * now, or -1. It must be brief, and must end soon once the source is `detaching`. */
+/* Calls `read` with a view of the last checkpoint, and returns its result. Returns 0 without that
+ * call if there is no usable view now, or -1 with the fault. `read` must be brief, and must end
+ * soon once the source is `detaching`. */
 typedef int feed_view_fn(struct machine *view, void *context, struct fault *fault);
 int feed_source_view(struct feed_source *source, feed_view_fn *read, void *context,
                      struct fault *fault);
 
-/* Asks the view, or the main loop if it is NULL. The answer borrows from `buffer`, which must be
- * empty. Returns 1, 0 if the node cannot answer now, or -1. */
+/* Runs a query on `view`, or on the main loop if `view` is NULL. The answer borrows from `buffer`,
+ * which must be empty. Returns 1, 0 if the node cannot answer now, or -1. */
 int feed_source_ask(struct feed_source *source, struct machine *view, const struct query *query,
                     struct bytes *buffer, struct answer *answer, struct fault *fault);
 
@@ -46,16 +51,19 @@ int feed_source_ask(struct feed_source *source, struct machine *view, const stru
  * visitor must be brief, and a long scan must not proceed while the source is `detaching`. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
-/* The same, but 0 if the last checkpoint lacks the first entry. It costs the main loop nothing. */
+/* Like feed_source_scan, but reads only the last checkpoint, and so costs the main loop nothing.
+ * Returns 0 if the checkpoint lacks the first entry. */
 int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
                                 struct fault *fault);
 
-/* The same from the main loop, so that contexts are current. Unless `seqs` is empty, it lists the
- * entries as u64 values and replaces scan->seq. */
+/* Like feed_source_scan, but always asks the main loop, so that each entry's context reflects the
+ * current state. If `seqs` is not empty, it lists the wanted entries as u64 values, and scan->seq
+ * is ignored. */
 int feed_source_scan_current(struct feed_source *source, const struct feed_scan *scan,
                              struct slice seqs, struct fault *fault);
 
-/* The same for one entry, which borrows from the caller's reusable `buffer`. */
+/* Like feed_source_scan, for one entry. The entry borrows from `buffer`, which the caller can
+ * reuse. */
 int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,
                     struct feed_entry *entry, struct fault *fault);
 
@@ -76,12 +84,14 @@ int feed_source_history(struct feed_source *source, struct feed_history *history
 int feed_source_history_ahead(struct feed_source *source, const struct feed_history *history,
                               uint32_t n_entries, uint64_t *at_ms, struct fault *fault);
 
-/* Appends the providers that have the policy silent_losses, each with a comma. 0 or -1. */
+/* Appends the name of each provider that has the policy silent_losses, followed by a comma. `stale`
+ * allows an answer from this node's own state. Returns 0 or -1. */
 int feed_source_silent_providers(struct feed_source *source, bool stale, struct bytes *list,
                                  struct fault *fault);
 
-/* Whether the audit log has an action with this number and hash: 1, 0, or -1 if nobody can say now.
- * One that this node lacks is sought by a linearizable read. */
+/* Whether the audit log has an action with this number and hash: 1, 0, or -1 if there is no answer
+ * now. An action beyond this node's last one is sought by a linearizable read, because this node
+ * may merely be behind. */
 int feed_source_has_action(struct feed_source *source, uint64_t number, const uint8_t *hash);
 
 /* The last seq of the whole cluster, by a linearizable read. False if there is no answer now. */

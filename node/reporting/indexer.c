@@ -76,7 +76,9 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
     if (account.kind == ACCOUNT_HOUSE) {
         account_format(account, house);
         class = house;
-        /* The correction that empties a stray has no category, and must cancel the copy. */
+        /* In a merge (statemachine/types/shard/merge.h), an adopted correction is filed without its
+         * category. It must cancel out against the correction that empties the stray, which has
+         * none. */
         if (e->record->type == COMMAND_CORRECTION && !e->record->adopted) {
             detail = e->record->category;
         }
@@ -100,7 +102,9 @@ static enum measure measure_of(const struct feed_context *context)
     return movement == NULL ? NO_MEASURE : movement->measure;
 }
 
-/* Only a merge's offset is a correction to a provider's or gateway's account. */
+/* Returns the measure for a correction that is posted to a provider's or gateway's account. Only a
+ * merge books such a correction, as an offset, and its category names the movement that it
+ * offsets. */
 static enum measure measure_of_offset(const struct record *r)
 {
     size_t skipped = MIN(strlen(MERGE_OFFSET_PREFIX), r->category.len);
@@ -119,9 +123,9 @@ static enum measure measure_of_offset(const struct record *r)
                                                                : SUM_ADJUSTMENTS;
 }
 
-/* One side of a posting. Every side but the player's own counts as exactly one movement, so the
- * movements of an entry add up to the change of the player's balance. track_bonus counts the sides
- * of bonus accounts. */
+/* Counts one side of a posting. Every side but the player's own counts as exactly one movement, so
+ * the movements of an entry add up to the change of the player's balance. The sides of bonus
+ * accounts are left to track_bonus. */
 static void post(struct effect *e, enum measure movement, struct account account,
                  int64_t credit_minor)
 {
@@ -143,7 +147,8 @@ static void post(struct effect *e, enum measure movement, struct account account
         add(e, SUM_SHORTFALLS, -credit_minor);
     } else if (movement == NO_MEASURE) {
         database_invalidate(e->db, "a ledger entry moves money that no report column counts");
-    } else if (!house || e->record->type != COMMAND_UNALLOCATED) { /* the house is the payee */
+    } else if (!house || e->record->type != COMMAND_UNALLOCATED) {
+        /* The house's side of an unallocated payment is left out: it stands for the player. */
         add(e, movement, OUTFLOWS & MEASURE_BIT(movement) ? credit_minor : -credit_minor);
     }
 }
@@ -161,8 +166,9 @@ static void count(struct effect *e)
     add(e, SUM_WITHDRAWAL_COUNT, type == COMMAND_WITHDRAW_CONFIRM);
 }
 
-/* A hold expires without a ledger entry, so SUM_HELD includes expired holds. Reports subtract them.
- */
+/* Tracks the money that is held: pending withdrawals, and wins and adjustments under review. A hold
+ * expires without a ledger entry, so SUM_HELD includes expired holds, and reports subtract them
+ * (expired.c). */
 static void track_holds(struct effect *e)
 {
     const struct record *r = e->record;
@@ -173,14 +179,15 @@ static void track_holds(struct effect *e)
 
     if (withdrawal && context->hold_expires_ms <= (uint64_t)e->at_ms &&
         (r->adopted || context->subject_seq != r->seq)) {
-        /* A merge or a reopening books it late. Past periods must still show that it expired. */
+        /* A merge or a reopening has booked this entry after the hold's expiry. The hold stays as
+         * expired, because past periods must still show that. */
         if (r->type == COMMAND_WITHDRAW_CONFIRM) {
             exception_unlist(e->db, kind, context->subject_seq);
         }
     } else if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
 
-        if (withdrawal) { /* SERIES_EXPIRED cannot change its past */
+        if (withdrawal) { /* up to expired_ms, SERIES_EXPIRED is final */
             at_ms = MAX(at_ms, database_position(e->db)->expired_ms + 1);
         }
         change_minor =
@@ -206,7 +213,8 @@ static uint64_t hash_after(uint64_t seed, struct slice text)
     return load_le64(hash);
 }
 
-/* Of a round or bet. A collision could only hide a stuck round, so 64 bits are enough. */
+/* Hashes a round's or bet's id together with its provider and player. A collision could only hide a
+ * stuck round, so 64 bits are enough. */
 static int64_t hash_name(const struct effect *e, struct slice name)
 {
     return (int64_t)hash_after(e->player_hash, name);
@@ -264,7 +272,8 @@ static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_min
     exception_add(e->db, kind, e->entry, e->at_ms, (int64_t)amount_minor);
 }
 
-/* A settle is listed with its amount less the provider's later wins, until it is void or final. */
+/* Lists a settle as an exception until it is voided or made final. The listed amount is what the
+ * provider's later wins have not matched: a settle of 50 and a win of 20 leave 30. */
 static void track_settle(struct effect *e)
 {
     const struct record *r = e->record;
@@ -286,7 +295,8 @@ static void track_settle(struct effect *e)
     }
 }
 
-/* The rules mark these by a category. */
+/* Flags the entries by which a player may have been paid twice, and forced confirmations of
+ * withdrawals. The rules mark most of these with a category. */
 static void track_doubts(struct effect *e)
 {
     const struct record *r = e->record;
@@ -299,7 +309,8 @@ static void track_doubts(struct effect *e)
              e->context->freed_minor - (confirms ? r->requested_minor : 0));
     } else if (confirms && r->category.len > 0) {
         flag(e, EXCEPTION_WITHDRAWAL_FORCED, r->requested_minor);
-    } else if (r->type == COMMAND_WITHDRAW_RETURN) { /* shown only once the payout is paid again */
+    } else if (r->type == COMMAND_WITHDRAW_RETURN) {
+        /* A report shows this row only once the payout has been paid again. */
         flag(e, EXCEPTION_WITHDRAWAL_IN_DOUBT, r->requested_minor);
     }
 }
@@ -343,7 +354,7 @@ static void add_applied(struct effect *e)
         const wide_sum wins_before = e->change.of[SUM_WINS];
 
         if (r->adopted && r->player.len > 0) {
-            movement = SUM_CORRECTIONS; /* its first shard counts it */
+            movement = SUM_CORRECTIONS; /* the shard that it came from counts the movement */
         }
         post(e, movement, p->debit, -p->amount_minor);
         post(e, movement, p->credit, p->amount_minor);
@@ -392,7 +403,8 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     if (!rollup_reserve(rollup, at_ms / BUCKET_MS, 2 * POSTINGS_MAX + SERIES_KINDS)) {
         return false;
     }
-    /* The old wallet has reported an imported entry, so only its open stake counts here. */
+    /* The previous wallet has already reported an imported entry, so only its open stake counts
+     * here. */
     if (r->verdict == VERDICT_APPLIED && !r->imported) {
         add_applied(&effect);
     } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted && !r->imported) {

@@ -1,5 +1,13 @@
-/* Turns ledger entries into report figures. Amounts come from postings, never from an entry's
- * `amount`, which omits shortfalls and debts. One thread. */
+/* Turns ledger entries into report figures: changes to series, exceptions, and events of rounds and
+ * stakes.
+ *
+ * Amounts come from an entry's postings, never from its `amount`, which omits shortfalls and debts.
+ * Each side of a posting, other than the player's own, counts under one measure. So an entry's
+ * measures always add up to the change of the player's balance. For example, the rollback of a win
+ * of 100, of which the house covers 30, lowers wins by 100, raises shortfalls by 30, and lowers the
+ * balance by 70.
+ *
+ * One thread. */
 #ifndef FLORIN_INDEXER_H
 #define FLORIN_INDEXER_H
 

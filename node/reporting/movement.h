@@ -24,7 +24,8 @@ enum item_type {
 };
 
 struct movement {
-    /* NO_MEASURE: the type moves nothing, or counts under its subject (types/feed.h). */
+    /* NO_MEASURE: the type moves nothing, or counts under the transaction that it reverses or ends,
+     * its "subject" (statemachine/types/feed.h). */
     enum measure measure;
     enum item_type item; /* ITEM_SKIP: no statement lists it */
 };

@@ -4,7 +4,8 @@
 
 #include "statemachine/types/texts.h"
 
-/* Read first and written afterwards, because a write may rest and a view must be brief. */
+/* One page of actions. The whole page is read before anything is written, because a write may
+ * sleep, and a view of the store must be brief. */
 struct page {
     struct feed_source *source;
     struct database_position position;
@@ -20,7 +21,8 @@ static bool changes_player(const struct action *a)
             slice_is(a->call, command_type_name(COMMAND_PLAYER_UPDATE)));
 }
 
-/* The metadata may be newer than the action. The later action then writes it again. */
+/* Reads the player's current metadata, which may be newer than the action. That is harmless: the
+ * later action writes the text again. */
 static int read_player(struct page *page, struct machine *view, struct slice player,
                        struct fault *fault)
 {
@@ -37,7 +39,8 @@ static int read_player(struct page *page, struct machine *view, struct slice pla
     return rc;
 }
 
-/* From the main loop if `view` is NULL. Returns 1 if it has read an action, 0 or -1. */
+/* Reads from `view`, or from the main loop if `view` is NULL. Returns 1 if it has read an action, 0
+ * if not, or -1. */
 static int read_page(struct machine *view, void *context, struct fault *fault)
 {
     struct page *page = context;

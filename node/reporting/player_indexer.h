@@ -1,5 +1,8 @@
-/* Keeps the searchable text of players current. The audit log says which players have changed, and
- * the state has their metadata, which no log may hold. The follower's thread. */
+/* Keeps the searchable text of players current.
+ *
+ * The audit log says which players have been created or updated. Their metadata comes from the
+ * state, because metadata must be erasable and so is not in the audit log. Bets take no part in
+ * this. The follower's thread. */
 #ifndef FLORIN_PLAYER_INDEXER_H
 #define FLORIN_PLAYER_INDEXER_H
 

@@ -14,7 +14,8 @@
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
 enum { READERS_MAX = 4, WAITERS_MAX = 32 };
 
-/* About 4 s of indexing, which a request can wait for. */
+/* The database counts as current within this lag. That is about 4 s of indexing, which a request
+ * can wait for. */
 enum { CURRENT_LAG_ENTRIES = 200000 };
 
 enum { COPY_COMMIT_WAIT_MS = 5000, FREEZE_TRIES = 600, FREEZE_PAUSE_US = 50000 };
@@ -150,7 +151,7 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
 static bool has_segment(struct report_snapshot *snapshot, struct slice segment)
 {
     struct series series;
-    struct fault ignored; /* reading the report's rows meets it again */
+    struct fault ignored; /* reading the report's rows reports the error */
     bool found = false;
 
     series_scan(snapshot->db, SERIES_ALL_PLAYERS, slice_of(""), 0);
@@ -160,7 +161,8 @@ static bool has_segment(struct report_snapshot *snapshot, struct slice segment)
     return found || database_check(snapshot->db, &ignored) != 0;
 }
 
-/* A follower that has failed waits for its readers, and must not wait for a whole backup. */
+/* The copy fails as soon as the database is no longer readable. A follower that has failed waits
+ * for all readers to close, and must not wait for a whole backup. */
 static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t size)
 {
     size_t len = size == 0 ? 0 : database_read_pages(snapshot->db, to, size);
@@ -173,7 +175,8 @@ static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t 
     return readable && database_check(snapshot->db, &ignored) == 0 ? (int64_t)len : -1;
 }
 
-/* Returns the time that is left. */
+/* Waits until the database has committed this action of the audit log, or the time is up. Returns
+ * the milliseconds that are left. */
 static unsigned await_action(struct read_model *model, uint64_t action, unsigned timeout_ms)
 {
     uint64_t deadline_us = time_steady_us() + timeout_ms * UINT64_C(1000);
@@ -200,7 +203,8 @@ static struct report_snapshot *open_copy(void *impl)
     enum reports_result result = REPORTS_OK;
     struct report_snapshot *snapshot;
 
-    /* The copy is not to keep metadata that has just been erased. */
+    /* Wait for the latest changes of players, so that the copy lacks metadata that has just been
+     * erased. */
     await_action(model, model->source.last_action, COPY_COMMIT_WAIT_MS);
     for (int i = 0; i < FREEZE_TRIES && (result == REPORTS_OK || result == REPORTS_BUSY); i++) {
         result = open_snapshot(model, &(uint64_t){0}, 0, &snapshot, &(struct fault){0});

@@ -1,8 +1,11 @@
-/* The read model behind /v1/reports: a SQLite database derived from the ledger.
+/* The read model behind /v1/reports: a SQLite database that each node derives from its own ledger.
+ * Reports read that database, so that long reports do not hold up the main loop. See
+ * docs/internals/reporting.md.
  *
- * A background thread indexes applied entries in batches, and at once when a request is waiting.
- * It rebuilds a database that is missing, corrupt or from another ledger, and retries after any
- * other error. No error reaches the rest of the node.
+ * A background thread, the "follower", indexes applied entries in batches, and at once when a
+ * request is waiting. A request names a seq, waits until the database has committed that entry, and
+ * then reads one snapshot. The follower rebuilds a database that is missing, corrupt or from
+ * another ledger, and retries after any other error. No error reaches the rest of the node.
  *
  * These functions belong to the main loop. They accept NULL, for a node with reports turned off. */
 #ifndef FLORIN_READ_MODEL_H
@@ -27,17 +30,19 @@ struct read_model_options {
 
 struct read_model *read_model_start(const struct read_model_options *options);
 
-/* Valid until the model is freed. */
+/* Returns the interface for HTTP workers, which is valid until the model is freed. */
 const struct reports *read_model_backend(const struct read_model *model);
 
 /* Call with NULL before the machine is closed, then with its replacement. */
 void read_model_attach(struct read_model *model, const struct machine *machine);
 
-/* Lets the model copy another member's database. Call with NULL before the API is stopped, and
- * after read_model_stop: it waits for a copy to be given up. */
+/* Lets the model copy another member's database through the API. Call it with NULL before the API
+ * is stopped. That call waits for a running copy to end, so make it after read_model_stop, which
+ * tells the copy to give up. */
 void read_model_connect(struct read_model *model, const struct api *api);
 
-/* Call after applying entries. An operator's clock reset redates entries and holds, so it causes a
+/* Call this after applying entries. It publishes the machine's last action and clock epoch. An
+ * operator's clock reset changes the epoch and redates entries and holds, so it causes a
  * rebuild. */
 void read_model_observe(struct read_model *model, const struct machine *machine);
 

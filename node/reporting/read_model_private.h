@@ -31,15 +31,15 @@ struct read_model {
     atomic_uint_fast64_t wanted_action; /* likewise, by a search */
     unsigned n_readers, n_waiters;
     bool reader_failed; /* the follower is to reopen the database */
-    bool invalid;       /* and to delete it first */
+    bool invalid;       /* the follower is to delete the database first */
     struct fault fault; /* the last error */
 };
 
 /* The thread's main function. */
 void *follower_run(void *model);
 
-/* Saves another member's database in `directory`, unchecked. Returns 1, 0 if there is none, or -1.
- */
+/* download.c. Saves another member's database in `directory`, without checking it. Returns 1, 0 if
+ * no member has a copy to give, or -1. */
 int read_model_download(struct read_model *model, const char *directory, struct fault *fault);
 
 /* With the lock held: waits for a change. False once the deadline (time_steady_us) has passed. */

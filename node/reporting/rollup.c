@@ -1,3 +1,6 @@
+/* The buffered series are in a hash table with linear probing. Each has a few "terms", which are
+ * the changes of single measures in its latest bucket. When the bucket ends, the terms move to a
+ * list of the series' earlier buckets. All of this lives in one arena, which a flush empties. */
 #include "node/reporting/rollup.h"
 
 #include <assert.h>
@@ -13,8 +16,8 @@ enum { BRIEF_EVENTS = 1024 }; /* few enough to be written during a scan of the f
 /* A bucket changes few measures of a player or game, and there are few series of other kinds. */
 enum { PLAYER_TERMS = 7, GAME_TERMS = 11, OTHER_TERMS = SUM_OPENING };
 
-/* Followed by the terms of its latest bucket. A sum that would overflow, or finds no free term,
- * causes a write. */
+/* A buffered series. In the arena, its key is followed by the terms of its latest bucket. If a sum
+ * would overflow, or finds no free term, the series is written at once. */
 struct pending {
     uint32_t slot;
     uint32_t bucket;
@@ -141,7 +144,8 @@ static struct past *past_at(struct rollup *rollup, uint32_t offset)
     return offset == 0 ? NULL : (struct past *)(rollup->arena + offset);
 }
 
-/* Whether an event makes the one before it void, which then need not be sorted. */
+/* Whether an event settles the round of the event just before it. The earlier event then has no
+ * effect, and is dropped to shorten the sort. */
 static bool supersedes(enum stakes_change change, struct round_id round, struct round_id before)
 {
     return change == STAKES_SETTLED && round_id_compare(round, before) == 0;
@@ -207,8 +211,8 @@ static void change_stakes(void *rollup, const struct series_key *series, int64_t
                MEASURE_BIT(SUM_OPEN_STAKES));
 }
 
-/* These leave only the bets that are still open, and write them if there are more than `kept_max`.
- */
+/* These two apply the buffered events. Only the bets that are still open stay in the buffer, and
+ * they are written if there are more than `kept_max`. */
 static void reduce_stakes(struct rollup *rollup, size_t kept_max)
 {
     rollup->n_stake_events = stakes_update(rollup->db, rollup->stake_events, rollup->n_stake_events,
@@ -223,7 +227,8 @@ static void reduce_rounds(struct rollup *rollup, size_t kept_max)
 
 bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
 {
-    /* A stake that is open at the end of a bucket counts in that bucket. */
+    /* A stake that is open at the end of a bucket counts in that bucket, so the open stakes are
+     * written before the next bucket begins. */
     if (rollup->bucket != bucket && rollup->n_stake_events <= BRIEF_EVENTS) {
         reduce_stakes(rollup, 0);
         rollup->bucket = bucket;

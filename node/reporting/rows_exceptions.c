@@ -1,5 +1,6 @@
-/* The exceptions report. The database selects the entries, and the ledger supplies their details.
- */
+/* The exceptions report. The database selects the entries by their seq. The main loop then supplies
+ * each entry's details and current state, in small batches. An exception that no longer applies in
+ * that state is left out. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/param.h>
@@ -58,8 +59,8 @@ static bool is_double_payment(enum exception_kind kind)
            kind == EXCEPTION_WITHDRAWAL_IN_DOUBT;
 }
 
-/* A round can be closed and a hold kept without an entry, so the current state has the last word.
- */
+/* Adds the exception's row, unless the current state says that it no longer applies. The database
+ * cannot know that, because a round can be closed, and a hold kept, without a ledger entry. */
 static bool visit_entry(void *context, const struct feed_entry *entry)
 {
     struct listing *listing = context;

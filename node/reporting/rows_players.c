@@ -69,7 +69,8 @@ int rows_of_players(const struct player_scan *scan)
         int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, &series, &finding)
                                                   : dormancy_find(scan, series, &finding);
 
-        /* Without a time of the hit, no check can be known to follow it. */
+        /* If a rate is missing, the time at which the threshold was reached is unknown, so no check
+         * can be known to follow it. */
         if (rc == 1 && finding.not_converted == NULL) {
             rc = check_find(scan, series.key.name, &finding);
         }

@@ -39,20 +39,23 @@ static inline int64_t player_scan_end_ms(const struct player_scan *scan)
 /* Returns 0 or -1. */
 int rows_of_players(const struct player_scan *scan);
 
-/* The conditions. `series` has the totals at the end of the period. Each returns 1 with a finding,
- * 0 if the player is not listed, or -1. A converted threshold leaves the row's currency and balance
- * in the series. */
+/* The conditions of the two reports. The series has the player's totals at the end of the period.
+ * Each function returns 1 with a finding, 0 if the player is not listed, or -1. In a converted
+ * report, threshold_find replaces the currency and balance in *at_end with those for the row. */
 int threshold_find(const struct player_scan *scan, struct series *at_end,
                    struct player_finding *finding);
 int dormancy_find(const struct player_scan *scan, struct series series,
                   struct player_finding *finding);
 
-/* No player is listed for changes before this bucket alone. */
+/* Returns the oldest bucket in which a player must have a change to be listed. Older changes alone
+ * list nobody. */
 int64_t threshold_oldest_bucket(const struct player_scan *scan);
 
-/* Waits until this node has every check that was acknowledged. Returns 0 or -1. */
+/* Waits until this node has every check of a player that the cluster has acknowledged (checks.c).
+ * Returns 0 or -1. */
 int checks_await(const struct player_scan *scan);
-/* Adds the check to a finding. Returns as the conditions do. */
+/* Sets the finding's checked_at_ms. Returns 1, 0 if the report wants only unchecked players and
+ * this player is checked, or -1. */
 int check_find(const struct player_scan *scan, struct slice player, struct player_finding *finding);
 
 #endif

@@ -1,10 +1,14 @@
-/* A player's statement. The state machine indexes a player's history, newest first, so the database
- * has no row for its entries. No entry states what is held, so a walk starts from figures that the
- * database knows, and undoes each entry.
+/* A player's statement: each entry of a period, with the balance, held money, debt and bonus funds
+ * after it.
+ *
+ * The database has no row for the entries. They come from the state machine's index of the player's
+ * history, which runs newest first. An entry does not state how much is held, so a walk starts from
+ * figures that the database knows, and undoes each entry going backwards. If 30 are held at the
+ * end, and the last entry requested a withdrawal of 20, then 10 were held before it.
  *
  * The database knows the figures at the end of each bucket. A page is therefore read in stretches,
- * oldest first, each of which ends with a bucket. It reads beyond its last row only to the end of
- * that quarter of an hour, however long the period is. */
+ * oldest first, each of which ends with a bucket and is walked backwards. So a page reads beyond
+ * its last row only to the end of that quarter of an hour, however long the period is. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +26,7 @@ enum { END_ROWS_MAX = 2 * BALANCES_MAX };
 /* One currency of the player. */
 struct wallet {
     struct slice currency;
-    struct sums figures;     /* the running ones, at the point that the walk has reached */
+    struct sums figures;     /* the running figures, at the point that the walk has reached */
     struct bytes expired;    /* the withdrawals that expired in the range, newest first (feed.h) */
     struct cursor unvisited; /* in `expired` */
 };
@@ -57,8 +61,9 @@ static void add_sums(struct sums *sums, const struct sums *more)
     }
 }
 
-/* Adds a row for each line, or one for their sum, and takes the figures back to before them. The
- * player may be given the statement, so it lacks the reasons and keys of staff. */
+/* Adds a row for each of the entry's lines, or one row for their sum, and takes *figures back to
+ * before the entry. The statement may be given to the player, so the rows omit staff's reasons and
+ * keys. */
 static void add_rows(struct statement *s, struct sums *figures, const struct feed_entry *entry,
                      const struct statement_lines *lines, bool is_expiry)
 {
@@ -105,7 +110,8 @@ static void add_rows(struct statement *s, struct sums *figures, const struct fee
     }
 }
 
-/* A withdrawal has expired for every entry from its time of expiry on. */
+/* Adds the rows of the expiries that are later than `after_ms` and have not been added yet. An
+ * expiry at exactly an entry's time counts as before that entry. */
 static void add_expiries_after(struct statement *s, struct wallet *wallet, uint64_t after_ms)
 {
     struct cursor rest = wallet->unvisited;
@@ -231,7 +237,8 @@ static int walk(struct statement *s, struct database *db)
     return rc;
 }
 
-/* Adds the rows of the stretch in s->history. The closing rows in `ends` have its last figures. */
+/* Adds the rows of the stretch in s->history. The closing rows in `ends` have the figures at the
+ * end of that stretch. */
 static int add_stretch(struct statement *s, struct database *db, const struct report_table *ends)
 {
     s->wallets = xcalloc(ends->n_rows + 1, sizeof *s->wallets);
@@ -254,7 +261,8 @@ static int add_stretch(struct statement *s, struct database *db, const struct re
     return rc;
 }
 
-/* The same for a stretch that ends before the period does. */
+/* Like add_stretch, for a stretch that ends before the period does, and so needs closing rows of
+ * its own. */
 static int add_inner_stretch(struct statement *s, struct database *db)
 {
     struct report_table ends;
@@ -277,7 +285,7 @@ static int choose_stretch_end(struct statement *s, uint64_t last_ms)
     const size_t missing = MIN(s->table->limit - s->n_rows, QUERY_RECORDS_MAX - 1) + 1;
     uint64_t at_ms = last_ms;
 
-    /* A spilling table takes the whole period. */
+    /* A spilling table has no limit and no pages, so it takes the whole period in one stretch. */
     if (s->table->spill == NULL &&
         feed_source_history_ahead(s->source, &s->history, (uint32_t)missing, &at_ms, s->fault) !=
             0) {
@@ -288,7 +296,8 @@ static int choose_stretch_end(struct statement *s, uint64_t last_ms)
     return 0;
 }
 
-/* The first time that the page can have. */
+/* Returns the earliest time that a row of this page can have: that of the cursor, or the period's
+ * start. */
 static uint64_t page_start_ms(const struct report_query *query, struct slice after)
 {
     int64_t from_ms = MAX(zone_day_start_ms(query->zone, query->from_day), 0);

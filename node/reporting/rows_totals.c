@@ -1,5 +1,11 @@
-/* Reports over running totals. Each series is walked backwards through the report's periods; a
- * period's row is the difference between the totals at its end and at its start. */
+/* The reports that come from running totals, such as GGR, payments, liability and the trial
+ * balance.
+ *
+ * The report's range is split into periods, which are days, months or the whole range. Each series
+ * is walked backwards through those periods. A period's movements are the difference between the
+ * totals at its end and at its start, and its balances are the totals at its end. The cost
+ * therefore depends on the number of series and periods, and not on the number of entries. The
+ * table adds up the series that fall into one row. */
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -33,7 +39,7 @@ struct scan {
     size_t n_periods;
     struct bytes expired;   /* the current series' expired holds: struct exception, oldest first */
     wide_sum expired_minor; /* their sum */
-    struct series booked;   /* the earlier ones of all players: SERIES_EXPIRED */
+    struct series booked;   /* SERIES_EXPIRED, which has the earlier expiries of all players */
     size_t n_rows;
 };
 
@@ -106,7 +112,8 @@ static void read_expired(struct scan *scan, const struct series_key *series)
     }
 }
 
-/* Times must not increase from one call to the next. */
+/* Returns the sum of the current series' holds that expired before `end_ms`. `end_ms` must not
+ * increase from one call to the next. */
 static wide_sum expired_before(struct scan *scan, int64_t end_ms)
 {
     while (scan->expired.len > 0) {
@@ -145,8 +152,9 @@ static void add_row(struct scan *scan, const struct series_key *series, const st
                                      conversion != NULL ? conversion->scale : series->scale, sums);
 }
 
-/* The last day of the day, month or whole report that the period stands for. Other shards may have
- * other periods, but this is the same on all. */
+/* Returns the last day of the day, month or whole report that the period stands for. A period
+ * itself is cut off at the ledger's first entry and at the present, so it can differ between
+ * shards. This day is the same on all shards, so their rows can be merged. */
 static int64_t closing_day(const struct report_query *query, const struct period *period)
 {
     int64_t day = period->first_day;
@@ -182,7 +190,8 @@ static void add_journal_row(struct scan *scan, const struct series_key *series,
     report_table_add(scan->table, keys, series->scale, sums);
 }
 
-/* Without a seq, these sort before the entries of the same time. */
+/* Adds a statement's opening or closing row. These rows have no seq, so they sort before the
+ * entries of the same time. */
 static void add_statement_row(struct scan *scan, const struct series_key *series, bool closing,
                               const struct sums *totals, wide_sum expired_minor)
 {
@@ -210,7 +219,8 @@ static void add_statement_row(struct scan *scan, const struct series_key *series
                                     .of[SUM_BONUS_BALANCE] = totals->of[SUM_BONUS_CHANGE]});
 }
 
-/* A balance, a debt, an open stake or bonus funds are carried through periods without activity. */
+/* Whether the series has a row in this period. It has one if it changed in the period, or if it
+ * carries a balance, a debt, an open stake or bonus funds through the period. */
 static bool has_row(const struct scan *scan, const struct series *series,
                     const struct period *period)
 {
@@ -237,8 +247,9 @@ static wide_sum convert(const struct scan *scan, const struct series_key *series
                             (struct currency_amount){series->currency, series->scale, minor}, day);
 }
 
-/* Converts the movements of a row day by day, and the balances of a liability at each end of its
- * period. `series` has the totals at the end. */
+/* Converts a row to the report's currency. Each movement is converted at the rate of its own day. A
+ * liability's balances are converted at the rates of each end of the period. `series` has the
+ * totals at the period's end. */
 static void convert_row(const struct scan *scan, struct series series, const struct period *period,
                         struct sums *row)
 {
@@ -333,8 +344,10 @@ static bool matches(const struct scan *scan, enum report_key key, struct slice v
     return scan->query->filters[key].len == 0 || slice_equal(scan->query->filters[key], value);
 }
 
-/* Player rows sort as their series do, so a page reads only its own players. The rows of a player's
- * campaigns may merge, so they count as one. */
+/* Adds the rows of every series of scan->kind that the filters keep. Rows by player sort as their
+ * series do, so a page starts at its cursor and stops when it is full. The series of one player's
+ * campaigns may merge into one row, so together they count as at most one row towards that
+ * limit. */
 static void scan_series(struct scan *scan)
 {
     bool in_order = scan->kind == SERIES_PLAYER || scan->kind == SERIES_PLAYER_BONUS;

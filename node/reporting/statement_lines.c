@@ -100,7 +100,8 @@ static struct words words_of(const struct feed_entry *entry)
 
 /* ---- Its effects ---- */
 
-/* The change of what is held for the withdrawal, or of the held win that the entry ends. */
+/* Returns the change in held money that the transaction itself makes: a withdrawal's request holds
+ * its amount, and an entry that ends a hold frees what was held. */
 static wide_sum own_held_change(const struct feed_entry *entry)
 {
     const struct feed_context *context = &entry->context;
@@ -113,7 +114,9 @@ static wide_sum own_held_change(const struct feed_entry *entry)
                                                   : -context->freed_minor;
 }
 
-/* A win returns the settle that it replaces, and its rollback pays that settle again. */
+/* Returns the change for the line `advance`. A win that replaces a settle takes back what the
+ * settle had paid, and that win's rollback pays it again. A win of 80 after a settle of 50 has a
+ * line of 80 and an advance of -50. */
 static struct sums advance_of(const struct feed_entry *entry, const struct bonus_flows *bonus)
 {
     const struct record *r = &entry->record;
@@ -176,7 +179,8 @@ static void add_bonus_effects(struct statement_lines *lines, const struct record
         CHANGE([SUM_BONUS_CHANGE] = -f->expired, [SUM_EXPIRED] = f->expired));
 }
 
-/* What the player could not pay, and what the player pays back. */
+/* Adds the lines for cash that the player lacked, which the house wrote off or the player now owes,
+ * and for debt that the player repays. */
 static void add_missing_cash(struct statement_lines *lines, wide_sum written_off, wide_sum owed)
 {
     add(lines,

@@ -1,7 +1,12 @@
-/* Whether a player's sum over a rolling window has risen to an amount.
+/* The condition of the report `thresholds`: a player's sum over a rolling window has risen to an
+ * amount, such as deposits of 2,000 within 180 days.
  *
- * The sum is taken at the end of each bucket. Its window is that bucket and the whole days before
- * it, so any two entries that are at most those days apart share a window. */
+ * The player's series gives the change of the measure in each bucket, and the window slides over
+ * those changes. The sum is taken at the end of each bucket. Its window is that bucket and the
+ * whole days before it, so any two entries that are at most those days apart share a window.
+ *
+ * A player is listed only if the sum rose to the amount within the report's period. A player who
+ * was at or above the amount before, and has stayed there, is not listed again. */
 #include <stdlib.h>
 
 #include "node/reporting/rows_players.h"
@@ -9,7 +14,8 @@
 enum { DAY_BUCKETS = ZONE_DAY_MS / BUCKET_MS };
 
 struct change {
-    wide_sum minor; /* fine units in a converted report, as are the sums below */
+    /* In a converted report, this and the sums below are in units of 1/FINE_PER_MINOR. */
+    wide_sum minor;
     int64_t bucket;
 };
 
@@ -38,7 +44,7 @@ static wide_sum measured(enum threshold_measure measure, const struct sums *tota
     return staked - won - of[SUM_ADJUSTMENTS] - of[SUM_SHORTFALLS];
 }
 
-/* Rounds up: 10.5 yen are reached by 11. */
+/* Converts the threshold to minor units, rounding up: a threshold of 10.5 yen is reached by 11. */
 static wide_sum minor_units(struct decimal amount, uint8_t scale)
 {
     wide_sum unit = decimal_at_largest_scale((struct decimal){1, scale});
@@ -74,8 +80,10 @@ static void read_changes(const struct player_scan *scan, struct series *series,
     }
 }
 
-/* Visits each bucket in which a change enters or leaves the window. A loss can reach the amount
- * without a bet, when an old win leaves. */
+/* Slides the window over the changes, and returns whether the sum rose to the amount within the
+ * period. It visits each bucket in which a change enters or leaves the window, because either can
+ * raise the sum. A player who wins 3,000 and later loses 2,500 reaches a loss of 2,000 when the win
+ * leaves the window. */
 static bool slide(const struct bytes *newest_first, struct range range, wide_sum amount_minor,
                   struct player_finding *finding)
 {
@@ -181,8 +189,9 @@ static wide_sum converted_balance(const struct player_scan *scan, struct slice p
     return fine;
 }
 
-/* The player's first series with a recent change stands for all of them. A sum counts as it is
- * shown: rounded. */
+/* threshold_find for a report that adds up a player's currencies. The caller passes each of the
+ * player's series in turn. Only the first series with a recent change gives a finding, which covers
+ * them all. The sum is compared as it is shown, rounded to minor units. */
 static int find_converted(const struct player_scan *scan, struct series *first,
                           struct player_finding *finding)
 {

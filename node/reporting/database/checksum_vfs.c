@@ -10,7 +10,8 @@ enum {
     UNSYNCED_BYTES_MAX = 2 << 20
 };
 
-/* Placed behind the base VFS's file object, whose pMethods points here. */
+/* The state of one open file. It lies in memory directly after the base VFS's file object, whose
+ * pMethods points to `methods` and so leads back to this struct. */
 struct overrides {
     sqlite3_io_methods methods;
     const sqlite3_io_methods *base;

@@ -42,8 +42,9 @@ static const char schema[] =
     "CREATE TABLE stake (opened_ms, round, seq, amount, currency, scale,"
     "  PRIMARY KEY (opened_ms, round, seq)) WITHOUT ROWID;";
 
-/* A power loss may undo the last commits, which are then indexed again. FAST clears a table's
- * first page when its rows move to a second, which players.c relies on. */
+/* With synchronous = NORMAL a power loss may undo the last commits, whose entries are then indexed
+ * again. secure_delete = FAST clears a table's first page when its rows move to a second page.
+ * players.c relies on that to leave no copy of erased text. */
 static const char writer_settings[] = "PRAGMA journal_mode = WAL;"
                                       "PRAGMA synchronous = NORMAL;"
                                       "PRAGMA secure_delete = FAST;"
@@ -285,7 +286,9 @@ static int64_t read_number(struct database *db, const char *sql)
     return sql_step(db, row) ? sqlite3_column_int64(row, 0) : -1;
 }
 
-/* SQLite writes to the main file only in a checkpoint, and never beyond a reader's snapshot. */
+/* SQLite writes to the main file only in a checkpoint, and never beyond a reader's snapshot. So
+ * once the whole WAL is checkpointed, and no commit has come in between, this reader's snapshot
+ * keeps the main file from changing. */
 bool database_freeze(struct database *db)
 {
     int64_t version = read_number(db, "PRAGMA data_version");
@@ -301,7 +304,8 @@ bool database_freeze(struct database *db)
            read_number(db, "PRAGMA data_version") == version;
 }
 
-/* Through SQLite's own descriptor: closing another would release the file's lock. */
+/* Reads through SQLite's own descriptor. Closing any other descriptor of the file would release the
+ * process's POSIX lock on it. */
 size_t database_read_pages(struct database *db, uint8_t *to, size_t size)
 {
     sqlite3_file *file = NULL;

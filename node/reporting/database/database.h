@@ -1,13 +1,17 @@
-/* The read model's SQLite database.
+/* The read model's SQLite database. Everything in it is derived from this node's ledger and audit
+ * log, so a damaged file is rebuilt, and never repaired. See docs/internals/reporting.md.
  *
- * A series is one set of running totals: of a provider, a game, a player and so on, in one
- * currency and segment. Its totals are kept as of the end of every 15-minute bucket in which they
- * changed. The figures of any period are thus the difference of two rows, however long the period
- * is.
+ * A series is one set of running totals: of a provider, a game, a player and so on, in one currency
+ * and segment. Its totals are kept as of the end of every 15-minute bucket in which they changed.
+ * The figures of any period are thus the difference of two rows, however long the period is. If a
+ * provider's bets total 900 at the start of March and 1,000 at its end, March had bets of 100.
  *
- * A connection is used by one thread at a time and is always inside a transaction. Errors are
- * sticky: after the first one, writes do nothing and reads find nothing. Call database_check before
- * using results. */
+ * Besides the series, the database has rows for exceptions, which are entries that staff should
+ * look at, for bets that wait for a result, and for the text in which players are searched.
+ *
+ * A connection is used by one thread at a time and is always inside a transaction, so a reader sees
+ * one snapshot. Errors are sticky: after the first error, writes do nothing and reads find nothing.
+ * Call database_check before using results. */
 #ifndef FLORIN_DATABASE_H
 #define FLORIN_DATABASE_H
 
@@ -24,7 +28,8 @@ enum { SCHEMA_VERSION = 15 };
 
 struct database;
 
-/* The last indexed entry. It is committed together with the rows. */
+/* How far the database has indexed the ledger and the audit log. The position is committed together
+ * with the rows, so the two always agree. */
 struct database_position {
     uint64_t seq;
     uint8_t hash[HASH_BYTES];
@@ -32,14 +37,15 @@ struct database_position {
     int64_t n_series;
     uint64_t clock_epoch; /* machine_clock_epoch when the entries were indexed */
     bool has_early_wins;  /* false spares each bet a lookup */
-    uint64_t action;      /* the last one of the audit log that player_indexer.h has read */
+    uint64_t action;      /* the last action of the audit log that player_indexer.h has read */
     uint8_t action_hash[HASH_BYTES];
-    int64_t expired_ms; /* SERIES_EXPIRED has the holds that expired up to here */
+    int64_t expired_ms; /* SERIES_EXPIRED has the holds that expired up to this time */
 };
 
 enum database_mode { DATABASE_READ, DATABASE_WRITE };
 
-/* Returns a connection even on failure. A writer creates the file if it is missing. */
+/* Returns a connection even on failure, with the error set, so the caller must always close it. A
+ * writer creates the file if it is missing. */
 struct database *database_open(const char *directory, enum database_mode mode);
 void database_close(struct database *db);
 
@@ -50,10 +56,12 @@ int database_check(const struct database *db, struct fault *fault);
 bool database_is_invalid(const struct database *db);
 void database_invalidate(struct database *db, const char *reason);
 
-/* From now on, the query's interruption sets the error, also within a statement. That ends every
- * scan, whether or not it finds rows. The query is borrowed until the connection is closed. */
+/* Makes the connection interruptible. From now on, when the query's `interruption` gives a reason,
+ * that reason becomes the connection's error, even in the middle of a statement. This ends every
+ * scan, including one that finds no rows. The query is borrowed until the connection is closed. */
 void database_begin_report(struct database *db, const struct report_query *query);
-/* For a report's loops that run no statement: false after an error or an interruption. */
+/* Returns false after an error or an interruption. A report must call this in loops that run no SQL
+ * statement, because SQLite checks for an interruption only within statements. */
 bool database_proceeds(struct database *db);
 /* Whether the error is an interruption, which says nothing about the file. */
 bool database_was_interrupted(const struct database *db);
@@ -69,25 +77,29 @@ struct database_position *database_position(struct database *db);
 
 void database_commit(struct database *db);
 
-/* For a reader that has read nothing yet: true if the main file now equals its snapshot, and stays
- * so until it is closed. False while an older snapshot or a commit is in the way. */
+/* Prepares a copy of the file, on a reader that has read nothing yet. Returns true if the main file
+ * now equals the reader's snapshot, and stays so until the reader is closed. Returns false if an
+ * older snapshot or a concurrent commit is in the way; try again with a new reader. */
 bool database_freeze(struct database *db);
 
 /* Reads the next whole pages of a frozen file, and checks their checksums. Returns the number of
  * bytes, which is 0 at the end and after an error. `size` must hold a page. */
 size_t database_read_pages(struct database *db, uint8_t *to, size_t size);
 
-/* Has `yield` called for each row, page write and comparison of a sort. It may sleep. */
+/* Sets a function that is called for each row, each page write and each comparison of a sort. The
+ * function may sleep, which lets the writer give way to bets. */
 void database_set_yield(struct database *db, void (*yield)(void *context), void *context);
 
 /* qsort that yields. */
 void database_sort(struct database *db, void *items, size_t n, size_t size,
                    int (*compare)(const void *, const void *));
 
-/* Any thread. Before a removal, close every connection. */
+/* These need no connection, and work on any thread. The size is in bytes, and includes the WAL.
+ * Close every connection before a removal. */
 uint64_t database_size(const char *directory);
 void database_remove(const char *directory);
-/* Between directories, with both databases closed. After a failure, `to` has none. */
+/* Moves a database from one directory to another. Both databases must be closed. After a failure,
+ * `to` has no database. */
 void database_move(const char *from, const char *to);
 
 /* --- series.c --- */
@@ -122,37 +134,44 @@ struct series {
     bool is_retired;    /* from series_find, for series_store */
 };
 
-/* With the latest totals, which are zero if the series is new. The result borrows from `key`. */
+/* Returns the series with its latest totals, which are zero if the series is new. The result
+ * borrows from `key`. */
 struct series series_find(struct database *db, const struct series_key *key);
-/* Buckets must not decrease. Store the series after its last change. */
+/* Adds `change` to the series in `bucket`, which must not be earlier than the series' last bucket.
+ * Call series_store after the last change. */
 void series_change(struct database *db, struct series *series, int64_t bucket,
                    const struct sums *change);
 void series_store(struct database *db, const struct series *series);
-/* All three, for one change. */
+/* series_find, series_change and series_store, for a single change. */
 void series_add(struct database *db, const struct series_key *key, int64_t bucket,
                 const struct sums *change);
 
-/* Iterates in key order, with the latest totals. A key is valid until the next step. The scan may
- * leave out a series that has no change from `first_bucket` on, and no balance, debt, bonus funds
- * or open stakes. */
+/* Iterates over the series of one kind in key order, from `first_name` on, with their latest
+ * totals. A key is valid until the next step. The scan may leave out a series that has no change
+ * from `first_bucket` on, and no balance, debt, bonus funds or open stakes. */
 void series_scan(struct database *db, enum series_kind kind, struct slice first_name,
                  int64_t first_bucket);
 bool series_next(struct database *db, struct series *series);
-/* Every series of one name, which is borrowed. It does not disturb the scan above. */
+/* Iterates over every series of one kind and name. The name is borrowed. This scan can run inside
+ * the scan above. */
 void series_scan_named(struct database *db, enum series_kind kind, struct slice name);
 bool series_next_named(struct database *db, struct series *series);
 
-/* Takes long idle series out of the way of scans, once in a week of ledger time. `previous_ms` is
- * the position's last_ms at the previous call. */
+/* Retires the series that have long been idle, so that scans of recent periods skip them (see
+ * series.c). It does that work once in each week of ledger time. `previous_ms` is the position's
+ * last_ms at the previous call. */
 void series_retire(struct database *db, int64_t previous_ms);
 
-/* Steps back to the totals at the start of `bucket`. A writer must commit first. */
+/* Steps *series back to its totals at the start of `bucket`. If the series had no change before
+ * then, its totals become zero and its bucket -1. A writer must commit first, because its latest
+ * history may not be written yet. */
 void series_rewind(struct database *db, struct series *series, int64_t bucket);
 
 /* --- events.c --- */
 
-/* A pending withdrawal is an EXCEPTION_EXPIRED_HOLD dated at its expiry, removed if it ends
- * before then. */
+/* One row of the exceptions report. A hold expires without a ledger entry, so a pending withdrawal
+ * is stored in advance as an EXCEPTION_EXPIRED_HOLD that is dated at its expiry. That row is
+ * removed if the withdrawal ends before then. */
 struct exception {
     enum exception_kind kind;
     int64_t at_ms;
@@ -172,21 +191,24 @@ static inline struct slice exception_provider(const struct feed_entry *entry)
 void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor);
 
-/* Does nothing if there is no such exception. One whose amount reaches zero is not listed. */
+/* Changes an exception's amount. Does nothing if there is no such exception. An exception whose
+ * amount reaches zero is no longer listed. */
 void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
                       int64_t change_minor);
 
-/* Hides it from exception_scan, but not from expired_hold_scan. */
+/* Hides the exception from exception_scan, but not from expired_hold_scan. */
 void exception_unlist(struct database *db, enum exception_kind kind, uint64_t seq);
 
 /* Returns the amount of the removed exception, or 0. */
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq);
 
-/* The bets that a win named before they arrived. A round without a leg does not know them. */
+/* Remembers the bets that a win named before they arrived, so that such a bet does not count as
+ * waiting for a result. A round without a leg does not record this in the state. */
 void early_win_add(struct database *db, int64_t bet_hash, struct slice currency);
 bool early_win_exists(struct database *db, int64_t bet_hash, struct slice currency);
 
-/* The opening time comes first, so that the rows being changed share a few pages. */
+/* Identifies a round in the database. The opening time comes first in the key, so that the rows of
+ * current rounds share a few pages. */
 struct round_id {
     int64_t opened_ms;
     int64_t hash;
@@ -206,25 +228,32 @@ struct round_event {
     struct slice provider, segment;
 };
 
-/* Narrows a scan to one player, and to the few others with the same tag. */
+/* A short hash of a player's id. An index on it narrows a scan to that player, and to the few
+ * others with the same tag. */
 int32_t database_player_tag(struct slice player);
 
-/* Updates the bets that wait for a result. Overwrites `events`. If at most `kept_max` new bets
- * still wait, they are not written but left at the front, for the next call. Returns their number.
+/* Applies `n` events to the bets that wait for a result, from which stuck rounds are reported. It
+ * sorts and overwrites `events`. If at most `kept_max` of the new bets still wait, they are not
+ * written, because most will end soon: they are left at the front of `events` for the next call.
+ * Returns the number of bets left there.
  *
  * The ledger does not show every close of a round, so a rebuild cannot tell which bets preceded a
- * reopening. A closed round without a leg therefore keeps its rows, where no scan passes them. */
+ * reopening. A closed round without a leg therefore keeps its rows, in a range that no scan
+ * reads. */
 size_t open_bets_update(struct database *db, struct round_event *events, size_t n, size_t kept_max);
 
 /* Returns false to end the scan. */
 typedef bool exception_visitor(void *context, const struct exception *exception);
 
-/* Appends the holds that have expired by now_ms as struct exception, oldest first. Unless the
- * series names a player, it leaves out those in SERIES_EXPIRED. Without a currency it means all. */
+/* Appends to `holds` a struct exception for each hold that has expired by now_ms, oldest first. If
+ * `series` names a player, these are all of that player's expired holds in its currency. Otherwise
+ * they are the holds of its currency and segment that SERIES_EXPIRED does not have yet, or of all
+ * currencies and segments if it has no currency. */
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
                        struct bytes *holds);
 
-/* Adds such a hold to SERIES_EXPIRED. If its amount is zero, notes that it never expires. */
+/* Adds a hold from expired_hold_scan to SERIES_EXPIRED. An amount of zero means that the hold was
+ * kept, and its row is then dated never to expire. */
 void expired_hold_book(struct database *db, const struct exception *hold);
 
 /* --- exception_scan.c --- */
@@ -232,15 +261,16 @@ void expired_hold_book(struct database *db, const struct exception *hold);
 struct exception_range {
     int64_t from_ms, end_ms; /* up to, but excluding, end_ms */
     int64_t stuck_end_ms;    /* the same for the opening of a stuck round; at most end_ms */
-    uint64_t first_seq;      /* the seq to begin with, in the scan's first millisecond; or 0 */
+    uint64_t first_seq;      /* a round counts as stuck if it opened before this; at most end_ms */
     bool newest_first;
     struct slice player; /* empty: all. The scan may also visit rounds of others. */
     bool (*wants)(void *context, enum exception_kind kind, struct slice provider,
                   struct slice segment);
 };
 
-/* Visits the wanted exceptions by time, seq and kind, and reads no others. A stuck round has its
- * opening time, its first open bet and their total. */
+/* Visits the wanted exceptions in order of time, seq and kind. Without a player, it reads no row
+ * that is not wanted. A stuck round is visited once, with its opening time, the seq of its first
+ * open bet, and the total of its open bets. */
 void exception_scan(struct database *db, struct exception_range range, exception_visitor *visit,
                     void *context);
 
@@ -249,13 +279,15 @@ void exception_scan(struct database *db, struct exception_range range, exception
 /* Replaces the player's searchable text. `metadata` is packed (types/metadata.h). */
 void player_text_put(struct database *db, struct slice player, struct slice metadata);
 
-/* Appends, as texts, the players who have each word of the text in their id or a metadata value,
- * once all are folded. First come those for whom the text, or each word, is a whole value: at most
- * `limit` of these, and as many of the others. */
+/* Searches for players, and appends their ids as texts (statemachine/types/texts.h). A player
+ * matches if each word of `text` occurs in the player's id or in a metadata value, after all are
+ * folded. Exact matches come first: players for whom the text, or each word, is a whole value. At
+ * most `limit` exact matches are appended, and at most `limit` others. */
 void player_text_find(struct database *db, struct slice text, size_t limit, struct bytes *players);
 
-/* For database.c. If another version has written any of the text, the check moves the position's
- * action back to 0, so that each slot is overwritten. The rest of the database stays. */
+/* For database.c. If a version with another folding has written any of the text, the check moves
+ * the position's action back to 0, so that every player's text is written again. The rest of the
+ * database is kept. */
 void player_text_check_version(struct database *db);
 void player_text_save_version(struct database *db);
 
@@ -270,8 +302,8 @@ struct stake_event {
 
 typedef void stake_visitor(void *context, const struct series_key *series, int64_t change_minor);
 
-/* Updates the open stakes, and visits the changes to their totals. Treats `events` and `kept_max`
- * as open_bets_update does. */
+/* Applies `n` events to the open stakes, and calls `visit` with each change to a series' total.
+ * `events`, `kept_max` and the result are as for open_bets_update. */
 size_t stakes_update(struct database *db, struct stake_event *events, size_t n, size_t kept_max,
                      stake_visitor *visit, void *context);
 

@@ -98,7 +98,8 @@ static void insert_bets(struct database *db, const struct round_event *bets, siz
 {
     enum { MANY = 4 * 4 * 4 };
     static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?, ?, ?)";
-    /* The voids of two settles can add one bet twice. OR IGNORE needs no statement journal. */
+    /* OR IGNORE has two reasons: the voids of two settles can add one bet twice, and it spares
+     * SQLite a statement journal. */
     static const char many[] = "INSERT OR IGNORE INTO open_bet VALUES " FOUR_TIMES(
         FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?, ?, ?)")));
 
@@ -174,7 +175,8 @@ static int64_t newest_opening_ms(struct database *db, int64_t closed)
     return opened_ms;
 }
 
-/* Most rounds open and end within one call, and never reach SQLite. */
+/* Most rounds open and end within one call, and never reach SQLite. A round that opened after every
+ * stored round has no rows, so it needs no statement either. */
 size_t open_bets_update(struct database *db, struct round_event *events, size_t n, size_t kept_max)
 {
     int64_t newest_open_ms = newest_opening_ms(db, 0), newest_closed_ms = newest_opening_ms(db, 1);

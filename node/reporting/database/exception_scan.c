@@ -1,12 +1,17 @@
-/* Merges the exceptions of the wanted sources by time. Each source costs one search of an index,
- * and one more for each of its milliseconds that the scan reaches. */
+/* Lists the exceptions in order of time without reading those that a filter drops.
+ *
+ * Exceptions and open bets are indexed by source, which is a kind, a provider and a segment, and
+ * then by time. The scan merges the wanted sources, one millisecond at a time. Each source costs
+ * one search of an index, and one more for each of its milliseconds that the scan reaches. A scan
+ * for one player instead collects all of that player's rows from other indexes, and sorts them. */
 #include <stdlib.h>
 
 #include "node/reporting/database/sql.h"
 
 #define ENDED INT64_MAX
 
-/* A rank is a time or a seq, negated in a scan that runs backwards. */
+/* A "rank" is a time or a seq, negated if the scan runs backwards, so that the merge always takes
+ * the lowest rank next. */
 struct source {
     enum exception_kind kind;
     bool wanted;
@@ -26,7 +31,7 @@ struct merge {
     struct bytes items;   /* collected, and not yet visited */
 };
 
-/* Both give the columns that collect reads. */
+/* Both queries give the columns that `collect` reads. */
 #define EXCEPTIONS(index)                                                                          \
     "SELECT at_ms, source, seq, amount, 0 FROM exception INDEXED BY exception_by_" index           \
     " WHERE listed AND " index " = ?1 AND at_ms >= ?2 AND at_ms < ?3 "
@@ -34,7 +39,7 @@ struct merge {
     "SELECT opened_ms, source, seq, amount, round FROM open_bet INDEXED BY open_bet_by_" index     \
     " WHERE closed = 0 AND " index " = ?1 AND opened_ms >= ?2 AND opened_ms < ?3 "
 
-/* NULL beyond the last. */
+/* Returns the source with this id, or NULL beyond the last source. */
 static struct source *source_of(const struct merge *m, int64_t id)
 {
     return id >= 1 && (size_t)id <= m->sources.len / sizeof(struct source)
@@ -42,7 +47,8 @@ static struct source *source_of(const struct merge *m, int64_t id)
                : NULL;
 }
 
-/* Adds up the bets of a round, which must be adjacent. */
+/* Adds a row to the collected items, if its source is wanted. The open bets of one round are added
+ * up into one item, so their rows must arrive one after another. */
 static void collect(struct merge *m, sqlite3_stmt *row)
 {
     const struct source *source = source_of(m, sqlite3_column_int64(row, 1));
@@ -70,7 +76,8 @@ static void collect(struct merge *m, sqlite3_stmt *row)
     }
 }
 
-/* Finds the source's next time, after collecting its rows of the time with `rank` if `collects`. */
+/* Sets the source's next_rank. If `collects`, first collects the source's rows of the millisecond
+ * with this `rank`. Otherwise starts from the beginning of the range. */
 static void advance(struct merge *m, int64_t id, bool collects, int64_t rank)
 {
     static const char *const sql[2][2] = {

@@ -1,9 +1,12 @@
 /* The text in which a search looks for players.
  *
- * Each player has a slot in a block: the folded id and metadata values, each between two GAPs. Two
- * GAPs in a row occur only between slots. A search reads every block. Slots are overwritten in
- * place and blocks never move, so erased text stays in no free page, as it would with ordinary rows
- * or a full-text index. */
+ * Each player has a slot in a block. The slot holds the player's folded id and metadata values,
+ * each between two GAP bytes. Two GAPs in a row occur only between slots. A search reads every
+ * block.
+ *
+ * This layout exists so that a player's erased data really leaves the file. Slots are overwritten
+ * in place and blocks never move, so no free page keeps old text, as it would with ordinary rows or
+ * a full-text index. A text that outgrows its slot gets a new slot, and the old slot is blanked. */
 #define _GNU_SOURCE /* memmem */
 
 #include <sys/param.h>
@@ -17,7 +20,7 @@
 enum {
     TEXT_VERSION = 1,    /* raise it when folding changes: only the slots are then written again */
     BLOCK_BYTES = 32768, /* folding makes a player's 1.2 KiB at most 11 times as long */
-    SLOT_STEP = 16,      /* bounds how often a growing text can leave a slot behind */
+    SLOT_STEP = 16,      /* slots are rounded up to this, so that a growing text seldom moves */
     GAP = 0xff,          /* not UTF-8. Unlike NUL, it allows strstr, which is faster than memmem */
 };
 
@@ -90,8 +93,8 @@ void player_text_put(struct database *db, struct slice player, struct slice meta
 struct finder {
     struct database *db;
     struct bytes whole;   /* the folded text between two GAPs, and a NUL */
-    struct bytes words;   /* each of its words likewise */
-    struct bytes longest; /* that word, and a NUL */
+    struct bytes words;   /* each word of the text, in the same form */
+    struct bytes longest; /* the longest word, and a NUL */
     size_t limit;
     struct matches {
         size_t n;
@@ -144,7 +147,7 @@ static bool has_words(const struct finder *f, struct slice slot, bool as_values)
     return true;
 }
 
-/* The values around `hit`, with the GAP at each end. */
+/* Returns the slot that contains `hit`, with the GAP at each end. */
 static struct slice slot_around(const char *block, const char *hit)
 {
     const char *start = hit, *end = hit + 1;
@@ -180,7 +183,9 @@ static void consider(struct finder *f, struct slice slot, int64_t offset)
     }
 }
 
-/* Once one word has enough partial matches, only whole values can still improve the result. */
+/* Looks for the longest word, and examines each slot that has it. Once a search for a single word
+ * has enough partial matches, only whole values can still improve the result, so only those are
+ * sought. */
 static void search_block(struct finder *f, int64_t number, const char *block)
 {
     bool is_one_word = slice_equal(slice_of_bytes(&f->words), slice_of_bytes(&f->whole));
@@ -218,7 +223,8 @@ void player_text_find(struct database *db, struct slice text, size_t limit, stru
     bytes_release(&f.longest);
 }
 
-/* Text that was folded without transliteration is written again once that works. */
+/* The version is negative if the locale for transliteration is missing. Text that was folded
+ * without that locale is therefore written again once the locale is installed. */
 static int64_t text_version(void)
 {
     return fold_can_transliterate() ? TEXT_VERSION : -TEXT_VERSION;

@@ -1,12 +1,17 @@
-/* Running totals. The `series` table has the latest totals, and `history` those of earlier buckets.
- * A row of `history` is filed under the bucket that replaced it (`until`), so new rows all fall
- * into the newest era.
+/* Running totals. The table `series` has each series' latest totals, and `history` has those of
+ * earlier buckets.
  *
- * A series that has long been idle and carries nothing over is retired: its row moves to another
- * kind, where the scan for a recent period does not pass it. A change brings the row back.
+ * A row of `history` is filed under the bucket that replaced its totals (`until`), and not under
+ * its own bucket. New rows therefore all fall into the newest era (sql.h), on few pages. The totals
+ * at the start of a bucket are in the series' first row that is filed under that bucket or a later
+ * one.
  *
- * SQLite's integers have 64 bits, so totals are a blob: a bitmap of the non-zero measures, then
- * their zigzag-encoded values, all as LEB128 varints. */
+ * A series is retired if it has long been idle, and has no balance, debt, bonus funds or open
+ * stakes. Its row then moves to another range of kinds, which the scan for a recent period skips.
+ * So players and games of the past cost such a report nothing. A change brings the row back.
+ *
+ * Totals have 128 bits and SQLite's integers only 64, so totals are a blob: a bitmap of the
+ * non-zero measures, then their zigzag-encoded values, all as LEB128 varints. */
 #include "node/reporting/database/sql.h"
 
 typedef unsigned __int128 wide_bits;
@@ -14,7 +19,8 @@ typedef unsigned __int128 wide_bits;
 enum { VARINT_BYTES_MAX = 19, TOTALS_BYTES_MAX = (MEASURES + 1) * VARINT_BYTES_MAX };
 
 enum { RETIRED = 64, NO_KIND = -1 }; /* RETIRED is added to the stored kind */
-/* Last month stays recent until this month ends. */
+/* A day has 96 buckets. Nine idle weeks are more than two months, so a report on last month never
+ * needs a retired series. */
 enum { IDLE_BUCKETS = 63 * 96, RETIRE_EVERY_BUCKETS = 7 * 96 };
 
 #define SELECT_SERIES                                                                              \
@@ -32,8 +38,9 @@ static const char named_sql[] = SELECT_TWO_KINDS("name = ?3");
 static const char history_sql[] =
     "INSERT OR IGNORE INTO history VALUES " FOUR_TIMES(FOUR_TIMES(FOUR_TIMES("(?, ?, ?)")));
 
-/* The key of `history`: the era, the series and the bucket within the era. SQLite searches for one
- * integer much faster than for three. The year 9999 leaves 34 bits for the series. */
+/* The key of `history` packs the era, the series' id and the bucket within the era into one
+ * integer, because SQLite searches for one integer much faster than for three. Eras up to the year
+ * 9999 leave 34 bits for the id. */
 static int64_t place_of(const struct series *series, int64_t until)
 {
     return ((until / HISTORY_ERA_BUCKETS << 34) + series->id) * HISTORY_ERA_BUCKETS +

@@ -25,7 +25,8 @@ bool sql_step(struct database *db, sqlite3_stmt *statement);
 /* Valid until the statement is stepped or reset. */
 struct slice sql_slice(sqlite3_stmt *statement, int column);
 
-/* How many parameters series.c has bound for rows of `history` that are not yet written. */
+/* series.c writes the rows of `history` many at a time. This is the number of parameters that it
+ * has bound for rows that are not written yet. */
 int *sql_history_bound(struct database *db);
 /* Writes those rows. */
 void history_flush(struct database *db);

@@ -1,5 +1,8 @@
-/* The bets whose stakes are open. A result or a close says nothing of the stakes that it ends, so
- * each has a row until then. Most end within one batch, and never reach SQLite. */
+/* The open stakes: money that players have bet in rounds without a result yet. The liability report
+ * needs their total at any past time, so each change is added to a series.
+ *
+ * The entry of a result or a close does not say which stakes it ends, so each open bet has a row
+ * until then. Most bets end within one batch, and never reach SQLite. */
 #include "node/reporting/database/sql.h"
 
 struct update {
