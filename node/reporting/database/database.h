@@ -260,8 +260,8 @@ void expired_hold_book(struct database *db, const struct exception *hold);
 
 struct exception_range {
     int64_t from_ms, end_ms; /* up to, but excluding, end_ms */
-    int64_t stuck_end_ms;    /* the same for the opening of a stuck round; at most end_ms */
-    uint64_t first_seq;      /* a round counts as stuck if it opened before this; at most end_ms */
+    int64_t stuck_end_ms;    /* a round counts as stuck if it opened before this; at most end_ms */
+    uint64_t first_seq;      /* the seq to begin with, in the scan's first millisecond; or 0 */
     bool newest_first;
     struct slice player; /* empty: all. The scan may also visit rounds of others. */
     bool (*wants)(void *context, enum exception_kind kind, struct slice provider,
