@@ -159,7 +159,7 @@ void call_payment_flags(struct call *call, unsigned flags)
     call->command.payload = contents(&call->storage.payload);
 }
 
-/* choices->n if there is none. */
+/* The index of the choice with this verdict, or choices->n if there is none. */
 static unsigned find_choice(const struct call_choices *choices, enum verdict verdict)
 {
     unsigned i = 0;

@@ -1,8 +1,12 @@
-/* One request in a dialect, and the functions that a dialect parses and renders it with.
+/* One request in a dialect, and the functions with which a dialect parses and renders it.
  *
- * Errors are sticky: the first one is kept in x->problem, and later calls return empty values, so a
- * parser reads all its fields without checking each. Unknown fields are ignored, and null counts
- * as absent. Slices borrow from the call. The request's worker thread owns it. */
+ * A parser reads the request's fields, names the wallet, and prepares one command or query. A
+ * parser that prepares neither only acknowledges the request. A parser never reads the ledger, so
+ * it may be run several times for one request: see call_prefer and call_part.
+ *
+ * Errors are sticky. The first error is kept in x->problem, and later calls return empty values, so
+ * a parser reads all its fields without checking each. Unknown fields are ignored, and null counts
+ * as absent. Slices borrow from the call, which belongs to the request's worker thread. */
 #ifndef FLORIN_DIALECT_CALL_H
 #define FLORIN_DIALECT_CALL_H
 
@@ -31,7 +35,8 @@ struct call {
     bool wrong_type; /* the problem is a field of the wrong JSON type */
     bool is_delayed; /* set by `reject`: the response waits for the dialect's delay_ms */
 
-    /* What parsing has prepared. command.player and `token` identify the wallet of both kinds. */
+    /* What the parser has prepared. command.player and `token` identify the wallet, for a query as
+     * well as for a command. */
     enum call_kind kind;
     struct command command;
     struct query query;
@@ -44,12 +49,13 @@ struct call {
         enum verdict verdicts[CALL_CHOICES_MAX];
         bool rejected[CALL_CHOICES_MAX];
         unsigned n;
-        char known_amount[AMOUNT_TEXT_MAX]; /* of an id that was assumed unknown; or empty */
+        /* The amount of the transaction that call_assume_unknown found after all; or empty. */
+        char known_amount[AMOUNT_TEXT_MAX];
     } choices;
     unsigned part, n_parts;       /* see call_part */
     struct slice assumed_unknown; /* a transaction id, or empty */
 
-    /* The result, also of a rejection. */
+    /* The ledger's result. A rejection can have one too. */
     struct wallet wallet;
     struct cursor details; /* what follows the wallet in the result: see play.h */
 
@@ -66,12 +72,12 @@ struct call {
     } storage;
 };
 
-/* Borrows all three. x->who names the provider or gateway. */
+/* Borrows the exchange, the dialect and the settings. x->who must name the provider or gateway. */
 void call_init(struct call *call, struct exchange *x, const struct dialect *dialect,
                const struct dialect_settings *settings);
 void call_release(struct call *call);
 
-/* The value of the dialect's option at this position. */
+/* The value of the option that has this index in the dialect's `options`. */
 bool call_option(const struct call *call, unsigned option);
 
 /* ---- Reading the request (call_read.c) ---- */
@@ -95,9 +101,11 @@ struct slice call_text(struct call *call, const struct value *object, const char
 /* An optional boolean. */
 bool call_flag(struct call *call, const struct value *object, const char *name);
 
-/* A required amount as plain decimal text, valid until the next amount is read. It comes from a
- * JSON integer that counts units of 10^-scale, from a JSON number, or from a string. The last two
- * may have an exponent. */
+/* Each of these reads a required amount, and returns it as plain decimal text that is valid until
+ * the next amount is read. They differ in the JSON that they take:
+ *   scaled   an integer that counts units of 10^-scale: 150000 at scale 5 is 1.5
+ *   number   a number, which may have an exponent
+ *   text     a string, which may have an exponent */
 struct slice call_amount_scaled(struct call *call, const struct value *object, const char *name,
                                 uint8_t scale);
 struct slice call_amount_number(struct call *call, const struct value *object, const char *name);
@@ -116,33 +124,44 @@ void call_play(struct call *call, unsigned flags, struct slice round, struct sli
                bool close_round);
 /* Adds metadata to the next step. A value that is empty or does not fit is left out. */
 void call_annotate(struct call *call, const char *key, struct slice value);
-/* Makes a bet a free spin. Unless `debited`, its stake is recorded as metadata and not taken. */
+/* Makes a bet a free spin. Unless `debited` is set, the bet is booked as zero, and its stake is
+ * only recorded as metadata. */
 void call_free_bet(struct call *call, struct play_step *step, bool debited);
-/* Names the free spins that the play's bets and wins are of. The reference is left out if it is
- * empty, and below feature level 4. This is a choice: see call_prefer. */
+/* Names the set of free spins to which the play's bets and wins belong. An empty reference is left
+ * out. So is any reference below feature level 4, for which this function uses one of the choices
+ * of call_prefer. */
 void call_spins(struct call *call, struct slice reference);
 void call_step(struct call *call, struct play_step step);
 
 /* Reports a gateway's event. The caller adds the event's other fields to call->command. */
 void call_payment(struct call *call, enum payment_event event, struct slice id,
                   struct slice original);
-/* Adds a hint to that event, which then needs feature level 3. */
+/* Adds a hint about a partial capture to the event. The command then needs feature level 3. */
 void call_capture_hint(struct call *call, struct capture_hint hint);
-/* Likewise for bits of enum payment_flag. An event has flags or a hint, not both. */
+/* Adds bits of enum payment_flag to the event, which also needs feature level 3. An event may have
+ * flags or a hint, but not both. */
 void call_payment_flags(struct call *call, unsigned flags);
 
-/* Chooses between two translations of a request. True: prepare the preferred one. If the ledger
- * rejects that with `verdict`, which must leave no record, the request is parsed again and this
- * returns false. A request may make CALL_CHOICES_MAX choices, with different verdicts. */
+/* Lets a parser choose between two translations of a request without reading the ledger.
+ *
+ * This returns true at first, and the parser prepares the preferred translation. If the ledger
+ * rejects that with `verdict`, the request is parsed again, and this returns false. For example, a
+ * parser uses a newer feature if call_prefer(call, VERDICT_UPGRADE_REQUIRED), and else does
+ * without.
+ *
+ * A rejection with `verdict` must leave no record in the ledger. A request may make
+ * CALL_CHOICES_MAX choices, each with a different verdict. */
 bool call_prefer(struct call *call, enum verdict verdict);
-/* The same choice, for a translation that is right only if the player has no transaction or
- * tombstone with this id. It costs a read before the command. Borrows the id. */
+/* Like call_prefer, for a translation that is right only if the player has no transaction or
+ * tombstone with this id. The assumption is checked by a read before the command. Borrows the
+ * id. */
 bool call_assume_unknown(struct call *call, struct slice id);
 /* After a rejection: if the parser has a second translation, resets the call and returns true. */
 bool call_fall_back(struct call *call);
 
-/* Splits a request into `n` idempotent commands, and returns the index of the one to prepare. The
- * request is parsed again after each success, and ends at the first error. */
+/* Splits a request into `n` idempotent commands, and returns the index of the command to prepare
+ * now. The request is parsed again after each success, and ends at the first error. The parts are
+ * not atomic: a retry of the request repeats the applied parts and goes on with the rest. */
 unsigned call_part(struct call *call, unsigned n);
 /* After a success: if the request has a further part, resets the call and returns true. */
 bool call_next_part(struct call *call);
@@ -152,13 +171,15 @@ bool call_next_part(struct call *call);
 /* Takes the result from the payload of an outcome or answer, which must outlive the rendering. */
 void call_take_result(struct call *call, struct slice payload);
 
-/* True if the provider must send the request again: after a temporary error or an unknown outcome,
- * and if a request that must complete meets an obstacle that the operator can remove. */
+/* True if the provider must send the request again. That is so after a temporary error or an
+ * unknown outcome. It is also so if a route's must_complete request has failed for a cause that the
+ * operator can remove (refusal_has_remedy). */
 bool call_is_retryable(struct call *call);
 /* True if the problem is a wrong credential, a barred address or a disabled provider. */
 bool call_is_denied(const struct call *call);
-/* True if the problem is a wrong credential that no recent rotation explains. Within a day of the
- * end of the previous one, the request may repeat one that was applied under it. */
+/* True if the problem is a wrong credential, and no rotation can explain it. Within a day before or
+ * after the previous credential ends, this is false: the request may then be the retry of a bet
+ * that was applied under that credential, and a final error would deny that bet. */
 bool call_is_stranger(const struct call *call);
 /* True if the problem is an unknown path or method. */
 bool call_has_no_route(const struct call *call);
@@ -174,9 +195,9 @@ const char *code_translate(const struct code_mapping *table, const char *code);
  * decimals. */
 struct slice call_balance(const struct call *call, uint8_t scale,
                           char text[static AMOUNT_TEXT_MAX]);
-/* Writes it as a JSON number, if it is known. */
+/* Writes call_balance as a JSON number. Writes nothing if the result has no balance. */
 void call_put_balance(struct call *call, const char *key, uint8_t scale);
-/* The same as two numbers, for a protocol that shows cash and bonus funds apart. */
+/* Like call_put_balance, for a protocol that shows cash and bonus funds as two numbers. */
 void call_put_balances(struct call *call, const char *cash_key, const char *bonus_key,
                        uint8_t scale);
 /* Writes a record's seq as a string: the wallet's own id of a transaction. */

@@ -68,7 +68,8 @@ static bool init_hex_hmac(struct dialect_key *key, struct slice text)
     return ok;
 }
 
-/* NULL unless `pem` holds that part of an RSA key of an accepted size. */
+/* `part` is EVP_PKEY_PUBLIC_KEY or EVP_PKEY_KEYPAIR. Returns NULL unless `pem` holds that part of
+ * an RSA key of an accepted size. */
 static EVP_PKEY *read_rsa(struct slice pem, int part)
 {
     const uint8_t *data = (const uint8_t *)pem.base;

@@ -40,7 +40,7 @@ bool dialect_key_hmac_is(const struct dialect_key *key, const struct slice *part
 /* KEY_RSA_SHA256: true if `base64` is a signature of the message. */
 bool dialect_key_verifies(const struct dialect_key *key, struct slice message, struct slice base64);
 
-/* Some editors start a file with a byte order mark. */
+/* Skips the UTF-8 byte order mark with which some editors start a file. */
 struct slice pem_without_bom(struct slice pem);
 
 /* True if `pem` is an RSA private key of an accepted size, without a passphrase. */

@@ -40,10 +40,10 @@ static inline bool every_request(const struct value *body)
 struct dialect_option {
     const char *name;
     bool initially;
-    unsigned level; /* the feature level that turning it on needs */
+    unsigned level; /* the feature level that is needed to turn the option on */
 };
 
-/* A row of an import, beside its command. */
+/* What a dialect's `import` needs to know about a row besides the row's command. */
 struct dialect_row {
     enum command_type type;
     bool continues;      /* the row before has the same id and player, and another original */
@@ -53,17 +53,19 @@ struct dialect_row {
 struct dialect {
     const char *name;
     enum role role;       /* provider or gateway */
-    unsigned level;       /* the feature level that it needs, if that is above 2 */
+    unsigned level;       /* the feature level that the dialect needs, if above 2 */
     const char *url_path; /* appended to /p/NAME or /g/NAME in the URL to hand over */
     enum key_algorithm algorithm;
     bool has_merchant_id;
-    bool wins_name_no_bet;                /* so staff settle a whole round */
+    bool wins_name_no_bet; /* staff's payment of a missing win then covers a whole round */
     const struct dialect_option *options; /* ends with a NULL name; may be NULL */
-    unsigned deadline_ms;                 /* less than the provider waits for a response */
-    unsigned delay_ms; /* more than that, if the provider retries only after a time-out; else 0 */
-    size_t body_max;   /* bytes */
+    unsigned deadline_ms;                 /* the default; shorter than the provider's time-out */
+    /* If the provider retries only after a time-out, a retryable error is held back for this long,
+     * which must exceed that time-out. Otherwise 0. */
+    unsigned delay_ms;
+    size_t body_max; /* bytes */
 
-    /* The policies that a provider gets with this dialect. It cannot change `settlement`. */
+    /* The policies that a provider gets with this dialect. `settlement` cannot be changed later. */
     enum settlement settlement;
     enum shortfall shortfall;
 
@@ -72,14 +74,16 @@ struct dialect {
     struct statement_form statement;
     const struct launcher *launcher; /* launcher.h; NULL: Florin never calls the provider */
 
-    /* Gives an imported row the id that its request would get. The command has the provider's own
-     * ids, and its payload is the reference. False if that is missing. NULL: no id is derived. */
+    /* Gives an imported transaction the ledger id that the provider's request for it would get, so
+     * that a later retry is recognized. The command comes with the provider's own ids, and with the
+     * bet's reference as its payload. Returns false if the row needs a reference and has none. NULL
+     * if the dialect derives no ids. */
     bool (*import)(struct dialect_row *row, struct command *c);
 
     /* body_parse_foreign or urlencoded_parse. */
     int (*decode)(struct slice body, struct tree *tree, struct problem *problem);
-    /* True if the request was made with this key. It may set a more precise problem than
-     * bad_signature. Called again with the previous key during a rotation. */
+    /* True if the request was made with this key. On failure, the function may set a more precise
+     * problem than bad_signature. During a rotation it is called again with the previous key. */
     bool (*authenticate)(struct call *call, const struct dialect_key *key);
     /* Writes the members of the JSON object that reports the problem, and returns the HTTP status.
      * If call_is_retryable, the response must make the provider retry. */

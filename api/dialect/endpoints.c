@@ -81,7 +81,7 @@ static struct dialect_key *open_key(const struct api *api, enum key_algorithm al
     return key;
 }
 
-/* From the answer to QUERY_DIALECT. NULL with x->problem on failure. */
+/* Builds an endpoint from the answer to QUERY_DIALECT. Returns NULL with x->problem on failure. */
 static struct endpoint *endpoint_new(struct exchange *x, struct slice name, struct slice payload)
 {
     struct endpoint *e = calloc(1, sizeof *e + payload.len);
@@ -163,7 +163,8 @@ static struct endpoint *cache_get(struct endpoints *endpoints, struct slice name
     return e;
 }
 
-/* Replacing a newer entry is harmless: the next request sees the old version and reloads. */
+/* Two threads may race here, so that an older endpoint replaces a newer one. That is harmless: the
+ * next request sees the outdated version and loads the endpoint again. */
 static void cache_put(struct endpoints *endpoints, struct endpoint *e)
 {
     struct endpoint **link, *replaced;

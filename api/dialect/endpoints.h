@@ -1,8 +1,12 @@
-/* Endpoints: the providers and gateways that have a dialect, with their keys ready for use.
+/* An endpoint is a provider or gateway that has a dialect, with its settings decoded and its keys
+ * ready for use.
  *
- * They are cached for each version of the node's directory, so a request reads no state to be
- * authenticated, and a change counts at a node as soon as the node has applied it. Only principals
- * that exist enter the cache. An endpoint is immutable and reference-counted. Worker threads. */
+ * Endpoints are cached, so that authenticating a request normally reads no state. A cached endpoint
+ * is used only until the node's directory_version (struct gate_view) changes, so new settings take
+ * effect on a node as soon as the node has applied them. Only principals that exist are cached, so
+ * requests for made-up names cannot fill the cache.
+ *
+ * An endpoint is immutable and reference-counted. For worker threads. */
 #ifndef FLORIN_DIALECT_ENDPOINTS_H
 #define FLORIN_DIALECT_ENDPOINTS_H
 
@@ -23,7 +27,7 @@ struct endpoint {
     atomic_uint references;
     uint64_t directory_version;
     struct endpoint *next;
-    char encoded[]; /* behind `settings` */
+    char encoded[]; /* the memory from which `settings` borrows */
 };
 
 /* Borrows the list of dialects, which ends with NULL. */
@@ -34,9 +38,9 @@ const struct dialect *const *endpoints_dialects(const struct endpoints *endpoint
 /* NULL if there is no dialect of that name. */
 const struct dialect *endpoints_dialect(const struct endpoints *endpoints, struct slice name);
 
-/* These return 1 with a reference that the caller releases, 0 if the name (a valid id) has no
- * dialect, or -1 with x->problem. endpoint_find uses the cache and this node's state;
- * endpoint_read always queries. */
+/* Both return 1 with a reference that the caller releases, 0 if the principal has no dialect, or -1
+ * with x->problem. `name` must be a valid id. endpoint_find uses the cache, and this node's own
+ * state after a miss. endpoint_read always queries, and caches nothing. */
 int endpoint_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
 int endpoint_read(struct exchange *x, enum ticket_kind kind, struct slice name,
                   struct endpoint **endpoint);

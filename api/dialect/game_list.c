@@ -11,7 +11,9 @@
 
 enum { TEXT_MAX = 256, COUNTRIES_MAX = 300, FORMS = FORM_MSGPACK + 1 };
 
-/* `rendered` holds these three as frames for each game. Nodes exchange it, so its form is fixed. */
+/* Each game is rendered once, when it is added. `rendered` holds three frames for each game: the
+ * id, the JSON and the MessagePack. Nodes send each other these bytes, so the layout must not
+ * change. */
 struct listed_game {
     struct slice id, forms[FORMS];
 };

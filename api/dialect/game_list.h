@@ -12,12 +12,13 @@
 
 enum { GAMES_MAX = 50000, GAME_LIST_BYTES_MAX = 64 << 20, WEB_URL_MAX = 8192 };
 
-/* Members of the provider's response, unchecked. One that is NULL or unfit is left out. */
+/* One game, as unchecked members of the provider's response. A member that is NULL, or has an
+ * unusable type or value, is left out of the list. */
 struct game {
     const struct value *id, *name, *studio, *category, *rtp; /* texts or numbers */
     const struct value *image;
     const struct value *demo, *free_spins, *mobile, *needs_table; /* booleans, or 0 and 1 */
-    const struct value *full_days;                                /* likewise */
+    const struct value *full_days;                                /* a boolean, or 0 or 1 */
     const struct value *blocked_countries;                        /* a list */
 };
 
@@ -32,29 +33,31 @@ struct game_list {
     struct listed_game *by_id;
 };
 
-/* Copies what it keeps. */
+/* Adds a game, and copies what the list needs of it. See `skipped` and `overflows`. */
 void game_list_add(struct game_list *list, const struct game *game);
 /* Sorts by id, and keeps the first game of each id. */
 void game_list_finish(struct game_list *list);
 void game_list_release(struct game_list *list);
 
-/* A finished list as another node imports it. Borrows from the list. */
+/* The bytes of a finished list, for another node's game_list_import. They borrow from the list. */
 struct slice game_list_export(const struct game_list *list);
-/* Makes an empty list a finished copy. -1 if the bytes are cut short; the list then stays empty. */
+/* Fills an empty list from the bytes of game_list_export, and finishes it. Returns 0, or -1 if the
+ * bytes are cut short or hold too many games; the list then stays empty. */
 int game_list_import(struct game_list *list, struct slice exported);
 
-/* A game's JSON, which borrows from the list. Empty if it has no such game. */
+/* A game's JSON, which borrows from the list. Empty if the list has no such game. */
 struct slice game_list_find(const struct game_list *list, struct slice id);
 
 /* Writes the members `games` and `next`: at most `limit` games whose ids follow `after`. */
 void game_list_write(const struct game_list *list, struct slice after, size_t limit,
                      struct writer *w);
 
-/* A text, or a number's digits, which may lie in `digits`. Empty for any other value. */
+/* The value as text, if it is a text or a number; otherwise empty. An integer is printed into
+ * `digits`. */
 struct slice value_as_text(const struct value *v, char digits[static 24]);
 
-/* Appends a provider's text that is to become a link, and percent-encodes what is unsafe in HTML.
- * False if it has control characters or exceeds WEB_URL_MAX. The caller checks the scheme. */
+/* Appends a provider's URL, and percent-encodes the characters that are unsafe in HTML. Returns
+ * false if the URL has control characters or exceeds WEB_URL_MAX. The caller checks the scheme. */
 bool web_url_append(struct bytes *out, struct slice url);
 bool web_url_is_https(struct slice url);
 

@@ -49,7 +49,7 @@ static bool is_visible_ascii(struct slice text, size_t max)
     return text.len > 0 && text.len <= max;
 }
 
-/* Of a URL with a scheme. *path receives what follows the host's slash. */
+/* The host and port of a URL that has a scheme. *path receives what follows the next slash. */
 static struct slice host_of(struct slice url, struct slice *path)
 {
     *path = url;
@@ -58,7 +58,8 @@ static struct slice host_of(struct slice url, struct slice *path)
     return slice_cut(path, '/');
 }
 
-/* A proxy only relays a tunnel, so it needs no TLS of its own. */
+/* A proxy may have an http URL on any host, because it only relays a tunnel, inside which the call
+ * has its own TLS. Such a URL is checked as if it began with https. */
 static bool url_valid(struct slice url, bool is_proxy, bool origin_only)
 {
     static const char plain[] = "http://";
@@ -216,7 +217,7 @@ int launch_setup_finish(struct launch_setup *s, const struct launch_settings *cu
         }
     }
     if (change->launch_mask == 1 << LAUNCH_URL && change->to.launch.texts[LAUNCH_URL].len == 0) {
-        change->launch_mask = (1 << LAUNCH_SETTINGS) - 1; /* the credentials go with the address */
+        change->launch_mask = (1 << LAUNCH_SETTINGS) - 1; /* removes the credentials too */
         return 0;
     }
     for (size_t i = 0; change->launch_mask != 0 && i < sizeof required / sizeof *required; i++) {

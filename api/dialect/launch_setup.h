@@ -1,4 +1,6 @@
-/* The launch settings in the `dialect` member, for setup.c. Worker threads. */
+/* The part of setup.c that handles the settings for Florin's own calls to a provider: its URL, a
+ * proxy, credentials and limits. Secrets are encrypted before they enter the command, and are never
+ * rendered. For worker threads. */
 #ifndef FLORIN_LAUNCH_SETUP_H
 #define FLORIN_LAUNCH_SETUP_H
 
@@ -9,7 +11,8 @@
 
 enum { LAUNCH_SETTINGS = LAUNCH_TEXTS + LAUNCH_NUMBERS };
 
-/* The name of a setting by its bit in launch_mask. NULL if the launcher lacks it, or is NULL. */
+/* The name of the setting that has this bit number in launch_mask. NULL if the launcher has no such
+ * setting, or if `launcher` is NULL. */
 const char *launch_setting_name(const struct launcher *launcher, unsigned setting);
 /* The stored number, or its default. */
 uint32_t launch_number(const struct launch_settings *settings, enum launch_number which);
@@ -26,8 +29,9 @@ struct launch_setup {
 
 /* Returns 1 if the member is a launch setting, 0 if it is none, or -1 with x->problem. */
 int launch_setup_read(struct launch_setup *s, const struct value *member);
-/* After all members: 0 if the settings will be complete, or -1 with x->problem. Appends the change
- * to `summary`, without secrets. */
+/* Call this after reading all members. Returns 0 if the change leaves the settings complete, or -1
+ * with x->problem. A change that only empties launch_url removes all launch settings. Appends a
+ * description of the change to `summary`, without secrets. */
 int launch_setup_finish(struct launch_setup *s, const struct launch_settings *current,
                         char summary[static NOTE_MAX + 1]);
 

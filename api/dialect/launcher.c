@@ -11,7 +11,7 @@ void provider_request_path(struct provider_request *r, const char *path, const c
     urlencoded_append(&r->url, slice_of(escaped));
 }
 
-/* Unlike in a query, a space is no `+`. */
+/* urlencoded_append would write a space as `+`, which means a space only in a query. */
 void provider_request_segment(struct provider_request *r, const char *segment)
 {
     for (const char *c = segment; *c != '\0'; c++) {

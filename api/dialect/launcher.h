@@ -10,7 +10,7 @@
 #include "statemachine/base/id.h"
 #include "statemachine/types/dialect/settings.h"
 
-/* What the platform asks for. Texts are printable UTF-8, and empty if absent. */
+/* The launch that the platform asks for. Texts are printable UTF-8, and empty if absent. */
 struct launch {
     struct slice game, table, currency;
     struct slice player, token; /* a demo sends neither */
@@ -21,6 +21,8 @@ struct launch {
     bool mobile, demo;
 };
 
+/* One HTTP request to a provider. api/launch/uplink.c fills in the inputs, with the secrets
+ * decrypted, and releases everything after the call. */
 struct provider_request {
     const struct launch *launch; /* for a launch, and for a game's tables */
     unsigned page;               /* of the game list, from 1 */
@@ -29,12 +31,14 @@ struct provider_request {
     const struct rounds_order *order; /* for free rounds: see issuer.h */
 
     struct slice merchant_id;
-    const struct dialect_key *key; /* the wallet's, for a provider that signs both ways with it */
-    char nonce[33];                /* random hex, new for each request */
+    /* The key of the provider's wallet calls, if Florin signs its own calls with it too. */
+    const struct dialect_key *key;
+    char nonce[33]; /* random hex, new for each request */
     char id[ID_MAX + 1];
     char secret[DIALECT_KEY_MAX], list_secret[DIALECT_KEY_MAX];
 
-    /* The launcher fills these. A request without a body is a GET. */
+    /* The launcher fills in the rest. A request without a body is a GET, unless `deletes` is
+     * set. */
     struct bytes url; /* starts as the base URL, without a final slash */
     struct bytes body, headers;
     struct writer w;      /* writes JSON to `body` */
@@ -54,21 +58,22 @@ size_t launch_characters(struct slice text);
 typedef void provider_request_fn(struct provider_request *r);
 
 struct launcher {
-    /* The names of the settings LAUNCH_ID to LAUNCH_LIST_SECRET; NULL for those it lacks. */
+    /* The names of the settings LAUNCH_ID to LAUNCH_LIST_SECRET; NULL for each that is not used. */
     const char *id_name, *secret_name, *list_secret_name;
     bool id_is_number;
     bool secret_is_rsa_key;
     bool signs_with_wallet_key;
     bool base_is_origin; /* launch_url has no path, and a game's URL may be relative to it */
-    bool needs_location; /* `country` and `ip` */
-    bool needs_country;  /* unless it is a demo */
-    bool takes_table;    /* although it has no list of `tables` */
+    bool needs_location; /* a launch must have `country` and `ip` */
+    bool needs_country;  /* a launch must have `country`, unless it is a demo */
+    bool takes_table;    /* a launch may name a table, although `tables` is NULL */
     bool has_demo;
     unsigned player_chars_max; /* 0: any player's id fits */
     unsigned page_pause_ms;    /* between two requests for the game list */
 
-    /* Optional: asks for an access token, which every other request then has as a Bearer token.
-     * A node keeps it until the provider answers 401, and then logs in and repeats the request. */
+    /* Optional: asks for an access token, which every other request then carries as a Bearer token.
+     * A node keeps the token until the provider answers 401. The node then logs in again and
+     * repeats the request. */
     provider_request_fn *log_in;
     const char *token_member; /* of the response */
 
@@ -78,7 +83,8 @@ struct launcher {
     provider_request_fn *list;
     /* Adds a page's games. Returns the number of pages, or -1 if the response is no game list. */
     int (*read_games)(const struct value *response, struct game_list *games);
-    /* Optional, in place of that number: the query string of the next page, or empty. */
+    /* Optional, for a provider that links its pages instead of counting them: the query string of
+     * the next page, or empty after the last page. */
     struct slice (*next_page)(const struct value *response);
 
     /* Optional. write_tables fills an open list with {id, name, open}, and returns 0 or -1. */
@@ -87,8 +93,8 @@ struct launcher {
 
     const struct issuer *issuer; /* of free rounds, or NULL */
 
-    /* The provider's code in an error response (which may be NULL), or NULL. It is shown and
-     * logged, so it must not be a member that can quote a credential. */
+    /* Finds the provider's code in an error response, or returns NULL. `response` may be NULL. The
+     * code is shown and logged, so it must not come from a member that can quote a credential. */
     const struct value *(*error_code)(const struct value *response);
 };
 

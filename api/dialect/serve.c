@@ -1,5 +1,20 @@
-/* Takes a request through its dialect: size, authentication, access policy, parsing,
- * submission, rendering. Once the endpoint is known, every error has the protocol's format. */
+/* Serves a request in a provider's or gateway's own protocol.
+ *
+ * The steps, of which the dialect (dialect.h) supplies all that depend on the protocol:
+ * 1. Find the endpoint that the path names, and the route in its dialect. Check the body's size.
+ * 2. Authenticate with the current key or, during a rotation, with the previous key. After a
+ *    mismatch, read the latest settings and try again, because this node may lag.
+ * 3. Apply the access policy: `disabled`, `ip_allow` and `rate_per_s`.
+ * 4. Parse the request into one command or query, and submit that. A rejection may lead to a second
+ *    translation (call_prefer), and a success to the next part (call_part).
+ * 5. Render the result or the error.
+ *
+ * Guarantees:
+ * - Nothing is submitted for a request before it is authenticated.
+ * - The waits for the ledger share one deadline, the endpoint's deadline_ms, so that the response
+ *   arrives before the provider gives up.
+ * - Once the endpoint is known, every error has the protocol's format. An earlier error is a
+ *   problem document. */
 #include "api/dialect/serve.h"
 
 #include <stdio.h>
@@ -13,15 +28,18 @@
 #include "api/shard/kept.h"
 #include "statemachine/base/split.h"
 
-/* The wait for an endpoint that is not cached, whose own deadline is not known yet. */
+/* The longest wait for the settings of an endpoint that is not cached. The endpoint's own deadline
+ * is among those settings, so it cannot be used yet. */
 enum { LOOKUP_TIMEOUT_MS = 900 };
 
 struct request {
     struct endpoint *endpoint;
-    struct ticket *ticket; /* the call's result borrows from it */
+    struct ticket *ticket; /* the call's result borrows from this ticket */
     uint64_t began_us, deadline_us;
     bool is_signed;
-    char bucket[sizeof "/dialect/" + SHORT_ID_MAX]; /* in the limiter; no key id has a slash */
+    /* The endpoint's name in the rate limiter. No key id has a slash, so no key shares the
+     * bucket. */
+    char bucket[sizeof "/dialect/" + SHORT_ID_MAX];
     struct call call;
 };
 
@@ -37,8 +55,8 @@ static void request_free(void *context)
     free(r);
 }
 
-/* A linearizable read, in case this node has not applied the latest set-up yet. Unauthenticated
- * requests cause these reads, so they are rationed. */
+/* Reads the endpoint linearizably, in case this node has not applied the latest settings yet. Any
+ * unauthenticated request can cause such a read, so all of these reads share one rate limit. */
 static int read_latest(struct exchange *x, struct slice name, struct endpoint **endpoint)
 {
     static const struct limiter_rule ration = {UNKNOWN_KEYS_PER_SECOND,
@@ -75,7 +93,8 @@ static struct endpoint *find_endpoint(struct exchange *x)
     return NULL;
 }
 
-/* The router matches the method, so the GET routes have a mount of their own. */
+/* The router matches the HTTP method, so a dialect's GET routes need a mount of their own. This
+ * switches the request to that mount if its path is a GET route. */
 static void choose_mount(struct exchange *x, const struct dialect *dialect)
 {
     struct slice rest = slice_of(x->path + strlen(x->mount->prefix)), id;
@@ -149,7 +168,8 @@ static int check_keys(struct exchange *x, struct request *r)
     return call_failed(&r->call) ? -1 : problem_set(&x->problem, PROBLEM_BAD_SIGNATURE, "%s", "");
 }
 
-/* After a mismatch: the key may have been rotated a moment ago at another node. */
+/* Repeats a failed authentication with the latest settings, because the key may have been rotated a
+ * moment ago through another node. */
 static int check_latest_keys(struct exchange *x, struct request *r)
 {
     struct problem mismatch = x->problem;
@@ -157,7 +177,8 @@ static int check_latest_keys(struct exchange *x, struct request *r)
 
     limit_wait(x, r);
     if (read_latest(x, slice_of(r->endpoint->name), &latest) != 1) {
-        /* A node without a quorum cannot tell, so its error stays retryable. */
+        /* Without a quorum, this node cannot tell whether the key has changed. It then reports the
+         * retryable 503 instead of the mismatch. */
         x->problem = x->problem.status == 503 ? x->problem : mismatch;
         return -1;
     }
@@ -188,8 +209,12 @@ static int authenticate(struct exchange *x, struct request *r)
                         r->bucket, &x->problem);
 }
 
-/* A payment may have kept events, and a kept event may have missed its payment by a moment. Events
- * of unknown payments are on the home shard. What fails here is left to the poller. */
+/* Retries the kept events (api/shard/kept.h) of the payment that this request concerns.
+ *
+ * If the request was the payment itself, its refunds or disputes may have arrived earlier. Events
+ * of an unknown payment are kept on the home shard. If the request was such a later event, it may
+ * have been kept just as its payment arrived. Errors are ignored here, because the shard poller
+ * retries kept events too. */
 static void apply_kept(struct exchange *x, const struct request *r)
 {
     const struct command *c = &r->call.command;
@@ -237,7 +262,11 @@ static int submit_query(struct exchange *x, struct request *r)
     return 0;
 }
 
-/* A rejection of no amount does not count: release 0.2.0 recorded one before a late prize. */
+/* Whether the answer to a QUERY_TRANSACTION shows a transaction or a tombstone under the id. Copies
+ * a transaction's requested amount to `amount`.
+ *
+ * A rejected transaction of zero counts as unknown. Release 0.2.0 recorded such a rejection for the
+ * bet of zero that precedes a late prize, and that record must not stop the prize. */
 static bool is_known(struct answer *answer, char amount[static AMOUNT_TEXT_MAX])
 {
     struct record record;
@@ -253,8 +282,12 @@ static bool is_known(struct answer *answer, char amount[static AMOUNT_TEXT_MAX])
     return record.verdict == VERDICT_APPLIED || record.requested_minor > 0;
 }
 
-/* Fails with already_exists if call_assume_unknown was wrong. An id that appears after this read is
- * concurrent with the request, which then counts as the earlier of the two. */
+/* Looks up the id that the parser passed to call_assume_unknown, and fails with already_exists if
+ * the id is known. The parser then gets to make its second translation.
+ *
+ * This read before the command is no race. A known id never becomes unknown. An id that appears
+ * after the read belongs to a concurrent request, and this request counts as the earlier of the
+ * two. */
 static int check_assumption(struct exchange *x, struct request *r)
 {
     char id[ID_MAX + 1];
@@ -296,6 +329,8 @@ static int parse_and_submit(struct exchange *x, struct request *r)
     return r->call.kind == CALL_COMMAND ? submit_command(x, r) : submit_query(x, r);
 }
 
+/* Puts the request into the refusal log. A bet that the ledger has rejected for funds, a limit or
+ * the player's status is left out, because that rejection has a ledger entry. */
 static void note_refusal(struct exchange *x, struct request *r)
 {
     struct call *call = &r->call;
@@ -352,7 +387,9 @@ static int handle(struct exchange *x)
     return 0;
 }
 
-/* Without the endpoint, only the path tells that the provider may need a time-out. */
+/* The delay for a server error that occurred before the endpoint was found. The dialect is unknown
+ * then, so it is guessed from the last segment of the path, in case the provider is one that
+ * retries only after a time-out. */
 static unsigned delay_by_path(const struct exchange *x)
 {
     const struct dialect *const *dialect = endpoints_dialects(x->api->endpoints);
@@ -365,8 +402,9 @@ static unsigned delay_by_path(const struct exchange *x)
     return 0;
 }
 
-/* The router has refused the request before `handle`. The response still depends on the route and,
- * for a delay, on the signature. */
+/* Finds the route and checks the signature of a request that the router has refused before `handle`
+ * ran. The dialect's error depends on the route, and a delayed response gets more room in the queue
+ * if the request is signed (struct delay). */
 static void recognize(struct exchange *x, struct request *r)
 {
     const struct problem refusal = x->problem;
@@ -377,6 +415,8 @@ static void recognize(struct exchange *x, struct request *r)
     x->problem = refusal;
 }
 
+/* Whether the failed request is a provider's authenticated win or rollback, or another request that
+ * must complete. */
 static bool is_unpaid(struct request *r)
 {
     const struct dialect_route *route = r->call.route;

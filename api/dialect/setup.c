@@ -1,3 +1,12 @@
+/* Turns the `dialect` member of a request into a change of a principal's stored settings.
+ *
+ * The first set-up names the dialect and must give its credentials. It also stores the defaults of
+ * the options and the deadline, and selects the policies that the protocol needs. A later change
+ * has only the settings that it names. The dialect itself can never change, because retries must
+ * keep their ledger ids.
+ *
+ * A new key starts a rotation: the old key becomes the previous key, and works for `overlap_s` more
+ * seconds. */
 #include "api/dialect/setup.h"
 
 #include <sodium.h>
@@ -16,7 +25,7 @@ struct setup {
     const struct dialect *dialect;
     struct dialect_change change;
     struct launch_setup launch;
-    unsigned level; /* the highest of the dialect and of the options that it turns on */
+    unsigned level; /* the highest feature level that the dialect or a new setting needs */
     uint8_t encrypted[DIALECT_SECRET_MAX + BOX_OVERHEAD];
     char summary[NOTE_MAX + 1];
 };
@@ -80,8 +89,9 @@ static const struct dialect *choose_dialect(struct setup *s, struct slice name, 
     return NULL;
 }
 
-/* The two readers of keys ignore the current key. Otherwise the retry of a rotation would make the
- * new key the previous one, and end the overlap. */
+/* read_public_key and read_secret treat a key that equals the current key as no change. Otherwise
+ * the retry of a rotation would make the new key the previous key too, and the old key would stop
+ * working before the end of the overlap. */
 
 static int read_public_key(struct setup *s, struct slice pem)
 {
@@ -265,7 +275,8 @@ static bool given(const struct exchange *x, const char *field)
     return value_get(x->tree.root, field) != NULL;
 }
 
-/* Policies that the request names itself, or through its profile, take precedence. */
+/* Adds the policies that come with a principal's first dialect. A policy that the request names
+ * itself, or through its profile, takes precedence. */
 static void select_policies(const struct setup *s, struct command *c)
 {
     uint32_t sets = SET_SHARED_IDS;
@@ -287,7 +298,8 @@ static void select_policies(const struct setup *s, struct command *c)
     }
 }
 
-/* The dialect decides `settlement`, also against a profile. */
+/* The dialect decides `settlement`: a request that names another value is refused, and a profile's
+ * value is overridden. A gateway with a dialect cannot have ids per player. */
 static int check_policies(const struct setup *s, struct command *c)
 {
     const struct dialect *dialect = s->dialect;

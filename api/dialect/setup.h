@@ -6,11 +6,12 @@
 
 #include "api/request/exchange.h"
 
-/* Completes a principal's creation or update, whose other fields have been read from x->tree: adds
- * the settings, with any secret encrypted, and the policies that the dialect selects. It also
- * refuses a policy that would break the protocol. c->payload borrows from *storage, which the
- * caller initialises and releases. *level is the feature level that the new settings need on every
- * shard, or 0. */
+/* Completes the command that creates or updates a principal, after its other fields have been read
+ * from x->tree. Adds the dialect's settings, with any secret encrypted, and the policies that the
+ * dialect selects. Refuses a policy that would break the protocol.
+ *
+ * c->payload borrows from *storage, which the caller initialises and releases. *level receives the
+ * feature level that the new settings need on every shard, or 0. */
 int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *storage,
                        unsigned *level);
 

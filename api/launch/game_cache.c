@@ -17,7 +17,7 @@ enum {
     RETRY_S = 30,          /* after a failed fetch */
     STAKE_LISTS_MAX = 256, /* for each provider; the one that was used longest ago is dropped */
     STAKE_FETCHES_MAX = 4,
-    RENEWALS_MAX = 60, /* in games_refresh_s: by default, one a minute */
+    RENEWALS_MAX = 60, /* early refreshes of a list in games_refresh_s; by default, one a minute */
 };
 
 struct game_cache {
@@ -28,11 +28,11 @@ struct game_cache {
 
     /* Guarded by all->lock. The two endpoints are references. */
     struct endpoint *tried; /* the settings of the latest fetch; constant while it runs */
-    struct endpoint *owner; /* those with which `list` was fetched; NULL: there is no list */
+    struct endpoint *owner; /* the settings that `list` came from; NULL: there is no list */
     struct game_content list;
     uint64_t fetched_at_ms, ended_us, used_us;
     unsigned n_waiting; /* threads in await_fetch */
-    uint64_t age_s;     /* of the list when its fetch ended: not 0 if another node had it */
+    uint64_t age_s;     /* of the list when its fetch ended; above 0 for another node's copy */
     uint64_t turn;      /* see struct game_offer */
     struct fault error; /* of the latest fetch that ended; empty after a success */
     pthread_t thread;
@@ -113,7 +113,8 @@ static void await_fetch(struct game_cache *cache, unsigned ms)
     cache->n_waiting--;
 }
 
-/* On the fetching thread, which thus sleeps. False if the node stops. */
+/* Sleeps for `ms` on the fetching thread: await_fetch cannot return early for the caller's own
+ * fetch. Returns false if the node is stopping. */
 static bool pause_fetch(void *context, unsigned ms)
 {
     struct game_cache *cache = context;
@@ -166,7 +167,7 @@ static void *fetch(void *context)
 
     prctl(PR_SET_NAME, "game-list");
     game_fetch_digest(&cache->topic, cache->tried, f.search.digest);
-    game_peers_join(api); /* first, so that every node with a later turn finds this one */
+    game_peers_join(api); /* before taking a turn, so that later nodes find this one */
     pthread_mutex_lock(&cache->all->lock);
     cache->turn = f.search.turn = game_peers_turn();
     pthread_mutex_unlock(&cache->all->lock);
@@ -186,7 +187,8 @@ static unsigned count_stake_fetches(const struct game_caches *caches, const stru
     return n;
 }
 
-/* Makes room for another list of stakes. False if every list is in use. */
+/* Makes room for another list of stakes, by dropping the provider's least recently used one if
+ * necessary. Returns false if every list is being fetched or waited for. */
 static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink)
 {
     struct game_cache **oldest = NULL;
@@ -210,7 +212,8 @@ static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink
     return n < STAKE_LISTS_MAX || oldest != NULL;
 }
 
-/* NULL only for stakes: see admit_stakes. */
+/* Finds or creates the cache of a topic. Returns NULL only for a list of stakes that admit_stakes
+ * has no room for. */
 static struct game_cache *cache_of(struct game_caches *caches, struct uplink *uplink,
                                    const struct game_topic *topic)
 {
@@ -238,7 +241,8 @@ static bool same_text(const struct endpoint *a, const struct endpoint *b, enum l
     return slice_equal(a->settings.launch.texts[which], b->settings.launch.texts[which]);
 }
 
-/* The list of another address or account, such as that for tests, must not be served. */
+/* Whether both settings lead to the same account at the provider; `a` may be NULL. The list of
+ * another account, such as a test account that was set up earlier, must not be served. */
 static bool same_account(const struct endpoint *a, const struct endpoint *b)
 {
     return a != NULL && same_text(a, b, LAUNCH_URL) && same_text(a, b, LAUNCH_ID) &&
@@ -256,7 +260,8 @@ static bool has_digest(const struct game_cache *cache, const struct endpoint *e,
     return memcmp(own, digest, sizeof own) == 0;
 }
 
-/* Lists of stakes compete for the provider's limit, so a refresh gives way to any other fetch. */
+/* All lists of stakes share the provider's rate limit. So the refresh of an existing list starts
+ * only while no other stakes are being fetched, which leaves the limit to the missing lists. */
 static bool must_wait_for_others(const struct game_cache *cache, const struct endpoint *e)
 {
     const unsigned max = same_account(cache->owner, e) ? 1 : STAKE_FETCHES_MAX;
@@ -264,6 +269,8 @@ static bool must_wait_for_others(const struct game_cache *cache, const struct en
     return !is_game_list(cache) && count_stake_fetches(cache->all, cache->uplink) >= max;
 }
 
+/* Starts a fetch if the list is due for a refresh, if the pause after a failure is over, or if the
+ * settings differ from those of the last fetch. */
 static void fetch_if_due(struct game_cache *cache, struct endpoint *e)
 {
     uint64_t refresh_s = launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
@@ -330,7 +337,8 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
     return rc;
 }
 
-/* Whether the cache has a list of this account, perhaps after waiting for its first. */
+/* Whether the cache has a list for the endpoint's account. If it has none, this waits up to
+ * `wait_ms` for a running fetch. */
 static bool obtain(struct game_cache *cache, struct endpoint *e, unsigned wait_ms)
 {
     fetch_if_due(cache, e);
@@ -363,7 +371,7 @@ static void renew(struct game_cache *cache, struct endpoint *e, unsigned wait_ms
     const uint64_t refresh_s = launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
 
     if (time_now_ms() >= cache->fetched_at_ms + 1000 * refresh_s / RENEWALS_MAX) {
-        cache->age_s = refresh_s; /* so it is due */
+        cache->age_s = refresh_s; /* makes fetch_if_due take the list for an old one */
         fetch_if_due(cache, e);
         await_fetch(cache, wait_ms);
     }

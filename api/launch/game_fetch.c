@@ -10,11 +10,12 @@
 enum {
     PAGE_TIMEOUTS = 6, /* a page may take this many times launch_timeout_ms */
     FETCH_MAX_S = 3600,
-    /* After a 429. The pauses double up to more than a minute, the longest limit that is known. */
+    /* The retries after a 429. Their pauses double until they exceed a minute, which is the longest
+     * period of a rate limit that is known. */
     THROTTLED_MAX = 9,
     THROTTLED_PAUSE_MS = 1000,
     THROTTLED_PAUSE_MAX_MS = 64000,
-    PEER_PAUSE_MS = 250, /* while another node is fetching; doubles likewise */
+    PEER_PAUSE_MS = 250, /* while another node is fetching; this pause doubles too */
     PEER_PAUSE_MAX_MS = 4000,
 };
 
@@ -38,7 +39,8 @@ void game_fetch_digest(const struct game_topic *topic, const struct endpoint *e,
     bytes_release(&all);
 }
 
-/* Takes a fresh list from another node, and waits for one that began earlier. */
+/* Takes a fresh list from another node. If a node with an earlier turn is still fetching the list,
+ * this waits for that node. Returns false if the caller has to ask the provider itself. */
 static bool take_shared(struct game_fetch *f)
 {
     const struct endpoint *e = f->endpoint;
@@ -81,7 +83,8 @@ static int keep_stakes(struct game_fetch *f, const struct uplink_request *reques
     return is_list ? 0 : fault_set(&f->fault, "the response is not a list of stakes");
 }
 
-/* A page is asked for again after a 429, unless the node that used up the limit shares its list. */
+/* Fetches one page, and retries after a 429. Another node may have used up the provider's limit by
+ * fetching the same list, so each retry of the first page looks for that node's copy first. */
 static int fetch_page(struct game_fetch *f, const struct uplink_request *request)
 {
     struct provider_response response = {0};

@@ -6,12 +6,12 @@
 #include "api/launch/game_peers.h"
 #include "api/launch/uplink.h"
 
-/* Whose stakes a list has. Both are empty for the game list. */
+/* The game and currency of a list of stakes. Both are empty for the game list. */
 struct game_topic {
     char game[ID_MAX + 1], currency[ID_MAX + 1];
 };
 
-/* One of the two is used, by the topic. */
+/* The topic decides which of the two members is used. */
 struct game_content {
     struct game_list games;
     struct bytes stakes; /* the provider's response */
@@ -26,11 +26,11 @@ struct game_fetch {
     uint64_t cached_at_ms; /* Unix time of the caller's list; shared stakes must be newer */
     bool (*pause)(void *context, unsigned ms); /* sleeps; false if the node stops */
     void *context;
-    struct game_search search; /* its digest and turn */
+    struct game_search search; /* the caller sets only its `digest` and `turn` */
 
     /* The result. The caller releases `list`, also after a failure. */
     struct game_content list;
-    uint64_t shared_at_ms; /* not 0: `list` is another node's list of that time */
+    uint64_t shared_at_ms; /* if `list` is another node's copy, its Unix time; otherwise 0 */
     struct fault fault;
 
     /* Private. */
@@ -44,11 +44,12 @@ static inline bool game_topic_is_list(const struct game_topic *topic)
     return topic->game[0] == '\0';
 }
 
-/* Hashes everything that can change the provider's response. Any thread. */
+/* Hashes the topic and every setting that can change the provider's response. Nodes share a list
+ * only if their digests are equal. Any thread. */
 void game_fetch_digest(const struct game_topic *topic, const struct endpoint *e,
                        uint8_t digest[static GAME_DIGEST_BYTES]);
 
-/* False after a failure, which it logs. */
+/* Runs the fetch. After a failure, this logs the fault and returns false. */
 bool game_fetch_run(struct game_fetch *f);
 
 #endif

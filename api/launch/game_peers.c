@@ -40,7 +40,7 @@ void game_peers_join(const struct api *api)
     if (api->shards == NULL || members_read(&call, &status) != 0 || status.n_members < 2) {
         return;
     }
-    for (unsigned i = 0; i < JOIN_ATTEMPTS; i++) { /* the nodes compete for the roster */
+    for (unsigned i = 0; i < JOIN_ATTEMPTS; i++) { /* another node's write may come first */
         if (roster_join(&call, monitor_self(api->monitor)) == 0) {
             return;
         }
@@ -96,7 +96,8 @@ static bool receive(void *context, struct slice data)
     return reply->has_offer;
 }
 
-/* A node of an earlier release refuses the call. The caller releases reply->games. */
+/* Asks one node. Returns false without an answer, as from a node of an earlier release, which
+ * refuses the call. The caller releases reply->games in either case. */
 static bool ask(const struct api *api, struct slice urls, const struct game_search *search,
                 bool wants_games, struct reply *reply)
 {

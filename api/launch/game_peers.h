@@ -1,11 +1,17 @@
-/* How nodes share a list of games or stakes, so that one of them calls the provider.
+/* Lets nodes share a list of games or stakes, so that normally only one node calls the provider.
  *
- * A node asks the other members of its cluster and the endpoints of the other shards, over the
- * encrypted calls of api/shard/. Nothing depends on an answer: a node that gets none fetches the
- * list itself. Any thread but the loop's; calls block.
+ * A node that needs a list takes a turn, which is a timestamp. It then asks the other members of
+ * its cluster and the endpoints of the other shards, over the encrypted calls of api/shard/:
+ *   some node has a fresh list                 copy that list
+ *   a node with an earlier turn is fetching    wait, and ask again
+ *   neither                                    fetch the list from the provider
  *
- * Question: the digest of the settings and topic, and u8 1 if the games are wanted too. Answer: a
- * frame with the offer, then frames with the games. */
+ * Sharing only saves calls. A node that gets no answer fetches the list itself.
+ *
+ * A question is the digest of the settings and topic, and a u8 that is 1 if the list itself is
+ * wanted too. The answer is a frame with a struct game_offer, and then frames with the list.
+ *
+ * Any thread but the loop's; calls block. */
 #ifndef FLORIN_GAME_PEERS_H
 #define FLORIN_GAME_PEERS_H
 
@@ -17,15 +23,16 @@ enum { GAME_DIGEST_BYTES = 16 };
 /* What a node has for the settings with one digest. */
 struct game_offer {
     uint64_t fetched_at_ms; /* of its list; 0: it has none */
-    /* Not 0 while it is getting a list. Nodes wait only for a lower one, so none wait in a circle.
-     */
+    /* The node's turn while it is fetching a list; otherwise 0. A node waits only for a lower turn
+     * than its own, so nodes never wait for each other in a circle. */
     uint64_t turn;
 };
 
 /* Publishes this node's address in the roster, so that the others can ask it. */
 void game_peers_join(const struct api *api);
 
-/* A turn that follows those given out earlier, on any node whose clock is right. */
+/* A new turn: the time, with random bits to break ties. It is higher than the turns that any node
+ * has taken earlier, as far as the clocks agree. */
 uint64_t game_peers_turn(void);
 
 struct game_search {
@@ -35,7 +42,8 @@ struct game_search {
 
 enum game_finding { GAMES_NOWHERE, GAMES_COMING, GAMES_TAKEN };
 
-/* After GAMES_TAKEN, the empty *list has the other node's bytes, and *fetched_at_ms their time. */
+/* Asks each other node once. *list must be empty. After GAMES_TAKEN, *list has the other node's
+ * bytes, which the caller releases, and *fetched_at_ms says when that node fetched them. */
 enum game_finding game_peers_search(const struct api *api, const struct game_search *search,
                                     struct bytes *list, uint64_t *fetched_at_ms);
 

@@ -4,7 +4,7 @@
 
 #include "api/codec/body.h"
 
-enum { CODE_MAX = 40 }; /* shorter than a session's token */
+enum { CODE_MAX = 40 }; /* too short for an error code to quote a session's token */
 enum { PAGES_MAX = 1000 };
 
 void response_release(struct provider_response *r)
@@ -84,7 +84,8 @@ int response_access_token(const struct launcher *launcher, const struct provider
     return 0;
 }
 
-/* The number of pages as far as it is known, or -1. */
+/* Stores the query of the next page, if there is one. Returns the number of pages that are known so
+ * far, or -1 if the query is unusable. */
 static int follow_link(struct slice query, struct list_position *position)
 {
     if (query.len == 0) {

@@ -1,7 +1,7 @@
-/* Reads a provider's responses, which may be anything. Pure; any thread.
+/* Reads a provider's responses, which are not trusted to be well formed. Pure; any thread.
  *
- * Each function returns 0, or -1 with a fault that is safe to log: of the response it quotes only
- * the status and the launcher's error code. */
+ * Each function returns 0, or -1 with a fault that is safe to log. A response may echo a
+ * credential, so the fault quotes only its status and the launcher's error code. */
 #ifndef FLORIN_LAUNCH_RESPONSE_H
 #define FLORIN_LAUNCH_RESPONSE_H
 
@@ -22,13 +22,15 @@ void response_release(struct provider_response *r);
 int response_parse(const struct launcher *launcher, struct provider_response *r,
                    unsigned values_max, struct fault *fault);
 
-/* Appends the URL of the launched game. It is https, unless `base` is not either. */
+/* Appends the URL of the launched game. `base` is the provider's launch_url. The game's URL must be
+ * https, unless `base` is plain http too. */
 int response_game_url(const struct launcher *launcher, const struct provider_response *r,
                       struct slice base, struct bytes *url, struct fault *fault);
 
 enum { ACCESS_TOKEN_MAX = 2048 };
 
-/* Copies the access token from the response to a login. It is safe in a header. */
+/* Copies the access token from the response to a login. The token has only visible ASCII
+ * characters, so it is safe in a header. */
 int response_access_token(const struct launcher *launcher, const struct provider_response *r,
                           char token[static ACCESS_TOKEN_MAX + 1], struct fault *fault);
 

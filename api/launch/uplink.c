@@ -17,7 +17,7 @@ enum result { OK, FAILED, LIMITED, RESULTS };
 static const struct {
     const char *name;
     size_t bytes_max;
-    unsigned values_max; /* of 40 bytes each */
+    unsigned values_max; /* parsed JSON values, which take 40 bytes each */
 } calls[UPLINK_CALLS] = {
     [UPLINK_LAUNCH] = {"launch", 64 << 10, 4096},
     [UPLINK_GAMES] = {"games", 32 << 20, 2000000},
@@ -179,7 +179,8 @@ void uplink_leave(struct uplink *uplink)
     pthread_mutex_unlock(&uplink->all->lock);
 }
 
-/* A new connection costs a TLS handshake, and loading the system's certificates costs more. */
+/* Reuses an idle client if there is one. A new client costs a TLS handshake, and loading the
+ * system's certificates costs even more. */
 static struct outbound_client *take_client(struct uplink *uplink)
 {
     pthread_mutex_lock(&uplink->all->lock);
@@ -200,7 +201,8 @@ static void return_client(struct uplink *uplink, struct outbound_client *client)
     outbound_client_free(client);
 }
 
-/* `plain` is all zero, and stays so for an absent secret. */
+/* `plain` must be all zero, so that the secret ends in NUL. It stays empty if no secret is
+ * stored. */
 static bool decrypt(const struct uplinks *all, struct slice stored,
                     char plain[static DIALECT_KEY_MAX])
 {
@@ -307,7 +309,8 @@ static int send_signed(struct uplink *uplink, struct attempt a, struct provider_
     return rc;
 }
 
-/* A token must not go to another address, or outlive the credentials that it was issued for. */
+/* Sets token->account to a hash of the provider's URL and credentials. A cached token is used only
+ * under the same hash, so it never goes to another address, or outlives its credentials. */
 static void hash_account(const struct endpoint *e, struct access_token *token)
 {
     static const enum launch_text parts[] = {LAUNCH_URL, LAUNCH_ID, LAUNCH_SECRET};
@@ -323,7 +326,8 @@ static void hash_account(const struct endpoint *e, struct access_token *token)
     bytes_release(&all);
 }
 
-/* Replaces *token with the node's, if that is another one for the same account. */
+/* Replaces *token with the uplink's cached token, if that is a different token for the same
+ * account. Another thread may have logged in meanwhile. */
 static bool take_newer_token(struct uplink *uplink, struct access_token *token)
 {
     pthread_mutex_lock(&uplink->all->lock);
@@ -337,7 +341,8 @@ static bool take_newer_token(struct uplink *uplink, struct access_token *token)
     return found;
 }
 
-/* A failure leaves *response as the login's. */
+/* Gets a new access token, and caches it. After a failure, *response is the response to the
+ * login. */
 static int log_in(struct uplink *uplink, struct attempt a, struct access_token *token,
                   struct provider_response *response, struct fault *fault)
 {
@@ -358,7 +363,8 @@ static int log_in(struct uplink *uplink, struct attempt a, struct access_token *
     return 0;
 }
 
-/* A request that got 401 had no effect, so any request may be repeated. */
+/* Tries the cached token, and logs in if there is none or the provider answers 401. A request that
+ * got 401 had no effect, so even a request that issues free rounds may be repeated. */
 static int send_with_token(struct uplink *uplink, struct attempt a,
                            struct provider_response *response, struct fault *fault)
 {

@@ -1,8 +1,11 @@
-/* Uplinks: this node's way to each game provider, with its open connections, limits and counters.
+/* An uplink is this node's HTTP client for one game provider: its idle connections, its access
+ * token, its limit on waiting requests, and its counters.
  *
- * An HTTP worker takes a slot before it waits for a provider. A provider gets no more slots than
- * its launch_concurrency, and no more than remain free. So providers that hang leave workers for
- * bets, and slots for other providers. Any thread. */
+ * A call to a provider blocks an HTTP worker, so a provider that hangs could take all workers and
+ * stop the bets. A worker therefore takes a slot before it waits, from a pool that all providers
+ * share. A provider gets another slot only while it holds fewer than its launch_concurrency, and
+ * fewer than remain free. One provider can thus take only about half of the pool, and leaves the
+ * rest to the others. Any thread. */
 #ifndef FLORIN_UPLINK_H
 #define FLORIN_UPLINK_H
 
@@ -19,18 +22,19 @@ struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const
                             struct resolver *resolver);
 /* See api_server_wind_down. */
 bool uplinks_wind_down(struct uplinks *uplinks);
-/* Makes every call fail within a second, from now on. */
+/* Makes every running or later call fail within a second. */
 void uplinks_stop(struct uplinks *uplinks);
 void uplinks_free(struct uplinks *uplinks);
 
-/* Valid until uplinks_free. */
+/* Finds or creates the provider's uplink, which is valid until uplinks_free. */
 struct uplink *uplink_of(struct uplinks *uplinks, const struct endpoint *endpoint);
 
-/* 0 with a slot, which uplink_leave returns, or -1 with the problem. */
+/* Takes a slot, which the caller gives back with uplink_leave. Never waits. Returns 0, or -1 with
+ * the problem if the provider is at its limit or the node is stopping. */
 int uplink_enter(struct uplink *uplink, const struct endpoint *endpoint, enum uplink_call call,
                  struct problem *problem);
-/* Takes a slot only if most of the provider's are free: for a wait that must not crowd out
- * launches. */
+/* Takes a slot only if the provider is far below its limit, and returns whether it did. This is for
+ * a wait that must not crowd out launches. */
 bool uplink_enter_if_quiet(struct uplink *uplink, const struct endpoint *endpoint);
 void uplink_leave(struct uplink *uplink);
 
@@ -40,13 +44,14 @@ struct uplink_request {
     const struct launch *launch;
     unsigned page;
     unsigned timeout_ms;
-    const char *cursor;         /* of that page; see launcher.next_page */
-    provider_request_fn *build; /* these two: for UPLINK_ROUNDS */
+    const char *cursor;         /* for a page after the first; see launcher.next_page */
+    provider_request_fn *build; /* `build` and `order` are for UPLINK_ROUNDS only */
     const struct rounds_order *order;
 };
 
-/* Blocks. 0 with a parsed success, or -1 with a fault that is safe to log. The caller releases the
- * response in both cases. */
+/* Makes the call, with any login or retry that it needs, and blocks for up to timeout_ms. Returns 0
+ * if the response is a success and has been parsed, or -1 with a fault that is safe to log. The
+ * caller releases the response in both cases. */
 int uplink_send(struct uplink *uplink, const struct uplink_request *request,
                 struct provider_response *response, struct fault *fault);
 
