@@ -1,4 +1,14 @@
-/* Adyen's standard payment webhooks. See docs/integrating/dialects/adyen.md. */
+/* Adyen's standard payment webhooks. See docs/integrating/dialects/adyen.md.
+ *
+ * Two properties of the protocol shape this dialect:
+ * - Adyen signs only eight values of an event (enum field), not the body. So ids, the player and
+ *   the amount come from those values alone.
+ * - Adyen retries from one queue, so an event that always fails can hold up all others. Every
+ *   command therefore has PAYMENT_KEEP: if the ledger rejects the event, the event is kept for a
+ *   retry or for staff, and is acknowledged.
+ *
+ * Two events can report the same lost money, so refunds have PAYMENT_CAPPED. After a payment of 100
+ * and a refund of 30, a failed capture of 100 takes only 70. */
 #include "api/codec/body.h"
 #include "api/dialect/dialect.h"
 #include "api/dialect/game_list.h"
@@ -12,8 +22,10 @@ enum field { PSP, ORIGINAL, MERCHANT, REFERENCE, VALUE, CURRENCY, CODE, SUCCESS,
 
 struct notification {
     struct slice fields[FIELDS], signature;
-    int64_t value;       /* -1 if it is absent or no integer */
-    bool is_resubmitted; /* from the unsigned `reason`, so it may only hold an event back */
+    int64_t value; /* -1 if it is absent or no integer */
+    /* From `reason`, which is not signed. So this may keep an event from being booked, but must
+     * never cause a booking. */
+    bool is_resubmitted;
     char digits[FIELDS][24];
 };
 
@@ -23,7 +35,7 @@ static const struct translation {
     unsigned flags;
     const char *id_suffix;
     bool is_of_payout; /* the merchant's reference is the id of its withdrawal */
-    const char *name;  /* for staff, if the code would mislead them */
+    const char *name;  /* the name that staff see, if `code` would mislead them */
 } translations[] = {
     {"AUTHORISATION", .event = PAYMENT_RECEIVED},
     {"CAPTURE", .event = PAYMENT_CAPTURED},
@@ -52,7 +64,8 @@ static const struct translation {
     {0},
 };
 
-/* Events without success. The player may already be debited for what Adyen has refused to send. */
+/* The events with `success` false that staff must see. The player may already have been debited for
+ * a payout or refund that Adyen has refused to send. */
 static const struct translation refusals[] = {
     {"PAYOUT_THIRDPARTY", PAYMENT_NOTICE, .is_of_payout = true},
     {"REFUND", PAYMENT_NOTICE, .name = "REFUND_REFUSED"},
@@ -60,7 +73,7 @@ static const struct translation refusals[] = {
     {0},
 };
 
-/* The table's last row for a code that it lacks. */
+/* Finds the code in table `t`. For an unknown code, returns the last row, whose `code` is NULL. */
 static const struct translation *translation_of(const struct translation *t, struct slice code)
 {
     while (t->code != NULL && !slice_is(code, t->code)) {
@@ -79,8 +92,9 @@ static void read_signed(struct notification *n, enum field field, const struct v
                                                    : value_as_text(value, n->digits[field]);
 }
 
-/* The values are joined by colons without escaping. If any but the reference has one, the same
- * signature fits other values too. */
+/* The signed values are joined by colons without escaping. merchantReference may contain colons. If
+ * another value does too, the signed text can be split in several ways, and the same signature fits
+ * an event with other values. */
 static bool is_ambiguous(const struct notification *n)
 {
     for (enum field i = 0; i < FIELDS; i++) {
@@ -169,7 +183,7 @@ static bool has_money(const struct notification *n)
            strstr("BYR GHC MRO", code) == NULL; /* obsolete, so their decimals are in doubt */
 }
 
-/* The amount has no trailing zeros, so it fits every scale at which it is exact. */
+/* Drops the amount's trailing zeros, so that it fits every scale at which it is exact. */
 static void set_money(struct call *call, const struct notification *n)
 {
     char *code = memcpy(call->storage.currency, n->fields[CURRENCY].base, CURRENCY_LEN);
@@ -182,7 +196,8 @@ static void set_money(struct call *call, const struct notification *n)
     call->command.amount = amount;
 }
 
-/* PLAYER of PLAYER:UNIQUE; empty without a colon. */
+/* The player in a merchantReference of the form PLAYER:UNIQUE, which is the text before the last
+ * colon. Empty if there is no colon. */
 static struct slice player_of(struct slice reference)
 {
     while (reference.len > 0 && reference.base[--reference.len] != ':') {
@@ -190,7 +205,8 @@ static struct slice player_of(struct slice reference)
     return reference;
 }
 
-/* An event that cannot be booked as it stands becomes a notice for staff. */
+/* Translates any event other than a usable AUTHORISATION. An event that lacks its payment or a
+ * usable amount, or that is a resubmitted refund, becomes a notice for staff and moves no money. */
 static void translate_follow_up(struct call *call, const struct notification *n,
                                 struct translation t)
 {
@@ -242,7 +258,8 @@ static void translate(struct call *call, const struct notification *n, const str
     }
 }
 
-/* An error holds up Adyen's queue, so an event that books nothing gets none. */
+/* An error would hold up Adyen's queue. So an event that Florin ignores is acknowledged before its
+ * merchant account and its ids are checked. */
 static void parse_event(struct call *call, const struct value *body)
 {
     struct notification n;
@@ -287,7 +304,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
     return problem->status;
 }
 
-/* Only a REFUND is certain to be of money that Adyen has settled. */
+/* Only a REFUND is certain to return money that Adyen has settled. Any other event that is booked
+ * as a refund, such as a CANCELLATION, may have no row of its own in a statement. */
 static struct listed_id listed_id(const struct record *r)
 {
     const struct translation *t = translation_of(translations, r->reason);

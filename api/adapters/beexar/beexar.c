@@ -36,7 +36,7 @@ static bool consists_of(struct slice text, const char *alphabet)
     return true;
 }
 
-/* `session_id` is Beexar's own and names no session of ours. */
+/* The wallet gets no token: `session_id` is Beexar's own id, and names no session of Florin's. */
 static void read_wallet(struct call *call, const struct value *body)
 {
     struct slice player = call_text(call, body, names.player, REQUIRED);
@@ -104,7 +104,8 @@ static void parse_betwin(struct call *call, const struct value *body)
     }
 }
 
-/* A list with a bet is rejected as a whole, so its wins are not owed. */
+/* A list with a bet is rejected as a whole if that bet fails, and its wins are then not owed. So
+ * only a list that consists of wins must complete. */
 static bool has_only_wins(const struct value *body)
 {
     const struct value *first = value_first(value_get(body, "transactions")), *t = first;
@@ -136,6 +137,8 @@ static void parse_finish(struct call *call, const struct value *body)
     read_wallet(call, body);
 }
 
+/* A payout of free spins has no transaction id, so its ledger id is ISSUE_ID:freespins. Each grant
+ * is thus paid once. */
 static struct slice payout_id(struct slice grant, char out[static ID_MAX + 1])
 {
     return foreign_id_derive(grant, slice_of("freespins"), out);
@@ -197,8 +200,9 @@ static void render_list(struct call *call, struct writer *w)
     writer_close_list(w);
 }
 
-/* A denied provider may be repeating a list that was applied, and Beexar does not roll back after a
- * final error. */
+/* Whether a denied request may be the retry of a `betwin` that was applied. Such a request needs a
+ * retryable error: after a final error Beexar does not roll back, and the player would lose the
+ * stake. */
 static bool may_repeat_bet(const struct call *call)
 {
     return call_is_denied(call) && call->route != NULL && call->route->parse == parse_betwin;

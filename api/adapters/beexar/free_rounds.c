@@ -1,4 +1,6 @@
-/* Beexar replays an issue with the same terms, and bars one that was cancelled before it came. */
+/* Free rounds at Beexar. Beexar answers a repeated request with the same terms as it did the first,
+ * and refuses a request whose cancellation came first. So a request may be repeated freely, and no
+ * call to find the rounds is needed. */
 #include "api/adapters/beexar/launch.h"
 #include "api/codec/time.h"
 
@@ -99,7 +101,8 @@ static bool has_code(const struct value *body, const char *code)
     return slice_is(value_as_text(beexar_launcher.error_code(body), digits), code);
 }
 
-/* 610 is for other terms: a restore has lost the grant, and its repeat ends later. */
+/* Code 610 says that the rounds exist with other terms. That happens if a restore has lost the
+ * grant, and the repeated grant has a later end. Code 605 says that the rounds were cancelled. */
 static struct rounds_reply read_issue(const struct free_rounds *f, int status,
                                       const struct value *body)
 {
@@ -111,7 +114,8 @@ static struct rounds_reply read_issue(const struct free_rounds *f, int status,
                                      has_code(body, "605") ? FOUND_CANCELLED : FOUND_UNKNOWN};
 }
 
-/* Expired (611) or played out (620): the payout may be on its way. */
+/* Rounds that have expired (611) or were played out (620) do not count as cancelled, because their
+ * payout may be on its way. */
 static struct rounds_reply read_cancel(const struct free_rounds *f, int status,
                                        const struct value *body)
 {

@@ -1,4 +1,5 @@
-/* No token goes out: Beexar's callbacks could not return it. */
+/* Launches and the game list at Beexar. A launch does not send the session's token, because
+ * Beexar's callbacks have no field in which to return it. */
 #include "api/adapters/beexar/launch.h"
 
 void beexar_begin(struct provider_request *r, const char *call)

@@ -7,7 +7,7 @@
 extern const struct launcher beexar_launcher;
 extern const struct issuer beexar_issuer;
 
-/* Opens the body of a request, and closes and signs it. */
+/* beexar_begin sets the path and opens the JSON body. beexar_sign closes the body and signs it. */
 void beexar_begin(struct provider_request *r, const char *call);
 void beexar_sign(struct provider_request *r);
 

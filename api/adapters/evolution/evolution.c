@@ -24,7 +24,7 @@ static bool authenticate(struct call *call, const struct dialect_key *key)
             if (dialect_key_is(key, value)) {
                 return true;
             }
-            break; /* one guess for each request */
+            break; /* only the first authToken counts, so a request cannot try many */
         }
     }
     tree_init(&decoded);
@@ -77,8 +77,8 @@ static void parse_sid(struct call *call, const struct value *body)
     call->command.ttl_s = TEST_SID_TTL_S;
 }
 
-/* `game.id` is the round, and the table is the game. No request closes a round, so a credit does.
- */
+/* Evolution's `game.id` is the ledger's round, and Evolution's table is the ledger's game. The
+ * protocol has no request that closes a round, so a credit closes it. */
 static void begin_play(struct call *call, const struct value *body, enum command_type type,
                        bool is_credit)
 {
@@ -94,12 +94,14 @@ static void begin_play(struct call *call, const struct value *body, enum command
     call_play(call, flags, round, call_text(call, table, "id", OPTIONAL), is_credit);
 }
 
+/* A cancel has the same transaction id as its debit, so its ledger id is DEBIT_ID:cancel. */
 static struct slice cancel_id(struct slice debit, char out[static ID_MAX + 1])
 {
     return foreign_id_derive(debit, slice_of("cancel"), out);
 }
 
-/* A credit finds its debit only by the reference. */
+/* A credit finds its debit only by the reference, `refId`. So an imported debit needs one, and so
+ * does a plain win that names no bet. */
 static bool import(struct dialect_row *row, struct command *c)
 {
     if (row->type == COMMAND_ROLLBACK) {
@@ -214,8 +216,9 @@ static int reject(struct call *call, const struct problem *problem, struct write
     const char *status = code_translate(statuses, problem->code);
     bool is_debit = call->route != NULL && call->route->parse == parse_debit;
 
-    /* Evolution retries on any HTTP status but 200. A debit may repeat one that was applied, and
-     * Evolution would not cancel it after a final error. */
+    /* Evolution retries after any HTTP status but 200. A denied debit gets such a status too,
+     * because it may be the retry of a debit that was applied. After a final error Evolution would
+     * not cancel that debit, and the player would lose the stake. */
     if (call_is_denied(call) &&
         (call_is_retryable(call) || (is_debit && !call_is_stranger(call)))) {
         write_status(call, w, status);

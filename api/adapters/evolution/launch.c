@@ -1,4 +1,5 @@
-/* Nothing is signed: the URL's path holds the launch's secret. */
+/* Launches and the game list at Evolution. Nothing is signed: a launch has its secret in the URL's
+ * path, and the game list uses Basic authentication. */
 #include "api/adapters/evolution/launch.h"
 
 #include "statemachine/base/split.h"
@@ -106,7 +107,8 @@ static int read_tables(const struct value *part, struct game_list *games)
     return 1;
 }
 
-/* Clients differ on whether {data} is wrapped in a list. */
+/* Other clients of this API disagree on whether the response is one object with `data` or a list of
+ * such objects, so both forms are accepted. */
 static int read_games(const struct value *response, struct game_list *games)
 {
     if (!value_is(response, VALUE_LIST)) {
@@ -120,7 +122,7 @@ static int read_games(const struct value *response, struct game_list *games)
     return 1;
 }
 
-/* Anything longer might quote the token. */
+/* Takes only a short code. A longer text might quote the secret token. */
 static const struct value *error_code(const struct value *response)
 {
     const struct value *code = value_get(value_first(value_get(response, "errors")), "code");

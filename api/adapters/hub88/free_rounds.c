@@ -1,5 +1,8 @@
-/* Hub88 makes a new reward, with an id of its own, for each request. Florin's reference is only a
- * label on it, `operator_reference`. */
+/* Free rounds at Hub88, which calls a set of them a reward, and an offer a prepaid.
+ *
+ * Hub88 makes a new reward, with an id of its own, for each request. Florin's reference is only a
+ * label on the reward, `operator_reference`. So a request with an unknown outcome is never
+ * repeated. Instead, `find` looks for that label among the player's rewards. */
 #include "api/adapters/hub88/launch.h"
 #include "api/codec/time.h"
 
@@ -15,7 +18,8 @@ static void request_offers(struct provider_request *r)
     hub88_sign(r);
 }
 
-/* Null stands for any number, as 0 does in an offer. */
+/* Reads a prepaid's stake or number of rounds. Null allows any value, and is read as 0, which means
+ * the same in struct offer. Returns false if the value is not a number from 1 to `max`. */
 static bool read_number(const struct value *prepaid, const char *name, int64_t max, int64_t *number)
 {
     const struct value *value = value_get(prepaid, name);

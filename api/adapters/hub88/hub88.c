@@ -61,7 +61,8 @@ static struct play_step read_transaction(struct call *call, const struct value *
     return step;
 }
 
-/* A supplier's prize starts with a bet of zero, perhaps long after the session. */
+/* Hub88 pays a tournament or jackpot prize as a bet of zero and a win, perhaps long after the
+ * session has ended. This recognizes that bet, which must succeed so that the win follows. */
 static bool announces_prize(const struct value *body)
 {
     const struct value *amount = value_get(body, "amount");
@@ -69,7 +70,8 @@ static bool announces_prize(const struct value *body)
     return is_supplier_promo(body) && value_is(amount, VALUE_INTEGER) && amount->integer == 0;
 }
 
-/* Florin's own reference matches even if the response that had the reward's id was lost. */
+/* The reference of the transaction's free spins. Florin's own label is preferred to Hub88's id,
+ * because Florin never learns that id if the response to its request was lost. */
 static struct slice spins_of(const struct value *body)
 {
     struct slice own = value_text(value_get(value_get(body, "meta"), "operator_reference"));
@@ -81,7 +83,8 @@ static void parse_bet(struct call *call, const struct value *body)
 {
     struct play_step bet = read_transaction(call, body, COMMAND_BET);
 
-    /* Without a step the play only reports the balance, and leaves no bet that a win could name. */
+    /* The bet of a prize gets no step, so the play only reports the balance. No check of a bet can
+     * then stop the prize, and no bet is recorded that a plain win could name. */
     if (announces_prize(body)) {
         call->command.close_round = false;
         return;
@@ -104,11 +107,14 @@ static void parse_win(struct call *call, const struct value *body)
     }
     win.target = call_text(call, body, "reference_transaction_uuid",
                            win.kind == WIN_PLAIN ? REQUIRED : OPTIONAL);
-    /* A prize's bet of zero is not recorded. A bet that the ledger knows must stand, as usual. */
+    /* The bet of zero before a prize is not recorded, so the prize is normally paid without a link
+     * to a bet. But if the ledger knows the named bet, the win is linked to it, and is paid only if
+     * that bet is applied and not rolled back. */
     if (win.kind == WIN_PROMO) {
         bool linked = !call_assume_unknown(call, win.target);
 
-        /* Level 2 compares the link on a retry, and the first attempt may have chosen otherwise. */
+        /* At feature level 2, a retry must have the same link as the first attempt. The bet may
+         * have become known between the two, so after a conflict the other choice is tried. */
         if (!call_prefer(call, VERDICT_IDEMPOTENCY_CONFLICT)) {
             linked = !linked;
         }

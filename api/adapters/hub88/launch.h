@@ -7,9 +7,9 @@
 extern const struct launcher hub88_launcher;
 extern const struct issuer hub88_issuer;
 
-enum { HUB88_SCALE = 5 }; /* of its amounts, in every currency */
+enum { HUB88_SCALE = 5 }; /* the decimal places of Hub88's integer amounts, in every currency */
 
-/* Opens the body of a request, and closes and signs it. */
+/* hub88_begin sets the path and opens the JSON body. hub88_sign closes the body and signs it. */
 void hub88_begin(struct provider_request *r, const char *path);
 void hub88_sign(struct provider_request *r);
 

@@ -1,5 +1,8 @@
-/* QTech creates one promotion for a txnId. It names the promotion's own id only in its first
- * response, and the wins carry its promoCode. */
+/* Free rounds at QTech, which calls a set of them a promotion.
+ *
+ * Florin's reference is sent as both `txnId` and `promoCode`. QTech creates only one promotion for
+ * a `txnId`, so a request may be repeated freely, and the wins carry the `promoCode`. Finding or
+ * cancelling a promotion needs QTech's own id, which only the first response gives. */
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -46,7 +49,8 @@ static bool read_offers(const struct free_rounds *f, const struct value *body,
             read_values(value_get(item, "values"), offers);
         }
     }
-    /* Its games run in another currency than a virtual wallet, so QTech judges that stake. */
+    /* For a wallet in a virtual currency, QTech runs the game in another currency, so the list may
+     * have no stakes for the wallet's. Any stake is then offered, and QTech checks it. */
     if (offers->count == 0 && qtech_is_virtual(f->currency)) {
         offers_add(offers, (struct offer){0}, &(struct value){.kind = VALUE_INTEGER}, NULL);
     }
@@ -99,8 +103,9 @@ static void request_find(struct provider_request *r)
     append_segment(r, "/players/", r->order->rounds->player);
 }
 
-/* CANCELLED is the player's refusal. Only a promotion that is not claimed can be deleted. One
- * that has FAILED returns to PROMOTED. */
+/* QTech's states: PROMOTED is not claimed yet, and only such a promotion can be deleted. CANCELLED
+ * means that the player has refused the promotion. A promotion that has FAILED returns to PROMOTED
+ * later. */
 static struct rounds_reply read_find(const struct free_rounds *f, int status,
                                      const struct value *body)
 {

@@ -7,7 +7,8 @@
 
 enum { PLAYER_ID_CHARS_MAX = 34, DISPLAY_NAME_CHARS_MAX = 50, LOCALE_MAX = sizeof "zh_CN" };
 
-/* A game needs an ISO currency, also in a demo without one and for a wallet in a virtual one. */
+/* A launch must name an ISO currency. This one is sent for a demo without a currency, and for a
+ * wallet in a virtual currency. */
 #define DEFAULT_GAME_CURRENCY "USD"
 
 bool qtech_is_virtual(struct slice currency)
@@ -29,7 +30,8 @@ static void request_token(struct provider_request *r)
     provider_request_path(r, "&password=", r->secret);
 }
 
-/* QTech needs a country with the language. Without one: where it is most spoken, as in de_DE. */
+/* QTech needs a locale with a country. A language without a country gets the country where it is
+ * most spoken: "de" becomes de_DE, and "ja" becomes ja_JP. */
 static const char *locale_of(struct slice language, char locale[static LOCALE_MAX])
 {
     static const char *const irregular[] = {
@@ -92,7 +94,8 @@ static void request_list(struct provider_request *r)
     provider_request_path(r, r->page > 1 ? r->cursor : "size=500", NULL);
 }
 
-/* Only the link's query is taken, so that it cannot lead the access token elsewhere. */
+/* Takes only the query of the link to the next page. Following the whole link could send the access
+ * token to another host. */
 static struct slice next_page(const struct value *response)
 {
     const struct value *link = value_first(value_get(response, "links"));

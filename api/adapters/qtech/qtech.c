@@ -8,7 +8,7 @@
 enum { FIAT_SCALE = 2, VIRTUAL_SCALE = 8 };
 enum { OPTION_RETRY_ANY_AMOUNT };
 
-/* The manual shows the key of a reward after "Bearer ". */
+/* The key may follow "Bearer ", because QTech's manual shows it that way for rewards. */
 static bool authenticate(struct call *call, const struct dialect_key *key)
 {
     static const char scheme[] = "Bearer ";
@@ -35,7 +35,8 @@ static void parse_session(struct call *call, const struct value *body)
     call_query(call, WALLET_ACTIVE_PLAYER | WALLET_BALANCE);
 }
 
-/* No token is refused here. A live one chooses the currency. */
+/* A balance request succeeds with any token, or none. A live token selects its session's currency.
+ * If the ledger rejects the token, the request is repeated without it. */
 static void parse_balance(struct call *call, const struct value *body)
 {
     bool is_live =
@@ -46,7 +47,8 @@ static void parse_balance(struct call *call, const struct value *body)
     call_query(call, WALLET_BALANCE);
 }
 
-/* A string, which the manual writes both in lower case and with a capital. */
+/* `completed` is a string, which QTech's manual writes both as "true" and as "True". A JSON boolean
+ * is accepted too. */
 static bool is_completed(struct call *call, const struct value *body)
 {
     struct slice text = value_text(value_get(body, "completed"));
@@ -109,7 +111,9 @@ static void parse_debit(struct call *call, const struct value *body)
 {
     struct play_step bet = read_transaction(call, body, COMMAND_BET, REQUIRED);
 
-    /* QTech's certification script repeats a debit with another amount, and expects a success. */
+    /* QTech's certification script repeats a debit with another amount, and expects a success. With
+     * the option, a repeat takes the amount of the known debit, and so becomes a replay that moves
+     * no money. */
     if (call_option(call, OPTION_RETRY_ANY_AMOUNT) && !call_assume_unknown(call, bet.id) &&
         call->choices.known_amount[0] != '\0') {
         bet.amount = slice_of(call->choices.known_amount);
@@ -194,7 +198,8 @@ static void render_transaction(struct call *call, struct writer *w)
     }
 }
 
-/* The manual lists the codes that each call may get. */
+/* The code for a final error. QTech's manual lists the codes that each call may get, so the mapping
+ * depends on the route. */
 static const char *final_code(struct call *call, const char *code)
 {
     static const struct code_mapping of_session[] = {
@@ -230,7 +235,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
     if (strcmp(problem->code, "bad_signature") == 0) {
         return put_error(call, w, "LOGIN_FAILED", 401);
     }
-    /* The debit of a disabled provider may repeat one that was applied. */
+    /* Every denied request gets the retryable error too, because the debit of a disabled provider
+     * may be the retry of a debit that was applied. */
     if (call_is_retryable(call) || call_is_denied(call)) {
         return put_error(call, w, "UNKNOWN_ERROR", 500);
     }

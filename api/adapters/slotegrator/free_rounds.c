@@ -1,4 +1,6 @@
-/* Slotegrator keeps a campaign under Florin's reference, but promises nothing about a repeat. */
+/* Free rounds at Slotegrator, which calls a set of them a campaign. Slotegrator keeps a campaign
+ * under Florin's reference, but promises nothing about a repeated request. So a request is repeated
+ * only after a look-up has shown that the campaign does not exist. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -13,7 +15,8 @@ static void request_offers(struct provider_request *r)
     slotegrator_get(r, "/freespins/bets", &query);
 }
 
-/* Multiplies *product, unless the factor is no amount or the result would be none. */
+/* Multiplies *product by a JSON value. Returns false if the value is not an amount above zero, or
+ * if the result has too many digits or decimal places. */
 static bool multiply(struct decimal *product, const struct value *value)
 {
     struct decimal factor;
@@ -26,7 +29,8 @@ static bool multiply(struct decimal *product, const struct value *value)
            !__builtin_mul_overflow(product->digits, factor.digits, &product->digits);
 }
 
-/* A bet_per_line of min, mid or max does not tell the stake. */
+/* The stake of a round is bet_per_line times lines times the denomination. A bet_per_line of "min",
+ * "mid" or "max" gives no amount, so such a bet is left out. */
 static void read_line_bets(const struct value *bets, const struct value *denomination,
                            struct offers *offers)
 {

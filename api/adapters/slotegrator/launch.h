@@ -7,7 +7,8 @@
 extern const struct launcher slotegrator_launcher;
 extern const struct issuer slotegrator_issuer;
 
-/* Appends a field, unless it is empty. Fields must come in alphabetical order. */
+/* Appends a field to a form, unless its value is empty. Fields must come in alphabetical order,
+ * because slotegrator_sign does not sort them. */
 void slotegrator_add(struct bytes *form, const char *name, struct slice value);
 void slotegrator_sign(struct provider_request *r, const struct bytes *form);
 /* Makes a signed GET, and releases the query. */

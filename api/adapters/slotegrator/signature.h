@@ -1,4 +1,4 @@
-/* Slotegrator's X-Sign. */
+/* Verifies X-Sign, the HMAC-SHA1 with which Slotegrator signs a callback. */
 #ifndef FLORIN_SLOTEGRATOR_SIGNATURE_H
 #define FLORIN_SLOTEGRATOR_SIGNATURE_H
 

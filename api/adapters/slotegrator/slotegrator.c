@@ -40,8 +40,9 @@ static bool next_listed(const struct value **field, struct listed *listed)
     return current.base != NULL;
 }
 
-/* Refunds are undone first, so that a bet listed with its refund ends up undone as well. Wins come
- * last, when the stakes are back in the wallet. */
+/* The order in which a rollback undoes its list. Refunds come first: if the list has a bet of 10
+ * and its refund, undoing the refund takes the 10 again, and undoing the bet then returns them.
+ * Wins come last, so that the returned stakes are in the wallet when the wins are taken back. */
 enum { UNDO_REFUNDS, UNDO_BETS, UNDO_WINS, UNDO_PASSES };
 
 static int undo_pass(struct slice action)
@@ -86,7 +87,7 @@ static void parse_win(struct call *call, const struct value *form)
     struct slice type = call_text(call, form, "type", OPTIONAL);
 
     win.amount = call_amount_text(call, form, "amount");
-    /* The list of promotional types keeps growing. */
+    /* Slotegrator keeps adding promotional types, so an unknown type is paid as a promotion. */
     if (type.len > 0 && win_kind_parse(type, &win.kind) != 0) {
         win.kind = WIN_PROMO;
         call_annotate(call, "type", type);
@@ -108,7 +109,8 @@ static void parse_refund(struct call *call, const struct value *form)
     call_step(call, refund);
 }
 
-/* Only the list has an id. The first step takes it, and the others derive theirs from it. */
+/* A rollback has one transaction id for its whole list, but each step needs a ledger id. The first
+ * step takes the list's id, and each further step gets TRANSACTION_ID:ORIGINAL. */
 static void parse_rollback(struct call *call, const struct value *form)
 {
     struct slice id = begin_play(call, form, PLAY_REVERSES_ROLLBACKS);
@@ -197,10 +199,12 @@ static void render_callback(struct call *call, struct writer *w)
     writer_close_list(w);
 }
 
-/* Slotegrator is known to resend a win, refund or rollback, and to refund a bet, only after three
- * seconds without a response. A bet needs that only if it may have been applied. The sender need
- * not be known, because this side's settings may be wrong, and a node that stops reads no action.
- */
+/* Whether a retryable error must be delayed until Slotegrator has timed out.
+ *
+ * Slotegrator is known to resend a win, refund or rollback, and to refund a bet, only after three
+ * seconds without a response. A bet needs that refund only if it may have been applied, which a 503
+ * rules out. An unauthenticated request is delayed too, because Florin's own settings may be the
+ * wrong ones. So is a request without an action, because a stopping node reads no body. */
 static bool needs_time_out(struct call *call, const struct problem *problem)
 {
     struct slice action = value_text(value_get(call_body(call), "action"));

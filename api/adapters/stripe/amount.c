@@ -5,7 +5,8 @@
 
 enum { CURRENCY_LEN = 3 };
 
-/* The decimals of Stripe's integer amounts. ISK and UGX have no fractions, but use two. */
+/* The decimal places of Stripe's integer amounts. ISK and UGX have no fractions, but Stripe still
+ * gives them in hundredths. */
 static uint8_t currency_decimals(const char *code)
 {
     if (strstr("BIF CLP DJF GNF JPY KMF KRW MGA PYG RWF VND VUV XAF XOF XPF", code) != NULL) {

@@ -1,14 +1,22 @@
-/* Translates a dispute's balance transactions into chargebacks and reversals.
+/* Translates a Stripe dispute into chargebacks and their reversals.
  *
- * Each withdrawal is a chargeback: ID, ID:2 and so on. Returned funds go to the oldest first, so
- * what stays lost of each can only fall as the list grows. The ledger keeps the lowest amount, and
- * therefore ends at the longest list in every order of events.
+ * A dispute event lists all balance transactions of the dispute so far. Each is a movement: Stripe
+ * withdraws funds from the casino's account, or returns them. Events may repeat and come in any
+ * order, and the ledger must end the same in every order.
  *
- * A dispute that closes as lost reports what stays lost even if that is everything, so that a
- * platform's reversal cannot return it.
+ * Each withdrawal is a chargeback, under the ids ID, ID:2 and so on. Returned funds count against
+ * the oldest withdrawal first, and the event reports how much of each chargeback stays lost. If
+ * Stripe withdraws 100 and returns 30, then 70 stay lost. That amount can only fall as the list
+ * grows. The ledger keeps the lowest amount that it has seen, and so ends at the result of the
+ * longest list.
  *
- * A converted movement counts only if exactly one amount converts to it. Otherwise the event fails,
- * and staff give the amount in the dispute's metadata, which a further event then carries. */
+ * A dispute that closes as lost reports what stays lost even if nothing was returned, so that a
+ * reversal by the platform cannot give the player that money back.
+ *
+ * If the Stripe account has another currency than the payment, a movement has only a converted
+ * amount and a rate. The movement counts only if exactly one amount converts to it. Otherwise the
+ * event fails, and staff enter the amount in the dispute's metadata at Stripe, which then sends a
+ * further event. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -31,7 +39,8 @@ struct dispute_funds {
     unsigned n;
     bool converted;
     const struct value *metadata;
-    bool by_staff, inexact; /* the size of some movement is from the metadata, or unknown */
+    /* `by_staff`: some movement's size came from the metadata. `inexact`: some size is unknown. */
+    bool by_staff, inexact;
     struct slice inexact_id;
     int64_t disputed, returned, unit; /* in the dispute's currency */
 };
@@ -75,8 +84,9 @@ static bool converts_to(int64_t amount, struct movement m)
     return __builtin_fabs((double)amount * m.rate - __builtin_fabs((double)m.amount)) <= 0.5001;
 }
 
-/* The amount in the dispute's currency that was converted, or -1 if the event does not determine
- * it. The first withdrawal is the disputed amount, which tests the meaning of the rates. */
+/* The amount in the dispute's currency from which a movement was converted, or -1 if the event does
+ * not determine that amount. The first withdrawal is known to be the disputed amount. If its rate
+ * does not convert the one into the other, the rates are not trusted for any partial amount. */
 static int64_t convert_back(const struct dispute_funds *funds, struct movement m)
 {
     const struct movement first = funds->withdrawals[0];
@@ -98,6 +108,8 @@ static int64_t convert_back(const struct dispute_funds *funds, struct movement m
                : -1;
 }
 
+/* The size of a movement as staff have entered it in the dispute's metadata, under the movement's
+ * id. Without such an entry, this marks the funds as inexact and returns 0. */
 static int64_t ask_staff(struct call *call, struct dispute_funds *funds, struct slice id)
 {
     char key[ID_MAX + 1];
@@ -170,8 +182,9 @@ static struct dispute_funds read_funds(struct call *call, const struct value *di
     return funds;
 }
 
-/* Returns the number of steps. They are taken from the last, so that a conflict with an old report
- * of the first withdrawal does not hold up the others. */
+/* Lists the commands that the event needs, oldest withdrawal first, and returns their number. The
+ * caller submits them from the last to the first. So if the first withdrawal conflicts with an old
+ * report of it, that error does not hold up the other commands. */
 static unsigned plan(struct call *call, struct dispute_funds *funds, enum dispute_change change,
                      bool won, struct step steps[static 2 * WITHDRAWALS_MAX])
 {
@@ -233,7 +246,7 @@ void stripe_parse_dispute(struct call *call, const struct value *dispute,
     if (change == DISPUTE_UPDATED && !funds.by_staff) {
         return;
     }
-    if (funds.inexact && change == DISPUTE_LOST) { /* the movement has an event of its own */
+    if (funds.inexact && change == DISPUTE_LOST) { /* that movement has its own event */
         funds.n = 1;
         funds.returned = 0;
         n = plan(call, &funds, change, won, steps);

@@ -1,4 +1,13 @@
-/* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md. */
+/* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md.
+ *
+ * Payments and refunds are translated here, and disputes in dispute.c. Any other event is
+ * acknowledged and ignored. Stripe resends an event after any error, so an event that arrives
+ * before its payment simply fails until the payment has come.
+ *
+ * Partial captures need care. If 60 of an authorization of 100 are captured, the deposit is 60.
+ * Stripe may then report the release of the other 40 as a refund, which must not take money from
+ * the player. So a payment and a refund carry a hint that names the API call behind the event, by
+ * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h). */
 #include "api/adapters/stripe/stripe.h"
 
 #include <stdio.h>
@@ -58,6 +67,7 @@ static bool predates_basil(struct call *call)
     return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
+/* Adds a hint to the prepared command. Below feature level 3, the event is booked without it. */
 static void add_hint(struct call *call, struct capture_hint hint)
 {
     const struct value *object = value_get(value_get(call_body(call), "data"), "object");
@@ -69,8 +79,9 @@ static void add_hint(struct call *call, struct capture_hint hint)
     }
 }
 
-/* Names the API call that caused the event, or says that none did. That call's version can differ
- * from the event's, so a release is possible under every version. */
+/* Adds a hint that names the API call that caused the event, or says that no call did. That call
+ * may have used an older API version than the event has, so even an event of Basil or later can be
+ * about a release. */
 static void add_cause(struct call *call, struct decimal uncaptured)
 {
     const struct value *cause = value_member(call_body(call), "request");
@@ -81,7 +92,8 @@ static void add_cause(struct call *call, struct decimal uncaptured)
     }
 }
 
-/* A person asked for it or vouches for it, so it is no release. */
+/* Whether the refund has a reason that a person gave, or has been marked as real in its metadata.
+ * Such a refund is not the release of an uncaptured amount. */
 static bool was_requested(const struct value *refund)
 {
     struct slice reason = value_text(value_get(refund, "reason"));
@@ -105,7 +117,8 @@ static void parse_payment(struct call *call, const struct value *intent)
     }
 }
 
-/* False without a payment intent: its charge was never booked here. */
+/* Starts the command for an event that follows a payment. Returns false, and prepares nothing, if
+ * the object has no payment intent, because Florin has then never booked its charge. */
 static bool begin_follow_up(struct call *call, const struct value *object, enum payment_event event)
 {
     struct slice id = call_text(call, object, "id", REQUIRED);
@@ -137,7 +150,9 @@ static void parse_refund(struct call *call, const struct value *refund, bool cre
 {
     struct slice status = call_text(call, refund, "status", OPTIONAL);
 
-    /* A cancelled authorization has such a refund, and its payment will never come. */
+    /* Before Basil, a cancelled authorization is reported as a refund without a balance
+     * transaction. Its payment will never come. So if the ledger does not know the payment, the
+     * event is acknowledged instead of failing until Stripe gives up. */
     if (predates_basil(call) && slice_is(status, "succeeded") &&
         value_is(value_member(refund, "balance_transaction"), VALUE_NULL) &&
         !call_prefer(call, VERDICT_UNKNOWN_TRANSACTION)) {
@@ -158,7 +173,8 @@ static void parse_refund(struct call *call, const struct value *refund, bool cre
     }
 }
 
-/* A thin event has the name of its snapshot event after "v1.", and no amounts. */
+/* Whether a thin event is about a payment, refund or dispute. A thin event has no amounts, so it
+ * cannot be booked. Its type is "v1." followed by the type of the full (snapshot) event. */
 static bool stands_for_booking(struct slice thin_type)
 {
     slice_cut(&thin_type, '.');
