@@ -13,7 +13,7 @@ struct access {
     uint32_t rate_per_s; /* 0: no limit */
     struct network allowed[IP_ALLOW_MAX];
     uint8_t n_allowed;
-    bool restricted; /* only from `allowed`, even when that is empty */
+    bool restricted; /* admit only addresses in `allowed`, even if that list is empty */
 };
 
 void access_init(struct access *access, bool disabled, const struct policy *policy);

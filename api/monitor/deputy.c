@@ -10,7 +10,7 @@
 #include "statemachine/types/texts.h"
 
 enum { OFFER_WAIT_MS = 500, COPY_WAIT_MS = 5000, PIECE_BYTES = 1 << 20 };
-enum { LAG_MAX_ENTRIES = 400000 }; /* of a deputy's reports behind this node's ledger */
+enum { LAG_MAX_ENTRIES = 400000 }; /* the most by which a deputy may trail this node's ledger */
 
 static bool is_current(const struct api *api)
 {
@@ -29,7 +29,7 @@ void deputy_offer(const struct api *api, struct bytes *out)
         text_append(out, slice_of(self->https));
         text_append(out, slice_of(self->http));
     } else if (api->reports != NULL) {
-        bytes_append_u8(out, 0); /* too short for an offer */
+        bytes_append_u8(out, 0); /* no offer, but tells the asker to expect one later */
     }
 }
 
@@ -53,7 +53,8 @@ static bool take_offer(const struct bytes *offer, const char *address, struct de
     return !in.failed;
 }
 
-/* Takes the most advanced: a member that lacks part of the ledger is current by its own measure. */
+/* Asks all other members, and takes the offer with the most entries. Being current is not enough: a
+ * member that lacks part of the ledger is still current by its own measure. */
 static bool find_offer(const struct api *api, bool same_schema, struct deputy *deputy)
 {
     const struct shard_call call = {api->shards, NULL, "deputy",

@@ -9,7 +9,8 @@
 
 enum {
     ENDPOINTS_TEXT_MAX = SHARD_ENDPOINTS_MAX * (SHARD_URL_MAX + 1),
-    /* Each step has its own time, so that silent hosts cannot use up that of the others. */
+    /* Each probe and each write has its own timeout, so that silent hosts cannot use up the time of
+     * the later steps. */
     PROBE_TIMEOUT_US = 500000,
     STORE_TIMEOUT_US = 2000000,
 };
@@ -19,7 +20,8 @@ struct plan {
     struct cluster_status status;
     struct bytes encoded_roster;
     struct roster roster;
-    /* What the listed URLs of members are like. A new one must not be weaker. */
+    /* Whether any listed URL of a member is https, and whether any is on loopback. A new URL must
+     * be https in the first case, and may be on loopback only in the second. */
     bool https, loopback;
     char endpoints[ENDPOINTS_TEXT_MAX];
     unsigned count;
@@ -27,7 +29,8 @@ struct plan {
     bool incomplete; /* a member could not be added; the call's problem says why */
 };
 
-/* The latest node that has or had the URL, or NULL. A host may have been reused. */
+/* The newest node that has the URL, or else the newest that had it, or NULL. Several nodes can
+ * match, because a host may have been reused. */
 static const struct roster_node *owner_of(const struct roster *roster, struct slice url)
 {
     const struct roster_node *former = NULL;
@@ -58,9 +61,10 @@ static bool is_loopback(struct slice url)
 
 enum sighting { SEEN_NOTHING, SEEN_THIS_CLUSTER, SEEN_ANOTHER_COPY };
 
-/* A copy of a cluster may even have its cluster_id, but then its nodes have other URLs and so its
- * roster differs. So does that of a node that lags, briefly. Unless the URL leads to this cluster,
- * *problem says why not. */
+/* Finds out where a URL leads, by comparing the roster there with this cluster's. The cluster_id
+ * would not do, because a copy of a cluster may have the same id. A copy's nodes have other URLs,
+ * though, so its roster differs. A node that lags also looks like a copy for a moment. Unless the
+ * URL leads to this cluster, *problem says why. */
 static enum sighting look_at(const struct plan *p, struct slice url, struct problem *problem)
 {
     struct shard_call call = *p->call;
@@ -94,7 +98,7 @@ static struct slice choose_url(const struct plan *p, const struct roster_node *n
 
         if (rpc_endpoint_valid(url) && (is_https(url) || !p->https) &&
             (p->loopback || !is_loopback(url))) {
-            chosen = url; /* HTTP comes last */
+            chosen = url; /* the last match wins, and a node lists http after https */
         }
     }
     return chosen;
@@ -111,7 +115,8 @@ static void list_url(struct plan *p, struct slice url)
     }
 }
 
-/* An outdated URL stays while it answers: a proxy may have taken over the address. */
+/* Keeps, replaces or drops one listed URL. An outdated URL stays as long as it answers, because a
+ * proxy may have taken over the address. */
 static void review_url(struct plan *p, struct slice url)
 {
     const struct roster_node *owner = owner_of(&p->roster, url);
@@ -152,7 +157,7 @@ static bool is_voter(const struct plan *p, const struct roster_node *node)
     return false;
 }
 
-/* In a full list, the first URL of a node that does not vote makes room. */
+/* Makes room in a full list by dropping the first URL of a node that does not vote. */
 static void make_room(struct plan *p)
 {
     char full[ENDPOINTS_TEXT_MAX];
@@ -193,8 +198,10 @@ static bool add_member(struct plan *p, const struct roster_node *node)
     return true;
 }
 
-/* New members and all voters are added, because the other nodes may be stopped after a switchover.
- * A standby that the operator left out only fills the place of a removed member. */
+/* Adds the new members, and every voter: after a switchover, all nodes but the voters may be
+ * stopped. A standby that the operator left out is added only in the place of a removed member.
+ * followed_id stays below any new member that could not be added, so that the next round tries that
+ * member again. */
 static void add_members(struct plan *p, unsigned former_count)
 {
     uint64_t first_pending = UINT64_MAX;
@@ -238,8 +245,10 @@ static void make_plan(struct plan *p, struct slice listed)
     }
 }
 
-/* Only the cluster that the listed endpoints lead to may change them. If none answers, that
- * must not be because its nodes are at other addresses now. */
+/* Checks that this cluster may change the endpoints, which only the cluster that they lead to may
+ * do. The check fails if an endpoint leads to another copy. It also fails if no endpoint answers
+ * while the roster shows that a listed node has moved, because a copy on other hosts would look
+ * just like that. */
 static int check_entitled(const struct plan *p, struct slice listed)
 {
     bool reached = false, member_moved = false;
@@ -264,8 +273,8 @@ static int check_entitled(const struct plan *p, struct slice listed)
                      "No endpoint leads to this cluster, which may be a copy of the shard.");
 }
 
-/* The home shard rejects the map unless it is the successor of its own. So a shard whose copy is
- * outdated, or which has been replaced by a restored one, changes nothing. */
+/* Sends the home shard the next revision of the map, which is a compare-and-set. So a shard that
+ * has an outdated map, or that a restored cluster has replaced, changes nothing. */
 static int store_endpoints(struct shard_call *call, const struct plan *p)
 {
     struct shard_map map = call->topology->map;
@@ -317,7 +326,7 @@ static int carry_out(struct follower *follower, struct shard_call *call, struct 
     if (p->followed_id != p->roster.followed_id) {
         struct shard_call quiet = *call;
 
-        quiet.problem = &(struct problem){0}; /* a node may be reporting itself just now */
+        quiet.problem = &(struct problem){0}; /* a lost race is repeated in the next round */
         p->roster.followed_id = p->followed_id;
         roster_write(&quiet, &p->roster);
     }
@@ -339,7 +348,8 @@ int follow_members(struct follower *follower, struct shard_call *call)
         rc = p.status.n_members == 0 ? 0 : carry_out(follower, call, &p);
     }
     bytes_release(&p.encoded_roster);
-    /* A shard that knows only former endpoints of the home shard cannot poll for the new ones. */
+    /* The home shard pushes each new map, because a shard that knows only former endpoints of the
+     * home shard cannot poll for the new ones. */
     if (t->self == SHARD_HOME && follower->pushed != call->topology && catalogue_push(call) == 0) {
         follower->pushed = call->topology;
     }

@@ -10,7 +10,7 @@
 #include "statemachine/base/split.h"
 
 enum {
-    INTERVAL_PER_SHARD_US = 250000, /* keeps a node's rate of probes the same for any deployment */
+    INTERVAL_PER_SHARD_US = 250000, /* so a node probes about as often with any number of shards */
     LOG_CHANGE_US = 5000000,        /* the least time between two lines about a shard */
     LOG_REPEAT_US = 60000000,
 };
@@ -29,7 +29,7 @@ static const char *const remedies[RPC_CAUSES] = {
 struct pass {
     struct slice shard;             /* its name; empty until an endpoint has been probed */
     unsigned endpoints[RPC_CAUSES]; /* by cause; CAUSE_NONE counts those that serve */
-    enum rpc_cause cause;           /* the highest */
+    enum rpc_cause cause;           /* the highest cause that any endpoint had */
     struct fault why;
 };
 
@@ -117,17 +117,18 @@ static int probe_next(struct shard_call *call, unsigned shard, void *context)
     }
     call->probed = slice_cut(&link->unprobed, ',');
     call->cause = &cause;
-    call->authoritative = true; /* so a node that has no leader or was restored declines it */
+    call->authoritative = true; /* a leaderless or restored node then declines the probe */
     bool hung = is_hung(call, shard);
 
-    if (hung) { /* waiting for it again would delay the pass and the monitor's other jobs */
+    if (hung) { /* a full wait would delay the pass and the monitor's other jobs */
         *call = shard_call_part(call, 8);
     }
     if (fence_probe(call, shard) != 0 && cause == CAUSE_NONE) {
         link->unprobed.len = 0; /* this node did not make the call, so the pass says nothing */
         return 0;
     }
-    if (cause == CAUSE_NONE && hung) { /* a node whose disk hangs serves the probe's stale read */
+    /* A node whose disk hangs still serves the probe's stale read, but counts as unreachable. */
+    if (cause == CAUSE_NONE && hung) {
         cause = CAUSE_UNREACHABLE;
         problem_set(call->problem, PROBLEM_UNAVAILABLE, "%.*s: " HEALTH_HUNG_TEXT,
                     (int)call->probed.len, call->probed.base);

@@ -11,8 +11,9 @@ struct links;
 struct links *links_new(struct reporter *reporter);
 void links_free(struct links *links);
 
-/* If it is time, probes the next endpoint of each other shard. Blocks until the call's deadline at
- * most. A shard's state changes when all of its endpoints have had their turn. */
+/* If a probe is due, probes the next endpoint of each other shard. Blocks at most until the call's
+ * deadline. The state that is reported for a shard changes only after a whole pass over the shard's
+ * endpoints. */
 void links_probe(struct links *links, const struct shard_call *call);
 
 void links_write_metrics(struct links *links, struct bytes *out);

@@ -19,10 +19,10 @@
 enum {
     TICK_MS = 500,
     STARTING_TICK_MS = 50, /* so that a restarted node reports its keys at once */
-    REPORT_ATTEMPTS = 8,   /* the nodes compete for the roster */
+    REPORT_ATTEMPTS = 8,   /* another node's write of the roster may come first */
     JOB_TIMEOUT_US = 2000000,
     REPEAT_US = 60000000, /* of a log line about a lasting condition */
-    FOLLOW_RETRIES = 5,   /* that are not logged: a new member lags for a moment */
+    FOLLOW_RETRIES = 5,   /* failures that are not logged, because a new member lags briefly */
 };
 
 struct monitor {
@@ -33,7 +33,8 @@ struct monitor {
     struct links *links;
     struct watch *watch;
     struct follower follower;
-    /* The directory_version at which each of these last succeeded, plus one. */
+    /* The directory_version at which report_self and check_secrets last succeeded, plus one; 0 if
+     * they never have. Each of the two runs again when that version changes. */
     uint64_t reported_version, checked_version;
     uint64_t secrets_logged_us, follow_logged_us, fence_logged_us; /* 0: nothing is wrong */
     unsigned follow_failures;
@@ -43,6 +44,7 @@ struct monitor {
     atomic_uint_least64_t oldest_kept_ms;
 };
 
+/* Whether a lasting condition is to be logged now: at first, and then once in REPEAT_US. */
 static bool is_due(uint64_t *logged_us)
 {
     uint64_t now_us = time_steady_us();
@@ -120,7 +122,8 @@ static void probe(struct monitor *m, struct shard_call *call, const struct gate_
     links_probe(m->links, call);
 }
 
-/* Another node may have raised the fence. */
+/* Loads the fence (api/shard/fence.h), which another node of this cluster may have raised, and logs
+ * an error while the fence is up. */
 static void check_fence(struct monitor *m, struct shard_call *call, const struct gate_view *view)
 {
     (void)view;

@@ -1,5 +1,12 @@
-/* A node's background checks: its links to other shards, the stored secrets, its entry in the
- * roster and, on a leader, its shard's endpoints. */
+/* The `monitor` thread, which runs a node's background jobs in turn, about twice a second:
+ * - Keep this node's entry in the roster current (roster.h).
+ * - Check that this node's keys decrypt the stored secrets (secrets.h).
+ * - Read the pending approvals and the oldest kept event, for the metrics.
+ * - On the leader, keep the shard's endpoints in step with its members (follow.h).
+ * - Probe the other shards (links.h), and log an error while this cluster is fenced.
+ *
+ * A job that fails is simply run again in a later round. The monitor also starts and stops the
+ * thread of watch.h. */
 #ifndef FLORIN_MONITOR_H
 #define FLORIN_MONITOR_H
 

@@ -9,7 +9,8 @@
 /* *roster borrows from *storage, which the caller releases, also after a failure. */
 int roster_read(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                 struct roster *roster, struct bytes *storage);
-/* Stores the next revision in this node's cluster. Fails if another node did so first. */
+/* Increments the roster's revision, and stores the roster in this node's cluster. This is a
+ * compare-and-set: it fails if another node has stored that revision first. */
 int roster_write(const struct shard_call *call, struct roster *roster);
 
 /* This node's view of its cluster. */
@@ -17,7 +18,7 @@ int members_read(const struct shard_call *call, struct cluster_status *status);
 /* The member's peer address, or NULL if the id is no member. Borrows from the status. */
 const char *member_address(const struct cluster_status *status, uint64_t id);
 
-/* True if the list, with commas, has the item. */
+/* True if the comma-separated list has the item. */
 bool list_has(struct slice list, struct slice item);
 
 /* The settings advertise_url, https_listen and http_listen. The first two may be NULL or empty. */
@@ -34,14 +35,15 @@ struct self_report {
 void self_report_init(struct self_report *self, const struct listeners *listeners,
                       const struct keyring *keyring);
 
-/* Where the member with that peer address is reached, with commas. */
+/* Writes the comma-separated URLs of a member's API: its advertise_url, or else those of its
+ * listeners. A wildcard listener gets the host of `peer_address`. */
 void self_report_urls(const struct self_report *self, const char *peer_address,
                       char urls[static ROSTER_TEXT_MAX + 1]);
 
-/* Brings this node's entry up to date. A cluster gets no roster until it has shards, or a node with
- * several keys, or a node joins it. */
+/* Brings this node's entry in the roster up to date. If the cluster has no roster yet, this creates
+ * one only if the cluster is a shard, or if this node has several secret box keys. */
 int roster_report(const struct shard_call *call, const struct self_report *self);
-/* The same from the latest roster, which it creates if there is none. */
+/* Like roster_report, but reads the roster linearizably, and always creates a missing roster. */
 int roster_join(const struct shard_call *call, const struct self_report *self);
 
 #endif

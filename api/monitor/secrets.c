@@ -34,7 +34,8 @@ static int visit_one(const struct walk *walk, enum secret_kind kind, struct stor
     return rc;
 }
 
-/* Leaves the page's last owner in `after`. Returns as a visit does. */
+/* Visits the secrets of one page, and returns as a secret_visit_fn does. `after` receives the
+ * page's last owner, at which the next page starts; it is empty after an empty page. */
 static int visit_page(const struct walk *walk, enum secret_kind kind, struct slice page,
                       char after[static ID_MAX + 1])
 {

@@ -1,5 +1,8 @@
-/* Tries this node's secret box keys on the secrets that a shard stores. Conventions are those of
- * api/shard/shards.h. Below feature level 3, only a stale query of this node's shard works. */
+/* Tries this node's secret box keys on the encrypted secrets that a shard stores, those of HMAC
+ * keys and of dialects. That shows which keys are still needed, and whether this node lacks one.
+ *
+ * Conventions are those of api/shard/shards.h. Below feature level 3, only a stale query of this
+ * node's own shard works. */
 #ifndef FLORIN_MONITOR_SECRETS_H
 #define FLORIN_MONITOR_SECRETS_H
 
@@ -15,7 +18,7 @@ struct opened_secret {
     enum secret_kind kind;
     struct stored_secret stored;
     bool decrypted;
-    unsigned key_index; /* in the keyring; this and the next only if decrypted */
+    unsigned key_index; /* in the keyring; this and `plain` are set only if `decrypted` */
     struct slice plain;
 };
 
@@ -27,15 +30,15 @@ int secrets_visit(const struct api *api, const struct shard_call *call, unsigned
 
 struct secret_counts {
     unsigned by_key[KEYRING_MAX];
-    unsigned undecryptable; /* of the required ones */
+    unsigned undecryptable; /* counts only secrets that are marked as required */
     char first_undecryptable[ID_MAX + 32];
 };
 
 int secrets_count(const struct api *api, const struct shard_call *call, unsigned shard,
                   enum ticket_kind kind, struct secret_counts *counts);
 
-/* Returns 0 if `ring` decrypts every required secret of a state that no node runs on. Otherwise -1,
- * with the fault. */
+/* Checks a state machine that no node is running on. Returns 0 if `ring` decrypts every required
+ * secret in it, and otherwise -1 with the fault. */
 int secrets_check_state(struct machine *m, const struct keyring *ring,
                         const struct dialect *const *dialects, struct fault *fault);
 

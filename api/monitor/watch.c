@@ -13,7 +13,8 @@
 enum {
     TICK_MS = 100,
     UNSHARDED_TICK_MS = 1000,
-    PROBE_TIMEOUT_US = 5000000, /* a request's default: a shard that meets it is not hung */
+    /* a request's default timeout: a shard that answers within it is not hung */
+    PROBE_TIMEOUT_US = 5000000,
     PROBE_STACK_BYTES = 512 << 10,
 };
 
@@ -44,7 +45,7 @@ static bool is_stopping(const void *watch)
     return stops_within(watch, 0);
 }
 
-/* The client records the result. */
+/* The result is not needed here, because the RPC client records it in the endpoint's health. */
 static void *run_probe(void *context)
 {
     const struct probe *probe = context;

@@ -1,8 +1,10 @@
-/* Probes the endpoints of other shards that owe this node an answer (api/shard/health.h).
+/* Tells a slow call to another shard from a hung node, by probing each endpoint that has owed this
+ * node an answer for too long (api/shard/health.h).
  *
- * A probe is a linearizable read, so it fails on a frozen node and on hung disks alike. One is
- * nearly always waiting at a hung endpoint, whose recovery is thus noticed at once. While every
- * endpoint answers, nothing is sent. */
+ * A probe is a linearizable read, so it fails on a frozen node and on hung disks alike. A hung
+ * endpoint gets a new probe soon after the last one has ended. So a probe is nearly always waiting
+ * there, and the endpoint's recovery is noticed at once. While every endpoint answers, nothing is
+ * sent. */
 #ifndef FLORIN_MONITOR_WATCH_H
 #define FLORIN_MONITOR_WATCH_H
 
@@ -10,7 +12,8 @@
 
 struct watch;
 
-/* Starts the thread, which starts one more for each probe under way. Borrows the shards. */
+/* Starts the watching thread, which starts a temporary thread for each probe. Borrows the
+ * shards. */
 struct watch *watch_start(struct shards *shards);
 void watch_stop(struct watch *watch);
 

@@ -1,5 +1,9 @@
-/* The field `clear` of an update, which names the fields to empty. A generated client that sends
- * null for its unset fields also sends `clear`, so in such a body no null clears anything.
+/* The field `clear` of an update, which lists the fields that the update empties.
+ *
+ * In a body without `clear`, a null can empty a field. But some generated clients send null for
+ * every field that the caller has not set, and would empty fields by accident. Such a client sends
+ * `clear` as null too. So in a body that has `clear` at all, a null empties nothing.
+ *
  * All arguments are borrowed. Pure; any thread. */
 #ifndef FLORIN_CLEAR_H
 #define FLORIN_CLEAR_H
@@ -12,8 +16,8 @@ bool clear_present(const struct value *body);
 
 bool clear_names(const struct value *body, const char *field);
 
-/* Checks that `clear` names only fields of `clearable` ("one, two"), each once, and none that the
- * body sets. 0, or -1 and the problem. */
+/* Checks that `clear` names only fields of `clearable`, each at most once, and no field that the
+ * body also sets. `clearable` has the form "one, two". Returns 0, or -1 with the problem. */
 int clear_check(const struct value *body, const char *clearable, struct problem *problem);
 
 #endif

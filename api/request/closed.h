@@ -1,6 +1,9 @@
-/* The API's part in keeping a restored cluster closed. It refuses what the state machine cannot:
- * the reads of providers and gateways, and all traffic on a node that is closed locally
- * (backend/phase_view.h).
+/* The API's part in keeping a restored cluster closed until it is reopened.
+ *
+ * From feature level 3 on, the state machine itself rejects the commands that must wait. The API
+ * refuses what the state machine cannot: the reads of providers and gateways, and all traffic on a
+ * node that is closed locally (api/backend/phase_view.h). This node's view of the phase may lag, so
+ * from level 3 on a refusal is first confirmed by a linearizable read.
  *
  * Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_REQUEST_CLOSED_H
@@ -8,15 +11,19 @@
 
 #include "api/request/exchange.h"
 
-/* After authentication. */
+/* Call this after authentication. While the cluster is closed, it refuses a GET of a provider or
+ * gateway, and any request of theirs if this node is closed locally. Routes that stay ON_THIS_NODE
+ * are exempt. */
 int closed_check_caller(struct exchange *x);
-/* Before a command is submitted. */
+/* Call this before submitting a command. On a node that is closed locally, it refuses a command
+ * that must wait for the reopening. */
 int closed_check_command(struct exchange *x, const struct command *c);
-/* For a ticket that another shard has sent. */
+/* The same check for a ticket from another shard. It also covers queries that serve a game. */
 int closed_check_ticket(struct exchange *x, const struct ticket *t);
 
-/* The phase of this node's shard by a linearizable read, or closed if this node is closed locally.
- * While this node is below level 3, *replicated is false and the rest of *r is zero. */
+/* Reads the phase of this node's shard linearizably. If this node is closed locally and the stored
+ * reopening is not that of this cluster, the phase is CLUSTER_CLOSED. Below feature level 3 nothing
+ * is stored: *replicated is then false, and all of *r but the phase is zero. */
 int closed_read_phase(struct exchange *x, struct reopening *r, bool *replicated);
 
 #endif

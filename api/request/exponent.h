@@ -1,4 +1,5 @@
-/* Java, PHP and Python write some decimals with an exponent, such as 0E-8 or 1.0E7. Pure. */
+/* Expands decimals with an exponent, such as 0E-8 or 1.0E7, which Java, PHP and Python write for
+ * some amounts. No floating point is involved, so the value stays exact. Pure; any thread. */
 #ifndef FLORIN_EXPONENT_H
 #define FLORIN_EXPONENT_H
 

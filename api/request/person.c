@@ -40,8 +40,11 @@ static struct slice named_by(const struct value *row)
     return value_text(value_get(row, "same_person_as"));
 }
 
-/* Gives the group of row `i` the name of the group that `other` is in. Fails if `other` is neither
- * a row nor a player: the row's account would be unprotected, and might be on the wrong shard. */
+/* Merges the group of row `i` into the group of `other`. groups[j].player names the group of row j
+ * by one of its accounts.
+ *
+ * Fails if `other` is neither a row nor a player. The row's account would then lack its link, so
+ * the person's self-exclusion would not cover it, and it might be placed on the wrong shard. */
 static int join(struct exchange *x, const struct placement *rows, struct placement *groups,
                 size_t n, size_t i, struct slice other)
 {
@@ -87,7 +90,8 @@ int person_place_rows(struct exchange *x, const struct value *list)
         rc = named_by(row).len > 0 ? join(x, rows, groups, list->n, i, named_by(row)) : 0;
     }
     if (rc == 0 && x->topology != NULL) {
-        /* A group is named after one of its accounts, which is placed first unless it exists. */
+        /* First place the account after which each group is named, unless that account exists
+         * already. The group's rows then follow it to its shard. */
         rc = routing_place(x, groups, list->n);
         for (i = 0; i < list->n; i++) {
             rows[i].shard = groups[i].shard;

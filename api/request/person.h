@@ -1,5 +1,8 @@
-/* Keeps the linked accounts of one person on one shard. `other` is the account that same_person_as
- * names. Worker threads. */
+/* Keeps the linked accounts of one person on one shard. A self-exclusion covers all of those
+ * accounts, and no command spans two shards. So a new account is placed on the shard of the account
+ * that it is linked to, and existing accounts on different shards cannot be linked.
+ *
+ * `other` is the account that the field same_person_as names. Worker threads. */
 #ifndef FLORIN_REQUEST_PERSON_H
 #define FLORIN_REQUEST_PERSON_H
 
@@ -9,15 +12,16 @@
  * such player, or if the request has selected another shard. */
 int person_follow(struct exchange *x, struct slice other);
 
-/* A shard takes an account on another shard for an unknown one. If x->problem says so, this finds
- * the true cause. Returns -1. */
+/* Corrects x->problem after a link has been rejected. A shard reports an account on another shard
+ * as unknown, so this looks `other` up and reports the true cause. Always returns -1. */
 int person_explain(struct exchange *x, struct slice other);
 
-/* Says that two accounts are on different shards. Returns -1. */
+/* Sets the problem that two accounts are on different shards. Always returns -1. */
 int person_refuse_link(struct problem *problem);
 
-/* Checks that each of an import's valid rows names a player or a row, and then places the row's
- * player on that account's shard. 0, or -1 with the problem set. */
+/* For an import of players, whose rows must be valid. Checks that each same_person_as names an
+ * existing player or another row. In a sharded cluster, it then places each row's player on the
+ * shard of that account. 0, or -1 with the problem set. */
 int person_place_rows(struct exchange *x, const struct value *list);
 
 #endif

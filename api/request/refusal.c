@@ -93,7 +93,8 @@ static void keep_text(struct bytes *out, enum refusal_field_kind kind, const cha
     }
 }
 
-/* Without the subject, and without a quoted value: either may be a session or a misplaced token. */
+/* The problem's detail for the log. It leaves out the problem's subject and any quoted value,
+ * because either may be a session, or a token that was sent in the wrong field. */
 static struct slice detail_of(const struct problem *p)
 {
     const char *quote = strstr(p->detail, "; got \"");
@@ -160,7 +161,7 @@ bool refusal_has_remedy(const struct problem *problem, bool names_original)
         return true;
     case VERDICT_UNKNOWN_CURRENCY:
     case VERDICT_CURRENCY_MISMATCH:
-        return !names_original; /* whose currency cannot change */
+        return !names_original; /* an original's currency can never change */
     default:
         return problem->status == 401 || problem->status == 403;
     }
@@ -195,8 +196,9 @@ void refusal_ids(const struct value *body, const struct safe_fields *safe, struc
 
 /* ---- /v1 ---- */
 
-/* The router reads no body of a caller whom it turns away, and a batch drops its own. The caller
- * releases *storage. */
+/* The request's parsed body, or NULL. The body may have to be parsed here, because the router does
+ * not parse it for a caller that it turns away, and a batch drops its tree. The caller releases
+ * *storage. */
 static const struct value *native_body(const struct exchange *x, struct tree *storage)
 {
     enum form form;
@@ -279,7 +281,8 @@ static unsigned count_in_command(const struct command *c)
     return c->dry_run ? 0 : n;
 }
 
-/* Without a body, this keeps the count that a large batch has made. */
+/* Sets x->unpaid. A large batch has no parsed body here, so it keeps the count that it has made
+ * itself. */
 static void count_unpaid(struct exchange *x, const struct value *body)
 {
     if (strcmp(x->route->path, "/v1/wins") == 0 || strcmp(x->route->path, "/v1/rollbacks") == 0) {

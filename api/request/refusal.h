@@ -1,7 +1,9 @@
-/* Puts a provider's or gateway's request into the refusal log, unless it left a ledger entry.
+/* Puts a refused request of a provider or gateway into the refusal log (api/metrics/refusal_log.h),
+ * so that staff can see the failures that left no ledger entry.
  *
- * Only fields that are named as safe are kept: never a whole body, a header or the query. Call
- * these on the request's worker thread, once the response is in x->out. */
+ * A request can carry secrets and session tokens. So only the fields that a protocol names as safe
+ * are kept, and never a whole body, a header or the query. Call these functions on the request's
+ * worker thread, once the response is in x->out. */
 #ifndef FLORIN_REQUEST_REFUSAL_H
 #define FLORIN_REQUEST_REFUSAL_H
 
@@ -28,36 +30,43 @@ struct refused_request {
     const struct safe_fields *safe;
 };
 
-/* False if the ledger has recorded the rejection, or was only asked about it. */
+/* True if the refusal belongs in the log: it has no ledger entry, and is not a dry run's answer. */
 bool refusal_is_unrecorded(const struct problem *problem);
 
-/* A play's outcome does not say if it left a record. With this problem, a bet always does. */
+/* True if a bet that is rejected with this problem always gets a ledger entry. This is for plays,
+ * whose outcome does not say whether an entry was made. */
 bool refusal_records_bet(const struct problem *problem);
 
 /* True if the request may succeed later as it is, or may have succeeded already. */
 bool refusal_is_temporary(const struct problem *problem);
-/* Whether a change of settings or funds can make the same win or rollback of a play succeed. */
+/* Whether a change of settings or funds can make the same win or rollback of a play succeed.
+ * `names_original` says that the request refers to an earlier transaction. */
 bool refusal_has_remedy(const struct problem *problem, bool names_original);
 
-/* The class of an authenticated request that has failed. */
+/* The class of an authenticated request that has failed. `owed` says that the request is a win,
+ * rollback or payment, and `read` that it only reads. */
 enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bool read);
 
-/* With x->problem or, if there is none, as an event that was acknowledged and ignored. */
+/* Logs the request with x->problem. If there is no problem, the request is logged as a gateway's
+ * event that was acknowledged and ignored. */
 void refusal_note(const struct exchange *x, const struct refused_request *request);
 
 /* Appends the transaction ids in a body, which may be NULL, as fields for refusal_field_take. */
 void refusal_ids(const struct value *body, const struct safe_fields *safe, struct bytes *out);
-/* Likewise for a request under /v1. A body above 16 KiB is not parsed again, so a large batch has
- * none. */
+/* Like refusal_ids, for a request under /v1. A body above 16 KiB whose tree is gone is not parsed
+ * again, so a large batch gives no ids. */
 void refusal_native_ids(const struct exchange *x, struct bytes *out);
 
-/* The wins and rollbacks in a body under /v1, or in an item of a batch. Those that share an atomic
- * transaction or a play with a bet do not count: they fail with a bet that lacks funds. */
+/* Counts the wins and rollbacks in a body under /v1, or in an item of a batch. Those that share an
+ * atomic transaction or a play with a bet do not count: they fail whenever that bet lacks funds,
+ * and are then not owed. */
 unsigned refusal_count_owed(const struct value *body);
 
-/* These three also count x->unpaid. The first is for any request under /v1 that has failed. */
+/* Logs any failed request under /v1, if its caller is a provider or gateway. This function and the
+ * next two also count the failed wins and rollbacks in x->unpaid. */
 void refusal_note_native(struct exchange *x);
-/* For an item of a batch that could not be read, or that the ledger has rejected. */
+/* Both log one item of a batch: the first an item that could not be read, and the second an item
+ * that the ledger has rejected. */
 void refusal_note_item(struct exchange *x, const struct value *item, const struct problem *problem);
 void refusal_note_command(struct exchange *x, const struct command *c,
                           const struct problem *problem);

@@ -2,10 +2,12 @@
 
 #include <stdio.h>
 
-/* Rights exist only from feature level 3, so a node that does not know the flag never meets it. */
+/* The flags of a relayed request. HAS_RIGHTS is safe to send: rights exist only from feature level
+ * 3, so a release that does not know the flag never receives it. */
 enum { IS_HEAD = 1, HAS_RIGHTS = 2 };
 
-/* With its NUL; an empty frame stands for NULL. */
+/* Appends a string with its NUL, so that the receiver can use it in place. An empty frame stands
+ * for NULL. */
 static void string_append(struct bytes *out, const char *text)
 {
     frame_append(out, text, text == NULL ? 0 : strlen(text) + 1);

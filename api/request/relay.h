@@ -12,7 +12,8 @@
 int relay_send(const struct exchange *x, const struct shard_call *call, unsigned shard,
                bool (*receive)(void *context, struct slice data), void *context);
 
-/* Relays to x->shard and copies the response to the client. -1 with the problem if none came. */
+/* Relays the request to x->shard, and copies the response to the client. Returns 0 once any of the
+ * response has been copied, and otherwise -1 with the problem. */
 int relay_to_client(struct exchange *x);
 
 void relay_encode(const struct exchange *x, struct bytes *out);

@@ -23,16 +23,17 @@ enum route_scope {
     ON_HOME,          /* the catalogue; a stale read uses this node's copy */
     ON_OWNER,         /* the shard of the player, session or transaction that the request names */
     ON_ALL,           /* the handler combines all shards, after routing_cover_all */
-    ON_NAMED,         /* its queries go to the shard that the parameter `shard` names */
+    ON_NAMED,         /* the route's queries go to the shard that the parameter `shard` names */
     ON_NAMED_NODE,    /* the whole request runs on a node of that shard */
     ON_THIS_OR_NAMED, /* likewise, but without the parameter it runs on this node */
 };
 
-/* What a node that is behind (gate_is_behind) does with a route. Its keys may be out of date. */
+/* What a node that is behind (gate_is_behind) does with a route. Such a node may have outdated API
+ * keys, so it serves only what is safe. */
 enum route_behind {
     BEHIND_BY_METHOD, /* serves a GET and what stays ON_THIS_NODE, and refuses the rest */
     BEHIND_SERVES,    /* the route only reads, or repairs the cluster */
-    BEHIND_REFUSES,   /* the route follows the ledger, which would look idle */
+    BEHIND_REFUSES,   /* the route follows the ledger, which would seem idle on this node */
 };
 
 /* As a route's `needs`: open to a key with any scopes, or none. */

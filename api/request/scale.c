@@ -25,8 +25,9 @@ static int query_scale(struct exchange *x, enum ticket_kind kind, const struct q
     return scale;
 }
 
-/* A command without a currency uses that of its original. A scale never changes, so the leader is
- * needed only if this node does not know it yet. */
+/* The scale of `currency` or, if that is empty, of the command's original transaction; or -1. A
+ * scale never changes, so a stale read is enough. The leader is asked only if this node does not
+ * know the scale yet. */
 static int find_scale(struct exchange *x, const struct command *c, struct slice currency)
 {
     struct query q = {.type = QUERY_CURRENCY, .name = currency};
@@ -49,7 +50,7 @@ static bool has_trailing_zero(struct decimal amount)
 
 void scale_trim_limits(struct exchange *x, struct command *c)
 {
-    int scale = 0; /* after a failed lookup it stays -1, which removes every zero */
+    int scale = 0; /* stays -1 after a failed look-up, which removes every trailing zero */
 
     for (size_t i = 0; i < c->n_limits; i++) {
         struct decimal *amount = &c->limits[i].amount;
@@ -89,7 +90,7 @@ static int explain(struct exchange *x, const struct command *c, struct slice cur
     return 1;
 }
 
-/* Returns as explain does. */
+/* Explains the rejected amounts in the terms of a bonus. Returns as `explain` does. */
 static int explain_terms(struct exchange *x, const struct command *grant, struct problem *problem)
 {
     struct bonus_terms terms;

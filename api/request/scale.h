@@ -6,8 +6,9 @@
 
 #include "api/request/exchange.h"
 
-/* Removes the trailing zeros that the command's limits have beyond their scale. Other zeros stay,
- * because the audit log shows a limit as it was written. */
+/* Removes those trailing zeros of the command's limits that exceed their currency's scale: at scale
+ * 2, 10.500 becomes 10.50. The other zeros stay, because the audit log shows a limit as it was
+ * written. */
 void scale_trim_limits(struct exchange *x, struct command *c);
 
 /* If the problem is the `bad_amount` rejection of `c`, adds a detail with the amount and the scale.

@@ -17,7 +17,8 @@ struct shard_call routing_call(struct exchange *x)
         .problem = &x->problem, .principal = exchange_principal(x)};
 }
 
-/* Keeps what a preparatory call has learned, and deducts its time from the request's. */
+/* Ends a preparatory call: keeps the shard map that the call may have refreshed, and deducts the
+ * call's time from the request's timeout. Returns `rc`. */
 static int conclude(struct exchange *x, const struct shard_call *call, int rc)
 {
     x->topology = call->topology;
@@ -141,8 +142,14 @@ static int read_shard_parameter(struct exchange *x)
     return routing_select(x, slice_of(name));
 }
 
-/* Whether the request could go wrong on a node whose state predates the shard map. Such a node
- * takes itself for the home shard. That is right if it has entries, as only empty clusters join. */
+/* Whether a node that has no shard map must confirm that with its leader before it serves this
+ * request.
+ *
+ * The node may just not have applied the map yet, and would then take itself for the home shard.
+ * That is right if the node has ledger entries, because only an empty cluster can join as another
+ * shard. So a node with entries checks only once after its start, and a node without entries checks
+ * for each request. Stale reads are not checked, nor are requests that omit their route's parameter
+ * `shard`. */
 static bool must_check_map(const struct exchange *x)
 {
     struct gate_view view;
@@ -157,7 +164,7 @@ static bool must_check_map(const struct exchange *x)
            find_parameter(x, "shard", &name) > 0;
 }
 
-/* A node without a map may be behind, so it checks with its leader. */
+/* Sets x->topology. A node without a shard map may be behind, so it may ask its leader first. */
 static int load_topology(struct exchange *x)
 {
     const bool checks = must_check_map(x);
@@ -167,7 +174,8 @@ static int load_topology(struct exchange *x)
     if (rc == 0 && call.topology == NULL && checks &&
         (rc = shards_refresh(&call, SHARD_LOCAL)) == 0) {
         atomic_store(&call.shards->confirmed, true);
-        /* The join may have disabled the key that admitted this request. */
+        /* This cluster has joined as a shard, which may have disabled the API key that admitted
+         * this request. A retry is authenticated against the current keys. */
         if (call.topology != NULL && call.topology->self != SHARD_HOME) {
             rc = problem_set(&x->problem, PROBLEM_UNAVAILABLE,
                              "This node has just learned that its cluster is a shard. The request "

@@ -1,7 +1,12 @@
-/* Chooses the shard for each command and query of a request.
+/* Chooses the shard for each command and query of a request, so that a handler is the same with and
+ * without shards.
  *
- * In an unsharded cluster x->topology is NULL and everything goes to the node's own gate. Worker
- * threads. Functions that return int return 0, or -1 with the problem set. */
+ * The router calls routing_begin, which applies the route's scope (enum route_scope). After that, a
+ * command or query goes to the shard of the player, session or id that it names, and otherwise to
+ * x->shard. In an unsharded cluster x->topology is NULL, and everything goes to the node's own
+ * submission queue.
+ *
+ * Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_SHARD_CHOICE_H
 #define FLORIN_SHARD_CHOICE_H
 
@@ -17,9 +22,11 @@ int routing_begin(struct exchange *x);
 /* Sets x->shard by name. An unsharded cluster accepts "home". */
 int routing_select(struct exchange *x, struct slice name);
 
-/* Sets x->shard for a command. For a new player this is the placement step. */
+/* Sets x->shard to the shard that must apply the command. If the command creates a player, this
+ * also places that player in the directory. */
 int routing_command(struct exchange *x, struct command *c);
-/* directory_place, for players whom routing_submit_many will create. Only in a sharded cluster. */
+/* Calls directory_place for players whom routing_submit_many will create. Only for a sharded
+ * cluster. */
 int routing_place(struct exchange *x, struct placement *players, size_t n);
 /* ask_submit for one command, at x->shard or at the shard that owns its id. */
 int routing_submit(struct exchange *x, struct ticket *t);
@@ -35,14 +42,14 @@ int routing_follow_player(struct exchange *x, struct slice player);
 int routing_make_token(struct exchange *x, struct slice player, struct token *token);
 /* Sets x->shard to the one that a token or a session id names. */
 int routing_follow_token(struct exchange *x, struct slice text);
-/* The same for a shard's number. An unknown shard gives the home shard. */
+/* Sets x->shard to the shard with this number, or to the home shard if there is no such shard. */
 int routing_follow_shard(struct exchange *x, unsigned shard);
 
 /* Prepares a read of every shard: fetches the current shard map, and fails if a shard is down. */
 int routing_cover_all(struct exchange *x, enum ticket_kind kind);
-/* 1 in an unsharded cluster. */
+/* The number of shards, which is 1 in an unsharded cluster. */
 unsigned routing_shard_count(const struct exchange *x);
-/* Empty in an unsharded cluster. */
+/* The shard's name, which borrows from the topology. Empty in an unsharded cluster. */
 struct slice routing_shard_name(const struct exchange *x, unsigned shard);
 
 /* Writes x->shard as the member `shard`, unless the cluster is unsharded. */

@@ -1,5 +1,7 @@
-/* Names the value that the ledger rejected at the start of a problem's detail, as in
- * `player "bob": `. Other problems are left unchanged. The value is copied. Any thread. */
+/* A verdict such as unknown_player does not say which value of the request was at fault. These
+ * functions find that value and set the problem's subject, as in `player "bob": `, with which the
+ * detail is shown. The value is copied. A problem that concerns no such value gets no subject. Any
+ * thread. */
 #ifndef FLORIN_SUBJECT_H
 #define FLORIN_SUBJECT_H
 

@@ -27,8 +27,9 @@ struct actor audit_actor(const struct exchange *x)
     };
 }
 
-/* The rules find the person by the key. `staff` makes a shard refuse the command if a restore has
- * put it below level 3, where no allowance applies. */
+/* Marks a command as that of a member of staff, in the fields that its type has. The rules find the
+ * person's allowance by `key`. `staff` makes a shard refuse the command if a restore has put that
+ * shard below feature level 3, where no allowance would apply. */
 static void name_staff(const struct exchange *x, struct command *c)
 {
     field_set fields = command_spec_fields(command_spec(c->type));
@@ -80,7 +81,8 @@ int commands_outcome(const struct ticket *t, struct outcome *outcome, struct pro
     return 0;
 }
 
-/* At feature level 1 the ledger accepts an exclusion or block that is over already. */
+/* Refuses a self-exclusion or block whose end is not after ledger time. The API has to check this,
+ * because at feature level 1 the ledger accepts such a command. */
 static int check_until(const struct command *c, uint64_t ledger_ms, struct problem *problem)
 {
     char until[TIME_TEXT_MAX], now[TIME_TEXT_MAX];
@@ -121,7 +123,8 @@ static int run(struct exchange *x, struct command *c, struct ticket **held, stru
     return 0;
 }
 
-/* Puts a person's request into the audit log of the shard that will decide it. */
+/* Writes an audit event for a command of staff that would not record its sender. The event goes to
+ * the shard that will decide the command, before the command does. */
 static int record_request(struct exchange *x, const struct command *c)
 {
     const char *call = c->disabled ? "grant_cancel" : command_type_name(c->type);
@@ -173,7 +176,8 @@ int commands_apply(struct exchange *x, struct command *c)
     return 0;
 }
 
-/* A question's verdict says that something does not exist: -1 and the problem. */
+/* Turns an answer that says "not found" into a problem, and then returns -1. If the id has a
+ * tombstone, the problem also names the rollback that left it. */
 static int check_verdict(struct exchange *x, enum query_type type, const struct answer *a)
 {
     if (a->verdict == VERDICT_APPLIED) {

@@ -1,3 +1,12 @@
+/* The callee's side of a call between nodes.
+ *
+ * A request is two encrypted frames, a header and a body. Decrypting them proves that the caller
+ * has a secret box key of this node. check_call then makes sure that the call is recent, and is
+ * meant for this shard of this deployment.
+ *
+ * The response starts with a status frame and ends with an empty frame, so that the caller can tell
+ * when it was cut off. RPC_DECLINED and RPC_NO_LEADER carry a reason in words, in which "it" means
+ * this node or its cluster. */
 #include "api/router/shard_rpc.h"
 
 #include <sodium.h>
@@ -102,7 +111,9 @@ static bool is_from_member(const struct rpc_header *h, const struct shards *shar
     return sodium_memcmp(h->secret, shards->member_secret, sizeof h->secret) == 0;
 }
 
-/* An unsharded cluster takes tickets only while it has nothing to lose. */
+/* Returns the reason why an unsharded cluster declines the call, or NULL. Such a cluster takes only
+ * the calls that make it a shard, and takes their tickets only while it is empty and so has nothing
+ * to lose. */
 static const char *check_joinable(const struct shard_call *call, const struct rpc_header *h)
 {
     struct shard_state state;
@@ -151,7 +162,8 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
                                                                       : NULL;
 }
 
-/* The caller may run a later release. A logged command that does not decode stops every node. */
+/* Whether this node can decode the ticket's commands. The caller may run a later release, and a
+ * command that is logged but cannot be decoded would stop every node of this cluster. */
 static bool understood(const struct rpc *r)
 {
     struct cursor frames = cursor_of(r->body.base, r->body.len);
@@ -269,7 +281,8 @@ static void serve_relay(struct exchange *x, const struct sink *sink)
     bytes_release(&out);
 }
 
-/* A copy that fails lacks the last frame. */
+/* Streams the report database. After a failure the final empty frame is left out, so that the
+ * caller does not take the copy for complete. */
 static void serve_reports(struct exchange *x, const struct sink *sink)
 {
     struct rpc *r = x->context;
@@ -295,7 +308,8 @@ static void serve_refusals(struct rpc *r)
     bytes_release(&replies);
 }
 
-/* A game list belongs to no shard, so any node with the key may have it. */
+/* A game list belongs to no shard, so this call skips check_call: any node with the secret box key
+ * may have the list. */
 static void serve_games(struct rpc *r)
 {
     enum { PIECE_BYTES = 1 << 20 };
@@ -319,10 +333,12 @@ static void serve(struct exchange *x, struct rpc *r)
     const char *reason;
 
     gate_view(x->api->gate, &view);
-    /* Waiting for a leader would use up the caller's time, and this node may be the one cut off. */
+    /* Without a leader, answer at once. Waiting here would use up the caller's time, and this node
+     * may be the only one that is cut off. */
     if (!view.ready && h->method == RPC_TICKET &&
         (h->kind != TICKET_STALE_QUERY || (h->flags & RPC_AUTHORITATIVE))) {
-        /* The caller waits out RPC_NO_LEADER, which is right only for an ordinary election. */
+        /* After RPC_NO_LEADER the caller waits and tries again, which is right only for an ordinary
+         * election. A node that has been without a leader for longer declines. */
         send_tagged(r, gate_is_behind(x->api->gate, 0) ? RPC_DECLINED : RPC_NO_LEADER,
                     slice_of(view.stalled ? "it is stalled" : "it has no leader"));
     } else if (h->method == RPC_GAMES) {
@@ -332,7 +348,8 @@ static void serve(struct exchange *x, struct rpc *r)
     } else if (h->method == RPC_TICKET) {
         serve_ticket(r, &call);
     } else if (h->method == RPC_IDENTIFY && phase_view_is_tentative(x->api->phase)) {
-        /* The name of a later generation could fence the caller. */
+        /* A caller that learns of a later generation may fence itself. So this node names its
+         * generation only once it knows that the generation has committed an entry. */
         send_tagged(r, RPC_NO_LEADER, slice_of("its generation has not committed yet"));
     } else if (h->method == RPC_IDENTIFY) {
         send_tagged(r, RPC_OK, slice_of(""));

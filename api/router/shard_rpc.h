@@ -1,5 +1,6 @@
-/* Serves the calls of other shards (api/shard/rpc.h). A call never leads to another call, so
- * there is one hop at most and shards cannot deadlock. */
+/* Serves the calls of other shards (api/shard/rpc.h), and those that members of this cluster make
+ * for reports and game lists. Except in an upgrade or after a restore, the callee does not pass a
+ * call on to a third shard. So a request makes one hop, and shards cannot deadlock. */
 #ifndef FLORIN_ROUTER_SHARD_RPC_H
 #define FLORIN_ROUTER_SHARD_RPC_H
 

@@ -32,7 +32,8 @@ struct delays {
     bool stopping;
 };
 
-/* The response is small, and a client without room for it has long stopped reading. */
+/* Sleeps until the response is due, and sends it without blocking. The response is small, so a
+ * socket that has no room for it belongs to a client that has long stopped reading. */
 static void respond(const struct entry *e)
 {
     for (uint64_t now_us = time_steady_us(); now_us < e->end_us; now_us = time_steady_us()) {
@@ -98,7 +99,9 @@ void delays_free(struct delays *d)
     free(d);
 }
 
-/* A duplicate would not do: the owner's shutdown before its close would end the connection. */
+/* Moves the connection to a new descriptor, and puts the unconnected stand-in under `fd`. Only
+ * duplicating `fd` would not do, because its owner calls shutdown before close, which would end the
+ * connection for both descriptors. */
 static int take_connection(const struct delays *d, int fd)
 {
     int taken = fcntl(fd, F_DUPFD_CLOEXEC, 0);

@@ -1,7 +1,9 @@
-/* Responses that are held back until the client's time-out has passed.
+/* Holds responses back until the client has timed out. Some providers retry only after a time-out,
+ * so a prompt error would make them abandon a win (`delay_ms` in struct dialect).
  *
- * The queue takes the connection from its worker. One thread later sends the response and closes
- * the connection, so a delay costs a descriptor and no worker. Any thread. */
+ * A worker that slept through the delay could serve no bets. So the queue takes the connection from
+ * its worker, and one thread later sends the response and closes the connection. A delay thus costs
+ * a descriptor, but no worker. Any thread. */
 #ifndef FLORIN_DELAYS_H
 #define FLORIN_DELAYS_H
 
@@ -11,15 +13,15 @@
 #include "statemachine/base/bytes.h"
 
 struct delay {
-    uint64_t end_us; /* of time_steady_us */
-    bool trusted;    /* others have room only while half of the queue is free */
+    uint64_t end_us; /* when to send the response, by time_steady_us */
+    bool trusted;    /* an untrusted response is admitted only while the queue is under half full */
 };
 
 struct delays;
 
 /* A queue for `max` responses. Aborts if the system lacks the memory, a socket or a thread. */
 struct delays *delays_new(unsigned max);
-/* Waits for the queued responses. No call of delays_add may follow. */
+/* Waits until the queued responses have been sent. No call of delays_add may follow. */
 void delays_stop(struct delays *delays);
 void delays_free(struct delays *delays);
 
