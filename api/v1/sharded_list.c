@@ -36,7 +36,8 @@ static bool precedes(struct slice a, struct slice b)
     return order < 0 || (order == 0 && a.len < b.len);
 }
 
-/* A k-way merge, up to the last name that every shard has examined. Returns the next cursor. */
+/* A k-way merge of the shards' steps. It stops at the last name that every shard has examined,
+ * because a shard may still have unseen names beyond that. Returns the next cursor. */
 static struct slice merge_items(struct merge *m, struct bytes *items, struct bytes *origins)
 {
     struct slice examined = slice_of(""), last = examined;

@@ -1,7 +1,11 @@
 /* POST /v1/cluster/upgrade: raises the cluster to the highest level that its members support.
  *
- * Any node routes any request, so with shards the members of all of them count. The home shard
- * raises the others before itself: its catalogue and directory may then rely on their level. */
+ * With shards, any node may route any request, so the members of all shards must support the level.
+ * The home shard raises the other shards before itself, so that its catalogue and directory can
+ * rely on their level.
+ *
+ * A sharded deployment reaches level 4 only after the check of shards/activation.h. While that
+ * check is unfinished or blocked, the request stops at level 3 and returns `next` or `blocked`. */
 #include <stdio.h>
 
 #include "api/request/fields.h"
@@ -42,7 +46,7 @@ static int reject(struct exchange *x, unsigned shard, const struct shard_levels 
     return -1;
 }
 
-/* The shard's leader checks its members again. */
+/* `levels` may be out of date, so the shard's leader checks its members again. */
 static int raise_shard(struct exchange *x, unsigned shard, const struct shard_levels *levels,
                        unsigned level)
 {
@@ -53,7 +57,7 @@ static int raise_shard(struct exchange *x, unsigned shard, const struct shard_le
     }
     command_upgrade(&c, level);
     x->shard = shard;
-    x->changed = false; /* not this shard, yet */
+    x->changed = false; /* another shard's upgrade may have set it */
     if (commands_apply(x, &c) != 0) {
         return strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0
                    ? reject(x, shard, levels, level)

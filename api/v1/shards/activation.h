@@ -1,18 +1,23 @@
-/* Feature level 4 prevents duplicate players and conflicts, so it needs a deployment without any.
- * The check reads every shard, a part in each request, and writes nothing. */
+/* The check that a sharded deployment may activate feature level 4.
+ *
+ * Level 4 prevents new duplicate players and conflicts, so it must begin without any. The check
+ * blocks the upgrade if a shard is restored, if a duplicate player is not merged, or if two players
+ * have the same payment or grant. The check writes nothing. It has to read every shard, so each
+ * request does a part and returns a cursor. Worker threads; calls block. */
 #ifndef FLORIN_V1_SHARD_ACTIVATION_H
 #define FLORIN_V1_SHARD_ACTIVATION_H
 
 #include "api/request/exchange.h"
 #include "api/v1/shards/cursor.h"
 
-/* Level 4 may be activated if both are empty. */
+/* Level 4 may be activated if `blocked` is NULL and `next` is empty. */
 struct activation {
-    const char *blocked;            /* the reason and its remedy, a constant; or NULL */
+    const char *blocked;            /* a static text with the reason and its remedy, or NULL */
     char next[CURSOR_TEXT_MAX + 1]; /* where the check continues */
 };
 
-/* `after` is empty, or an earlier `next`. 0, or -1 with the request's problem set. */
+/* Runs the next part of the check. `after` is empty at first, and then the `next` of the previous
+ * result. Returns 0, or -1 with the request's problem set. */
 int activation_check(struct exchange *x, struct slice after, struct activation *result);
 
 #endif

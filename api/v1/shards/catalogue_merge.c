@@ -20,7 +20,8 @@ static int read_log(struct shard_call *call, unsigned shard, void *context)
     return rc;
 }
 
-/* The home shard comes last, so that a concurrent change does not look like one that it lost. */
+/* The home shard's log is read last. Otherwise a concurrent change could appear only in another
+ * shard's log, and look like a change that the home shard has lost. */
 int catalogues_read(const struct shard_call *call, struct catalogues *all)
 {
     uint64_t home = SHARD_BIT(SHARD_HOME);
@@ -38,7 +39,7 @@ void catalogues_release(struct catalogues *all)
     }
 }
 
-/* An entry of a row, in one shard's log. */
+/* One entry for a row in one shard's log, with the epoch of the last map before the entry. */
 struct sighting {
     struct catalogue_entry entry;
     unsigned shard;
@@ -91,12 +92,12 @@ static bool is_disabled(const struct catalogue_entry *entry)
 
 /* What one shard knows of a row. */
 struct view {
-    const struct sighting *changed;      /* since which the row has been as it is; NULL: no row */
+    const struct sighting *changed;      /* where the row got its present form; NULL: no row */
     uint64_t last_disabled;              /* the last version that shows it disabled, or 0 */
-    const struct sighting *first, *last; /* of the row in this log */
+    const struct sighting *first, *last; /* the row's entries in this log */
 };
 
-/* Whether the log of `v` has, or once had, that form of the row. */
+/* Whether the log of `v` has that form of the row, at the entry's version or a later one. */
 static bool has_seen(const struct view *v, const struct catalogue_entry *entry)
 {
     for (const struct sighting *s = v->first; s <= v->last; s++) {
@@ -112,7 +113,8 @@ static bool is_later(const struct sighting *a, const struct sighting *b)
     return a->epoch != b->epoch ? a->epoch > b->epoch : a->entry.version > b->entry.version;
 }
 
-/* The first byte is a currency's scale or a principal's role. Each ledger depends on its own. */
+/* A row's first byte is a currency's scale or a principal's role. Each shard's ledger was booked
+ * with that shard's own value, so a difference cannot be merged. */
 static int check_compatible(const struct shard_call *call, const struct sighting *a,
                             const struct sighting *b)
 {
@@ -155,7 +157,8 @@ static int merge_views(const struct shard_call *call, const struct view *views, 
             bytes_append(row, winner->row.base, winner->row.len);
         }
         if (is_disabled(entry) && entry->version > best->last_disabled) {
-            if (offset >= row->len) { /* a principal with the default policy */
+            /* The row of a principal with the default policy is too short to have the flag. */
+            if (offset >= row->len) {
                 bytes_clear(row);
                 bytes_append(row, entry->row.base, entry->row.len);
             }
@@ -185,7 +188,9 @@ static void add(struct additions *a, enum catalogue_kind kind, struct slice name
     catalogue_entry_append(&a->log, &(struct catalogue_entry){++a->version, kind, name, row});
 }
 
-/* `sightings` are sorted. A row that the home shard already has fills the gap up to `length`. */
+/* Merges each row of the sorted sightings from `s` to `end`, and adds the rows that the home shard
+ * lacks or has in another form. Then pads the log to `length` by repeating a row that is unchanged,
+ * or else the map. */
 static int merge_rows(const struct shard_call *call, const struct sighting *s,
                       const struct sighting *end, uint64_t length, struct additions *a)
 {

@@ -1,8 +1,19 @@
-/* Merges the catalogue logs of all shards, which restores may have left short or diverged.
+/* Merges the catalogue logs of all shards during a repair.
  *
- * Every row that any shard has survives, in its most recently changed form. A key or principal that
- * any shard has disabled stays so, unless that form's log saw it disabled and then enabled it.
- * Nothing in a log is overwritten. Functions return 0, or -1 with the call's problem set. */
+ * Each shard keeps a copy of the home shard's log of catalogue rows: currencies, principals, keys
+ * and so on. After a restore, the home shard may lack rows that other shards have, or the logs may
+ * have diverged. The merge guarantees:
+ * - Every row that any shard has survives. Of several forms of a row, the one that changed last
+ *   wins, by epoch and then by version.
+ * - A revocation is not lost. A key or principal that any shard has disabled stays disabled, unless
+ *   the winning log shows it disabled too, and enabled again later.
+ * - If the winning log has never had another shard's form of a key, the key keeps only the rights
+ *   that both forms give.
+ * - No entry is overwritten. The merged rows are appended to the home shard's log.
+ *
+ * The merge fails if two shards give a currency different scales, or a principal different roles.
+ *
+ * Worker threads; calls block. Functions return 0, or -1 with the call's problem set. */
 #ifndef FLORIN_V1_CATALOGUE_MERGE_H
 #define FLORIN_V1_CATALOGUE_MERGE_H
 
@@ -10,15 +21,17 @@
 
 struct catalogues {
     struct bytes logs[SHARDS_MAX + 1];
-    struct slice maps[SHARDS_MAX + 1]; /* the last one in each log, encoded; may be empty */
+    /* the last encoded map in each log; borrowed, may be empty */
+    struct slice maps[SHARDS_MAX + 1];
 };
 
-/* *all starts as zero, and needs catalogues_release even after a failure. */
+/* Reads every shard's log. Zero *all first, and call catalogues_release even after a failure. */
 int catalogues_read(const struct shard_call *call, struct catalogues *all);
 void catalogues_release(struct catalogues *all);
 
-/* Gives the home shard the merged rows, after `map` if there are any, and makes its log at least as
- * long as any other. The epoch that the caller then begins reaches every shard in full. */
+/* Appends the merged rows to the home shard's log, with `map` before them if there are any. Also
+ * pads that log until no other log is longer. Each shard continues copying from its own version, so
+ * the padding ensures that every shard gets the whole epoch that the caller begins next. */
 int catalogues_merge(const struct shard_call *call, const struct catalogues *all,
                      const struct shard_map *map);
 

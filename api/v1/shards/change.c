@@ -1,7 +1,14 @@
-/* POST /v1/shards and PATCH /v1/shards/{id}.
+/* POST /v1/shards adds a shard, and PATCH /v1/shards/{id} changes a shard's weight or endpoints.
  *
- * A new shard enters the map last, when it has the whole catalogue. Every step before that is
- * idempotent, so an interrupted request can be repeated. */
+ * A shard is added in these steps:
+ * 1. Check that its endpoints all belong to one cluster, which is not yet a shard.
+ * 2. Raise that cluster to the home shard's feature level.
+ * 3. If there is no shard map yet, store a map that has only the home shard.
+ * 4. Have the cluster join, and copy the catalogue to it.
+ * 5. Store the map with the new shard.
+ *
+ * The new shard enters the map last, so it gets no player before it has the whole catalogue. Every
+ * earlier step is idempotent, so an interrupted request can be repeated. */
 #include <stdio.h>
 
 #include "api/request/fields.h"
@@ -79,7 +86,9 @@ static int read_change(struct exchange *x, struct change *c, bool adding)
     return 0;
 }
 
-/* A wrong endpoint is the operator's to correct, so the error must not invite a retry. */
+/* Turns a failed call to an endpoint into shard_conflict: the operator must correct a wrong
+ * endpoint, so the error must not invite a retry. The original problem stays if the time is up or
+ * the name is still being resolved, because the endpoint may then be right. Returns -1. */
 static int reject(struct change *c)
 {
     const struct problem cause = *c->edit.call.problem;
@@ -112,7 +121,8 @@ static int set_endpoints(struct change *c, unsigned number, const char *endpoint
     return 0;
 }
 
-/* A restored copy takes over only from a cluster that no longer answers. */
+/* Gives a shard new endpoints. If they lead to a restored copy or another cluster, the former
+ * endpoints must not answer as a different cluster, or two clusters would serve one shard. */
 static int move_shard(struct change *c, unsigned number)
 {
     struct slice former = c->edit.draft.map.shards[number].endpoints;
@@ -180,7 +190,8 @@ static int check_home(struct change *c)
                              c->cluster_id, call->shards->cluster_id);
 }
 
-/* Prepares the shard's row behind the end of the draft. */
+/* Checks the cluster that is to become shard `number`, and fills in its row of the draft. The row
+ * lies beyond map->count, so a commit does not store it yet. */
 static int check_candidate(struct change *c, unsigned number)
 {
     struct shard_map *map = &c->edit.draft.map;
@@ -202,7 +213,8 @@ static int check_candidate(struct change *c, unsigned number)
     return shard_read_state(&c->edit.call, number, TICKET_QUERY, &state) == 0 ? 0 : reject(c);
 }
 
-/* No shard may be below the home shard's feature level. The candidate is empty, so it is raised. */
+/* No shard may be below the home shard's feature level. The candidate is still empty, so it is
+ * upgraded without asking the operator. */
 static int raise_candidate(struct change *c, unsigned number)
 {
     struct problem *problem = c->edit.call.problem;
@@ -275,7 +287,8 @@ int handle_shard_update(struct exchange *x)
     struct shard_map *map = &c.edit.draft.map;
     unsigned total_weight = 0;
 
-    /* A repair may need corrected endpoints first. */
+    /* A repair may need corrected endpoints first, so a change of endpoints alone is allowed while
+     * a shard is restored. */
     if (read_change(x, &c, false) != 0 || routing_select(x, slice_of(x->ids[0])) != 0 ||
         map_edit_begin(&c.edit, x, c.weight < 0) != 0) {
         return -1;

@@ -23,8 +23,9 @@ static int read_holdings(struct shard_call *call, unsigned shard, void *context)
                        &page->holdings[shard]);
 }
 
-/* Takes each shard's next holding. Copies of one player are no conflict: a merge counts them once.
- * The deposit of an assignment is listed under its payment's id. */
+/* Takes each shard's next holding, and returns true if they name different players. Copies of one
+ * player are no conflict, because a merge counts their transactions once. Nor is the deposit of an
+ * assignment, which is already listed under its payment's id. */
 static bool take_conflict(struct cursor *holdings, unsigned count, struct conflict *c)
 {
     bool differ = false;
@@ -74,7 +75,8 @@ static void move_to(struct position *at, const struct sweep *next)
     }
 }
 
-/* The walk is among the records of a shard. */
+/* Advances the walk to the shard's last record before `since_ms`. The walk must be past the shard's
+ * grants. */
 static int skip_older(struct shard_call *call, uint64_t since_ms, struct position *at)
 {
     struct ticket *held;

@@ -1,5 +1,9 @@
-/* Payments and grants that two shards have given to different players, which restores and feature
- * level 2 can cause. Conventions are those of shards.h. */
+/* Finds conflicts. A conflict is a payment or grant that two shards have given to different
+ * players, so that it may have been paid twice. Restores can cause conflicts, and so can feature
+ * level 2, which has no claims.
+ *
+ * The walk reads a page of ids from one shard, and asks every shard which player holds each id.
+ * Worker threads; calls block. Functions return 0, or -1 with the call's problem set. */
 #ifndef FLORIN_V1_SHARD_CONFLICTS_H
 #define FLORIN_V1_SHARD_CONFLICTS_H
 
@@ -8,19 +12,20 @@
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/holding.h"
 
-/* Its slices last for the visit. */
+/* The slices are valid only during the visit. */
 struct conflict {
     struct claimed_id id;
-    uint64_t shards; /* the set that has it */
+    uint64_t shards; /* the set of shards that hold the id */
     struct holding of[SHARDS_MAX + 1];
 };
 
 /* Returns 0, -1, or 1 to pause after the current page. */
 typedef int conflict_fn(struct shard_call *call, const struct conflict *conflict, void *context);
 
-/* Reads the grants and ledgers of a set of shards from *at on, for up to half of the call's time. A
- * conflict can be visited several times. There are none while a node runs release 0.2.0. It
- * skips the records that are older than `since_ms`, a Unix time or 0. */
+/* Visits the conflicts among the grants and ledger records of the shards in `set`. Starts at *at,
+ * advances *at, and pauses after about half of the call's time. A conflict can be visited several
+ * times. Records older than `since_ms`, a Unix time or 0, are skipped. If a node still runs release
+ * 0.2.0, which lacks the queries, the walk ends without an error. */
 int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms, struct position *at,
                    conflict_fn *visit, void *context);
 

@@ -4,7 +4,7 @@
 
 #include "statemachine/types/texts.h"
 
-/* Appends the position to *head, which it releases. */
+/* Appends the position to *head, writes the result to `text` as hex, and releases *head. */
 static struct slice format(struct bytes *head, const struct position *at,
                            char text[static CURSOR_TEXT_MAX + 1])
 {
@@ -25,7 +25,7 @@ static struct cursor decode(struct slice text, uint8_t raw[static CURSOR_TEXT_MA
     return cursor_of(raw, rc == 0 ? len : 0);
 }
 
-/* The position ends the input. */
+/* Fails unless the position is the last thing in the input. */
 static bool take_position(struct cursor *in, struct position *at)
 {
     *at = (struct position){.shard = cursor_u8(in)};

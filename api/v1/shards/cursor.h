@@ -1,11 +1,14 @@
-/* The cursors of the walks over all shards. Clients get them as hex. Pure; any thread. */
+/* The cursors of the walks over all shards.
+ *
+ * A walk can take longer than one request, and no node keeps its state. The client gets the whole
+ * state as hex in `next`, and sends it back as `after`. Pure; any thread. */
 #ifndef FLORIN_V1_SHARD_CURSOR_H
 #define FLORIN_V1_SHARD_CURSOR_H
 
 #include "statemachine/types/shard/shard.h"
 
 struct position {
-    unsigned shard;                   /* beyond the last shard at the end */
+    unsigned shard;                   /* above the last shard once the walk has ended */
     uint64_t number;                  /* of the last handover, or the next record */
     char principal[SHORT_ID_MAX + 1]; /* of the last grant */
     char after[ID_MAX + 1];           /* the last player or grant; empty at the start */
@@ -18,8 +21,8 @@ enum stage {
     STAGE_ADMISSION,
     STAGE_CONFLICTS, /* reads every ledger, so the shards do not wait for it */
     STAGE_DONE,
-    /* From level 4 on, these come between two passes of STAGE_CATALOGUE. The first writes nothing.
-     */
+    /* From level 4 on, these stages come between STAGE_CATALOGUE, which then writes nothing, and
+     * STAGE_PLAYERS. STAGE_CHECKED does the work of STAGE_CATALOGUE once the check has passed. */
     STAGE_CHECK_PLAYERS,
     STAGE_CHECK_IDS,
     STAGE_CHECKED,
@@ -27,8 +30,8 @@ enum stage {
 
 /* What a check has found so far (overlap.h). */
 struct finding {
-    uint64_t first_seq; /* the record that a restore must lack; 0: not known */
-    unsigned shard;     /* to restore again; SHARD_NONE: nothing */
+    uint64_t first_seq; /* the first record that a new restore must omit; 0: not known */
+    unsigned shard;     /* the shard to restore again; SHARD_NONE: nothing was found */
     bool is_player;
     char id[ID_MAX + 1];
 };
@@ -37,14 +40,15 @@ enum { FINGERPRINT_BYTES = 16, CURSOR_TEXT_MAX = 2 * (2 * ID_MAX + SHORT_ID_MAX 
 
 struct repair_cursor {
     enum stage stage;
-    uint32_t epoch;                         /* that the first stage began */
+    uint32_t epoch;                         /* the epoch that the first stage began */
     uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
     bool home_unreachable;
     struct position at;
     struct finding finding;
 };
 
-/* A format returns `text`. A parse returns false for a text that its format cannot give. */
+/* The format functions return `text`. The parse functions return false for a text that is no valid
+ * cursor. */
 struct slice position_format(const struct position *at, char text[static CURSOR_TEXT_MAX + 1]);
 bool position_parse(struct slice text, struct position *at);
 struct slice repair_cursor_format(const struct repair_cursor *c,

@@ -37,7 +37,8 @@ static void walk_past(struct player_walk *walk, struct slice player)
     snprintf(walk->at->after, sizeof walk->at->after, "%.*s", (int)player.len, player.base);
 }
 
-/* Gives each player whom the directory lacks another shard that has a copy, or else the walk's. */
+/* Sets the shard of each player whom the directory lacks: another shard that has a copy, or else
+ * `own`, the shard that the walk is reading. */
 static int locate_unlisted(const struct shard_call *call, unsigned own, struct placement *players,
                            size_t n)
 {
@@ -137,7 +138,8 @@ static int set_mark(const struct shard_call *call, unsigned shard, struct slice 
     return rc;
 }
 
-/* At feature level 2, the freezes are all that contains a duplicate. */
+/* Returns `rc`, but treats upgrade_required as a success. Feature level 2 has no merge commands, so
+ * there only the freezes contain a duplicate. */
 static int allow_level_2(const struct shard_call *call, int rc)
 {
     if (rc == 0 || !shard_call_needs_upgrade(call)) {
@@ -165,7 +167,8 @@ static int append_last_hash(const struct shard_call *call, unsigned shard, struc
     return rc;
 }
 
-/* Names the strays as they are now. A restore that changes or removes one changes the name. */
+/* Hashes the set of strays and each stray's last record. If a restore changes or removes a stray
+ * after a merge, the hash changes, and the player no longer counts as merged. */
 static int name_histories(const struct shard_call *call, const struct duplicate *d,
                           char name[static HASH_BYTES])
 {
@@ -241,7 +244,8 @@ static void begin_update(struct command *c, struct actor by, struct slice player
                           .reason = slice_of(REASON), .n_by = 1,        .by = {by}};
 }
 
-/* Sends an update with the stray's terms, which then bind the owner for one cooling-off period. */
+/* Sends the owner an update with the terms of the stray's rule set. Those terms then bind the owner
+ * for one cooling-off period. */
 static int send_with_terms(const struct shard_call *call, const struct duplicate *d,
                            const struct answer *stray, struct command *c)
 {
@@ -263,7 +267,8 @@ static int send_with_terms(const struct shard_call *call, const struct duplicate
     return rc;
 }
 
-/* The owner may hold money, so a closed stray counts as a block. */
+/* Gives the owner the stray's status if that is stricter. A closed stray becomes a block, because
+ * the owner may hold money. */
 static int copy_status(const struct shard_call *call, struct actor by, const struct duplicate *d,
                        const struct answer *stray)
 {
@@ -332,6 +337,7 @@ static int restrict_by(const struct shard_call *call, struct actor by, const str
                 copy_status(call, by, d, &a) == 0 && copy_limits(call, by, d, &a) == 0 &&
                 copy_rule_set(call, by, d, &a) == 0;
 
+    /* A closure or a self-exclusion can hide another restriction, which the owner must get too. */
     if (done && (a.status == PLAYER_CLOSED || a.status == PLAYER_SELF_EXCLUDED)) {
         q.seq = a.status == PLAYER_CLOSED ? PLAYER_AS_IF_OPEN : PLAYER_AS_IF_RETURNED;
         ticket_release(held);
@@ -352,7 +358,8 @@ int duplicate_restrict(const struct shard_call *call, struct actor by, const str
     return rc;
 }
 
-/* An entry in the directory never changes, so the player has to come to it. */
+/* Creates the player on the owner's shard, with the profile of a stray. A directory entry does not
+ * follow its player, so the player must be created where the entry points. */
 static int create_at_owner(const struct shard_call *call, struct actor by,
                            const struct duplicate *d)
 {
@@ -431,7 +438,8 @@ int duplicate_next_merged(const struct shard_call *call, char player[static ID_M
     return rc;
 }
 
-/* A restored directory may name a copy that has become a stray since, and may be retired. */
+/* Points the directory at an unmarked copy, or else at the home shard. A restored directory may
+ * name a copy that has since become a stray, and that a merge may have emptied. */
 static int redirect(const struct shard_call *call, struct duplicate *d)
 {
     uint64_t live = d->copies & ~d->marked;
@@ -442,7 +450,7 @@ static int redirect(const struct shard_call *call, struct duplicate *d)
     return rc == 0 ? duplicate_read(call, d->player, d) : allow_level_2(call, rc);
 }
 
-/* The marks come last, so an interrupted attempt is repeated in full. */
+/* The marks are set last. An interrupted attempt thus does not count as contained. */
 int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d)
 {
     int rc = (d->marked & SHARD_BIT(d->owner)) != 0 ? redirect(call, d) : 0;

@@ -1,8 +1,18 @@
-/* Players who exist on another shard than the one in the directory, which restores can cause.
+/* Duplicate players: players who exist on a shard that the directory does not name for them. Below
+ * feature level 4, restoring shards from different histories can cause this.
  *
- * The directory's shard is the player's **owner**, and any other copy is a **stray**. A repair
- * contains the strays: it freezes them and takes them out of routing. A merge then moves their
- * transactions to the owner. Conventions are those of shards.h. */
+ * The copy on the directory's shard is the player's **owner**, and any other copy is a **stray**.
+ * If both copies stayed in use, the player could spend the same money twice. A repair therefore
+ * **contains** the duplicate:
+ * 1. It suspends all copies, so that their money requests get 503. This needs level 3.
+ * 2. It freezes all copies.
+ * 3. It gives the owner each stray's restrictions, so that no self-exclusion or limit is lost.
+ * 4. It marks each stray on the stray's own shard, which takes the stray out of routing.
+ *
+ * Staff then merge the strays' transactions into the owner (merge.c), which ends the suspension.
+ *
+ * Worker threads; calls block. Functions that return int return 0, or -1 with the call's problem
+ * set. */
 #ifndef FLORIN_V1_DUPLICATES_H
 #define FLORIN_V1_DUPLICATES_H
 
@@ -13,10 +23,11 @@
 /* A walk over the players of every shard but the home shard, whose players are never strays. */
 struct player_walk {
     struct position *at;
-    bool enters;         /* it enters in the directory the players that are missing there */
-    bool skips_unlisted; /* a player who is missing there counts only if another shard has a copy */
-    /* Gets each player whose owner is another shard or SHARD_NONE, or whose copy is marked as a
-     * stray. May return 1 to pause. */
+    bool enters; /* adds the players that the directory lacks to the directory */
+    /* visits a player whom the directory lacks only if another shard has a copy */
+    bool skips_unlisted;
+    /* Is called for each player whose directory entry names another shard or is missing
+     * (SHARD_NONE), and for each copy that is marked as a stray. Returns 0, -1, or 1 to pause. */
     int (*visit)(struct shard_call *call, const struct player_walk *walk, struct placement owner);
     void *context;
     uint64_t n_players;
@@ -29,12 +40,12 @@ int players_walk(struct shard_call *call, struct player_walk *walk);
 struct duplicate {
     struct slice player;
     unsigned owner;  /* SHARD_NONE if the directory lacks the player */
-    uint64_t copies; /* the owner's may be missing */
+    uint64_t copies; /* the shards with a copy, which may not include the owner */
     uint64_t frozen;
     uint64_t marked; /* copies that a repair has found to be strays */
 
     /* From the owner's merge_status. */
-    uint32_t pass; /* 0 if it has none */
+    uint32_t pass; /* 0 if no pass of a merge has begun */
     bool merged;   /* a merge has ended with the strays as they are now */
     char undecided[RECORD_ID_MAX + 1], blocked[RECORD_ID_MAX + 1];
 };
@@ -55,33 +66,34 @@ static inline bool duplicate_is_merged(const struct duplicate *d)
     return duplicate_is_contained(d) && d->merged;
 }
 
-/* *d borrows the player. */
+/* Reads the player's directory entry and copies from all shards. *d borrows `player`. */
 int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d);
 
-/* Continues the list of `florinctl shard duplicates` for a page, from the home shard on. Counts its
- * rows in *n, and writes them unless `w` is NULL. */
+/* Lists the next page of duplicates, as `florinctl shard duplicates` shows them. *at starts at the
+ * home shard. Sets *n to the number of rows, and writes the rows unless `w` is NULL. */
 int duplicates_list(struct shard_call *call, struct position *at, struct writer *w, unsigned *n);
 
-/* Contains the strays. Unless it has merged them, the owner gets their restrictions and is frozen
- * and suspended. An owner without a copy gets an empty one. If the directory names a stray, the
- * player gets another owner, so the caller must then begin an epoch. */
+/* Contains the duplicate, unless it is merged already. If the owner's shard has no copy, the player
+ * is created there without money. If the directory names a marked stray, the player gets another
+ * owner. The caller must then begin an epoch, which invalidates cached placements. */
 int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d);
 
 /* Makes all copies answer money requests with 503. Needs feature level 3. */
 int duplicate_suspend(const struct shard_call *call, const struct duplicate *d);
 
-/* Sends a step of COMMAND_MERGE, and appends its result to *reply, which may be NULL. *c has the
- * player. */
+/* Sends a step of COMMAND_MERGE to the shard, and appends the result to *reply, which may be NULL.
+ * The caller sets c->player; this function sets the type and the payload. */
 int duplicate_step(const struct shard_call *call, unsigned shard, struct command *c,
                    enum merge_step step, struct slice data, struct bytes *reply);
 
-/* Replaces `player` by the next one, on any shard, whom a merge has suspended; empty at the end. */
+/* Replaces `player` with the next id, on any shard, of an owner that has had a merge pass. Leaves
+ * `player` empty at the end. */
 int duplicate_next_merged(const struct shard_call *call, char player[static ID_MAX + 1]);
 
 /* Gives the owner each stray's self-exclusion, block and limits, where they are stricter. */
 int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d);
 
-/* Ends the owner's suspension, and records that it has merged the strays as they are now. */
+/* Ends the owner's suspension, and records which histories of the strays have been merged. */
 int duplicate_resume(const struct shard_call *call, const struct duplicate *d);
 
 /* Freezes the copy that the directory names. */

@@ -46,7 +46,7 @@ static uint64_t number(const struct value *map, const char *key)
     return value_is(v, VALUE_INTEGER) ? (uint64_t)v->integer : 0;
 }
 
-/* Takes a relayed response to GET /v1/cluster. Any other one leaves levels->active zero. */
+/* Parses a relayed response to GET /v1/cluster. Any other response leaves levels->active zero. */
 static bool receive_status(void *context, struct slice response)
 {
     struct shard_levels *levels = context;
@@ -73,7 +73,7 @@ static bool receive_status(void *context, struct slice response)
     return true;
 }
 
-/* Release 0.2.0 tells its members' versions only in its public API. */
+/* Relays GET /v1/cluster, because release 0.2.0 reports its members' versions nowhere else. */
 static int read_remote(struct exchange *x, unsigned shard, struct shard_levels *levels)
 {
     struct exchange request = {.method = "GET", .path = "/v1/cluster", .who = x->who};

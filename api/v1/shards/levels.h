@@ -6,19 +6,20 @@
 
 struct shard_levels {
     unsigned active;
-    unsigned supported;               /* by every member; 0: one is not connected */
-    uint64_t limiting_member;         /* a member that supports no more than that */
+    /* the level that all members support; 0: one is not connected */
+    unsigned supported;
+    uint64_t limiting_member;         /* a member that supports no higher level */
     char version[STATUS_VERSION_MAX]; /* of that member */
     uint64_t members[STATUS_MEMBERS_MAX];
     unsigned n_members;
 };
 
-/* Reads what one node of the shard knows: this node, for SHARD_LOCAL or its own shard. Other
- * shards may run any release. 0, or -1 with the problem. */
+/* Reads the levels as one node of the shard sees them. That node is this node for SHARD_LOCAL or
+ * its own shard. Other shards may run any release. Returns 0, or -1 with the problem. */
 int shard_levels_read(struct exchange *x, unsigned shard, struct shard_levels *levels);
 
-/* For a change of the catalogue, which every shard copies: 0 if all of them have this level, else
- * -1 and the problem. */
+/* Returns 0 if every shard has activated `level`, or else -1 with the problem. Every shard copies
+ * the catalogue, so a change of the catalogue must wait until all of them can apply it. */
 int shard_levels_require(struct exchange *x, unsigned level);
 
 #endif

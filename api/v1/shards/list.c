@@ -1,4 +1,5 @@
-/* GET /v1/shards. It answers even while shards are down, and says which. */
+/* GET /v1/shards: the shard map, and the health of each shard. Operators need the list most during
+ * an outage, so a shard that does not answer is shown as down and does not fail the request. */
 #include <stdio.h>
 
 #include "api/monitor/follow.h"
@@ -87,7 +88,7 @@ int handle_shard_list(struct exchange *x)
     }
     part.problem = &ignored;
     part.authoritative = true;
-    /* Without the home shard, this node's copy of the map has to do. */
+    /* If the home shard does not answer, the list uses this node's copy of the map. */
     if (call.shards != NULL && shards_load(&part) == 0) {
         has_home = shards_refresh(&part, SHARD_HOME) == 0 && part.topology != NULL;
         has_claims = has_home && claims_unswept(&part, TICKET_QUERY, &unswept) == 0;

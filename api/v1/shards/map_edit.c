@@ -54,7 +54,7 @@ int map_edit_commit(struct map_edit *edit, struct slice subject, const char *not
 
     bytes_release(&map);
     x->changed |= rc == 0;
-    /* The draft reaches the home shard even if its endpoints have just changed. */
+    /* The refresh uses the draft's endpoints, because the home shard's may have just changed. */
     current.topology = &edit->draft;
     if (rc != 0 || shards_refresh(&current, SHARD_HOME) != 0) {
         return -1;

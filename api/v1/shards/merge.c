@@ -1,4 +1,20 @@
-/* GET /v1/shards/duplicates and POST /v1/shards/duplicates/{id}/merge. */
+/* GET /v1/shards/duplicates and POST /v1/shards/duplicates/{id}/merge.
+ *
+ * This file drives the merge of a contained duplicate player (duplicates.h). The shards apply the
+ * steps, which statemachine/types/shard/merge.h defines. One pass of a merge does this:
+ * 1. It suspends the owner, seals the strays, and gives the owner the strays' restrictions.
+ * 2. It exports each stray's history in pages, and has the owner adopt each page. If the owner has
+ *    another outcome for an item, it sends the request's decision, or lists the difference.
+ * 3. It retires each stray after the stray's last page, which sets the stray's balances to zero.
+ * 4. If no difference is undecided, the owner books the counterparty's side of any records that a
+ *    restore has taken from the strays (MERGE_COVER), and resumes.
+ *
+ * If both copies have a deposit of 100, the owner a bet of 10 and the stray a bet of 30, the owner
+ * adopts the bet of 30 and ends at 60.
+ *
+ * A pass with an undecided difference leaves the owner suspended, and staff run another pass with
+ * their decisions. Every step is idempotent, so a transaction is adopted once however many passes
+ * run. A request does a part of a pass, and returns a signed cursor. */
 #include <sodium.h>
 #include <stdio.h>
 
@@ -12,9 +28,11 @@
 #include "statemachine/types/texts.h"
 
 enum { PAGE_MAX = 100, MERGE_CURSOR_BYTES = MERGE_KEY_MAX + 48 };
+/* The value of `stray` in struct merge during step 4. */
 enum { COVERING = SHARDS_MAX + 1 };
 
-/* In a list's cursor, in place of a shard. No shard can have this name. */
+/* Takes the place of a shard's name in the list's cursor during list_owners. No shard can have this
+ * name. */
 #define MERGED_PLAYERS "merged players"
 
 static int begin(struct exchange *x, struct shard_call *call)
@@ -67,14 +85,15 @@ static int list_duplicate(struct shard_call *call, const struct player_walk *wal
     }
     uint64_t strays = duplicate_strays(&d) | d.marked;
 
-    /* It is listed with its first stray. */
+    /* The walk meets each stray, so the player is listed only on the first stray's shard. */
     return (strays & -strays) != SHARD_BIT(walk->at->shard) || duplicate_is_merged(&d)
                ? 0
                : add_to_list(call, walk->context, &d);
 }
 
-/* Lists the owners that no stray leads to: those whose strays are gone, and merged ones with a
- * blocked undo. Returns 1 to pause, or 0 with *at at the start of the walk over the strays. */
+/* Lists the owners that the walk over the strays would miss: unmerged owners whose strays are gone,
+ * and merged owners with a blocked undo. Returns 1 to pause, -1, or 0 with *at at the start of the
+ * walk over the strays. */
 static int list_owners(struct shard_call *call, struct listing *listing, struct position *at)
 {
     unsigned reserve_ms = shard_call_left_ms(call) / 2;
@@ -120,7 +139,8 @@ int handle_duplicate_list(struct exchange *x)
     if (parameters_read(x, &parameter, 1) != 0 || begin(x, &call) != 0) {
         return -1;
     }
-    /* A pair has no empty half, so the start of a shard is written as its name after "home". */
+    /* The cursor is the pair of a shard's name and the last player. Neither half of a pair may be
+     * empty, so the start of a shard is written as the pair of "home" and that shard's name. */
     if (after.first[0] != '\0' && call.topology != NULL) {
         bool starts = strcmp(after.first, SHARD_HOME_NAME) == 0;
 
@@ -156,16 +176,16 @@ int handle_duplicate_list(struct exchange *x)
     return 0;
 }
 
-/* One request of a merge. It does what fits in half of its time. */
+/* The state of one request of a merge. The request stops after about half of its time. */
 struct merge {
     struct exchange *x;
     struct shard_call call;
     struct duplicate d;
     struct slice reason;
     const struct value *decisions;
-    unsigned stray; /* whose turn it is; SHARD_NONE before the first, COVERING after the last */
-    uint32_t pass;  /* 0 if the player was merged already */
-    struct bytes position; /* of its export, encoded, or of MERGE_COVER */
+    unsigned stray;        /* the shard being exported; SHARD_NONE at first, COVERING at the end */
+    uint32_t pass;         /* 0 if the player was merged already */
+    struct bytes position; /* encoded: of the stray's export, or of MERGE_COVER */
     bool ended;
     bool undecided; /* this request or an earlier one has listed a difference */
     uint64_t counts[ADOPTION_RESULTS], n_decided;
@@ -179,7 +199,8 @@ static struct command staff_command(const struct merge *m)
                             .reason = m->reason};
 }
 
-/* Returns 1 if the item is decided now, else 0 or -1. */
+/* Sends the request's decision about the item. Returns 1 if the owner accepted it, 0 if there is no
+ * decision or the owner refused it, or -1. */
 static int decide(struct merge *m, struct difference *d)
 {
     struct command c = staff_command(m);
@@ -218,7 +239,8 @@ static int list_difference(struct merge *m, const struct difference *d)
     return rc;
 }
 
-/* Sends the request's decision, or lists the item. The owner notes the first for `verify`. */
+/* Sends the request's decision about the item, or else lists the item. The owner records the first
+ * undecided item of a pass, so that `verify` can report it. */
 static int handle_difference(struct merge *m, const struct merge_item *item, const struct record *r)
 {
     struct difference d = difference_of(item, r);
@@ -241,7 +263,8 @@ static int send_items(struct merge *m, struct slice items, struct bytes *results
                           MERGE_ADOPT, items, results);
 }
 
-/* The item's payment may have been decided since its page was sent. Replaces *result. */
+/* Offers an item again that waits for a decision about its payment. That payment may be on the same
+ * page, and so may have just been decided. Replaces *result. */
 static int send_again(struct merge *m, const struct merge_item *item, uint8_t *result)
 {
     struct bytes again = {0};
@@ -287,7 +310,7 @@ static void begin_next_stray(struct merge *m)
     }
 }
 
-/* Moves one page. After the stray's last one, retires it. */
+/* Has the owner adopt the stray's next page. After the last page, retires the stray. */
 static int advance(struct merge *m)
 {
     struct command c = {.player = m->d.player};
@@ -315,7 +338,9 @@ static int start(struct merge *m)
 {
     begin_next_stray(m);
     if (duplicate_is_merged(&m->d)) {
-        return 0; /* it books nothing, but still retires a stray that was restored */
+        /* Such a pass needs no suspension, but still retires a stray that a restore has brought
+         * back. */
+        return 0;
     }
     if (duplicate_suspend(&m->call, &m->d) == 0) {
         struct duplicate now;
@@ -334,8 +359,8 @@ static int start(struct merge *m)
     return -1;
 }
 
-/* Covers a page of what the strays have lost. The resumption comes last, so `verify` fails until a
- * merge has ended. */
+/* Runs one page of MERGE_COVER, and resumes the owner after the last page. The owner resumes last,
+ * so that `verify` fails until the merge is complete. */
 static int finish(struct merge *m)
 {
     struct bytes data = {0};
@@ -355,9 +380,9 @@ static int finish(struct merge *m)
     return m->ended ? duplicate_resume(&m->call, &m->d) : rc;
 }
 
-/* A cursor is the hex of a u8 stray, a u8 undecided, a u32 pass, a position, and a keyed hash of
- * these, the player, its copies and the epoch. With the cursor of another player or of a lost
- * history, a merge would skip records. */
+/* A cursor is the hex of a u8 stray, a u8 undecided, a u32 pass, a position, and a keyed hash. The
+ * hash covers those fields, the player, the set of copies and the epoch. It rejects the cursor of
+ * another player or from before a repair, with which the merge would skip records. */
 static void sign_cursor(const struct merge *m, struct slice data,
                         uint8_t out[static crypto_generichash_BYTES_MIN])
 {

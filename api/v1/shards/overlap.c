@@ -18,8 +18,9 @@ static void note(struct finding *f, unsigned shard, uint64_t first_seq, bool is_
     }
 }
 
-/* The last record before the player's creation. A restore keeps all that precedes its first
- * missing record, so that one must be missing. */
+/* Sets *seq to the last record before the player's creation. A creation has no seq of its own, and
+ * a restore keeps everything that precedes its first omitted record. So a restore must omit that
+ * earlier record in order to lose the player. */
 static int find_creation(const struct shard_call *call, unsigned shard, struct slice player,
                          uint64_t *seq)
 {
@@ -39,12 +40,12 @@ static int find_creation(const struct shard_call *call, unsigned shard, struct s
     return rc;
 }
 
-/* The copy to give up is on a restored shard, and if possible not the directory's. */
+/* Chooses the copy to give up: one on a restored shard, and if possible a stray. */
 static int note_player(struct repair *r, const struct duplicate *d)
 {
     uint64_t strays = duplicate_strays(d) & r->restored, copies = d->copies & r->restored;
     uint64_t set = strays != 0 ? strays : copies, seq = UNKNOWN_SEQ;
-    /* Without such a copy, the directory has gone back. */
+    /* If no copy is on a restored shard, it is the home shard's directory that has gone back. */
     unsigned shard = set != 0 ? (unsigned)(63 - __builtin_clzll(set)) : SHARD_HOME;
 
     if (set != 0 && find_creation(&r->edit.call, shard, d->player, &seq) != 0) {
@@ -65,7 +66,8 @@ static int visit_player(struct shard_call *call, const struct player_walk *walk,
     return duplicate_is_merged(&d) ? 0 : note_player(walk->context, &d);
 }
 
-/* The walk is at the start of the page that has the holding's record. */
+/* Finds the seq of the holding's record. The search starts at *at, which is the start of the page
+ * that has the record. */
 static int find_record(const struct shard_call *call, const struct position *at,
                        const struct holding *holding, uint64_t *seq)
 {
@@ -144,7 +146,8 @@ static int check_players(struct repair *r)
     return 0;
 }
 
-/* A conflict between two shards that kept running is staff's to retract. */
+/* Reads only the restored shards. A conflict between two shards that kept running is not the
+ * restore's doing, and staff resolve it by retracting a payment or grant. */
 static int check_ids(struct repair *r)
 {
     struct shard_call call = r->edit.call;

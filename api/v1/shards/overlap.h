@@ -1,16 +1,22 @@
-/* The check before a repair at feature level 4: no player, payment or grant is on two shards.
+/* The check with which a repair begins from feature level 4 on: no player, payment or grant may be
+ * on two shards.
  *
- * It writes nothing. Functions return 0, or -1 with the request's problem set. */
+ * Shards that were restored from different histories can each have such an id. Lower levels admit
+ * those shards and leave a merge to staff. Level 4 instead fails the repair before it writes
+ * anything, and tells the operator which shard to restore again, and to which point.
+ *
+ * Worker threads. Functions return 0, or -1 with the request's problem set. */
 #ifndef FLORIN_V1_SHARD_OVERLAP_H
 #define FLORIN_V1_SHARD_OVERLAP_H
 
 #include "api/v1/shards/repair.h"
 
-/* Continues STAGE_CHECK_PLAYERS or STAGE_CHECK_IDS. At their end it fails if they found something,
- * and names the last point of a restored shard that lacks all of it. */
+/* Continues STAGE_CHECK_PLAYERS or STAGE_CHECK_IDS. If either has found an overlap, the end of the
+ * second stage fails. The problem then names a shard and, if known, the last seq at which that
+ * shard had none of its overlaps. */
 int overlap_check(struct repair *r);
 
-/* Fails for a duplicate that has come about since that check. */
+/* Fails the repair because of a duplicate player who has appeared since the check. Returns -1. */
 int overlap_reject_player(struct repair *r, const struct duplicate *d);
 
 #endif

@@ -1,8 +1,20 @@
 /* POST /v1/shards/repair: makes the shards agree again, and readmits those that were restored.
  *
- * Every repair does all stages, because no shard can tell what another has lost. A request does a
- * bounded part and returns a cursor. A restored shard keeps its restrictions until the admission
- * gives it a map with its cluster_id. */
+ * A restored shard has lost recent changes that other shards may remember, such as catalogue rows,
+ * directory entries and handovers. The shard stays restricted until it gets a map with its own
+ * cluster_id. A repair gives it that map only after the shards agree. The stages are:
+ *
+ *   STAGE_CATALOGUE   gives all shards one map, level and catalogue (repair_catalogue.c);
+ *                     from level 4 on, only after the check of overlap.h
+ *   STAGE_PLAYERS     enters every player in the directory, and contains duplicates;
+ *                     from level 4 on, a duplicate fails the repair instead
+ *   STAGE_PAYMENTS    commits every handover again, and enters the payments' players
+ *   STAGE_ADMISSION   begins an epoch whose map has every shard's cluster_id
+ *   STAGE_CONFLICTS   freezes the players who share a payment or grant (conflicts.h)
+ *
+ * Every repair runs all stages, because no shard can tell what another has lost. Each request does
+ * a bounded part of one stage and returns a cursor. The cursor has a fingerprint of the cluster
+ * ids, so the repair starts over if a shard is restored in the middle. */
 #include "api/v1/shards/repair.h"
 
 #include <sodium.h>
@@ -20,11 +32,12 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
 
-/* How far before the repair's start the tail begins. It allows for clocks that differ. */
+/* With tail_only, the search for conflicts begins this long before the repair's start. The margin
+ * allows for clocks that differ. */
 enum { TAIL_MS = 15 * 60 * 1000 };
 
-/* Flips a bit of the fingerprint, so that a node of an earlier release starts over, and reads all.
- */
+/* Toggles the bit of the fingerprint that stands for tail_only. A node of an earlier release then
+ * sees a wrong fingerprint, starts the repair over, and reads all records. */
 static void mark_tail(uint8_t fingerprint[static FINGERPRINT_BYTES])
 {
     fingerprint[0] ^= 1;
@@ -44,7 +57,7 @@ void repair_limit_to_tail(struct repair *r, const struct shard_levels *levels)
     r->tail_only = tail_only;
 }
 
-/* A repair's epoch is its Unix time in seconds. */
+/* A repair's epoch is at least its Unix time in seconds, and so tells when the repair began. */
 uint64_t repair_since_ms(const struct repair *r)
 {
     uint64_t now_ms = time_now_ms(), epoch_ms = UINT64_C(1000) * r->cursor.epoch;
@@ -130,8 +143,9 @@ static int recover_players(struct repair *r)
     return rc;
 }
 
-/* An unallocated payment has placed the player that it names, who may not exist. This follows
- * the players of all shards, because the payment may have moved away from one who does. */
+/* Enters in the directory the players whom the shard's unallocated payments name. Such a payment
+ * has placed its player, who may not exist. This runs after STAGE_PLAYERS, so that a player who
+ * does exist is entered with the right shard, even if the payment has moved to another. */
 static int enter_payees(struct repair *r, unsigned shard)
 {
     struct query q = {QUERY_UNALLOCATED, .seq = UNALLOCATED_ANY, .limit = DIRECTORY_PAGE_MAX};

@@ -1,5 +1,5 @@
-/* The state of one request of a repair. Functions return 0, or -1 with the request's problem set.
- */
+/* The state of one request of a repair, which repair.c describes. One worker thread. Functions that
+ * return int return 0, or -1 with the request's problem set. */
 #ifndef FLORIN_V1_SHARD_REPAIR_H
 #define FLORIN_V1_SHARD_REPAIR_H
 
@@ -14,28 +14,34 @@ struct repair {
     struct shard_status status[SHARDS_MAX + 1];
     uint64_t restored; /* a set of shards */
     struct catalogues catalogues;
-    struct shard_map newest; /* of those in the catalogues */
+    struct shard_map newest; /* the newest map in any shard's catalogue */
 
     struct repair_cursor cursor; /* it starts over if a shard is restored in the middle */
-    bool tail_only;              /* see repair_limit_to_tail; the cursor's fingerprint keeps it */
+    bool tail_only;              /* see repair_limit_to_tail; kept in the fingerprint */
     uint64_t n_players, n_frozen;
     struct bytes conflicts; /* texts: the ids of payments and grants */
 };
 
-/* Changes nothing while a rival answers. Leaves the stage to be repeated after it has learned of
- * further shards, or has raised a level, which may have changed the map. At level 4 it first
- * leads to the check of overlap.h, and does its work in STAGE_CHECKED. */
+/* Runs STAGE_CATALOGUE or STAGE_CHECKED, and sets the cursor's next stage. Fails without a change
+ * if a rival answers (rivals.h).
+ *
+ * The next stage is STAGE_CATALOGUE again if this call has learned of further shards, or has raised
+ * a shard's level, which may have changed the map. From level 4 on, STAGE_CATALOGUE only leads to
+ * the check of overlap.h, and the writes follow in STAGE_CHECKED. */
 int repair_catalogue(struct repair *r);
 
-/* Before the check; `levels` is indexed by shard. At level 4, shards whose own maps have one epoch
- * all continue histories that were admitted together, and that gave no id to two players. So if
- * some of them were restored, the search for conflicts needs only the newest records. */
+/* Decides, before the check, whether the search for conflicts can skip all but the newest records.
+ * `levels` is indexed by shard.
+ *
+ * It can if a shard was restored, all shards are at level 4 or later, and their own maps have the
+ * same epoch. The shards then continue histories that were admitted together, and those histories
+ * gave no id to two players. */
 void repair_limit_to_tail(struct repair *r, const struct shard_levels *levels);
 
-/* The `since_ms` of conflicts_walk. */
+/* The `since_ms` for conflicts_walk: 0 unless r->tail_only. */
 uint64_t repair_since_ms(const struct repair *r);
 
-/* Stores the draft, and gives the catalogue to every shard. */
+/* Stores the draft map with a new epoch, and copies the catalogue to every shard. */
 int repair_begin_epoch(struct repair *r);
 
 #endif

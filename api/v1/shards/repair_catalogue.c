@@ -1,4 +1,10 @@
-/* The first stage of a repair: one shard map, feature level and catalogue for all shards. */
+/* The first stage of a repair: one shard map, feature level and catalogue for all shards.
+ *
+ * The home shard may itself be restored, so its map is not trusted. The stage reads every shard's
+ * catalogue, adds any shards that the home shard has forgotten, and looks for rivals at every
+ * endpoint in any map. It then raises all shards to the highest level among them, merges the
+ * catalogues, and begins an epoch. That epoch's map omits the cluster_id of each restored shard,
+ * which therefore stays restricted until the admission. */
 #include <sys/param.h>
 
 #include "api/codec/time.h"
@@ -10,7 +16,8 @@
 #include "statemachine/base/generation.h"
 #include "statemachine/types/level.h"
 
-/* Above the epochs of all shards and, by the clock, those that only a backup remembers. */
+/* An epoch above that of every shard. It is at least the Unix time in seconds, so that it also
+ * exceeds epochs that only a backup remembers. */
 static uint32_t next_epoch(const struct repair *r)
 {
     uint32_t epoch =
@@ -54,8 +61,9 @@ static int compare_maps(struct repair *r)
     return 0;
 }
 
-/* Tries the endpoints that any shard has for this one. Leaves in r->newest those that lead to it,
- * preferably its own, or else the draft's. */
+/* Looks for a rival at each list of endpoints that any map has for this shard. Sets the shard's
+ * endpoints in r->newest to a list at which the shard has answered, preferably the list that
+ * r->newest already has. If no list has answered, it takes the draft's. */
 static int check_endpoints(struct shard_call *call, unsigned shard, void *context)
 {
     struct repair *r = context;
@@ -106,7 +114,8 @@ static int read_levels(struct repair *r, struct shard_levels levels[static SHARD
     return (int)level;
 }
 
-/* A backup from before an upgrade would ignore claims and handovers. Returns 1 if it raised one. */
+/* Raises every shard to `level`, the home shard last. A shard that was restored from before an
+ * upgrade would otherwise ignore claims and handovers. Returns 1 if it raised any, 0, or -1. */
 static int raise_levels(struct repair *r, const struct shard_levels *levels, unsigned level)
 {
     struct command upgrade;
@@ -123,7 +132,8 @@ static int raise_levels(struct repair *r, const struct shard_levels *levels, uns
     return raised;
 }
 
-/* A replaced cluster that returned would drop all that its successor has booked. */
+/* Moves on to the check of overlap.h, unless a cluster has been replaced as its shard. Admitting
+ * such a cluster again would drop all that its successor has booked. */
 static int begin_check(struct repair *r)
 {
     for (unsigned shard = SHARD_HOME; shard <= r->edit.draft.map.count; shard++) {

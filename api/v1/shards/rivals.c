@@ -9,7 +9,8 @@ enum { PROBE_MAX_MS = 3000 };
 
 enum probe { PROBE_SILENT, PROBE_SAME, PROBE_RIVAL, PROBE_BUSY };
 
-/* Two restores of one backup share their cluster_id, and differ once one of them is repaired. */
+/* Two restores of one backup share their cluster_id. Once one of them is repaired, the flag
+ * `restored` tells them apart. */
 static enum probe probe(const struct shard_call *call, unsigned shard,
                         const struct shard_status *status, struct shard_status *found)
 {

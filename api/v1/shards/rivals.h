@@ -1,12 +1,14 @@
-/* Finds a second cluster that claims to be a shard, such as the original of a restored copy. */
+/* Finds rivals. A rival is a second cluster that answers as a shard, such as the original of a
+ * restored copy. If both stayed in service, each would book the same players' money, so a repair or
+ * a change of endpoints fails while a rival answers. Worker threads; the call blocks. */
 #ifndef FLORIN_V1_SHARD_RIVALS_H
 #define FLORIN_V1_SHARD_RIVALS_H
 
 #include "api/shard/status.h"
 
-/* Tries each of the endpoints, within half of the call's time. Returns -1 with the problem set if
- * one answers as the shard and is not the cluster of *status. Otherwise returns 1 if that cluster
- * answered, else 0. */
+/* Probes each of the comma-separated endpoints, within half of the call's time. Returns 1 if the
+ * cluster of *status answered, and 0 if nobody did. Returns -1 with the problem set if a rival
+ * answered, or if a probe proved nothing because of overload or a pending DNS lookup. */
 int rivals_check(const struct shard_call *call, unsigned shard, struct slice endpoints,
                  const struct shard_status *status);
 
