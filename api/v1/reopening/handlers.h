@@ -1,4 +1,4 @@
-/* The routes that return a restored cluster to service. See route.h for the contract. */
+/* The routes that return a restored cluster to service. Handlers follow api/request/route.h. */
 #ifndef FLORIN_V1_REOPENING_HANDLERS_H
 #define FLORIN_V1_REOPENING_HANDLERS_H
 

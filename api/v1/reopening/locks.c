@@ -7,7 +7,7 @@
 #include "api/v1/reopening/own_shard.h"
 #include "statemachine/types/reopening/rejection.h"
 
-/* The audit log tells these locks from others by their reason, so it must not change. */
+/* An opening recognizes its locks in the audit log by this reason, so the text must not change. */
 static const char lock_reason[] =
     "After a restore, the order of resent transactions may have changed this player's cash. "
     "Do not unlock until finance has checked it.";
@@ -83,7 +83,8 @@ static int had_bonus(struct exchange *x, const char *player)
 }
 
 struct lock_history {
-    uint64_t locked, unlocked; /* the last audit events: of an opening's lock, of any unlock */
+    /* The numbers of the last audit event of an opening's lock, and of the last unlock. */
+    uint64_t locked, unlocked;
 };
 
 static void note_update(void *context, const struct action *event)
@@ -97,7 +98,8 @@ static void note_update(void *context, const struct action *event)
     }
 }
 
-/* Also counts a lock that an opening has set. Another lock does not count: whoever lifts that one
+/* Whether the player needs a lock and lacks it. If an opening has already locked the player, adds
+ * the player to l->set. A lock with another reason does not count, because whoever lifts that lock
  * would not learn that the cash is in doubt. */
 static int lacks_lock(struct locks *l, const char *player)
 {
@@ -199,6 +201,7 @@ int locks_pass(struct locks *l, bool apply)
         return -1;
     }
     ticket_release(held);
+    /* The pass uses stale reads, so this node must first catch up with the leader. */
     if (reads_await_seq(l->x, head.seq) != 0 || reads_await_audit(l->x) != 0) {
         return -1;
     }

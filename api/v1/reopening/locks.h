@@ -1,8 +1,14 @@
-/* Locks the withdrawals of the players whose cash may depend on the order of resent transactions:
- * those who are in the list of waived transactions and have had a bonus. The cause in the list does
- * not tell, because a failed check hides `bonus_active`.
+/* Locks, when a restored cluster opens, the withdrawals of players whose cash may be wrong.
  *
- * A player who is locked for another reason is locked again, so that the timeline has both reasons.
+ * After a restore, providers resend the lost transactions in any order. With a bonus, the order
+ * decides whether a stake and its win are cash or bonus funds: a win of 500 may come out as cash
+ * although it first went into the bonus. The lock keeps the player from withdrawing such cash until
+ * finance has checked it.
+ *
+ * A player is locked who is in the list of waived transactions and has ever had a bonus. The cause
+ * in the list is ignored, because another failed check hides the cause `bonus_active`. A player who
+ * is already locked for another reason is locked again, so that the timeline has both reasons.
+ *
  * Needs feature level 4. One worker thread; functions that return int return 0, or -1 with the
  * problem set. */
 #ifndef FLORIN_REOPENING_LOCKS_H
@@ -14,13 +20,14 @@ struct locks {
     struct exchange *x;
     uint64_t from_seq; /* the next pass reads the list from this record on */
     unsigned missing;  /* the locks that the last pass found missing */
-    void *set;         /* a GHashTable: the names of the players who have such a lock */
+    void *set;         /* a GHashTable of the players found or made locked by an opening */
 };
 
 void locks_init(struct locks *l, struct exchange *x);
 void locks_release(struct locks *l);
 
-/* Examines what has been listed since the last pass and, if `apply`, sets the missing locks. */
+/* Examines the transactions that have been listed since the last pass, and counts the missing
+ * locks. If `apply`, also sets those locks. */
 int locks_pass(struct locks *l, bool apply);
 
 unsigned locks_count(const struct locks *l);

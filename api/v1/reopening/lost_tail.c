@@ -1,6 +1,6 @@
-/* Each restore leaves an audit event that has the time of the restored state. If that state was
- * itself still closed, the earlier tail has not been booked either, and so the earlier time counts.
- */
+/* Each restore leaves an audit event with the time of the restored state. That state may itself
+ * have been still closed after an earlier restore, whose lost tail is then missing too. The lost
+ * tail therefore begins at the earliest restore since the last opening. */
 #include "api/v1/reopening/lost_tail.h"
 
 #include <sys/param.h>
@@ -11,7 +11,7 @@
 struct search {
     struct exchange *x;
     uint64_t from_ms; /* UINT64_MAX: no restore has closed the cluster */
-    uint64_t opening; /* the number of the last audit event that opened it, as far as seen */
+    uint64_t opening; /* the number of the latest audit event of an opening seen so far */
     bool failed;
 };
 

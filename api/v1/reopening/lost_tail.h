@@ -1,11 +1,12 @@
-/* When the lost tail of a cluster that is not open begins. Worker threads. */
+/* Finds when the lost tail of a restored cluster begins. Providers and gateways must resend their
+ * transactions from that time on. Worker threads. */
 #ifndef FLORIN_REOPENING_LOST_TAIL_H
 #define FLORIN_REOPENING_LOST_TAIL_H
 
 #include "api/request/exchange.h"
 
 /* Writes the member `lost_tail_from`, if this node's state has a restore that was not followed by
- * an opening. It needs no quorum. */
+ * an opening. Reads only this node's state, and so needs no quorum. */
 void lost_tail_put(struct exchange *x);
 
 #endif

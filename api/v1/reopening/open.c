@@ -1,4 +1,16 @@
-/* POST /v1/cluster/open. At feature level 3 it opens the cluster; below, only this node. */
+/* POST /v1/cluster/open: returns a restored cluster to service, or begins its resend phase.
+ *
+ * What an opening does depends on the feature level:
+ * - Below level 3 the phase is not replicated, so the request opens only this node.
+ * - From level 3 on, one command opens the whole cluster.
+ * - From level 4 on, the request first locks the withdrawals of players whose cash is in doubt
+ *   (locks.h). Resent transactions may still be arriving, so it repeats its pass over the list
+ *   until a pass finds no lock missing.
+ * - From level 5 on, the command carries the seq from which the list is unchecked. The ledger
+ *   rejects the command as stale if an unlocked player has been listed since, and the request makes
+ *   another pass.
+ *
+ * docs/operating/reopening.md has the procedure. */
 #include <stdio.h>
 
 #include "api/request/closed.h"
@@ -9,7 +21,7 @@
 #include "api/v1/reopening/locks.h"
 #include "statemachine/types/command_spec.h"
 
-enum { PASSES_MAX = 20 }; /* over a list that keeps growing */
+enum { PASSES_MAX = 20 }; /* bounds the passes over a list that keeps growing */
 
 static int run(struct exchange *x, struct command *c)
 {
@@ -43,13 +55,15 @@ static int reject(struct exchange *x, enum verdict verdict, const char *detail)
     return -1;
 }
 
-/* `unchecked_seq` is 0, or as in phase.h. */
+/* `unchecked_seq` is the first record that the locks' last pass has not seen. With 0, the opening
+ * does not depend on the list. */
 static int open_cluster(struct exchange *x, enum opening opening, const struct reopening *before,
                         uint64_t unchecked_seq)
 {
     uint8_t payload[OPENING_CHECKED_BYTES] = {(uint8_t)opening};
 
-    /* Until the cluster has decided a phase, another node may be closed locally. */
+    /* The command is skipped only if this very cluster has been opened before. Until the cluster
+     * has decided a phase, another node may be closed locally. */
     if (before->phase == CLUSTER_OPEN && strcmp(before->cluster, x->api->phase->cluster_id) == 0) {
         return 0;
     }
@@ -58,16 +72,18 @@ static int open_cluster(struct exchange *x, enum opening opening, const struct r
                                                               unchecked_seq ? sizeof payload : 1}});
 }
 
-/* Level 4 cannot make the opening depend on the list. A transaction that is listed between the
- * last pass and the opening is left to the pass after it. */
+/* At level 4 the opening cannot depend on the list. A transaction that is listed between the last
+ * pass and the opening gets its lock from one more pass after the opening. */
 static int lock_and_open(struct locks *l, enum opening opening, const struct reopening *before)
 {
     struct exchange *x = l->x;
     bool is_checked = ask_view(x->api->gate).feature_level >= FEATURE_LEVEL_5;
-    /* Then a lock would be in the way of the withdrawals that are still to be booked. */
+    /* Such an opening will be rejected, so it sets no locks. They would stop the resent withdrawals
+     * that are still to be booked. */
     bool is_unresolved = opening == OPENING_PLAIN && (before->unresolved > 0 || before->overflowed);
 
-    if (before->phase == CLUSTER_OPEN) { /* staff may have unlocked players, so it only counts */
+    /* Staff may have unlocked players since the opening, so a repeat only counts the locks. */
+    if (before->phase == CLUSTER_OPEN) {
         return open_cluster(x, opening, before, 0) != 0 ? -1 : locks_pass(l, false);
     }
     for (unsigned passes = 0; passes < PASSES_MAX; passes++) {
@@ -131,7 +147,8 @@ int handle_cluster_open(struct exchange *x)
     if (x->api->phase == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
-    /* This node's feature level decides what the opening does, and an upgrade is an audit event. */
+    /* This node's feature level decides what the opening does. An upgrade is an audit event, so
+     * waiting for the last audit event brings that level up to date. */
     if (reads_await_audit(x) != 0 || closed_read_phase(x, &before, &replicated) != 0) {
         return -1;
     }

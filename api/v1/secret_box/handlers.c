@@ -1,3 +1,11 @@
+/* Shows and rotates the secret box key, under which the ledger stores secrets such as a dialect's
+ * credentials.
+ *
+ * A node encrypts with the first key of its secret_box_file, and decrypts with any of them. GET
+ * /v1/secret-box tells which keys are still needed. POST /v1/secret-box/reencrypt encrypts each
+ * stored secret again with the first key, after which the older keys can be removed. It skips the
+ * secrets that already use that key, so an unfinished request can be repeated.
+ * docs/operating/secret-box.md has the procedure. */
 #include "api/v1/secret_box/handlers.h"
 
 #include "api/auth/signature.h"
@@ -27,8 +35,9 @@ int handle_secret_box(struct exchange *x)
     return 0;
 }
 
-/* A node without the key could not check the new ciphertexts, and one that encrypts with another
- * key would store secrets behind the command's back. */
+/* Requires that every node encrypts with this node's first key. A node without that key could not
+ * decrypt the new ciphertexts. A node that encrypts with another key could store new secrets under
+ * that key during or after the run. */
 static int check_nodes(struct exchange *x, const struct survey *survey)
 {
     char id[KEY_ID_LEN + 1];
@@ -59,7 +68,8 @@ struct run {
     uint64_t reencrypted;
 };
 
-/* Stops at half of the request's time, which leaves the rest for the other shards. */
+/* Encrypts one secret again. Stops the visit after half of the request's time, which leaves the
+ * rest for pushing the changes to the other shards. */
 static int reencrypt(const struct opened_secret *secret, void *context)
 {
     struct run *run = context;

@@ -64,7 +64,7 @@ int survey_secrets(struct exchange *x, struct survey *survey)
 }
 
 struct key_use {
-    unsigned encrypting, holding; /* nodes */
+    unsigned encrypting, holding; /* numbers of nodes */
     bool known;                   /* this node has the key, and so could count its secrets */
     unsigned secrets;
     bool needed;
@@ -97,7 +97,7 @@ static struct key_use key_use(const struct keyring *ring, const struct survey *s
     return use;
 }
 
-/* Writes the key unless *seen lists it. Returns false if it is needed and a node lacks it. */
+/* Writes the key unless *seen lists it. Returns false if the key is needed and a node lacks it. */
 static bool put_key(struct exchange *x, const struct survey *survey, struct slice id,
                     struct bytes *seen)
 {

@@ -15,10 +15,10 @@ struct surveyed_node {
 struct survey {
     struct surveyed_node nodes[SHARDS_MAX * STATUS_MEMBERS_MAX];
     unsigned n_nodes;             /* 0 if the cluster has no roster and needs none */
-    struct secret_counts secrets; /* each the highest of any shard */
+    struct secret_counts secrets; /* each count is the highest of any shard */
 };
 
-/* Both need every shard. Zero the survey first. */
+/* Both fail unless every shard answers. Zero the survey first. */
 int survey_nodes(struct exchange *x, struct survey *survey);
 int survey_secrets(struct exchange *x, struct survey *survey);
 

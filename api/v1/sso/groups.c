@@ -2,7 +2,8 @@
 
 enum { NAMES_TEXT_MAX = 90 };
 
-/* A name may itself have dots, as a URL or a client id does. */
+/* A claim's name may itself have dots, as a URL or a client id does, so `path` cannot simply be
+ * split at each dot. */
 /* NOLINTNEXTLINE(misc-no-recursion): a tree's depth is bounded */
 const struct value *groups_find(const struct value *claims, struct slice path)
 {
@@ -23,7 +24,8 @@ const struct value *groups_find(const struct value *claims, struct slice path)
     return nested;
 }
 
-/* Its base is NULL if the member names no group. ZITADEL lists a role's organizations under it. */
+/* The group that a member of `groups` names; its base is NULL if there is none. ZITADEL sends an
+ * object with a member for each role, and lists the role's organizations under that member. */
 static struct slice name_of(const struct value *groups, const struct value *member)
 {
     if (groups->kind == VALUE_LIST) {

@@ -1,3 +1,15 @@
+/* Single sign-on for staff, through an OpenID Connect identity provider.
+ *
+ * 1. An operator links a person's subject to a principal (POST /v1/sso/links). This creates a key
+ *    of kind `sso`, whose id is a hash of the issuer and the subject.
+ * 2. POST /v1/sso/start returns the URL at which the person authenticates (oidc.h).
+ * 3. POST /v1/sso/finish verifies the person's ID token, and derives a role and rights from the
+ *    person's groups (settings.h). It then gives the key those rights, a new secret and an expiry,
+ *    and returns the secret as an ordinary credential.
+ *
+ * Later requests thus need no call to the identity provider. A person has at most one session,
+ * because each sign-on replaces the secret. The ledger accepts only a sign-on that began after the
+ * previous one, which bars a replay: see statemachine/rules/staff/rules_sign_on.h. */
 #include "api/v1/sso/handlers.h"
 
 #include <sodium.h>
@@ -49,7 +61,8 @@ static int with_settings(struct exchange *x, step_fn *step, void *request)
     return rc;
 }
 
-/* Anyone can cause an outbound call, so only a few workers may wait for one. */
+/* These routes need no key, so anyone can cause a call to the identity provider. Each address has a
+ * rate limit, and only a few workers may wait for such a call at a time. */
 static int run_limited(struct exchange *x, step_fn *step, void *request)
 {
     static const struct limiter_rule rule = {.burst = 200, .interval_ns = 200000000};
@@ -122,7 +135,7 @@ int handle_sso_start(struct exchange *x)
     return read_callback(x, 1, &callback) != 0 ? -1 : run_limited(x, start, &callback);
 }
 
-/* Only the issuer and the subject together identify a person for good. */
+/* A subject is unique only at its issuer, so the key's id is a hash of both. */
 static void make_key_id(const char *issuer, struct slice subject, char id[static ID_MAX + 1])
 {
     uint8_t hash[KEY_HASH_BYTES];
@@ -136,7 +149,7 @@ static void make_key_id(const char *issuer, struct slice subject, char id[static
     snprintf(id, ID_MAX + 1, "sso-%s", sodium_bin2hex(hex, sizeof hex, hash, sizeof hash));
 }
 
-/* Leaves the map open. */
+/* Writes the key as a map, which it leaves open. */
 static int write_key(struct exchange *x, struct slice id)
 {
     struct ticket *held;
@@ -152,8 +165,9 @@ static int write_key(struct exchange *x, struct slice id)
     return 0;
 }
 
-/* Sets x->who.name, given the key and the role. Only an operator can tell whether a subject already
- * has keys. Under a second name, their holder could approve their own requests. */
+/* Sets x->who.name to the principal that x->who.key is linked to. A subject without a link is
+ * refused, because only an operator can tell whether that person already has keys. Under a second
+ * name, the person could approve their own requests. */
 static int find_principal(struct exchange *x, struct slice subject)
 {
     struct ticket *held;

@@ -1,4 +1,4 @@
-/* Single sign-on in /v1. A person is one key of kind `sso`; see rules_sign_on.h. */
+/* The routes of single sign-on, which handlers.c describes. Handlers follow api/request/route.h. */
 #ifndef FLORIN_SSO_HANDLERS_H
 #define FLORIN_SSO_HANDLERS_H
 

@@ -23,7 +23,8 @@ static struct slice member_text(const json_t *object, const char *name)
     return slice_of(json_string_value(json_object_get(object, name)));
 }
 
-/* Only public-key algorithms: anyone could compute an HMAC with a published key. */
+/* The key type for an algorithm, or NULL if the algorithm is not accepted. Only public-key
+ * algorithms are, because anyone could compute an HMAC with a published key. */
 static const char *key_type_of(struct slice algorithm)
 {
     static const char *const types[][2] = {
@@ -48,7 +49,7 @@ static bool key_fits(const json_t *key, const json_t *header)
            (id.len == 0 || slice_equal(id, member_text(key, "kid"))) &&
            (algorithm.len == 0 || slice_equal(algorithm, member_text(header, "alg"))) &&
            (strcmp(type, "RSA") != 0 || member_text(key, "n").len >= RSA_MODULUS_TEXT_MIN) &&
-           json_object_get(key, "keys") == NULL; /* libjose would take it for a set */
+           json_object_get(key, "keys") == NULL; /* libjose would take such a key for a key set */
 }
 
 /* libjose's default handler prints to standard error. */
@@ -85,7 +86,8 @@ static int check_signature(const json_t *jws, struct slice key_set, struct probl
     return refuse(problem, "has a signature that matches none of the provider's keys");
 }
 
-/* Beside other audiences, `azp` must say that the token was issued to Florin. */
+/* The token must name Florin as an audience, and any other audience must be trusted. With several
+ * audiences, `azp` must say that the token was issued to Florin. */
 static int check_audience(const struct value *claims, const struct id_token_expected *expected,
                           struct problem *problem)
 {

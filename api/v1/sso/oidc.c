@@ -27,7 +27,8 @@ static void response_release(struct oidc_response *r)
     bytes_release(&r->body);
 }
 
-/* SHA-256 of the label and the verifier in base64url. Without a label, it is PKCE's challenge. */
+/* The SHA-256 of the label and the verifier, in base64url. With an empty label, this is PKCE's code
+ * challenge. */
 static const char *digest(const char *label, struct slice verifier, char out[static DIGEST_SIZE])
 {
     uint8_t hash[crypto_hash_sha256_BYTES];
@@ -52,8 +53,9 @@ static int quoted_length(struct slice text, size_t max)
     return (int)(text.len < max ? text.len : max);
 }
 
-/* Providers name a wrong secret in different ways. The description of an error about a credential
- * is left out, because it might quote that. */
+/* Sets the problem for a failed request to the provider. Providers report a wrong client secret in
+ * several ways. The provider's own description of an error about a credential is left out, because
+ * it might quote the credential. */
 static int explain_failure(const struct provider *p, const struct fetch *f, int status,
                            const struct value *body)
 {
@@ -102,7 +104,8 @@ static int request(const struct provider *p, struct fetch f, struct oidc_respons
     return explain_failure(p, &f, status, r->json.root);
 }
 
-/* A remote provider may not direct a node to its own loopback interface. */
+/* Reads an endpoint's URL from the discovery document. A loopback URL is accepted only if the
+ * issuer is on loopback too, so a remote provider cannot direct requests to the node's own host. */
 static int read_url(const struct provider *p, const struct value *metadata, const char *name,
                     char url[static URL_SIZE])
 {

@@ -1,8 +1,10 @@
 /* The client side of OpenID Connect's authorization code flow with PKCE.
  *
- * A node keeps nothing between the two steps. The caller holds the PKCE verifier, which begins with
- * the time of the first step; the state and the nonce are hashes of it. Discovery and the keys are
- * fetched for each sign-on, so the provider may change either at any time.
+ * A node stores nothing between the two steps, so any node can finish a sign-on. The caller holds
+ * the PKCE verifier, which begins with the time of the first step. The state and the nonce are
+ * hashes of the verifier, so the second step can check both, and that at most OIDC_FLOW_S seconds
+ * have passed. The discovery document and the signing keys are fetched for each sign-on, so the
+ * provider may change either at any time.
  *
  * Worker threads. Both steps block until deadline_us (time_steady_us) at most, and return 0, or -1
  * with the problem. */
@@ -37,7 +39,7 @@ struct oidc_person {
 
 void oidc_person_release(struct oidc_person *person);
 
-/* Redeems the code for verified claims. *person starts as zero, and the caller releases it. */
+/* Redeems the code for verified claims. Zero *person first, and release it in either case. */
 int oidc_finish(const struct sso_settings *s, struct resolver *resolver,
                 struct oidc_callback *callback, uint64_t deadline_us, struct oidc_person *person,
                 struct problem *problem);

@@ -69,7 +69,8 @@ static int read_fields(struct sso_settings *s, struct problem *problem)
     return 0;
 }
 
-/* Unlike a key, a group that states no allowance has none. */
+/* A key that states no allowance is unlimited. A platform group that states none is limited, with
+ * an allowance of zero. */
 static int read_group(const struct value *group, enum role *role, struct rights *rights,
                       struct problem *problem)
 {
@@ -121,7 +122,7 @@ int sso_settings_parse(struct slice text, struct sso_settings *s, struct fault *
 
     *s = (struct sso_settings){.session_s = SESSION_S_DEFAULT};
     bytes_append(&s->text, text.base, text.len);
-    /* The parser's message may quote the file. */
+    /* The parser's message is not passed on, because it may quote the client secret. */
     if (text.len == 0 || body_parse(slice_of_bytes(&s->text), FORM_JSON, &s->tree, &problem) != 0) {
         return fault_set(fault, "expected a JSON object, without comments or repeated members");
     }
