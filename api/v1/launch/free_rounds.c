@@ -1,4 +1,9 @@
-/* The routes of free rounds. issuing.h has the calls to the provider. */
+/* The routes of free rounds.
+ *
+ * A grant first records the rounds and any bonus in the ledger, and only then has the provider
+ * issue them (issuing.h). So the ledger knows the rounds before their first win can arrive. If the
+ * call to the provider fails, the record stays, and a repeat with the same id continues from
+ * there. */
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
@@ -14,7 +19,8 @@
         name, FIELD_##kind, offsetof(struct command, member), required                             \
     }
 
-/* As for a launch, a larger body would hold a turn while the provider hangs. */
+/* Only a few requests with large bodies are served at a time. BODY_MAX keeps a request that waits
+ * for a hung provider from being one of them. */
 enum { BODY_MAX = 16 << 10, PAGE_DEFAULT = 100, BONUS_OUTLASTS_S = 7 * 86400 };
 
 static void put_terms(struct writer *w, const struct free_rounds_terms *t, struct decimal bet)
@@ -117,7 +123,7 @@ static int read_request(struct exchange *x, struct command *c, struct free_round
                : 0;
 }
 
-/* Refuses what the provider would, before anything is recorded. */
+/* Rejects new rounds that the provider would refuse, before the ledger records anything. */
 static int check_new(struct issuing *job)
 {
     struct free_rounds_terms *t = &job->rounds.terms;

@@ -15,8 +15,9 @@ int handle_free_rounds_cancel(struct exchange *x);
 int handle_free_rounds_list(struct exchange *x);
 int handle_free_rounds_bets(struct exchange *x);
 
-/* For approvals of COMMAND_FREE_ROUNDS. The first writes its terms into an open map. The second
- * tries to issue them; if that fails, their status says so and the approval stands. */
+/* For approvals of COMMAND_FREE_ROUNDS. free_rounds_put_operation writes the command's terms into
+ * an open map. free_rounds_after_approval tries to issue the approved rounds. If that fails, the
+ * approval stands, and the rounds' status shows that they need a retry. */
 void free_rounds_put_operation(struct writer *w, const struct command *c);
 void free_rounds_after_approval(struct exchange *x, const struct command *c);
 

@@ -68,8 +68,9 @@ int issuing_read(struct issuing *job, struct slice id, struct slice player)
                      : 0;
 }
 
-/* Commits a step, and reads the rounds again. 1 if it was taken, 0 if another request has changed
- * them first, or -1. It gets its own time, since the provider may have used up the request's. */
+/* Commits a change of status, and reads the rounds again. Returns 1 if the change was applied, 0 if
+ * another request has changed the rounds first, or -1. The command gets a new timeout, because the
+ * provider may have used up the request's time. */
 static int take_step(struct issuing *job, enum free_rounds_status status, bool is_proven,
                      uint32_t attempts, const char *note)
 {
@@ -96,8 +97,9 @@ static int take_step(struct issuing *job, enum free_rounds_status status, bool i
     return issuing_read(job, f->id, f->player) != 0 ? -1 : taken;
 }
 
-/* `proof` is for the audit event: "provider", "staff", or "unsent" for rounds that never left.
- * Only the provider's proof holds against an attempt that began after the rounds were read. */
+/* Records the cancellation. `proof` is for the audit event: "provider", "staff", or "unsent" for
+ * rounds that are still pending. Unless the provider has proved the cancellation or the rounds are
+ * issued, it has no effect if another attempt has begun since the rounds were read. */
 static int record_cancel(struct issuing *job, const char *proof)
 {
     const struct free_rounds *f = &job->rounds;
@@ -109,7 +111,8 @@ static int record_cancel(struct issuing *job, const char *proof)
     return take_step(job, ROUNDS_CANCELLED, is_proven, f->attempts, note) < 0 ? -1 : 0;
 }
 
-/* The bonus is used if play has changed its funds, or has counted towards their wagering. */
+/* Reads the rounds' bonus. It counts as used if play has changed its funds, has counted towards its
+ * wagering, or has converted it. */
 static int read_bonus(struct issuing *job, bool *is_active, bool *is_used)
 {
     const struct query q = {QUERY_BONUSES, .player = job->rounds.player, .id = job->rounds.id};
@@ -149,10 +152,11 @@ static int end_unused_bonus(struct issuing *job, bool *is_used)
         return 0;
     }
     if (commands_apply(x, &c) != 0 &&
-        x->problem.verdict != VERDICT_INVALID_STATE) { /* or it has ended meanwhile */
+        x->problem.verdict != VERDICT_INVALID_STATE) { /* the bonus has ended meanwhile */
         return -1;
     }
-    return read_bonus(job, &is_active, is_used); /* a bet may have come first */
+    /* a bet may have used the bonus just before its end */
+    return read_bonus(job, &is_active, is_used);
 }
 
 /* Records what the provider has proved, if anything. */
@@ -211,13 +215,14 @@ void issuing_call(struct issuing *job, provider_request_fn *build, struct slice 
     }
 }
 
-/* A timeout or a conflict says nothing about the request's effect. */
+/* Whether the HTTP status shows that the request had no effect. A timeout (408, 499) or a conflict
+ * (409) does not show that. */
 static bool is_refusal(int status)
 {
     return status / 100 == 4 && status != 408 && status != 409 && status != 499;
 }
 
-/* Makes a call, and one more for each further page. */
+/* Makes a call, follows the provider's pages, and returns what the last response proves. */
 static enum finding ask(struct issuing *job, const struct rounds_call *call)
 {
     char cursor[ROUNDS_CURSOR_MAX + 1] = "";
@@ -276,7 +281,9 @@ static int failed(struct issuing *job)
                        job->fault.text);
 }
 
-/* Always -1. A used bonus has a code of its own, because a new grant would give its funds again. */
+/* Cancels rounds that the provider has failed to issue, ends their bonus if it is unused, and
+ * returns -1. A used bonus gets an error code of its own, because a new grant would give the player
+ * its funds a second time. */
 static int failed_for_good(struct issuing *job)
 {
     struct problem *p = &job->x->problem;
@@ -295,13 +302,14 @@ static int failed_for_good(struct issuing *job)
     return -1;
 }
 
-/* A repeat fails as the first request did. Only the provider knows why they were cancelled. */
+/* Makes the repeat of a grant fail as the first request did, if the provider failed to issue the
+ * rounds. The rounds' row does not say why they were cancelled, so this asks the provider. */
 static int check_cancelled(struct issuing *job)
 {
     if (job->rounds.status != ROUNDS_CANCELLED || job->rounds.provider_id.len == 0) {
         return 0;
     }
-    if (issuing_connect(job) != 0) { /* the ledger's answer stands */
+    if (issuing_connect(job) != 0) { /* without the provider, report them as cancelled */
         job->x->problem = (struct problem){0};
         return 0;
     }
@@ -368,7 +376,8 @@ static int attempt(struct issuing *job)
     }
     enum finding finding = ask(job, &job->issuer->issue);
 
-    /* A refusal says nothing about an earlier request. */
+    /* After a refusal the rounds are pending again, but only if this was the only open attempt. A
+     * refusal says nothing about an earlier request, which may still take effect. */
     if (finding == FOUND_REFUSED && is_alone &&
         take_step(job, ROUNDS_PENDING, false, attempts + 1, "") < 0) {
         return -1;
@@ -382,7 +391,8 @@ static int attempt(struct issuing *job)
     return is_final(job) ? 0 : failed(job);
 }
 
-/* Pending rounds are looked up too: a restore may have lost their attempt. */
+/* Even pending rounds are looked up first, because a restore may have lost the record of an
+ * attempt. */
 int issuing_finish(struct issuing *job)
 {
     if (is_final(job)) {
@@ -391,7 +401,9 @@ int issuing_finish(struct issuing *job)
     if (issuing_connect(job) != 0) {
         return -1;
     }
-    const bool is_free = may_attempt(job); /* before the look-up, whose answer must be later */
+    /* This is decided before the look-up. An answer of "absent" counts only if the last request had
+     * already ended when the look-up began. */
+    const bool is_free = may_attempt(job);
     enum finding finding = can_find(job) ? ask(job, &job->issuer->find) : FOUND_ABSENT;
 
     if (finding == FOUND_FAILED) {
@@ -411,7 +423,8 @@ int issuing_finish(struct issuing *job)
 
 /* ---- Cancelling ---- */
 
-/* Sets *finding to the provider's last word, which is recorded. */
+/* Looks the rounds up if that is possible, and asks the provider to cancel them. Records the
+ * provider's last answer, and sets *finding to it. */
 static int ask_to_cancel(struct issuing *job, enum finding *finding)
 {
     *finding = FOUND_ABSENT;
@@ -474,7 +487,8 @@ int issuing_cancel(struct issuing *job, bool forced)
     if (issuing_connect(job) != 0) {
         return forced && job->issuer == NULL ? record_cancel(job, "staff") : -1;
     }
-    /* The back office cannot show rounds that are still on their way. */
+    /* Staff cannot vouch for rounds whose request may still be on its way, because the provider's
+     * back office does not show them yet. */
     if (forced && f->status == ROUNDS_UNCONFIRMED && busy_ms(job) > 0) {
         return under_way(job);
     }

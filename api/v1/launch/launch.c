@@ -1,7 +1,9 @@
 /* POST /v1/launches: opens a session, and asks the provider for the game's URL.
  *
- * The session is committed first, because the provider may call the wallet before it answers. A
- * game's URL lets its holder play as the player, so it goes nowhere but into the response. */
+ * The session is committed first, because the provider may call the wallet before it answers. If
+ * the provider's call fails, the session is closed again. A demo needs no session. Whoever has a
+ * game's URL can play as the player, so the URL is put only into the response, and is never stored
+ * or logged. */
 #include "api/codec/time.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
@@ -10,7 +12,8 @@
 #include "api/v1/launch/request.h"
 #include "api/v1/render.h"
 
-/* A larger body would hold one of the few turns for large bodies while the provider hangs. */
+/* Only a few requests with large bodies are served at a time. This limit keeps a request that waits
+ * for a hung provider from being one of them. */
 enum { BODY_MAX = 16 << 10 };
 
 struct attempt {
@@ -41,7 +44,8 @@ static int call_provider(const struct attempt *a)
     return ok ? 0 : callee_failed(a->x, e, &fault);
 }
 
-/* Keeps the problem of the launch. The close gets its own time, since the launch's may be up. */
+/* Closes the session of a failed launch, and keeps the launch's problem. The command gets a new
+ * timeout, because the provider may have used up the request's time. */
 static void close_session(struct exchange *x, const char *session)
 {
     struct problem of_launch = x->problem;
@@ -81,7 +85,8 @@ static int launch_real(const struct attempt *a)
     return 0;
 }
 
-/* No money depends on this read. A player who is named gets no demo while barred from play. */
+/* A demo that names a player is refused while that player is barred from play. No money depends on
+ * this check, so a read outside the ledger's rules is enough. */
 static int check_demo_player(struct exchange *x, struct slice player)
 {
     const struct query q = {QUERY_PLAYER, .player = player};

@@ -77,7 +77,9 @@ static enum day_rule day_rule_of(struct issuing *job)
     return rule;
 }
 
-/* The next midnight suits every game, so a grant need not wait minutes for the game list. */
+/* Sets job->end_ms. At some providers, the rounds of certain games must end at a midnight (UTC).
+ * While the game's rule is unknown, the end is rounded up too if the bonus lasts long enough. A
+ * midnight suits every game, so a grant need not wait minutes for the game list. */
 static int choose_end(struct issuing *job)
 {
     const struct free_rounds_terms *t = &job->rounds.terms;
@@ -124,7 +126,7 @@ int issuing_choose_offer(struct issuing *job)
     if (job->offer == NULL && issuing_fetch_offers(job) != 0) {
         return -1;
     }
-    /* The stake may have been set up since the list was fetched. */
+    /* The provider may have added the stake since its list was cached. */
     if (!find_offer(job) && job->issuer->limits_offers && read_cached_offers(job, true) != 0) {
         return -1;
     }

@@ -56,7 +56,7 @@ static bool is_table(struct slice text)
     return text.len <= LINK_MAX_BYTES;
 }
 
-/* A provider's page follows the link, so it must not be a script. */
+/* The provider's page sends the player to this link, so a scheme such as javascript: is refused. */
 static bool is_link(struct slice text)
 {
     struct slice rest = text, scheme = slice_cut(&rest, ':');

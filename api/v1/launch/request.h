@@ -10,7 +10,7 @@
 struct launch_request {
     struct command session; /* its player may be empty for a demo */
     struct launch launch;   /* without player and token */
-    struct token token;     /* for the caller */
+    struct token token;     /* storage for the caller's session token */
     char language[16], country[3];
 };
 
