@@ -10,9 +10,9 @@
  * 5. Render the result or the error.
  *
  * Guarantees:
- * - Nothing is submitted for a request before it is authenticated.
- * - The waits for the ledger share one deadline, the endpoint's deadline_ms, so that the response
- *   arrives before the provider gives up.
+ * - The request's command or query is submitted only after authentication.
+ * - All submissions of one request share one deadline, the endpoint's deadline_ms, so that the
+ *   response arrives before the provider gives up.
  * - Once the endpoint is known, every error has the protocol's format. An earlier error is a
  *   problem document. */
 #include "api/dialect/serve.h"

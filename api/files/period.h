@@ -11,11 +11,11 @@ struct period_texts {
     const char *from, *to, *tz;
 };
 
-/* A date in `to` always includes its whole day. These differ in what a time of day means. */
+/* What a time of day in `to` means. A date without a time always includes its whole day. */
 enum period_times {
-    PERIOD_WHOLE_DAYS,   /* it is an error */
-    PERIOD_ENDS_BEFORE,  /* the period ends just before it */
-    PERIOD_ENDS_THROUGH, /* the period includes its millisecond */
+    PERIOD_WHOLE_DAYS,   /* a time of day is an error, also in `from` */
+    PERIOD_ENDS_BEFORE,  /* the period ends just before that time */
+    PERIOD_ENDS_THROUGH, /* the period includes that millisecond */
 };
 
 struct interval {

@@ -1,7 +1,8 @@
 /* Temporary disk space for data that need not fit in memory. Never used by apply.
  *
- * Files are created in $TMPDIR, /var/tmp or /tmp, whichever is writable first. They have no name,
- * so they disappear when closed or when the process dies. Any thread. */
+ * Files are created in the first of $SQLITE_TMPDIR, $TMPDIR and /var/tmp that is writable, or else
+ * in /tmp. They have no name, so they disappear when closed or when the process dies. Any
+ * thread. */
 #ifndef FLORIN_SCRATCH_H
 #define FLORIN_SCRATCH_H
 
@@ -16,8 +17,8 @@ const char *scratch_directory(void);
 /* An empty file for reading and writing, or NULL. */
 FILE *scratch_open(struct fault *fault);
 
-/* Adds `bytes` to *used. A job that has grown large fails (-1) unless it can double and still leave
- * a reserve, because the ledger may share the disk. */
+/* Adds `bytes` to *used, the job's total. The ledger may share the disk, so after every 16 MiB this
+ * checks the free space. It returns -1 unless the job could double and still leave 2 GiB free. */
 int scratch_account(uint64_t *used, size_t bytes, struct fault *fault);
 
 /* scratch_account, then fwrite. 0 or -1. */

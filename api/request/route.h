@@ -28,8 +28,8 @@ enum route_scope {
     ON_THIS_OR_NAMED, /* likewise, but without the parameter it runs on this node */
 };
 
-/* What a node that is behind (gate_is_behind) does with a route. Such a node may have outdated API
- * keys, so it serves only what is safe. */
+/* What a node that is behind (gate_is_behind) does with a route. Such a node may be authenticating
+ * with outdated API keys. */
 enum route_behind {
     BEHIND_BY_METHOD, /* serves a GET and what stays ON_THIS_NODE, and refuses the rest */
     BEHIND_SERVES,    /* the route only reads, or repairs the cluster */

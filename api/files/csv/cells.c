@@ -57,7 +57,8 @@ int csv_cell_error(const struct csv_table *t, int column, struct fault *fault, c
     va_start(args, format);
     vsnprintf(message, sizeof message, format, args);
     va_end(args);
-    /* A no-break space or a currency sign is doubtful in an id, but not beside a number. */
+    /* A single doubtful byte in an amount is probably a no-break space or a currency sign. So it
+     * does not make the encoding the likely cause of the error, as it would in an id. */
     bool is_amount = column != CSV_NO_COLUMN && t->amounts.columns[column];
     bool garbled = look_at(t, column) == CSV_LOOKS_FOREIGN ||
                    (look_at(t, column) == CSV_LOOKS_DOUBTFUL &&
@@ -81,7 +82,8 @@ bool csv_has_own_value(const struct csv_table *t, int column)
     return csv_text(t, column).len > 0 && !t->merged[column];
 }
 
-/* 1.23E+17, 1,23E+17, 1E+17 or 1.23E17; but 1e17 may be a hexadecimal id. */
+/* Whether the text is a number in scientific notation, such as 1.23E+17, 1,23E+17, 1E+17 or
+ * 1.23E17. 1e17 does not count, because it may be a hexadecimal id. */
 static bool is_scientific(const char *text)
 {
     static const char digits[] = "0123456789";
@@ -121,11 +123,12 @@ int csv_check_formula(const struct csv_table *t, int column, struct fault *fault
                : 0;
 }
 
-/* A short id can pass for UTF-8 or Windows-1252 by chance, so the rest of the file has a say. */
+/* Whether the file as a whole seems to be in a code page other than Windows-1252. A short id can
+ * pass for UTF-8 or Windows-1252 by chance, so the other cells are consulted, in one extra pass. */
 static bool file_looks_legacy(struct csv_table *t)
 {
     if (!t->evidence_scanned) {
-        struct fault ignored; /* left to the main pass */
+        struct fault ignored; /* the main pass reports errors */
         struct csv_reader *r = csv_reader_open(t->file, NULL, t->separator, &ignored);
         struct csv_row row;
 

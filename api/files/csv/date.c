@@ -94,7 +94,7 @@ static int64_t day_number(int64_t year, int64_t month, int64_t day)
     return year * 365 + year / 4 - year / 100 + year / 400 + day - 1 - DAYS_BEFORE_1970;
 }
 
-/* As in (수), 수요일, (水), 水曜日 or 星期三. */
+/* Skips a Korean, Japanese or Chinese weekday, as in (수), 수요일, (水), 水曜日 or 星期三. */
 static void skip_weekday(const char **at)
 {
     const char *next = *at + strspn(*at, " .(");
@@ -126,7 +126,7 @@ static int64_t read_marked_day(const char **at, enum csv_date_order order)
     if (!marked || !skip_word(at, WORDS("일", "日", "号", "號"))) {
         return -1;
     }
-    /* Two digits may count the years of an era. */
+    /* A year of two digits may be the year of an era, so it is read as 20YY only under CSV_YMD. */
     year.value += reiwa ? 2018 : year.digits == 2 && order == CSV_YMD ? 2000 : 0;
     return year.value <= 9999 ? day_number(year.value, month, day) : -1;
 }
@@ -218,7 +218,7 @@ static int64_t read_time(const char **at)
 
 static bool read_offset(const char **at, struct csv_date *out)
 {
-    /* Abbreviations such as CST, IST and BST each name several zones. */
+    /* Abbreviations such as CST, IST and BST are left out, because each names several zones. */
     static const struct {
         const char *name;
         int64_t hours;
@@ -248,7 +248,8 @@ static bool read_offset(const char **at, struct csv_date *out)
     return hours.digits > 0 && hours.value < 24 && minutes < 60;
 }
 
-/* A date that is a single number; its length tells its unit. */
+/* Reads a date that is a single number. Five digits are a spreadsheet's serial day, ten are Unix
+ * seconds, and thirteen are Unix milliseconds. */
 static bool read_timestamp(const char *text, struct csv_date *out)
 {
     struct part p = read_number(&text, 14);

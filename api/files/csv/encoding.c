@@ -17,7 +17,8 @@ static bool is_ascii_letter(unsigned char c)
     return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
 }
 
-/* In Windows-1252. Eth, thorn and y acute are left out: they are Turkish letters more often. */
+/* Whether the byte is a non-ASCII letter in Windows-1252. Eth, thorn and y acute are left out,
+ * because their bytes are more often Turkish letters of Windows-1254. */
 static bool is_letter(unsigned char c)
 {
     return c >= 0xc0 ? !is_one_of(c, "\xd7\xf7\xd0\xdd\xde\xf0\xfd\xfe")
@@ -29,7 +30,8 @@ static bool is_small_letter(unsigned char c)
     return is_letter(c) && (c >= 0xdf || c < 0xc0);
 }
 
-/* A letter of Windows-1250 where Western spelling does not have the same byte's letter. */
+/* Whether the byte is more likely a letter of Windows-1250, because Western spelling would not put
+ * the byte's Windows-1252 letter between these neighbours. */
 static bool is_slavic(unsigned char before, unsigned char c, unsigned char after)
 {
     bool vowel = is_one_of(after, "aeiouAEIOU"), consonant = is_ascii_letter(after) && !vowel;
@@ -48,7 +50,8 @@ static bool is_slavic(unsigned char before, unsigned char c, unsigned char after
     }
 }
 
-/* One non-ASCII byte between two others, which are 0 at the ends of the cell. */
+/* Whether a single non-ASCII byte is plausible in Windows-1252. `before` and `after` are its
+ * neighbours, or 0 at the ends of the cell. */
 static bool is_western_single(unsigned char before, unsigned char c, unsigned char after)
 {
     bool may_lead = after >= 0x40; /* the two could be one character of Shift JIS or Big5 */
@@ -65,7 +68,9 @@ static bool is_western_single(unsigned char before, unsigned char c, unsigned ch
     return is_letter(c) && !is_slavic(before, c, after);
 }
 
-/* Most common Hangul, kanji and hanzi start with a byte that is a capital or a symbol here. */
+/* Whether two adjacent non-ASCII bytes are plausible in Windows-1252. They could also be one
+ * Hangul, kanji or hanzi, most of which start with a byte that Windows-1252 reads as a capital or a
+ * symbol. So only the pairs that Western words really have are accepted. */
 static bool is_western_pair(unsigned char before, const unsigned char *pair, unsigned char after)
 {
     bool letters = is_letter(pair[0]) && is_letter(pair[1]);
@@ -88,7 +93,7 @@ static bool is_western_pair(unsigned char before, const unsigned char *pair, uns
 struct runs {
     size_t bytes, longest, first; /* of the non-ASCII bytes */
     bool western;
-    bool hangul; /* CP949 that is valid UTF-8 by chance, for rare Latin letters */
+    bool hangul; /* may be CP949 that happens to be valid UTF-8 for rare Latin letters */
 };
 
 static struct runs find_runs(struct slice cell)
@@ -146,7 +151,8 @@ enum csv_look csv_encoding_look(struct slice cell, struct csv_evidence *e)
 
 static const struct candidate {
     const char *name;
-    const char *unlikely; /* first bytes in UTF-8 of what its users rarely write, such as hanja */
+    /* The first UTF-8 bytes of characters that the encoding's users rarely write, such as hanja. */
+    const char *unlikely;
     size_t run_min, run_max;
 } candidates[] = {
     {"cp949", "\xe4\xe5\xe6\xe7\xe8\xe9\xee\xef", 1, SIZE_MAX},

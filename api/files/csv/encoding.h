@@ -1,7 +1,9 @@
-/* Tells what a file of undeclared encoding may be. Pure; any thread.
+/* Judges the cells of a file whose encoding is not declared. Pure; any thread.
  *
- * Ids are too short for statistical detection. So only UTF-8 and what looks like Western European
- * text are assumed, and for anything else the user is shown the possible readings. */
+ * A wrong guess would silently change a player's id, and ids are too short for statistical
+ * detection. So only two encodings are ever assumed: UTF-8, and Windows-1252 for text that is
+ * spelled like a Western European word. For anything else, the user is shown how the text reads in
+ * each likely encoding, and has to name one. */
 #ifndef FLORIN_CSV_ENCODING_H
 #define FLORIN_CSV_ENCODING_H
 
@@ -17,10 +19,12 @@ enum csv_look {
 
 enum { CSV_SAMPLE_MAX = 12, CSV_ADVICE_MAX = 176 };
 
-/* What the cells so far say about their file. Starts zeroed. */
+/* What the cells that have been read say about their file's encoding. Starts zeroed. */
 struct csv_evidence {
-    uint64_t for_utf8, for_legacy; /* cells; legacy is any code page but Windows-1252 */
-    char sample[CSV_SAMPLE_MAX];   /* raw bytes, from the cell that is the least like either */
+    uint64_t for_utf8, for_legacy; /* counts of cells; legacy is any code page but Windows-1252 */
+    /* The raw bytes that the advice shows. They come from the cell with the longest run of
+     * non-ASCII bytes that is not Western spelling, and `sample_run` is the length of that run. */
+    char sample[CSV_SAMPLE_MAX];
     size_t sample_len, sample_run;
 };
 

@@ -47,7 +47,8 @@ static void append(struct bytes *message, const char *text)
     bytes_append(message, text, strlen(text));
 }
 
-/* Appends the unread columns, or else those that are read although they are ignored. */
+/* With `unread`, appends the unread columns. Otherwise appends the columns that are read although
+ * they are ignored. */
 static void list_columns(const struct csv_table *t, bool unread, const char *before,
                          const char *after, struct bytes *message)
 {
@@ -63,7 +64,8 @@ static void list_columns(const struct csv_table *t, bool unread, const char *bef
         }
         append(message, n == 1 && message->len > 0 ? " " : "");
         append(message, n > 1 ? ", " : before);
-        /* `ignore` takes a header such as # or a|b only by its position. */
+        /* A header such as # or a|b is shown by its position, because the option `ignore` can name
+         * it in no other way. */
         if (name.len <= NAME_BYTES_MAX && utf8_printable(name) && csv_name_in(name, name.base)) {
             append(message, name.base);
         } else {

@@ -4,9 +4,9 @@
 
 #include "api/files/csv/table.h"
 
-/* A pattern for one of these words. Capitals show no end of a word, so the word may be run together
- * with those of CSV_USUAL: `win` is in TOTALWIN but not in WINDOW, and `state` not in REALESTATE.
- */
+/* A pattern for csv_header_matches that finds one of `words`. A header in capitals does not show
+ * where its words end, so the word may be run together with those of CSV_USUAL. `win` is thus found
+ * in TOTALWIN but not in WINDOW, and `state` is not found in REALESTATE. */
 #define CSV_WORD(words) "(^| )" CSV_USUAL "(" words ")" CSV_USUAL "( |$)"
 #define CSV_USUAL                                                                                  \
     "(is|has|was|in|at|on|by|total|net|gross|sum|amount|amt|value|balance|cash|real|bonus|money|"  \
@@ -17,10 +17,13 @@
  * one space between them. So `^user id 2$` matches user_id_2, UserID2 and "User-Id (2)". */
 bool csv_header_matches(struct slice header, const char *pattern);
 
-/* If neither the option `ignore` nor csv_table_use has marked some column, replaces *message with a
- * NUL-terminated text and returns true. Under the option `strict`, the text is a refusal that lists
- * all such columns. Otherwise it is a note of under 2 KiB, which is also given for a column that
- * both have marked. */
+/* Describes the unread columns: those that neither the option `ignore` nor csv_table_use has
+ * marked. Replaces *message with a NUL-terminated text, and returns false if there is nothing to
+ * say.
+ *
+ * Under the option `strict`, the text is a refusal that lists all unread columns. Otherwise the
+ * text is a note of under 2 KiB, which also lists the columns that are read although they are
+ * ignored. */
 bool csv_describe_unread(const struct csv_table *t, struct bytes *message);
 
 #endif

@@ -48,7 +48,8 @@ static bool skip_any(const char **at, const char *const *words)
 }
 
 /* clang-format off */
-/* A sign precedes those that it starts with. The backslash is the won or yen of cp949 and cp932. */
+/* The first match counts, so a sign comes before any shorter sign that it starts with: "Rp." before
+ * "Rp" before "R". The backslash is the won or yen of cp949 and cp932. */
 static const struct {
     const char *sign, *codes;
 } currency_signs[] = {
@@ -68,7 +69,8 @@ static const struct {
 };
 /* clang-format on */
 
-/* A code stands for those that start with it, as USD does for USDT. */
+/* Whether the currency is among `codes`. A listed code also stands for the codes that start with
+ * it, as USD does for USDT. */
 static bool is_listed(struct slice currency, const char *codes)
 {
     for (size_t len; (len = strcspn(codes, " ")) > 0; codes += len + (codes[len] == ' ')) {
@@ -164,7 +166,8 @@ static void read_exponent(const char **at, struct number *n)
 static int to_nanos(struct number n, struct csv_number_style style, nanos *out)
 {
     int shift = n.exponent + (style.fine ? 2 : 1) * NANOS_SCALE;
-    /* CSV writers print binary floats too: 0.30000000000000004. */
+    /* Even a CSV file can hold a printed binary float, such as 0.30000000000000004. A number of
+     * that length with too many decimal places is therefore rounded as a workbook's number is. */
     bool has_noise =
         n.exponent < 0 &&
         (style.binary || (shift < 0 && n.n_digits <= BINARY_DIGITS + 2 && n.digits % 10 != 0));

@@ -13,8 +13,11 @@ enum { NANOS_SCALE = 9, NANOS_TEXT_MAX = 48 };
 struct csv_number_style {
     char decimal_mark; /* '.' or ','; the other one, a space or an apostrophe may group digits */
     bool binary;       /* the text renders a binary float: round it to 15 significant digits */
-    struct slice currency; /* its code or sign may stand beside the number; if empty, any sign */
-    bool fine; /* the result is in units of 10^-18, below 10^10, and further places are cut off */
+    /* This currency's code or sign may stand beside the number. If this is empty, any sign may. */
+    struct slice currency;
+    /* Gives the result in units of 10^-18, and cuts further places off. The number must then be
+     * below 10^10. */
+    bool fine;
 };
 
 /* Accepts exponents, full-width characters, negatives written as -1, 1- or (1), and zero written as

@@ -252,7 +252,7 @@ static struct slice take_line(struct csv_reader *r)
         char c = r->block[r->at++];
 
         r->line += c == '\r' || (c == '\n' && r->previous != '\r');
-        /* libcsv drops the spaces around an unquoted cell. */
+        /* libcsv drops the spaces around an unquoted cell, so padded_dash has to be found here. */
         if (r->after_dash && (c == '\r' || c == '\n' || c == (char)csv_get_delim(&r->parser))) {
             r->row->padded_dash = true;
         }

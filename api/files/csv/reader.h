@@ -16,11 +16,12 @@ enum { CSV_COLUMNS_MAX = 256, CSV_ROW_BYTES_MAX = 64 << 10 };
 struct csv_row {
     uint64_t line; /* where the row starts, from 1 */
     int n_cells;   /* without trailing empty cells; at least 1 */
-    int n_fields;  /* with them */
+    int n_fields;  /* including trailing empty cells */
     bool lacks_line_end;
     /* Trimmed, valid UTF-8, each followed by a NUL. Valid until the next row is read. */
     struct slice cells[CSV_COLUMNS_MAX];
-    /* Of enum csv_look; ASCII if the encoding is known. A foreign cell has '?' for other bytes. */
+    /* Each cell's enum csv_look, which is CSV_LOOKS_ASCII if the encoding is known. In a cell that
+     * is CSV_LOOKS_FOREIGN, each non-ASCII byte has been replaced by '?'. */
     uint8_t looks[CSV_COLUMNS_MAX];
     bool padded_dash; /* a cell ends in a dash and spaces, as an accounting format writes zero */
 };

@@ -111,7 +111,8 @@ int csv_check_complete(const struct csv_table *t, struct fault *fault)
                      t->row.line, t->row.n_fields, t->header.n_cells);
 }
 
-/* Compares the current row. A rival's empty cell, or its label of a total, contradicts nothing. */
+/* Compares `column` with its rival in the current row. The rival contradicts nothing if its cell is
+ * empty, or holds the label of a total. */
 static int check_rival(const struct csv_table *t, int column, int rival, const char *option,
                        struct fault *fault)
 {
@@ -133,7 +134,7 @@ int csv_table_check_rivals(struct csv_table *t, int column, const char *names, c
                            struct fault *fault)
 {
     int rivals[CSV_COLUMNS_MAX], n = 0, rc = 0;
-    struct fault unreadable; /* left to the main pass */
+    struct fault unreadable; /* the main pass reports errors */
 
     for (int i = 0; column != CSV_NO_COLUMN && i < t->header.n_cells; i++) {
         if (i != column && !t->ignored[i] && csv_name_in(t->header.cells[i], names)) {
@@ -172,7 +173,7 @@ int csv_table_check_header(const struct csv_table *t, struct fault *fault)
     return 0;
 }
 
-/* As an amount or a date starts, unlike a name such as "3DS". */
+/* Whether the text starts as an amount or a date does. A name such as "3DS" does not. */
 static bool starts_with_number(const char *text)
 {
     text += *text == '-';
@@ -181,8 +182,9 @@ static bool starts_with_number(const char *text)
     return digits > 0 && strchr(".,-/:", text[digits]) != NULL;
 }
 
-/* Expected names count most, but data can have them too, as in "25.00,payout,Payout", so a number
- * outweighs two of them. Failing that, the header is the row with the most words. */
+/* Rates how likely a row is to be the header. The column names that the caller expects count most.
+ * A row of data can have such names too, as in "25.00,payout,Payout", so each number cancels two
+ * names. Where fewer than two names remain, the row with the most words wins. */
 static int header_score(const struct csv_options *o, const struct csv_row *row)
 {
     int known = 0, words = 0;
@@ -233,7 +235,8 @@ static int find_header(struct csv_table *t, const char *separators, uint64_t lin
         }
         csv_reader_close(r);
     }
-    /* A header with too many columns can be read only with a wrong separator, as one long cell. */
+    /* A header with too many columns fails under its real separator, and looks like one long cell
+     * under the others. Report the real cause. */
     if (too_wide.text[0] != '\0' && (best == 0 || is_one_cell)) {
         *fault = too_wide;
         return -1;
@@ -270,7 +273,8 @@ static bool force(struct csv_convention *c, const char *choice, const char *firs
     return c->readings == 1 || strcasecmp(choice, second) == 0;
 }
 
-/* `column 3` is a position, unless it is a header: Excel names an untitled column Column3. */
+/* Whether the option `ignore` names the column. There, "column 3" means a position, unless a header
+ * has that name: Excel names an untitled column Column3. */
 static bool is_ignored(const struct csv_table *t, int column)
 {
     char position[24];
@@ -352,7 +356,8 @@ static bool take_mark(struct slice *cell, const char *mark)
     return len > 0;
 }
 
-/* A header that is merged into a row is no value of that row. */
+/* Moves the marks of a converted workbook from the row's cells to t->merged and t->typed. A
+ * header's cell that is merged down into this row is not a value of the row, so it is emptied. */
 static void take_marks(struct csv_table *t)
 {
     for (int i = 0; i < t->row.n_cells; i++) {
@@ -403,7 +408,7 @@ static bool is_row_count(const struct csv_table *t)
     return false;
 }
 
-/* What the program that printed the table has put between its rows. */
+/* Whether the row is no data, but was added by the program that printed the table. */
 static bool is_decoration(const struct csv_table *t)
 {
     return repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```")) ||

@@ -1,10 +1,16 @@
 /* Reads a table from a CSV file as people save it, for reconciliation and import.
  *
- * It detects the encoding, the separator and the header row. A value with two readings, such as
- * 1,234 or 03/04/2026, is settled by the file's other values, at the cost of one more pass. If they
- * do not settle it, the error names the line and the option that does.
+ * The table detects the encoding, the separator and the header row. Some values have two readings:
+ * 1,234 may be about one or about a thousand, and 03/04/2026 may be in March or April. The file's
+ * other values then decide, at the cost of one more pass. If they do not, the value is an error
+ * that names the line, and the option that would decide. values.c has the details.
  *
- * One thread. Unless stated otherwise, an int result is 0, or -1 with the fault set. */
+ * Two columns are rivals if both have a name of the same field, such as `id` and `user_id`. A file
+ * whose rivals differ is refused, because either column could be meant.
+ *
+ * The caller opens the table, finds its columns, marks those with amounts and dates (struct
+ * csv_convention), and then reads the rows. One thread. Unless stated otherwise, an int result is
+ * 0, or -1 with the fault set. */
 #ifndef FLORIN_CSV_TABLE_H
 #define FLORIN_CSV_TABLE_H
 
@@ -14,7 +20,7 @@
 
 enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 
-/* Marks in a converted workbook. */
+/* Marks that the conversion of a workbook to CSV puts into cells. */
 #define CSV_UNCALCULATED "#UNCALCULATED!" /* a formula that has no saved result */
 #define CSV_MERGED       "#MERGED!"       /* precedes a value that is repeated from a row above */
 #define CSV_TEXT         "#TEXT!" /* precedes text such as 25.000, which is no stored number */
@@ -48,9 +54,9 @@ struct csv_options {
 
 /* Which of two readings a file uses: decimal point or comma, day or month first. */
 struct csv_convention {
-    bool columns[CSV_COLUMNS_MAX];  /* the caller marks the columns that follow it */
+    bool columns[CSV_COLUMNS_MAX];  /* the caller marks the columns to which it applies */
     unsigned readings;              /* bit 0: the first is in use; bit 1: the second */
-    unsigned thousandths;           /* of amounts: the readings in use with three decimal places */
+    unsigned thousandths;           /* of amounts: the readings seen with three decimal places */
     bool whole[CSV_COLUMNS_MAX];    /* of amounts: the column has a number such as 50 */
     bool east_asian;                /* of amounts: some have a sign for won, yen or yuan */
     bool year_last;                 /* of dates: some date cannot start with its year */
@@ -60,16 +66,16 @@ struct csv_convention {
 
 struct csv_table {
     struct csv_row header, row;
-    bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
-    bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
-    bool ignored[CSV_COLUMNS_MAX]; /* by the option or the caller: the columns that are no rivals */
-    bool unwanted[CSV_COLUMNS_MAX]; /* by the option `ignore` */
-    bool used[CSV_COLUMNS_MAX];     /* by csv_table_use */
+    bool merged[CSV_COLUMNS_MAX];   /* the row shares this cell with a row above */
+    bool typed[CSV_COLUMNS_MAX];    /* the cell had the mark CSV_TEXT */
+    bool ignored[CSV_COLUMNS_MAX];  /* `unwanted` or `used`; such a column is nobody's rival */
+    bool unwanted[CSV_COLUMNS_MAX]; /* named by the option `ignore` */
+    bool used[CSV_COLUMNS_MAX];     /* marked by csv_table_use */
     bool has_short_line;            /* a row so far has ended its line before the last column */
     bool in_major_units[CSV_COLUMNS_MAX]; /* the header was found to name no minor unit */
     char separator;
     struct csv_convention amounts, dates;
-    bool year_first;              /* by the option */
+    bool year_first;              /* the option date_order is "ymd" */
     struct csv_evidence evidence; /* about the encoding, once evidence_scanned */
     bool evidence_scanned;
 
@@ -92,7 +98,8 @@ int csv_table_next(struct csv_table *t, struct fault *fault);
  * data, because a footer may be short. */
 int csv_check_complete(const struct csv_table *t, struct fault *fault);
 
-/* Under `strict`, no field is found in an ignored column. `column` may be CSV_NO_COLUMN. */
+/* Whether a column is dropped: ignored under the option `strict`. No field is ever found in a
+ * dropped column. `column` may be CSV_NO_COLUMN. */
 static inline bool csv_is_dropped(const struct csv_table *t, int column)
 {
     return t->options.strict && column != CSV_NO_COLUMN && t->unwanted[column];
@@ -101,7 +108,8 @@ static inline bool csv_is_dropped(const struct csv_table *t, int column)
 /* The column that csv_table_find_first would find if it were not dropped, or CSV_NO_COLUMN. */
 int csv_table_find_dropped(const struct csv_table *t, const char *names);
 
-/* Fails if the current row has a value in `dropped`, and is read with the different `taken`. */
+/* Fails if dropping a column changes the current row: the column `dropped` has a value, and the
+ * caller has taken a different value, `taken`, for that field. */
 int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
                       struct fault *fault);
 
@@ -109,17 +117,19 @@ int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken
  * are ignored. */
 bool csv_name_in(struct slice name, const char *names);
 
-/* Finds the column of a field that goes by any of `names`, its own first; or CSV_NO_COLUMN. Call it
- * before reading rows. It is csv_table_find_first, then csv_table_check_rivals with --map. */
+/* Finds the column of a field, or CSV_NO_COLUMN. `names` has the field's own name first, and then
+ * its other names. This is csv_table_find_first, followed by csv_table_check_rivals with the advice
+ * to use --map. Call it before reading rows. */
 int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault);
 
-/* Finds the first of `names` that the header has, or CSV_NO_COLUMN. Fails if it has it twice. */
+/* Finds the column of the first of `names` that the header has, or CSV_NO_COLUMN. Fails if two
+ * columns have that name. */
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault);
 
-/* Fails, advising `option` unless that is NULL, if another column with one of `names` has a value
- * that differs from the one in `column`. If there is such a column, this reads the table and
- * rewinds it. */
+/* Fails if a rival, which is another column with one of `names`, differs from `column` in some row.
+ * The error advises `option`, unless that is NULL. If there is a rival, this reads the whole table
+ * and rewinds it. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
 
@@ -131,7 +141,8 @@ static inline void csv_table_use(struct csv_table *t, int column)
     }
 }
 
-/* Fails if the header is in an encoding that has to be named, which explains a missing column. */
+/* Fails if the header is in an encoding that the user has to name. Call this when a column is
+ * missing, because the encoding may be the cause. */
 int csv_table_check_header(const struct csv_table *t, struct fault *fault);
 
 /* --- Cells of the current row (cells.c). `column` may be CSV_NO_COLUMN. --- */
@@ -142,8 +153,9 @@ struct slice csv_text(const struct csv_table *t, int column);
 /* False if the cell is empty, or merged with one above. */
 bool csv_has_own_value(const struct csv_table *t, int column);
 
-/* Undoes the ways of protecting text from spreadsheets. Rejects an id that one has rounded, and one
- * whose encoding is in doubt. */
+/* Reads an id, without the wrapping that protects text from spreadsheets: '123 and ="123" give 123.
+ * Rejects an id that a spreadsheet has rounded, such as 1.23E+17, and an id whose encoding is in
+ * doubt. */
 int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault);
 
 /* (values.c) `scale` is the currency's, or NANOS_SCALE if that is not known. */
@@ -151,8 +163,10 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
                struct fault *fault);
 int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault);
 
-/* The column of the row's first own value if that is a label such as "Total", else CSV_NO_COLUMN.
- * A dropped column's value hides no label. Its own label must not decide about a valid row. */
+/* Recognizes a row of totals. Returns the column of the row's first own value if that value is a
+ * label such as "Total", and otherwise CSV_NO_COLUMN. A value in a dropped column does not hide a
+ * label that follows it. The label may itself be in a dropped column, and the caller must then not
+ * let it decide about a row that is valid. */
 int csv_total_label(const struct csv_table *t);
 
 /* Whether the text is a total's word, or ends in one as a separate word, as "North Total" does. */

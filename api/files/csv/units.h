@@ -12,17 +12,19 @@ struct csv_unit {
     int places; /* implied decimal places, without such a column; or CSV_NO_UNIT */
 };
 
-/* Some programs write every whole number as 2.0. */
+/* Removes a final ".0", because some programs write every whole number as 2.0. */
 struct slice csv_without_point_zero(struct slice text);
 
-/* The decimal places that 2, 100, 0.01 or "cents" imply; or CSV_NO_UNIT. 1 is a factor. */
+/* The decimal places that a unit implies, or CSV_NO_UNIT. 2, 100, 0.01 and "cents" all imply two
+ * places. 1 is read as a divisor, and so implies none. */
 int csv_implied_places(struct slice text);
 
 /* The decimal places of a currency's usual minor unit. `scale` is the ledger's, which may be finer.
  */
 int csv_minor_places(struct slice currency, int scale);
 
-/* True for 35.50, but not for 3550.0. Three digits may be a group of thousands, unless the unit in
+/* Whether an amount has a fraction, and so cannot be in minor units: true for 35.50, but not for
+ * 3550.0. A mark before three digits may separate thousands, so it counts only if the unit in
  * question has three `places`. */
 bool csv_has_fraction(struct slice text, int places);
 

@@ -10,7 +10,9 @@
 
 enum { SAMPLE_MAX = 1000, WALLETS_MAX = 3 };
 
-/* Headers that point to a role, and among those the ones that state it. */
+/* A header points to a role if it suggests that role. The stating_ patterns are the headers that
+ * leave no doubt. `personal` matches the headers of personal data, whose values can look like ids
+ * or units. */
 static const char *const pointing[CSV_ROLES] = {
     [CSV_PLAYER] = "^((fk|ext|external|wallet|account|id) ?)?(uid|user|usr|player|customer|cust|"
                    "member|client|account|owner|holder|patron|inhaber|kunden?|spieler)"
@@ -26,17 +28,19 @@ static const char personal[] = "phone|mobile|zip|post|date|time| at|birth|first|
                                "^(tel|telefon|msisdn|dob|age|created|registered|plz|ip|iban|"
                                "house ?(no|number))$";
 
-/* What a value is to a role. */
+/* How one value relates to a role. AGREES and DIFFERS both fit the role, and say whether the value
+ * is the one that the reader assumes. */
 enum fit { NO_FIT, AGREES, DIFFERS, NO_EVIDENCE };
 
-/* One column in one role. Its first SAMPLE_MAX values decide whether it could have the role. */
+/* A column that is examined for one role. Its first SAMPLE_MAX values decide whether it could have
+ * the role. */
 struct suspect {
     enum csv_role role;
     int column;
-    bool stated;       /* by the header, so that one differing value is enough */
-    bool named;        /* like holder_id or currency_id, so that any value fits */
+    bool stated;       /* the header states the role, so one differing value is enough */
+    bool named;        /* the header is like holder_id or currency_id, so any value fits */
     bool numbers_rows; /* 1, 2, 3 below this header are row numbers */
-    bool cleared;      /* it cannot have the role */
+    bool cleared;      /* the column cannot have the role */
     bool has_digit;
     uint32_t own_sign; /* hash of the last sign that was of its row's own currency, or 0 */
     unsigned n_values, n_fitting, n_keys;
@@ -66,8 +70,10 @@ bool csv_is_currency_code(struct slice text)
     return strcasestr(codes, word) != NULL;
 }
 
-/* A header decides what values cannot: 10115 may be a postcode, and 2 the id of a brand. The
- * decimals of a rate say only how precise the rate is. */
+/* Whether the column's header leaves it open to the role, and sets what the header says in *s.
+ * Values alone cannot decide: 10115 may be a postcode rather than a player, and 2 a brand's id
+ * rather than a unit. In a file of rates, a column of decimals says only how precise the rate
+ * is. */
 static bool is_suspect(struct suspect *s, struct slice header, const struct csv_assumptions *a)
 {
     const bool points = csv_header_matches(header, pointing[s->role]);
@@ -89,7 +95,8 @@ static bool is_suspect(struct suspect *s, struct slice header, const struct csv_
     return (points || a->values_suffice) && !ruled_out && (header.len > 0 || s->role == CSV_UNIT);
 }
 
-/* 501, u-77 or alice; but not Alice, ann@example.com, 12.50 or 2026-03-31. */
+/* Whether the text looks like a player's id. 501, u-77 and alice do; Alice, ann@example.com, 12.50
+ * and 2026-03-31 do not. */
 static bool is_id(struct slice text)
 {
     bool has_digit = strpbrk(text.base, "0123456789") != NULL;
@@ -155,7 +162,9 @@ static enum fit fit_unit(struct slice value, int places, int assumed)
     return places == assumed || places == 0 ? AGREES : DIFFERS;
 }
 
-/* Counts distinct players, and clears a unit that varies within a currency. */
+/* Adds a fitting value to the sample. For the role of player, this counts the distinct pairs of
+ * currency and value. For the role of unit, it clears a column whose unit varies within a
+ * currency. */
 static void sample(struct suspect *s, struct slice currency, struct slice value, int places)
 {
     uint32_t key = crc32c(crc32c(0, currency.base, currency.len), value.base,
@@ -174,7 +183,9 @@ static void sample(struct suspect *s, struct slice currency, struct slice value,
     s->n_fitting++;
 }
 
-/* A player has few wallets in one currency. Words that repeat are a category, such as a tier. */
+/* Most of the values must fit the role, unless the header states it. A player has few wallets in
+ * one currency, so values that repeat more often are not players. Plain words that repeat at all
+ * are taken for a category, such as a tier. */
 static bool could_have_role(const struct suspect *s)
 {
     unsigned repeats_max = s->has_digit || s->named ? WALLETS_MAX : 1;
@@ -184,7 +195,9 @@ static bool could_have_role(const struct suspect *s)
     return !s->cleared && (s->stated || fits);
 }
 
-/* $ beside CAD could be the base of a rate, but not under `symbol`, nor above £ beside GBP. */
+/* For a file of rates, notes a sign that belongs to its row's own currency. A $ beside CAD could
+ * still be the rate's base, USD. The column is cleared if its header is like `symbol`, or if
+ * another row has another such sign, as £ beside GBP. */
 static void note_own_sign(struct suspect *s, struct slice header, struct slice sign)
 {
     const uint32_t hash = crc32c(0, sign.base, sign.len);
@@ -237,7 +250,7 @@ int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struc
 {
     struct suspect *suspects = calloc((size_t)t->header.n_cells * CSV_ROLES, sizeof *suspects);
     struct suspect *end = suspects;
-    struct fault unreadable; /* left to the main pass */
+    struct fault unreadable; /* the main pass reports errors */
     int rc = 0;
 
     if (suspects == NULL) {

@@ -1,6 +1,12 @@
-/* Judges the columns that a reader does not use, by their values. A column is in doubt if it could
- * be the player, the currency or the unit, and would change the result. docs/reference/files.md
- * states the rule. One thread. An int result is 0, or -1 with the fault set. */
+/* Refuses a file that would be misread because one of its columns is not used.
+ *
+ * A reader makes assumptions where it finds no column, for example that all amounts are in whole
+ * euros. If the file has a column `ccy` with USD, or `decimals` with 2, an amount of 5000 would
+ * then be booked wrongly. So each unused column is examined for three roles: the player, the
+ * currency and the unit. The column is in doubt if its values could have such a role, and reading
+ * it would change the result. docs/reference/files.md states the rule.
+ *
+ * One thread. An int result is 0, or -1 with the fault set. */
 #ifndef FLORIN_CSV_UNUSED_H
 #define FLORIN_CSV_UNUSED_H
 
@@ -17,11 +23,13 @@ struct csv_assumptions {
 
     int player_column;
     int currency_column;   /* the row's own currency */
-    const char *currency;  /* of a row without one; of a rate, the base */
+    const char *currency;  /* assumed for a row without a currency; for rates, the base */
     const char *codes;     /* the ledger's currencies, separated by '|'; may be NULL */
     int amount_columns[2]; /* a fraction in these shows that amounts are not in minor units */
     int places;            /* implied decimal places of the amounts */
-    bool of_rates;         /* every row takes `currency`, and may have both a fraction and a unit */
+    /* The file holds exchange rates. `currency` then applies to every row, and a value may have
+     * both a fraction and a unit. */
+    bool of_rates;
 };
 
 /* Judges the columns that neither the option `ignore` nor csv_table_use has marked. A column in

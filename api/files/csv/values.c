@@ -1,14 +1,26 @@
-/* Amounts and dates in the cells of a table's current row. A value with two plausible readings that
- * differ is settled by an option or by the file's other values, or else it is an error. */
+/* Reads the amounts and dates in the cells of a table's current row.
+ *
+ * Each value is parsed in two ways: an amount with a decimal point and with a decimal comma, and a
+ * date with the day first and with the month first. If both readings are valid and differ, as for
+ * 1,234 or 03/04/2026, the first of these that applies decides:
+ * 1. The user's option, `decimal` or `date_order`.
+ * 2. The file's values that have only one reading, such as 12,50 or 31/03/2026. If those contradict
+ *    each other, the value is an error.
+ * 3. A custom that leaves little doubt, such as that 03.04.2026 starts with the day. For a date,
+ *    the period of a statement can decide too.
+ *
+ * Otherwise the value is an error that names the option. A wrong guess could change an amount a
+ * thousandfold, or end a self-exclusion early. */
 #include "api/files/csv/table.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
 
-/* No export is taken to have two-digit years before the first, or only ones before the second. */
+/* Bounds for reading a two-digit year at the start of a date. No export is assumed to have such a
+ * year before 2010, or to have only such years before 2020. */
 #define YEAR_2010_MS INT64_C(1262304000000)
 #define YEAR_2020_MS INT64_C(1577836800000)
 
-#define NEAR_MS (45 * (int64_t)ZONE_DAY_MS) /* to a statement's period */
+#define NEAR_MS (45 * (int64_t)ZONE_DAY_MS) /* the margin around a statement's period */
 
 static const char digits[] = "0123456789";
 
@@ -127,7 +139,8 @@ static bool is_whole_currency(struct slice currency, int scale)
     return scale == 0 || csv_name_in(currency, "IDR|VND|KRW|JPY|CLP|COP|PYG|ISK|HUF");
 }
 
-/* The reading of 1.234 or 1,234 in a scanned file that has no other evidence. */
+/* The customary reading of 1.234 or 1,234 if the scan of the file has found no evidence, or BOTH if
+ * no custom is safe. */
 static unsigned usual_mark(const struct csv_table *t, int column, const char *text,
                            struct slice currency, int scale)
 {
@@ -137,10 +150,12 @@ static unsigned usual_mark(const struct csv_table *t, int column, const char *te
         return t->amounts.east_asian || csv_name_in(currency, "JPY|KRW") ? FIRST : BOTH;
     }
     bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
-    /* A program that writes 50 for 50.000 would write 1.25 for 1.250. */
+    /* If the column has whole numbers such as 50, then 1.250 is no fraction: a program that writes
+     * 50 for 50.000 would have written 1.25. */
     bool grouped = t->amounts.whole[column] && point[strspn(point + 1, digits)] == '0';
 
-    /* This is how programs write a fraction, where the currency has thousandths. */
+    /* A bare 1.234 between commas is how programs write a fraction, if the currency has
+     * thousandths. */
     return t->separator == ',' && bare && scale >= 3 && !grouped ? FIRST : BOTH;
 }
 
@@ -160,7 +175,8 @@ static unsigned choose_amount(struct csv_table *t, int column, struct slice curr
         c->readings != 0 ? c->readings : usual_mark(t, column, text, currency, scale);
     unsigned as_fraction = (values[0] < values[1]) == (values[0] > 0) ? FIRST : SECOND;
 
-    /* 12.50 euros in another row do not make 50.000 rupiah fifty; 1250.000 or 0.500 do. */
+    /* An amount of 12.50 euros in another row does not prove that 50.000 rupiah are fifty. Only a
+     * value with three certain decimal places does, such as 1250.000 or 0.500. */
     if (reading == as_fraction && is_whole_currency(currency, scale)) {
         return (c->thousandths & reading) != 0 ? reading : BOTH;
     }
@@ -214,7 +230,7 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
     return 0;
 }
 
-/* Whether a statement's period speaks for one reading and against the other. */
+/* Whether `ms` is in or near the statement's period, and `other_ms` is not. */
 static bool period_favours(const struct csv_options *o, int64_t ms, int64_t other_ms)
 {
     int64_t from_ms = o->from_ms - NEAR_MS;
@@ -223,7 +239,10 @@ static bool period_favours(const struct csv_options *o, int64_t ms, int64_t othe
            (other_ms < from_ms || other_ms - NEAR_MS > o->to_ms);
 }
 
-/* Whether reading `ms` would end a restriction that `rival_ms` keeps, or misdate a statement. */
+/* Whether the reading `ms` is suspiciously early beside the reading `rival_ms`. In a file without a
+ * period, that is so if `ms` has passed and `rival_ms` has not, because a restriction would then
+ * end early. In a statement, it is so if `ms` is before 2020, or if the period favours
+ * `rival_ms`. */
 static bool is_outdated(const struct csv_options *o, int64_t ms, int64_t rival_ms)
 {
     return o->to_ms == 0 ? ms < o->now_ms && rival_ms + 2 * ZONE_DAY_MS > o->now_ms
@@ -241,7 +260,8 @@ static bool has_rival_year(struct csv_table *t, const char *text, struct csv_dat
     bool spaced = strstr(text, ". ") != NULL || text[strlen(text) - 1] == '.';
     bool outdated = is_outdated(&t->options, date.ms, rival.ms);
 
-    /* 28. 1. 15. is usually Korean, so one mistyped date elsewhere must not make it 2015. */
+    /* The form 28. 1. 15. is usually Korean, and then means 2028. So it stays ambiguous whatever
+     * the other dates say: one mistyped date elsewhere must not make it 2015. */
     if (spaced && outdated) {
         return true;
     }
@@ -266,7 +286,7 @@ static unsigned order_by_period(const struct csv_convention *c)
     return best == 0 ? FIRST : SECOND;
 }
 
-/* From 2000 to 2055, as Thailand counts. */
+/* Whether the year is 2543 to 2598, which is how Thailand writes the years 2000 to 2055. */
 static bool is_buddhist_year(struct csv_date date)
 {
     return date.ms >= INT64_C(18082137600000) && date.ms < INT64_C(19849363200000);
