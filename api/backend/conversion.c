@@ -4,10 +4,11 @@
 
 typedef unsigned __int128 wide_bits;
 
-/* Leaves space to add a million such amounts. */
+/* The largest converted amount is about twice this, which leaves room to add a million of them. */
 #define FINE_MAX ((wide_bits)1 << 106)
 
-/* Both are below 2^120: each is the product of at most two rates, in units of 10^-9. */
+/* The factor times / over. Both are below 2^120, because each is the product of at most two rates
+ * in units of 10^-9. */
 struct ratio {
     wide_bits times, over;
 };
@@ -33,7 +34,8 @@ static const struct rate *first_from(const struct conversion *c, int64_t day)
     return c->rates + low;
 }
 
-/* Of two rates on the same day, the one with the base `to` counts. */
+/* Finds the latest rate between two currencies. Of two rates on the same day, the rate whose base
+ * is `to` counts. */
 static bool find_direct(struct window w, struct slice from, struct slice to, struct ratio *ratio)
 {
     const wide_bits one = (wide_bits)decimal_at_largest_scale((struct decimal){1, 0});
@@ -93,7 +95,8 @@ static bool find_ratio(const struct conversion *c, struct slice from, int64_t da
     return find_direct(w, from, c->currency, ratio) || find_cross(w, from, c->currency, ratio);
 }
 
-/* Rounds down. The product may exceed 128 bits. False if the result exceeds 4 * FINE_MAX. */
+/* Sets *result to value * times / over, rounded down. If the product exceeds 128 bits, this does a
+ * long division, bit by bit. Returns false if the result exceeds 4 * FINE_MAX. */
 static bool multiply(wide_bits value, struct ratio ratio, wide_bits *result)
 {
     wide_bits remainder = 0;
@@ -114,6 +117,8 @@ static bool multiply(wide_bits value, struct ratio ratio, wide_bits *result)
 wide_sum conversion_apply(struct conversion *c, struct currency_amount amount, int64_t day)
 {
     wide_bits value = amount.minor < 0 ? -(wide_bits)amount.minor : (wide_bits)amount.minor;
+    /* The factor 2 keeps one more bit, with which the result is rounded to the nearest fine
+     * unit. */
     wide_bits factor = 2 * (wide_bits)FINE_PER_MINOR, doubled = 0;
     char date[RATE_DATE_LEN + 1];
     struct ratio ratio = {1, 1};

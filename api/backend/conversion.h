@@ -1,7 +1,8 @@
-/* Converts a report's amounts into one currency, in integers.
+/* Converts a report's amounts into one currency, in integer arithmetic.
  *
  * Converted amounts are in fine units, of which a minor unit has 10^9. A figure is rounded to minor
- * units once, after the rows of all shards have been added. One thread at a time. */
+ * units only once, after the rows of all shards have been added. So three amounts that each convert
+ * to 0.004 EUR make 0.01 EUR, and not 0.00. One thread at a time. */
 #ifndef FLORIN_CONVERSION_H
 #define FLORIN_CONVERSION_H
 
@@ -25,13 +26,15 @@ struct currency_amount {
     wide_sum minor;
 };
 
-/* The amount in fine units of the target, at the rate of `day`. Zero needs no rate.
+/* Returns the amount in fine units of the target currency, at the rate of `day`, which counts days
+ * since 1970-01-01. Zero needs no rate. A missing rate or an overflow sets c->failed.
  *
- * The rate between two currencies is the latest one that is at most RATE_AGE_DAYS_MAX old, with
- * either as its base. Without one, the amount goes through a third currency. */
+ * The rate between two currencies is the latest one that is at most RATE_AGE_DAYS_MAX days old,
+ * with either currency as its base. If there is no such rate, the amount is converted through a
+ * third currency. */
 wide_sum conversion_apply(struct conversion *c, struct currency_amount amount, int64_t day);
 
-/* Minor units. Half a unit rounds away from zero. */
+/* Rounds fine units to minor units. Half a unit rounds away from zero. */
 static inline wide_sum conversion_round(wide_sum fine)
 {
     return (fine + (fine < 0 ? -FINE_PER_MINOR : FINE_PER_MINOR) / 2) / FINE_PER_MINOR;

@@ -1,5 +1,6 @@
-/* A question to other members of this node's cluster, over the peer links: what node/ gives to
- * api/. Each member replies with api_server_reply. No leader is needed, and no log is involved. */
+/* Asks other members of this node's cluster a question over the peer connections. node/ implements
+ * this interface for api/. Each member replies with api_server_reply. No leader is needed, and the
+ * Raft log is not involved. */
 #ifndef FLORIN_INQUIRER_H
 #define FLORIN_INQUIRER_H
 

@@ -1,5 +1,6 @@
-/* A node's secret box keys. It encrypts with the first and decrypts with any, so that keys can
- * overlap during a rotation. Constant once filled; any thread. */
+/* A node's secret box keys, which encrypt the secrets that the ledger stores. The node encrypts
+ * with the first key and decrypts with any, so that keys can overlap during a rotation. Constant
+ * once filled; any thread. */
 #ifndef FLORIN_KEYRING_H
 #define FLORIN_KEYRING_H
 

@@ -1,5 +1,5 @@
-/* This node's committed Raft log, for archivers, and the age of its copies: what node/ gives to
- * api/.
+/* Lets an archiver read this node's committed Raft log, and tells how old the archive and the last
+ * backup are. node/ implements this interface for api/.
  *
  * The functions are for worker threads. They may read the disk, and never involve the main loop. */
 #ifndef FLORIN_LOG_FEED_H
@@ -8,6 +8,8 @@
 #include "api/metrics/metrics_archive.h"
 #include "statemachine/log_page.h"
 
+/* All three are indexes of Raft log entries. The page starts with the entry that follows
+ * `after`. */
 struct log_request {
     uint64_t after;
     uint64_t stored;   /* at most `after`; the reader may ask again for what follows it */
@@ -26,7 +28,7 @@ struct log_feed {
     /* Replaces `page` with a log page of at most LOG_PAGE_BYTES_MAX. */
     enum log_feed_result (*read)(void *impl, const struct log_request *request, struct bytes *page,
                                  struct fault *fault);
-    /* A client has received a whole backup of the state as of this Unix time. */
+    /* Notes that a client has received a whole backup of the state as of this Unix time. */
     void (*backed_up)(void *impl, uint64_t as_of_ms);
     struct archive_status (*status)(void *impl);
 };

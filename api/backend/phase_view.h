@@ -1,8 +1,9 @@
-/* The phase of a restored cluster as this node knows it: what node/ gives to api/.
+/* The phase of a restored cluster's reopening, as this node knows it. node/ maintains this view for
+ * api/.
  *
- * At feature level 3 the state machine enforces the phase, and this view may lag behind it. A node
- * that was restored below level 3 is closed locally instead, which only the API can enforce. Any
- * thread. */
+ * From feature level 3 on, the state machine enforces the phase, and this view may lag behind it.
+ * Below level 3 the state machine has no phases. A node that was restored at such a level is closed
+ * locally instead, which only the API can enforce (api/request/closed.h). Any thread. */
 #ifndef FLORIN_PHASE_VIEW_H
 #define FLORIN_PHASE_VIEW_H
 
@@ -20,7 +21,7 @@ struct phase_view {
     int (*open_locally)(struct phase_view *view, struct fault *fault);
 };
 
-/* A server without a view is open: all take NULL. */
+/* These three accept NULL: a server without a view is open. */
 enum cluster_phase phase_view_now(const struct phase_view *view);
 bool phase_view_is_tentative(const struct phase_view *view);
 void phase_view_write_metrics(const struct phase_view *view, struct bytes *out);

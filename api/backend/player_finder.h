@@ -9,13 +9,15 @@ struct reports;
 struct player_query {
     struct slice text;
     size_t limit;
-    uint64_t action;     /* the search waits until the audit log is indexed up to this number, */
-    unsigned timeout_ms; /* and after this time uses what there is */
+    /* The search waits until the audit log is indexed up to the event `action`. After timeout_ms it
+     * uses what has been indexed. */
+    uint64_t action;
+    unsigned timeout_ms;
 };
 
-/* Appends, as texts, the players whose id or metadata value equals the text in any letter case, and
- * then those where it contains the text: at most `limit` of each. False if some may be missing, or
- * if `reports` is NULL. */
+/* Appends the ids of matching players with text_append. First come the players whose id or a
+ * metadata value equals the text, in any letter case, and then those in which it contains the text:
+ * at most `limit` of each kind. Returns false if some may be missing, or if `reports` is NULL. */
 bool reports_find_players(const struct reports *reports, const struct player_query *query,
                           struct bytes *players);
 

@@ -14,8 +14,8 @@
 /* The ledger as reconciliation reads it. Records may come in any order, so an implementation can
  * read several shards in turn. */
 struct ledger_source {
-    /* Starts a scan of the records with from_ms <= time < to_ms. Returns 1 if those are all
-     * records, else 0; or -1. */
+    /* Starts a scan of the records with from_ms <= time < to_ms. Returns 1 if that range covers the
+     * whole ledger, 0 if it does not, or -1. */
     int (*seek)(struct ledger_source *s, int64_t from_ms, int64_t to_ms);
     /* 1 and a record, valid until the next call of `next`; 0 at the end; or -1. */
     int (*next)(struct ledger_source *s, struct record *r);
@@ -90,7 +90,7 @@ struct reconcile_request {
     FILE *csv;               /* if set, receives all differences, and `w` receives nothing */
     uint64_t *n_differences; /* if set, counts the rows of `csv` */
     struct bytes
-        *kept; /* if set, receives the listed differences in place of `w`: see blob_append */
+        *kept; /* If set, receives the listed differences in place of `w`, each by blob_append. */
     struct problem *problem;
     struct bytes *unread; /* receives csv_describe_unread's text; problem->advice may borrow it */
 };

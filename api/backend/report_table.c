@@ -59,7 +59,8 @@ struct slice report_cursor_key(struct slice cursor, enum report_key key)
     return slice_of("");
 }
 
-/* Every cursor has the same number of terminators, so none is a prefix of another. */
+/* Comparing the shorter length is enough: every cursor has the same number of NULs, so none is a
+ * proper prefix of another. */
 static int compare_cursors(struct slice a, struct slice b)
 {
     return memcmp(a.base, b.base, a.len < b.len ? a.len : b.len);
@@ -92,7 +93,9 @@ static void spill_rows(struct report_table *table)
     table->n_rows = 0;
 }
 
-/* A dropped key stays behind `limit` smaller keys, so it never returns with a partial sum. */
+/* This also runs whenever the table is full, and dropping rows then is safe. A dropped key has
+ * `limit` smaller keys before it for good. So if more rows with that key arrive, they are dropped
+ * too, and the page never shows a partial sum. */
 void report_table_finish(struct report_table *table)
 {
     struct report_row **rows = table->rows;

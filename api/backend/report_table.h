@@ -24,7 +24,7 @@ enum report_key {
     BY_CURRENCY,
     BY_ACCOUNT,
     BY_NAME,
-    BY_SEGMENT, /* the cursors of 0.2.0 end before it */
+    BY_SEGMENT, /* a cursor of release 0.2.0 ends before this key */
     BY_CAMPAIGN,
     /* These describe a row and take no part in ordering or merging. */
     DETAIL_ID,
@@ -35,12 +35,13 @@ enum report_key {
     REPORT_KEYS,
 };
 
-/* Shards of every release exchange the same keys, so the lists of players reuse some of them. */
+/* Shards of different releases exchange rows, so the set of keys cannot grow. The lists of players
+ * therefore reuse some keys and a measure under other names. */
 #define DETAIL_TIME          DETAIL_ID
 #define DETAIL_MARK          DETAIL_ORIGINAL
 #define DETAIL_CHECK         DETAIL_ROUND
 #define DETAIL_NOT_CONVERTED DETAIL_REASON
-#define SUM_NOT_CONVERTED    SUM_WIN_COUNT /* 1 in a row with that detail, which has no amounts */
+#define SUM_NOT_CONVERTED    SUM_WIN_COUNT /* 1 in a row with DETAIL_NOT_CONVERTED and no amounts */
 
 /* For the same reason, a statement reuses keys and measures that it has no other use for. */
 #define BY_LINE_ORDER      BY_MONTH
@@ -49,8 +50,9 @@ enum report_key {
 #define SUM_HELD_CHANGE    SUM_PENDING_WITHDRAWALS
 #define SUM_HAS_DETAILS    SUM_BET_COUNT /* 0 in a row from a shard before 0.5.0 */
 
-/* So does ggr. A shard before 0.6.0 sends neither, so its wins and rollbacks make the count fall
- * short. */
+/* The GGR report reuses two measures as well. A shard before 0.6.0 sends neither. The count then
+ * falls short of the row's wins and rollbacks, which shows that the sum of jackpots is
+ * incomplete. */
 #define SUM_JACKPOT_WINS     SUM_DEBITS
 #define SUM_CLASSIFIED_COUNT SUM_DEPOSIT_COUNT /* the entries that were examined for jackpots */
 
@@ -132,14 +134,16 @@ struct report_table {
 };
 
 void report_table_init(struct report_table *table, struct slice after, size_t limit);
-/* Without a limit. Whenever the table is full or finished, it gives its rows to `spill`, which
- * returns 0 or -1. Equal keys may thus be spilled more than once. */
+/* Starts a table without a limit. Whenever the table is full or finished, it passes its rows to
+ * `spill`, which returns 0 or -1. Rows with equal keys may thus be spilled more than once, and the
+ * receiver has to add them up. */
 void report_table_init_spilling(struct report_table *table,
                                 int (*spill)(void *context, const struct report_row *row),
                                 void *context);
 void report_table_release(struct report_table *table);
 
-/* Copies a row. Returns false if it belongs to an earlier page. */
+/* Copies a row into the table. Returns false, and adds nothing, if the row belongs to an earlier
+ * page. */
 bool report_table_add(struct report_table *table, const struct slice keys[REPORT_KEYS],
                       uint8_t scale, const struct sums *sums);
 

@@ -1,6 +1,9 @@
-/* The node's read model, as the API sees it. Implemented in node/reporting.
+/* The node's read model, as the API sees it: a SQLite database that follows the ledger, from which
+ * reports are computed. node/reporting implements this interface.
  *
- * Any worker thread may call these functions. One thread at a time uses a snapshot. */
+ * A report opens a snapshot that includes a given ledger entry, reads rows from it into a table
+ * (report_table.h), and closes the snapshot. Any worker thread may call these functions. One thread
+ * at a time uses a snapshot. */
 #ifndef FLORIN_REPORTS_H
 #define FLORIN_REPORTS_H
 
@@ -78,28 +81,31 @@ struct report_query {
     uint64_t dormant_days;         /* of REPORT_DORMANT */
     struct conversion *conversion; /* borrowed; NULL: each currency has rows of its own */
     bool partial;   /* of REPORT_THRESHOLDS: a player who cannot be converted gets a row */
-    bool unchecked; /* of both: leave out the players whom staff have checked */
+    bool unchecked; /* of thresholds and dormant: leave out players whom staff have checked */
     bool stale;     /* the request accepts what this node has applied */
     bool lines;     /* of REPORT_STATEMENT: a row for each thing that happened */
     const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
     bool newest_first;             /* of REPORT_EXCEPTIONS; see report_mirror */
     struct slice silent_providers; /* a list, which the read model fills in */
-    /* Why reading must stop, or NULL. The read model asks every few milliseconds. */
+    /* Returns the reason why reading must stop, or NULL to go on. The read model calls this every
+     * few milliseconds. */
     const char *(*interruption)(const void *context);
     const void *context;
 };
 
-/* `segment` is empty for a player without one, and for an entry without a player. */
+/* Whether the query's filters admit the segment. `segment` is empty for a player without a segment,
+ * and for an entry without a player. */
 bool report_query_has_segment(const struct report_query *query, struct slice segment);
-/* Likewise, for an exception's provider. */
+/* Whether the query's filters admit the provider of an exception. */
 bool report_query_has_provider(const struct report_query *query, struct slice provider);
 
 /* Whether the provider has the policy silent_losses. */
 bool report_query_is_silent(const struct report_query *query, struct slice provider);
 
-/* Tables, sorters and merges only sort upwards. So until a row is rendered, newest_first replaces
- * each digit d of its BY_AT and BY_SEQ with 9 - d. This turns the NUL-terminated keys of a row or
- * a cursor either way, and does nothing in another order. */
+/* Tables, sorters and merges sort only in ascending order. So under newest_first, each digit d of a
+ * row's BY_AT and BY_SEQ is replaced with 9 - d until the row is rendered. This function makes that
+ * replacement, or undoes it, in the NUL-terminated keys of a row or cursor. Without newest_first it
+ * does nothing. */
 void report_mirror(const struct report_query *query, char *keys);
 
 /* Whether the report groups or filters by this key. */
@@ -108,7 +114,8 @@ static inline bool report_query_uses(const struct report_query *query, enum repo
     return (query->group_by & REPORT_BIT(key)) != 0 || query->filters[key].len > 0;
 }
 
-/* The cost of a bonus belongs to no provider or game. */
+/* Whether the report can show NGR. The cost of a bonus belongs to no provider or game, so a report
+ * that groups or filters by either cannot. */
 static inline bool report_query_has_ngr(const struct report_query *query)
 {
     return query->type == REPORT_GGR && !report_query_uses(query, BY_PROVIDER) &&
@@ -128,7 +135,7 @@ struct reports {
     void *impl;
     const char *directory;   /* for the temporary files of workbooks */
     uint64_t min_free_bytes; /* disk space that reporting leaves to the ledger */
-    uint32_t schema;         /* a copy is of use only to a node with the same */
+    uint32_t schema;         /* a copy of the database suits only a node with the same schema */
 
     /* Waits until entry *seq is indexed, then opens a snapshot and sets *seq to its last entry. */
     enum reports_result (*open)(void *impl, uint64_t *seq, unsigned timeout_ms,
@@ -143,8 +150,9 @@ struct reports {
 
     /* Opens a snapshot to be copied, or returns NULL. It waits up to 30 s for older snapshots. */
     struct report_snapshot *(*open_copy)(void *impl);
-    /* Reads the next part of its file, if `size` is at least 4 KiB. Returns the number of bytes, 0
-     * at the end, or -1. With a size of 0 it only tells whether the copy can go on. */
+    /* Reads the next part of the snapshot's database file; `size` must be at least 4 KiB. Returns
+     * the number of bytes, 0 at the end, or -1. With a size of 0, it only tells whether the copy
+     * can go on. */
     int64_t (*copy)(struct report_snapshot *snapshot, void *to, size_t size);
 
     bool (*find_players)(void *impl, const struct player_query *query, struct bytes *players);

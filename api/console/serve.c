@@ -14,7 +14,8 @@ __asm__(".pushsection .rodata\n"
 
 extern const char florin_console_files[];
 
-/* Trusted Types without a policy make every assignment to innerHTML and its relatives fail. */
+/* The Content-Security-Policy. It requires Trusted Types and allows no policy for them, so every
+ * assignment to innerHTML and its relatives fails, and users' text cannot become markup. */
 static const char policy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
@@ -93,7 +94,8 @@ bool console_takes_root(const struct exchange *x)
            x->headers.accept != NULL && strstr(x->headers.accept, "text/html") != NULL;
 }
 
-/* Temporary, so that browsers do not remember it for an address that may serve something else. */
+/* This redirect is temporary, so that browsers do not remember it for an address that may later
+ * serve something else. */
 static int handle_root(struct exchange *x)
 {
     x->status = 302;

@@ -1,8 +1,8 @@
 /* One request in a dialect, and the functions with which a dialect parses and renders it.
  *
  * A parser reads the request's fields, names the wallet, and prepares one command or query. A
- * parser that prepares neither only acknowledges the request. A parser never reads the ledger, so
- * it may be run several times for one request: see call_prefer and call_part.
+ * parser that prepares neither only acknowledges the request. A parser may be run several times for
+ * one request: see call_prefer and call_part.
  *
  * Errors are sticky. The first error is kept in x->problem, and later calls return empty values, so
  * a parser reads all its fields without checking each. Unknown fields are ignored, and null counts

@@ -40,7 +40,8 @@ struct outbound_request {
     size_t response_max;         /* bytes, after decompression */
     const atomic_bool *cancel;   /* ends the request within a second; may be NULL */
     bool deletes;                /* a DELETE, without a body */
-    /* Opens a new connection. libcurl sends a request again if a reused one closes unanswered. */
+    /* Forces a new connection, for a request that must not be repeated. If a reused connection
+     * closes without a response, libcurl sends the request again by itself. */
     bool at_most_once;
 };
 

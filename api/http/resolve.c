@@ -7,7 +7,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* libcurl answers for localhost and its subdomains itself, and converts international names. */
+/* False for the hosts that are left to libcurl: numeric addresses, localhost and its subdomains,
+ * which libcurl answers itself, and international names, which libcurl has to convert first. */
 static bool needs_dns(const char *host)
 {
     const char *dot = strrchr(host, '.');
@@ -47,7 +48,7 @@ enum resolver_result resolve_url(struct resolver *resolver, const char *url, uin
     struct resolved found = {0};
     enum resolver_result result = RESOLVER_FOUND;
 
-    /* The transfer reports a bad URL. */
+    /* A bad URL counts as found here, and the transfer then reports it. */
     if (curl_url_set(parsed, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
         curl_url_get(parsed, CURLUPART_HOST, &host, 0) == CURLUE_OK && needs_dns(host) &&
         curl_url_get(parsed, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK) {

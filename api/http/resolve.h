@@ -1,5 +1,6 @@
-/* Gives libcurl the addresses of a URL's host. Its own look-up would count against the connect
- * timeout, and keep no address that worked. Any thread. */
+/* Looks up a URL's host with Florin's own resolver, and hands the addresses to libcurl. libcurl's
+ * own look-up would count against the connect timeout, and would not fall back on addresses that
+ * have worked before. Any thread. */
 #ifndef FLORIN_HTTP_RESOLVE_H
 #define FLORIN_HTTP_RESOLVE_H
 

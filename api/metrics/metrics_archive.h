@@ -4,8 +4,8 @@
 
 #include "statemachine/base/bytes.h"
 
-/* What this node knows; another node may know of later copies. Times are Unix ms, or 0 for never.
- */
+/* The archive and the backups as this node knows them; another node may know of later copies. Times
+ * are Unix ms, or 0 for never. */
 struct archive_status {
     uint64_t complete_ms; /* the archive has every command before this time */
     uint64_t lag_ms;      /* since complete_ms */

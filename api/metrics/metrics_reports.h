@@ -8,7 +8,7 @@ struct reports_status {
     uint64_t seq; /* the last entry indexed */
     uint64_t bytes;
     uint64_t rebuilds, failures; /* since the process started */
-    uint64_t steps;              /* of SQLite, for reports; likewise */
+    uint64_t steps;              /* that SQLite has taken for reports since the process started */
     bool failing;
     bool current; /* usable, and at most a few seconds of indexing behind this node */
 };

@@ -24,7 +24,9 @@ struct row {
 
 struct principal_metrics {
     pthread_mutex_t append_lock;
-    atomic_uint n_rows; /* a row's name and role are constant once it is counted here */
+    /* A row's name and role are set before n_rows includes the row, and never change. So readers
+     * need no lock. */
+    atomic_uint n_rows;
     struct row rows[PRINCIPAL_METRICS_MAX];
 };
 

@@ -12,7 +12,7 @@
 
 enum { VALUE_BYTES_MAX = 200, FIELDS_BYTES_MAX = 2048, RESPONSE_RESERVE_BYTES = 256 };
 
-/* The first slot of each class. */
+/* Each principal has SLOTS entries. `starts` gives the first slot of each class. */
 enum { SLOTS = 350 };
 static const unsigned starts[REFUSAL_CLASSES + 1] = {0, 200, 250, 320, 340, SLOTS};
 
@@ -129,7 +129,8 @@ static struct row *row_of(struct refusal_log *log, struct slice principal)
     return row;
 }
 
-/* The entry with these facts, or else a new one in a free slot or in that of the oldest. */
+/* Returns the class's entry with these facts. If there is none, makes a new entry in a free slot,
+ * or else in place of the entry that was seen longest ago. */
 static struct entry *entry_of(struct row *row, enum refusal_class class, struct slice facts)
 {
     struct entry **oldest = &row->slots[starts[class]];

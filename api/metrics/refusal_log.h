@@ -1,8 +1,10 @@
 /* This node's recent refusals: the requests of providers and gateways that left no ledger entry.
+ * Staff use them to see why a win has not arrived. See docs/reference/refused-requests.md.
  *
- * They are kept in memory only. Each of the first PRINCIPAL_METRICS_MAX principals has a bounded
- * list for each class, so no kind of request can push out another. A repeat only updates its entry.
- * Any thread; a call holds one lock briefly. */
+ * Refusals are kept in memory only. Each of the first PRINCIPAL_METRICS_MAX principals has a
+ * bounded list for each class, which drops the entry that was seen longest ago. So a flood of bad
+ * bets or bad signatures cannot push out a refused win. A repeat of the same request with the same
+ * error only updates its entry. Any thread; a call holds one lock briefly. */
 #ifndef FLORIN_METRICS_REFUSAL_LOG_H
 #define FLORIN_METRICS_REFUSAL_LOG_H
 
@@ -29,7 +31,7 @@ struct refusal {
     uint64_t at_ms, first_at_ms; /* Unix time */
     uint64_t count;
     struct slice request_id, from; /* of the latest attempt */
-    struct slice facts;            /* the rest, encoded: equal in a request and its repeat */
+    struct slice facts; /* the members below, encoded; equal for a request and its repeat */
 
     struct slice principal;
     enum role role;
@@ -58,12 +60,14 @@ void refusal_log_add(struct refusal_log *log, const struct refusal *refusal);
 /* Appends the newest refusals that match an encoded filter; none if that is malformed. */
 void refusal_log_select(struct refusal_log *log, struct slice filter, struct bytes *out);
 void refusal_filter_encode(const struct refusal_filter *filter, struct bytes *out);
-/* Takes the next of them. False at the end, or if it is malformed. */
+/* Takes the next refusal from the output of refusal_log_select. Returns false at the end, or if the
+ * input is malformed. */
 bool refusal_take(struct cursor *in, struct refusal *refusal);
 
 /* The part of a UTF-8 value that is kept. */
 struct slice refusal_clip(struct slice value);
-/* Drops the field if `fields` has no room for its kind. */
+/* Appends a field with its value clipped, or drops the field if `fields` is full. Some room is
+ * reserved for KEPT_RESPONSE, so a long request cannot crowd out the response's error code. */
 void refusal_field_append(struct bytes *fields, struct refusal_field field);
 bool refusal_field_take(struct cursor *in, struct refusal_field *field);
 

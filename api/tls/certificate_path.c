@@ -11,7 +11,8 @@ static int64_t end_of(const X509 *certificate)
     return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &utc) == 1 ? (int64_t)timegm(&utc) : 0;
 }
 
-/* A directory is searched by a hash of the issuer's name, so no other authority is read. */
+/* The system's authorities are added as a directory. OpenSSL searches that by a hash of the
+ * issuer's name, and so reads only the authorities that it needs. */
 static X509_STORE *open_authorities(const char *ca_file)
 {
     X509_STORE *store = X509_STORE_new();
@@ -32,7 +33,8 @@ int64_t certificate_path_end_s(X509 *leaf, STACK_OF(X509) * served, const char *
     int64_t end_s = end_of(leaf);
 
     if (search != NULL && X509_STORE_CTX_init(search, authorities, leaf, served) == 1) {
-        /* The verdict is not needed. OpenSSL keeps the path as far as it has found one. */
+        /* The result of the verification does not matter. OpenSSL keeps as much of the path as it
+         * has found. */
         (void)X509_verify_cert(search);
         STACK_OF(X509) *path = X509_STORE_CTX_get0_chain(search);
 

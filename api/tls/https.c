@@ -19,7 +19,7 @@ enum {
     BACKLOG = 1024,
     ACCEPTS = 16, /* in one turn of the loop */
     TICK_MS = 20,
-    GRACE_MS = 100, /* nobody is cut who has been waited for less */
+    GRACE_MS = 100, /* a client is evicted only after it has been waited for this long */
     SAY_EVERY_MS = 10000,
     STOP_MS = 2000,
 };
@@ -84,7 +84,8 @@ static bool is_full(const struct https *h)
     return h->n_links >= h->options.connections_max + delayed;
 }
 
-/* Makes room for one; false when nobody may be cut. */
+/* Makes room for one connection, by evicting the client that has been waited for longest. Returns
+ * false if there is still no room. */
 static bool make_room(struct https *h)
 {
     struct link *longest = NULL;
@@ -101,7 +102,7 @@ static bool make_room(struct https *h)
     }
     metrics_count_cut(h->options.metrics);
     link_cut(longest);
-    return !is_full(h); /* it still counts while LINK_PARTING */
+    return !is_full(h); /* the evicted link still counts while it is in LINK_PARTING */
 }
 
 /* ---- listening ---- */
@@ -115,7 +116,7 @@ static void listen_again(struct https *h)
     }
 }
 
-/* Until the next tick. */
+/* Stops accepting connections until the next tick. */
 static void listen_later(struct https *h)
 {
     uv_poll_stop(&h->listener);
@@ -150,7 +151,7 @@ static void on_listener(uv_poll_t *poll, int status, int events)
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
             listen_later(h);
             return;
-        } /* else that one was gone before we came */
+        } /* any other error concerns a client that has already gone */
     }
 }
 
@@ -186,7 +187,7 @@ static int open_listener(struct https *h, struct fault *fault)
                                    h->options.plain ? "HTTP" : "HTTPS", h->options.listen, why);
 }
 
-/* ---- time, and the end ---- */
+/* ---- timeouts and shutdown ---- */
 
 static void end_if_empty(struct https *h)
 {
@@ -203,7 +204,7 @@ static void on_tick(uv_timer_t *tick)
     struct link *l, *next;
 
     for (l = h->oldest; l != NULL; l = next) {
-        next = l->next; /* a look ends at most the link that is looked at */
+        next = l->next; /* link_look and link_drop can free only `l` itself */
         if (h->stop_by_ms != 0 && now_ms(h) >= h->stop_by_ms) {
             link_drop(l);
         } else {
@@ -247,8 +248,8 @@ static void *run(void *context)
     return NULL;
 }
 
-/* Signals are the node's loop's; this thread has none of them, not even SIGPIPE: OpenSSL writes
- * where nobody reads any more. */
+/* The node's main loop handles signals, so this thread blocks all of them. That includes SIGPIPE,
+ * which OpenSSL raises when it writes to a client that has gone. */
 static int start_thread(struct https *h)
 {
     sigset_t all, before;
@@ -286,7 +287,7 @@ static int start_loop(struct https *h, struct fault *fault)
     return 0;
 }
 
-/* ---- */
+/* ---- certificates, and the functions of https.h ---- */
 
 static const char *why_not_now(const SSL_CTX *context)
 {
@@ -366,7 +367,7 @@ int https_reload(struct https *h, const struct https_files *files, struct fault 
     old = h->context;
     h->context = fresh;
     pthread_mutex_unlock(&h->lock);
-    SSL_CTX_free(old); /* connections that use it keep it */
+    SSL_CTX_free(old); /* open connections hold their own references */
     return 0;
 }
 

@@ -1,12 +1,16 @@
 /* The TLS relay for https_listen. Debian's CivetWeb cannot use OpenSSL 3, so one thread terminates
- * TLS and copies bytes to and from CivetWeb's loopback port. It parses no HTTP.
+ * TLS and copies bytes to and from a loopback port of CivetWeb, the "web server". The relay parses
+ * no HTTP. https_clients.h tells the web server each client's real address.
  *
- * Guarantees: TLS 1.2 or later; the certificate can be reloaded under load; bytes and half-closes
- * pass unchanged; at most one TLS record is buffered in each direction; a connection takes no
- * worker before its first request byte. At the connection limit, each new connection evicts one
- * that is handshaking, silent or not reading. api/seats.h deals with incomplete requests.
- * Handshakes take turns in slices of a few milliseconds, between which open connections are served.
- */
+ * Guarantees:
+ * - Clients use TLS 1.2 or later, and the certificate can be reloaded under load.
+ * - Bytes and half-closes pass unchanged. At most one TLS record is buffered in each direction.
+ * - A connection takes no worker before the first byte of its first request. From then on,
+ *   api/seats.h deals with incomplete requests.
+ * - At the connection limit, a new connection evicts one whose client is slow: in its handshake,
+ *   silent, or not reading. If there is none, the new connection waits.
+ * - Handshakes run in slices of a few milliseconds, and open connections are served between the
+ *   slices. So a flood of handshakes does not stall the open connections. */
 #ifndef FLORIN_HTTPS_H
 #define FLORIN_HTTPS_H
 
@@ -18,7 +22,7 @@
 struct https;
 
 struct https_files {
-    const char *certificate; /* PEM; with those between it and the authority behind it */
+    const char *certificate; /* PEM, followed by any intermediate certificates */
     const char *key;         /* its key, PEM, mode 600, no passphrase */
 };
 
@@ -33,7 +37,7 @@ struct https_options {
     uint16_t server_port; /* where the web server listens, at HTTPS_INNER_ADDRESS */
     unsigned connections_max; /* not counting one for each delayed response */
     unsigned handshake_timeout_ms;
-    unsigned idle_timeout_ms;    /* after it, until the first byte */
+    unsigned idle_timeout_ms;    /* from the end of the handshake until the first byte */
     unsigned answer_timeout_ms;  /* for the client to read pending output */
     const struct delays *delays; /* may be NULL; these four are borrowed until https_close */
     struct https_clients *clients;
@@ -41,22 +45,24 @@ struct https_options {
     struct reporter *reporter; /* or NULL */
 };
 
-/* Listens and serves when it returns 0; -1 with the fault. A certificate that does not hold now is
- * warned of and used: the node is worth more than its HTTPS. */
+/* Starts the relay's thread. Returns 0 once the relay is listening, or -1 with the fault. A
+ * certificate that has expired or is not valid yet is used all the same, with a warning, because it
+ * should not keep the whole node from starting. */
 int https_open(struct https **https, const struct https_options *options, struct fault *fault);
 
-/* The port it listens on. Any thread. */
+/* The port on which the relay listens. Any thread. */
 unsigned https_port(const struct https *h);
 
-/* New connections get this certificate from now on. -1 with the fault: it can't be used, or does
- * not hold now; all stays as it was. Any thread, one at a time. */
+/* Loads the certificate that new connections get from now on. Returns -1 with the fault, and keeps
+ * the old certificate, if the new one is unusable or is not valid at this time. Any thread, one at
+ * a time. */
 int https_reload(struct https *h, const struct https_files *files, struct fault *fault);
 
-/* Seconds until the certificate ends; negative: it has. */
+/* The seconds until the certificate expires; negative if it has expired. */
 int64_t https_valid_s(struct https *h);
 
-/* Takes no more connections, sends what the web server has left to send (that is stopped first),
- * waits for no client longer than two seconds, ends the thread. NULL is fine. */
+/* Stops accepting connections, delivers the web server's remaining output, and ends the thread.
+ * Waits at most two seconds for clients. Stop the web server first. Accepts NULL. */
 void https_close(struct https *h);
 
 #endif

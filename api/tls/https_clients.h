@@ -1,12 +1,14 @@
-/* Who is behind a connection that the HTTPS listener has made to the web server.
+/* Tells the web server which client is behind a connection from the TLS relay (https.h). The web
+ * server sees every such connection come from loopback, but allow-lists and the audit log need the
+ * client's real address.
  *
- * The web server sees such a connection come from loopback. Guarantees: at the port that is kept
- * for the listener nobody is taken for a client that he is not: a connection counts only while the
- * listener itself holds the end that it comes from, and for the client that this end was made for.
+ * The table maps the local port of the relay's connection to the client's address. The relay adds
+ * the entry before it sends the first byte. It then keeps its socket open until the web server has
+ * taken the entry or has closed the connection, so the port cannot be reused in between.
  *
- * How: a table from local port to client. The listener puts the client in before the first byte
- * goes out, and keeps its end open until the web server has taken the client out, or has hung up;
- * so the port can't meanwhile be somebody else's.
+ * Guarantee: on the port that is reserved for the relay, a connection is accepted only if it comes
+ * from a socket that the relay holds, and only for the client for which the relay opened that
+ * socket. So no other local process can pass for a client.
  *
  * Any thread. */
 #ifndef FLORIN_HTTPS_CLIENTS_H
@@ -16,7 +18,7 @@
 
 #include "api/http/network.h"
 
-/* Where the web server listens for the HTTPS listener, and where that connects from. */
+/* The address at which the web server listens for the relay, and from which the relay connects. */
 #define HTTPS_INNER_ADDRESS "127.0.0.1"
 
 struct https_clients;
@@ -24,19 +26,20 @@ struct https_clients;
 struct https_clients *https_clients_new(void);
 void https_clients_free(struct https_clients *c); /* NULL is fine */
 
-/* The port of the web server that is kept for the listener; 0, to begin with: none. */
+/* Sets the web server's port that is reserved for the relay, and tests whether a port is that one.
+ * At first no port is reserved, which 0 also means. */
 void https_clients_keep_port(struct https_clients *c, uint16_t server_port);
 bool https_clients_keeps(struct https_clients *c, int server_port);
 
-/* The listener's: its end at this port now speaks for the client; has the server taken that; it
- * does so no longer. */
+/* For the relay, where `port` is the local port of its socket. `put` records the socket's client,
+ * `taken` tells whether the web server has read that entry, and `drop` removes the entry. */
 void https_clients_put(struct https_clients *c, uint16_t port,
                        const uint8_t address[static ADDRESS_BYTES]);
 bool https_clients_taken(struct https_clients *c, uint16_t port);
 void https_clients_drop(struct https_clients *c, uint16_t port);
 
-/* The server's, once for each connection: the client's address as text. False: the connection from
- * there is not the listener's. */
+/* For the web server, once for each connection, with the address and port that the connection comes
+ * from. Writes the client's address as text. Returns false if the connection is not the relay's. */
 bool https_clients_take(struct https_clients *c, const char *from, int port,
                         char client[static NETWORK_TEXT_MAX]);
 

@@ -1,5 +1,12 @@
-/* One connection: link_turn does what can be done in its stage, and then says what to wait for.
- * Every event ends up there; which end it is from only spares the other one a call in vain. */
+/* A link: one client's connection through the relay, and its connection to the web server.
+ *
+ * Every event leads to link_turn, which does what the link's stage (enum link_stage) allows without
+ * blocking, and then sets the events to wait for. link_turn is told which socket is ready only to
+ * save a useless call on the other socket.
+ *
+ * "Up" is towards the web server, and "down" towards the client. If the receiver does not take all
+ * of a piece, the rest is kept, and nothing more is read in that direction until the rest has been
+ * delivered. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
@@ -13,11 +20,13 @@
 #include "statemachine/base/alloc.h"
 
 enum {
-    PIECES = 4,       /* each way in one turn: then others have theirs */
-    LINGER_MS = 2000, /* for the client to hang up after our goodbye */
+    PIECES = 4,       /* per direction in one turn, so that other links get their turns */
+    LINGER_MS = 2000, /* for the client to close its side, after the relay has closed its own */
     STOP_LINGER_MS = 200,
-    INNER_BUFFER = 128 * 1024, /* of the kernel's: an answer that no client takes waits in the
-                                  server, whose time-outs know about it */
+    /* The kernel's receive buffer on the connection to the web server. It is limited so that a
+     * response that the client does not read backs up into the web server, whose timeouts then
+     * apply. */
+    INNER_BUFFER = 128 * 1024,
 };
 
 enum { READ_LATER = -1, READ_FAILED = -2 };
@@ -31,7 +40,7 @@ static void enter(struct link *l, enum link_stage stage, uint64_t for_ms)
     l->until_ms = for_ms == 0 ? 0 : l->since_ms + for_ms;
 }
 
-/* ---- what waits ---- */
+/* ---- undelivered bytes ---- */
 
 static void rest_keep(struct link_rest *r, const char *data, size_t len)
 {
@@ -47,7 +56,7 @@ static void rest_release(struct link_rest *r)
     *r = (struct link_rest){NULL};
 }
 
-/* ---- ends ---- */
+/* ---- sockets ---- */
 
 static void on_closed(uv_handle_t *handle)
 {
@@ -145,7 +154,8 @@ void link_drop(struct link *l)
 
 /* ---- the web server's side ---- */
 
-/* The first byte is there. False: it can't be reached. */
+/* Connects to the web server, once the client's first byte has arrived. Returns false on
+ * failure. */
 static bool dial(struct link *l)
 {
     struct sockaddr_in to = {.sin_family = AF_INET,
@@ -165,7 +175,7 @@ static bool dial(struct link *l)
         close(fd);
         return false;
     }
-    /* Nothing has been sent on it yet, so nobody has asked yet. */
+    /* The entry comes in time: the web server looks for it only after it has received a request. */
     l->port = ntohs(own.sin_port);
     https_clients_put(l->https->options.clients, l->port, l->address);
     end_open(l, &l->server, fd);
@@ -173,7 +183,8 @@ static bool dial(struct link *l)
     return true;
 }
 
-/* How many bytes it takes: none for now, or -1: none ever. */
+/* Returns the number of bytes sent, 0 if the socket takes none at present, or -1 if it has
+ * failed. */
 static ssize_t to_socket(int fd, const char *data, size_t len)
 {
     ssize_t n = send(fd, data, len, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -191,7 +202,8 @@ static ssize_t to_server(struct link *l, const char *data, size_t len)
 
 /* ---- the client's side ---- */
 
-/* After a call that got nowhere. True when it will later. */
+/* Call this after an SSL call that has not succeeded. Returns true if that call only has to wait
+ * for the socket, and false if the connection has failed. */
 static bool later(struct link *l)
 {
     switch (SSL_get_error(l->ssl, 0)) {
@@ -217,8 +229,8 @@ static ssize_t to_tls(struct link *l, const char *data, size_t len)
     return later(l) ? 0 : -1;
 }
 
-/* A client that stops reading needs a timeout here: CivetWeb's close would wait behind its output.
- */
+/* Sends to the client, and starts answer_timeout_ms when the client takes nothing. The relay needs
+ * this timeout of its own: it would see CivetWeb's close only after all the output before it. */
 static ssize_t to_client(struct link *l, const char *data, size_t len)
 {
     ssize_t n = l->ssl != NULL ? to_tls(l, data, len) : to_socket(l->client.fd, data, len);
@@ -252,7 +264,7 @@ static ssize_t from_client(struct link *l)
 
 typedef ssize_t deliver(struct link *l, const char *data, size_t len);
 
-/* Delivers what waits. False: it can't be, ever. */
+/* Delivers as much of the rest as the receiver takes. Returns false if the receiver has failed. */
 static bool rest_deliver(struct link *l, struct link_rest *r, deliver *to)
 {
     while (r->base != NULL) {
@@ -269,7 +281,8 @@ static bool rest_deliver(struct link *l, struct link_rest *r, deliver *to)
     return true;
 }
 
-/* The same for what has just come, of which `r` keeps what is not taken. */
+/* Like rest_deliver, for the `len` bytes that have just been read into the relay's buffer. `r`
+ * keeps the bytes that the receiver does not take. */
 static bool piece_deliver(struct link *l, struct link_rest *r, deliver *to, size_t len)
 {
     const char *piece = l->https->piece;
@@ -282,15 +295,15 @@ static bool piece_deliver(struct link *l, struct link_rest *r, deliver *to, size
     return n >= 0;
 }
 
-/* The server takes no more: it has answered without reading all, or is stopping. What it has said
- * still goes to the client. */
+/* Stops sending to the web server, which has responded without reading everything, or is stopping.
+ * Its output still goes to the client. */
 static void end_up(struct link *l)
 {
     l->up_ended = true;
     rest_release(&l->up);
 }
 
-/* False: the client is gone. */
+/* Copies from the client to the web server. Returns false if the client is gone. */
 static bool pump_up(struct link *l)
 {
     int i;
@@ -307,7 +320,7 @@ static bool pump_up(struct link *l)
         if (n == 0) {
             l->up_ended = true;
             if (l->server.fd < 0) {
-                return false; /* goodbye without a word before */
+                return false; /* the client closed without sending anything */
             }
             shutdown(l->server.fd, SHUT_WR);
         } else if (l->server.fd < 0 && !dial(l)) {
@@ -315,7 +328,7 @@ static bool pump_up(struct link *l)
         } else if (!piece_deliver(l, &l->up, to_server, (size_t)n)) {
             end_up(l);
         } else if (n < HTTPS_PIECE) {
-            break; /* if there is more, we are told */
+            break; /* any further bytes cause another event */
         }
     }
     return true;
@@ -340,7 +353,7 @@ static bool pump_down(struct link *l)
         } else if (!piece_deliver(l, &l->down, to_client, (size_t)n)) {
             return false;
         } else if (n < HTTPS_PIECE) {
-            break; /* likewise */
+            break; /* any further bytes cause another event */
         }
     }
     return true;
@@ -355,7 +368,7 @@ static void linger(struct link *l)
     enter(l, LINK_LINGERING, l->https->stop_by_ms == 0 ? LINGER_MS : STOP_LINGER_MS);
 }
 
-/* What a browser or a curl sends that was told http:// gets an answer that a person can read. */
+/* Gives a readable error to a client that has sent plain HTTP to the HTTPS port. */
 static void answer_plain(struct link *l)
 {
     static const char answer[] =
@@ -367,7 +380,7 @@ static void answer_plain(struct link *l)
     (void)!send(l->client.fd, answer, sizeof answer - 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
-/* False: the client is gone. */
+/* Advances the TLS handshake. Returns false if the client is gone. */
 static bool shake(struct link *l)
 {
     ERR_clear_error();
@@ -378,7 +391,7 @@ static bool shake(struct link *l)
     if (later(l)) {
         return true;
     }
-    /* Who only looks whether the port is open has not failed at anything. */
+    /* A client that has sent nothing, such as a check of the port, is not a failed handshake. */
     if (BIO_number_read(SSL_get_rbio(l->ssl)) == 0) {
         return false;
     }
@@ -386,7 +399,7 @@ static bool shake(struct link *l)
         answer_plain(l);
     }
     https_failed(l->https, l, https_tls_why());
-    linger(l); /* the alert that says why is on its way */
+    linger(l); /* lets the client read the TLS alert */
     return true;
 }
 
@@ -420,8 +433,10 @@ static bool await_hang_up(struct link *l)
     return true;
 }
 
-/* The client is gone. Our end towards the server stays until that knows whose it was, or has hung
- * up: closed now, its port could be another client's when the server looks. */
+/* Closes the client's side, and ends the link as soon as that is safe. The socket to the web server
+ * stays open until the web server has taken the client's address, or has closed the connection. If
+ * the socket were closed earlier, its port could belong to another client by the time the web
+ * server looks the port up. */
 static void part(struct link *l)
 {
     struct https_clients *clients = l->https->options.clients;
@@ -533,7 +548,7 @@ bool link_waits(const struct link *l)
 void link_cut(struct link *l)
 {
     if (l->stage == LINK_OPEN && l->ssl != NULL) {
-        SSL_shutdown(l->ssl); /* a word, if it fits */
+        SSL_shutdown(l->ssl); /* sends close_notify, if the socket has room */
     }
     part(l);
 }

@@ -1,5 +1,6 @@
-/* The HTTPS listener's inside, shared by https.c (listening, time, the whole) and https_link.c (one
- * connection). All of it belongs to the listener's own thread, but where it says otherwise. */
+/* The internals of the TLS relay, shared by https.c (listening, timeouts and shutdown),
+ * https_link.c (one connection) and https_queue.c (waiting handshakes). Everything belongs to the
+ * relay's own thread, unless noted. */
 #ifndef FLORIN_HTTPS_PRIVATE_H
 #define FLORIN_HTTPS_PRIVATE_H
 
@@ -14,16 +15,17 @@
 
 enum { HTTPS_PIECE = SSL3_RT_MAX_PLAIN_LENGTH }; /* what one TLS record holds at most */
 
-/* A link passes through these in this order, though it may skip some. */
+/* A link is one client's connection through the relay. It passes through these stages in order, and
+ * may skip some. */
 enum link_stage {
-    LINK_SHAKING,  /* the TLS handshake */
-    LINK_OPEN,     /* bytes pass; the server is dialled when the first has come */
-    LINK_FLUSHING, /* the server has hung up: the client is to take what is left, and our goodbye */
-    LINK_LINGERING, /* ... and to hang up: a socket closed with bytes unread would reset that */
-    LINK_PARTING,   /* the client is gone, and the server has yet to learn whose that was */
+    LINK_SHAKING,   /* the TLS handshake */
+    LINK_OPEN,      /* bytes pass; the client's first byte opens the connection to the server */
+    LINK_FLUSHING,  /* the server has closed; the client gets the rest, and the TLS shutdown */
+    LINK_LINGERING, /* awaits the client's close, as closing with unread input would send a reset */
+    LINK_PARTING,   /* the client is gone, but the server has yet to look up its address */
 };
 
-/* What one end has sent and the other does not take yet. */
+/* Bytes that one side has sent, and the other side has not taken yet. */
 struct link_rest {
     char *base; /* NULL: nothing */
     size_t at, len;
@@ -39,17 +41,17 @@ struct link {
     struct https *https;
     struct link *prev, *next;
     enum link_stage stage;
-    uint64_t since_ms; /* in this stage */
-    uint64_t until_ms; /* may stay in it; 0: for ever */
+    uint64_t since_ms; /* when the stage began, by the loop's clock */
+    uint64_t until_ms; /* when the stage times out; 0: never */
     uint8_t address[ADDRESS_BYTES];
     uint16_t port; /* of our end towards the server */
     SSL *ssl;      /* NULL if plain, or once the client is gone */
     struct link_end client, server;
     struct link_rest up, down; /* to the server, to the client */
     bool up_ended;             /* no more goes to the server */
-    bool wants_write;          /* TLS itself: the handshake, or its end */
+    bool wants_write;          /* TLS itself has to write, for the handshake or the shutdown */
     bool needs_read;           /* TLS can't write before it has read more */
-    bool ended;                /* and is freed when its handles are closed */
+    bool ended;                /* the link is freed once its libuv handles are closed */
     bool queued;               /* its handshake waits for its turn, and nothing is watched */
     uint64_t queued_ms;
     TAILQ_ENTRY(link) in_queue;
@@ -71,26 +73,27 @@ struct https {
     unsigned port;
     bool listens; /* false while there is no room, or no descriptor */
     atomic_bool stopping;
-    uint64_t stop_by_ms; /* 0: does not stop yet */
+    uint64_t stop_by_ms; /* when shutdown drops the remaining links; 0: not stopping */
 
     struct link *oldest, *newest;
     unsigned n_links;
-    uint64_t said_ms; /* of failed handshakes */
+    uint64_t said_ms; /* when failed handshakes were last logged */
     unsigned unsaid;
     TAILQ_HEAD(, link) handshakes;
     unsigned n_queued;
     uint64_t flood_logged_ms;
-    char piece[HTTPS_PIECE]; /* where bytes are on their way through */
+    char piece[HTTPS_PIECE]; /* the buffer through which all links copy their bytes */
 };
 
-/* https.c: says, not too often, that a handshake failed, and counts it. */
+/* https.c: counts a failed handshake, and logs it unless one was logged recently. */
 void https_failed(struct https *h, const struct link *l, const char *why);
 
-/* https.c: notes a link that is there, and that it has ended. */
+/* https.c: add a link to the relay's list, and remove it. */
 void https_link_began(struct https *h, struct link *l);
 void https_link_ended(struct https *h, struct link *l);
 
-/* https_queue.c: the link's handshake can go on, and waits for link_shake; it waits no longer. */
+/* https_queue.c: `add` queues a link whose handshake can continue, until link_shake is called for
+ * it. `remove` takes a link off the queue, if it is there. */
 void https_queue_add(struct https *h, struct link *l);
 void https_queue_remove(struct https *h, struct link *l);
 
@@ -100,16 +103,19 @@ void link_shake(struct link *l);
 /* Takes over a descriptor that was accepted. */
 void link_begin(struct https *h, int fd, const struct sockaddr *from);
 
-/* Its time is over, if it is; or it may part now. */
+/* Called on each tick. Cuts a link that has timed out, and ends a parting link if that is safe now.
+ * It may free the link. */
 void link_look(struct link *l);
 
-/* The client is to leave: there is no room, or we stop. */
+/* Disconnects the client, after a timeout, to make room, or at shutdown. It may free the link. */
 void link_cut(struct link *l);
 
-/* Whether it waits for its client, and not the web server for either. */
+/* Whether the link is waiting for its client, and so may be evicted: it has no connection to the
+ * web server, or has output that the client has not read. */
 bool link_waits(const struct link *l);
 
-/* At once, whatever the server knows. */
+/* Ends the link at once, even if the web server has not looked its client up. It may free the
+ * link. */
 void link_drop(struct link *l);
 
 #endif

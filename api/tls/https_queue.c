@@ -1,5 +1,7 @@
-/* The handshakes that can go on, oldest first. A step costs a signature, so a thousand of them in
- * one turn of the loop would hold up every open connection for seconds. */
+/* The queue of TLS handshakes that can continue, oldest first.
+ *
+ * A step of a handshake costs a signature, so a thousand steps in one turn of the loop would hold
+ * up every open connection for seconds. Each turn therefore runs steps only for SLICE_NS. */
 #include <assert.h>
 
 #include "api/tls/https_private.h"
