@@ -70,8 +70,9 @@ static bool looks_escaped(const char *text)
            (text[6] == '_' || forbidden_in_xml(text + 6) != 0);
 }
 
-/* A workbook writes a character as _xHHHH_ (ECMA-376, ST_Xstring). The library does so only for
- * control characters. */
+/* A workbook escapes a character as _xHHHH_ (ECMA-376, ST_Xstring). libxlsxwriter does that only
+ * for control characters, so this function also escapes U+FFFE, U+FFFF and text that looks like an
+ * escape. */
 static lxw_error write_text(struct xlsx_output *out, lxw_row_t row, lxw_col_t column,
                             const char *text, lxw_format *format)
 {
@@ -121,7 +122,7 @@ static int begin_sheet(struct xlsx_output *out)
     return 0;
 }
 
-/* The library does not check its writes to the sheet's temporary file. */
+/* libxlsxwriter does not check its writes to the sheet's temporary file, so this function does. */
 static int end_sheet(struct xlsx_output *out)
 {
     lxw_col_t n_columns = (lxw_col_t)out->table->n_columns;

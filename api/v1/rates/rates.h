@@ -9,8 +9,8 @@ struct rate_selection {
     enum ticket_kind consistency;
     int64_t from_day, to_day; /* both inclusive */
     struct slice after;       /* a rate_key, or empty */
-    struct slice currency;    /* as the base or the other one; empty: any */
-    size_t limit;             /* 0: none */
+    struct slice currency;    /* matches either side of a rate; empty: any */
+    size_t limit;             /* 0: no limit */
 };
 
 /* Starts as {0}. */
@@ -20,13 +20,13 @@ struct rate_list {
     struct bytes encoded, decoded;
 };
 
-/* Reads from the home shard. Release the list in either case. */
+/* Reads the selected rates from the home shard. Release the list even after a failure. */
 int rate_list_read(struct exchange *x, const struct rate_selection *selection,
                    struct rate_list *list);
 void rate_list_release(struct rate_list *list);
 
-/* Looks a code up as it is, and then in capitals, which it leaves in `code` if they match. Returns
- * 1 with the scale, 0 if there is no such currency, or -1. */
+/* Looks the code up as it is, and then in capitals. If only the capitals match, they replace
+ * `code`. Returns 1 with the scale, 0 if there is no such currency, or -1. */
 int currency_find(struct exchange *x, enum ticket_kind consistency, char code[static ID_MAX + 1],
                   uint8_t *scale);
 

@@ -1,5 +1,9 @@
-/* POST /v1/rates. The whole request is checked first. Only new and changed rates become commands,
- * so sending a file again leaves no audit event, and finishes a request that was interrupted. */
+/* POST /v1/rates: stores exchange rates.
+ *
+ * The whole request is checked before any rate is stored. Only new and changed rates become
+ * commands. So sending the same file again leaves no audit event, and completes a request that was
+ * interrupted. A rate that is over twice or under half the previous rate is stored too, but with a
+ * warning, because it may be mistyped. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -20,7 +24,7 @@ struct rates_request {
     struct rate rates[RATES_PER_REQUEST];
     size_t n;
     struct rate_list stored; /* those of the base, from LOOK_BACK_DAYS before the first day */
-    bool replaces_inverse;   /* the ledger does so from level 6 on */
+    bool replaces_inverse;   /* from level 6 on, a rate replaces its day's inverse */
     struct rate news[RATES_PER_REQUEST]; /* the added and the changed ones */
     uint64_t n_added, n_changed;
     bool has_warned; /* the response's list of warnings is open */
@@ -143,10 +147,10 @@ static int read_stored(struct exchange *x, struct rates_request *r)
     return rc;
 }
 
-/* The other rates of one rate's pair. Each may be NULL. */
+/* The other rates between the same two currencies as a given rate. Each may be NULL. */
 struct neighbours {
     const struct rate *same, *inverse; /* stored for the same day */
-    const struct rate *earlier;        /* the latest, stored or in the request */
+    const struct rate *earlier;        /* the latest of an earlier day, stored or in the request */
 };
 
 /* Every rate in `list` has the request's base as one of its currencies. */
@@ -203,8 +207,9 @@ static void warn(struct writer *w, struct rates_request *r, const struct rate *r
     writer_text(w, slice_of(text));
 }
 
-/* Adds the rate to r->news unless it changes nothing, and writes its warnings.
- * A correction is compared with an earlier day if there is one, and not with the wrong rate. */
+/* Adds the rate to r->news unless it changes nothing, and writes its warnings. A rate that replaces
+ * another is compared with an earlier day's rate if there is one, because the replaced rate may be
+ * the wrong one. */
 static void review(struct writer *w, struct rates_request *r, const struct rate *rate)
 {
     struct neighbours found = {0};

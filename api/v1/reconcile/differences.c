@@ -80,7 +80,9 @@ static int copy_rows(void *context, struct xlsx_output *out)
     while ((rc = csv_reader_next(c->reader, &row, &c->fault)) == 1) {
         for (int i = 0; i < (int)c->table.n_columns; i++) {
             cells[i] = i < row.n_cells ? row.cells[i].base : "";
-            cells[i] += cells[i][0] == '\''; /* see csv_cell.h; a cell of text needs no guard */
+            /* Removes the apostrophe that guards a CSV cell (csv_cell.h). A workbook's text cell is
+             * never run as a formula. */
+            cells[i] += cells[i][0] == '\'';
         }
         if (xlsx_write_row(out, cells) != 0) {
             return -1;
@@ -112,7 +114,8 @@ static int convert(struct conversion *c, FILE *book)
     return xlsx_write(&c->table, book);
 }
 
-/* A new file, positioned at its end; or NULL with the problem. Closes `csv`, which may be NULL. */
+/* Converts the CSV to a workbook in a new file, and returns that file positioned at its end, or
+ * NULL with the problem. Closes `csv`, which may be NULL. */
 static FILE *make_workbook(struct exchange *x, FILE *csv)
 {
     struct conversion c = {.fault = {"out of memory"}};

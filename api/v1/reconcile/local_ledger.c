@@ -25,13 +25,15 @@ static void drop(struct ticket **held)
     *held = NULL;
 }
 
-/* Replaces *held. A long run waits out a burst of load instead of failing. */
+/* Runs the query, and replaces *held with its ticket. Retries while the node is overloaded, so that
+ * a burst of load does not fail a long reconciliation. */
 static int query(struct local_ledger *l, unsigned shard, const struct query *q,
                  struct ticket **held, struct answer *a)
 {
     const struct timespec pause = {0, RETRY_MS * 1000000L};
     struct exchange *x = l->x;
-    /* Any node of another shard may answer, and it may lag. */
+    /* This node has caught up in local_ledger_open, so a stale read will do. Any node of another
+     * shard may answer, and that node may lag. */
     enum ticket_kind kind = shard == SHARD_LOCAL ? TICKET_STALE_QUERY : TICKET_QUERY;
     struct ticket *ticket;
 

@@ -1,4 +1,12 @@
-/* Receives a statement into a temporary file and hands it to the node's reconciler. */
+/* POST /v1/reconciliations and /v1/reconciliations/preview.
+ *
+ * A reconciliation compares a provider's or gateway's statement with the ledger. A statement can be
+ * too large for memory, so this file receives it into a temporary file, and then hands it to the
+ * node's reconciler. At most RUNNING_MAX statements are handled at a time.
+ *
+ * The result is a summary, a file of the differences or, with `save`, a saved reconciliation
+ * (saved.h). A save is idempotent: the same id with the same file, options and counterparty returns
+ * the saved result without comparing again, and the same id with any other is rejected. */
 #include "api/v1/reconcile/reconcile.h"
 
 #include <inttypes.h>
@@ -194,7 +202,8 @@ static int respond_with_summary(struct exchange *x, struct job *job,
     return compare(x, job, ledger, id);
 }
 
-/* Writes the file's hash and the options, which with the counterparty identify the request. */
+/* Writes the file's hash and the options into the summary. Sets saving->request to a hash of those
+ * and the counterparty, by which a repeat is recognized. */
 static void identify(struct job *job, struct saving *saving, char sha256[static HEX_MAX])
 {
     struct writer *w = job->request.w;
@@ -218,7 +227,7 @@ static void identify(struct job *job, struct saving *saving, char sha256[static 
     crypto_generichash_final(&request, saving->request, HASH_BYTES);
 }
 
-/* 1 if it had been saved before, 0, or -1. */
+/* Returns 1 if the reconciliation had been saved before, 0 if this call saved it, or -1. */
 static int save_once(struct exchange *x, struct job *job)
 {
     char sha256[HEX_MAX], note[NOTE_MAX + 1];
@@ -333,7 +342,9 @@ static int serve(struct exchange *x, int (*work)(struct exchange *x, struct job 
     if (job.request.statement != NULL) {
         fclose(job.request.statement);
     }
-    if (rc != 0) { /* the problem may borrow the text, and sends no file of differences */
+    /* The problem may borrow job.unread, so the exchange takes that text over. It first releases
+     * any file of differences, which an error does not send. */
+    if (rc != 0) {
         if (x->release != NULL) {
             x->release(x->context);
         }

@@ -11,8 +11,10 @@ int handle_reconcile(struct exchange *x);
 int handle_reconcile_preview(struct exchange *x);
 int handle_ledger_position(struct exchange *x);
 
-/* Reads the ledger in pages, so that bets are applied in between: this node's copy or, for a route
- * that covers all shards, each shard in turn. */
+/* The ledger as a reconciliation reads it: this node's copy or, for a route that covers all shards,
+ * each shard in turn. Each shard's head is fixed when the ledger is opened, and later entries are
+ * ignored, so the result describes one state. The entries are read in pages, and bets are applied
+ * in between. */
 struct local_ledger {
     struct ledger_source source;
     struct exchange *x;
@@ -20,7 +22,7 @@ struct local_ledger {
     /* Indexed by shard. A head includes everything acknowledged before local_ledger_open. */
     uint64_t heads[SHARDS_MAX + 1], next_seqs[SHARDS_MAX + 1], last_seqs[SHARDS_MAX + 1];
     uint64_t head_seq; /* the sum of the heads */
-    unsigned shard;    /* of the scan */
+    unsigned shard;    /* the shard that the scan is reading */
     struct ticket *page_ticket, *found_ticket;
     struct answer page;
 };
@@ -29,8 +31,8 @@ struct local_ledger {
 int local_ledger_open(struct local_ledger *l, struct exchange *x);
 void local_ledger_close(struct local_ledger *l);
 
-/* After a failed query: what needs a higher feature level cannot exist yet. In that case clears the
- * problem and returns 0, else returns -1. */
+/* Call after a failed query. If the query needs a higher feature level, what it asked for cannot
+ * exist yet, so this clears the problem and returns 0. Otherwise it returns -1. */
 int pass_over_level_1(struct exchange *x);
 
 #endif

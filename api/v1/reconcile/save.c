@@ -42,7 +42,8 @@ int save_check(struct exchange *x, const struct saving *saving)
     return 1;
 }
 
-/* What cannot be read back must not be saved. */
+/* Checks the map's size, and that it parses. A saved map that could not be read back would make the
+ * reconciliation unreadable. */
 static int check_storable(struct exchange *x, struct slice map, size_t bytes_max)
 {
     struct tree tree;
@@ -58,7 +59,7 @@ static int check_storable(struct exchange *x, struct slice map, size_t bytes_max
     return rc;
 }
 
-/* 1 if the reconciliation had been saved before this step, 0, or -1. */
+/* Returns 1 if the reconciliation had been saved before this step, otherwise 0, or -1. */
 static int send_step(struct exchange *x, struct command *c, const struct save_step *step)
 {
     unsigned timeout_ms = x->timeout_ms;

@@ -22,7 +22,7 @@ struct saved {
 struct page {
     char status[ID_MAX + 1], kind[ID_MAX + 1];
     uint64_t after; /* advances as differences are read */
-    uint32_t limit; /* counts down as they are written */
+    uint32_t limit; /* counts down as differences are written */
     bool csv, by_round, truncated;
 };
 
@@ -158,7 +158,8 @@ static void write_csv_row(struct exchange *x, const struct page *page,
 
         if (value_is(v, VALUE_INTEGER)) {
             bytes_append_decimal(x->out, (uint64_t)v->integer);
-        } else if (differences_is_number(*column)) { /* its minus sign is no formula */
+        } else if (differences_is_number(*column)) {
+            /* A number's minus sign must not be guarded like a formula. */
             bytes_append(x->out, value_text(v).base, value_text(v).len);
         } else {
             csv_cell_append(x->out, value_text(v));
@@ -171,7 +172,8 @@ static void write_csv_row(struct exchange *x, const struct page *page,
     download_row(x, (const struct slice[]){d->resolved_by, slice_of(time), d->note}, 3);
 }
 
-/* A file with only the first differences must not look complete. */
+/* Adds a last row that says that differences are missing, so that the file does not look
+ * complete. */
 static void write_csv_truncation(struct exchange *x, bool by_round)
 {
     char detail[64];

@@ -1,5 +1,9 @@
-/* Saved reconciliations (statemachine/types/staff/reconciliation.h), which the home shard keeps.
- * Worker threads. Functions that return int return 0, or -1 with the problem set. */
+/* Saved reconciliations (statemachine/types/staff/reconciliation.h), which the home shard keeps so
+ * that staff can resolve their differences.
+ *
+ * The differences may not fit in one command, so a save stages them in parts, and a last command
+ * publishes them with the summary. Nothing is visible before that command, so a save is all or
+ * nothing. Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_API_SAVED_RECONCILIATIONS_H
 #define FLORIN_API_SAVED_RECONCILIATIONS_H
 
@@ -20,9 +24,11 @@ struct saving {
 
 /* save.c */
 int save_authorize(struct exchange *x);
-/* Needs only the id and the request. 1 if it is saved already, 0 if the id is free, or -1. */
+/* Returns 1 if this request is saved already, 0 if the id is free, or -1, also if another request
+ * has the id. Reads only saving->id and saving->request. */
 int save_check(struct exchange *x, const struct saving *saving);
-/* Each step may take x->timeout_ms. 1 if another request was faster, 0, or -1. */
+/* Saves the result. Each step may take x->timeout_ms. Returns 0, or 1 if a concurrent request has
+ * saved it first, or -1. */
 int save_run(struct exchange *x, const struct saving *saving);
 int handle_reconciliation_resolve(struct exchange *x);
 

@@ -6,7 +6,7 @@ static bool derive_ggr(const wide_sum *sums, wide_sum *value)
     return true;
 }
 
-/* Rounds half away from zero. */
+/* Return to player: wins over bets, in hundredths of a percent. A half rounds away from zero. */
 static bool derive_rtp(const wide_sum *sums, wide_sum *value)
 {
     if (sums[SUM_BETS] <= 0) {
@@ -18,6 +18,8 @@ static bool derive_rtp(const wide_sum *sums, wide_sum *value)
     return true;
 }
 
+/* A shard before 0.6.0 does not tell jackpots apart. If any of the row's wins and rollbacks come
+ * from such a shard, the cell stays empty instead of showing too little. */
 static bool derive_jackpot_wins(const wide_sum *sums, wide_sum *value)
 {
     *value = sums[SUM_JACKPOT_WINS];
@@ -90,7 +92,8 @@ static bool derive_bonus_balance(const wide_sum *sums, wide_sum *value)
     return *value != 0 || sums[SUM_BONUS_CHANGE] != 0;
 }
 
-/* What the movements leave unexplained of a converted closing balance. */
+/* The part of a converted closing balance that the opening balance and the movements do not
+ * explain. It arises because they are converted at the rates of different days. */
 static bool derive_exchange_difference(const wide_sum *sums, wide_sum *value)
 {
     wide_sum paid_in =

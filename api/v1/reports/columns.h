@@ -22,8 +22,8 @@ struct report_column {
     const char *name;
     enum report_column_type type;
     unsigned index; /* enum report_key or enum measure */
-    /* If set, computes *value, which starts as the sum at `index`. False: it is undefined for this
-     * row. */
+    /* If set, computes *value, which starts as the sum at `index`. Returns false if the column has
+     * no value in this row. */
     bool (*derive)(const wide_sum *sums, wide_sum *value);
     bool is_detail;       /* it has no value in a row without SUM_HAS_DETAILS */
     const char *constant; /* if set, the text of every row; borrowed */
@@ -39,7 +39,7 @@ struct report_definition {
     unsigned filters;
     unsigned default_limit;
     /* Each list ends with a column without a name. Programs read released columns by position, so
-     * new ones come last. */
+     * add new columns at the end. */
     const struct report_column *figures[REPORT_FIGURE_LISTS];
     unsigned required_filters;
     bool converts; /* it takes the parameter `in` */
@@ -61,7 +61,8 @@ const char *report_column_type_name(enum report_column_type type);
 void report_layout_init(struct report_layout *layout, const struct report_definition *definition,
                         const struct report_query *query);
 
-/* NUL-terminated text in the row or in `buffer`; empty if the cell has no value. */
+/* Returns NUL-terminated text that borrows from the row, the column or `buffer`. The text is empty
+ * if the cell has no value. */
 struct slice report_cell(const struct report_column *column, const struct report_row *row,
                          char buffer[static AMOUNT_TEXT_MAX]);
 

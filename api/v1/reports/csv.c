@@ -65,7 +65,7 @@ int report_write_csv(struct report_run *run, FILE *file)
     return write_all(&(struct csv_output){run, .flush = flush_to_file, .file = file});
 }
 
-/* An empty piece is the last chunk. */
+/* Sends the piece as one HTTP chunk. An empty piece gives the last chunk, which ends the body. */
 static int send_chunk(struct csv_output *csv)
 {
     const struct sink *sink = csv->sink;

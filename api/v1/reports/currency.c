@@ -1,8 +1,9 @@
 /* A report's parameters `currency` and `in`, which need the catalogue.
  *
- * Each shard reads the home shard's rates and converts its own rows. The node that merges them
- * sends a digest of those that it read as the body of the relayed request, so no total mixes two
- * versions. */
+ * With `in`, each shard reads the home shard's rates and converts its own rows. A rate may change
+ * between those reads. So the node that merges the rows sends a digest of its own rates as the body
+ * of the relayed request, and a shard that has read other rates answers 503. No total can thus mix
+ * two versions of a rate. Only the merging node rounds, so a total is rounded once. */
 #include <stdio.h>
 
 #include "api/v1/reports/output.h"
@@ -18,7 +19,8 @@ static int find_filter(struct exchange *x, struct report_request *request)
     return rc < 0 ? -1 : 0;
 }
 
-/* An opening balance takes the rate of the day before, and a window may start a day earlier. */
+/* The first day whose rates the report may need. An opening balance takes the rate of the day
+ * before, and a window may start a day earlier. */
 static int64_t first_rate_day(const struct report_query *query)
 {
     if (query->type == REPORT_THRESHOLDS && query->threshold.window_days == 0) {

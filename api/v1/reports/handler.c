@@ -1,8 +1,20 @@
 /* GET /v1/reports/{name}.
  *
+ * A report comes from the read model, a database that each node derives from the ledger
+ * (docs/internals/reporting.md). A request takes these steps:
+ * 1. It fetches the rows of every other shard, as sorted temporary files called parts (parts.c). If
+ *    this node's read model is behind or turned off, another member, the deputy, supplies this
+ *    shard's part too.
+ * 2. Without a deputy, it reads the ledger's head, waits until the read model has that entry, and
+ *    opens a snapshot. Unless the request accepts stale data, the report thus has every entry that
+ *    was acknowledged before.
+ * 3. It merges the rows (rows.c), and renders a JSON page or a download. For a request that another
+ *    node has relayed, it renders a part.
+ *
  * A download's rows are sorted on disk before the response starts. Most failures therefore get an
- * error status, and a slow client holds no snapshot open. CSV is then rendered as a direct client
- * reads it. Every body has a length or a last chunk, so a client can tell one that was cut. */
+ * error status, and a slow client holds no snapshot open. CSV for a client without a proxy is
+ * rendered as that client reads it. Every body has a length or a last chunk, so a client can tell
+ * if it was cut short. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -112,7 +124,8 @@ static int prepare_download(struct exchange *x, struct job *job)
 {
     const struct report_request *request = &job->request;
     const struct download *download = x->relayed ? &shard_part : &downloads[request->format];
-    /* A proxy may hide that the last chunk is missing, as HAProxy 2.6 does over HTTP/2. */
+    /* A request through a proxy gets a length instead of chunks. A proxy may hide that the last
+     * chunk is missing, as HAProxy 2.6 does over HTTP/2. */
     bool chunked = x->accepts_chunks && x->headers.forwarded == NULL && !x->head;
     char value[192];
 
@@ -132,7 +145,7 @@ static int prepare_download(struct exchange *x, struct job *job)
     return 0;
 }
 
-/* Closes the snapshot as early as possible: a node has only a few. */
+/* Closes the snapshot as early as possible, because a node can have only a few open. */
 static int render(struct exchange *x, struct job *job)
 {
     struct report_run *run = &job->run;
@@ -192,7 +205,8 @@ static int reject_conversion(struct exchange *x, const struct conversion *conver
     return 0;
 }
 
-/* Returns a deputy's missing rate to the shard that asked. */
+/* If the request was relayed and the deputy lacked a rate, passes that on to the shard that asked.
+ * Otherwise returns -1. */
 static int parts_failed(struct exchange *x, struct conversion *conversion)
 {
     if (!x->relayed || x->problem.status != PART_MISSING_RATE) {
@@ -203,7 +217,7 @@ static int parts_failed(struct exchange *x, struct conversion *conversion)
     return reject_conversion(x, conversion);
 }
 
-/* A download has no other place for them. */
+/* Warnings go into a header, because a download has no other place for them. */
 static void add_warning_header(struct exchange *x, const struct report_request *request)
 {
     char text[REPORT_WARNINGS_MAX * 256] = "";
@@ -247,7 +261,8 @@ static int respond(struct exchange *x, struct job *job)
     }
     ticket_release(held);
     run->as_of_seq = head.seq;
-    /* Another shard's node needs time to ask this shard's other endpoints. */
+    /* If this node is behind, it waits only briefly for a relayed request. The node that asked then
+     * has time to try this shard's other endpoints. */
     bool brief =
         x->relayed && !run->has_deputy && !run->backend->status(run->backend->impl).current;
     enum reports_result result =

@@ -1,4 +1,5 @@
-/* Renders a report in each format. One thread at a time uses a run. */
+/* The state of one report, and the functions that fetch, merge and render its rows. handler.c has
+ * the overview. One thread at a time uses a run. */
 #ifndef FLORIN_REPORT_OUTPUT_H
 #define FLORIN_REPORT_OUTPUT_H
 
@@ -13,7 +14,8 @@
 
 #define REPORT_EMPTY_NOTE "Nothing to report in this period."
 
-/* Until the response starts. The timeouts of florinctl and of the sample proxy must exceed it. */
+/* The time limit until the response starts. The timeouts of florinctl and of the sample proxy must
+ * exceed it. */
 enum { REPORT_PREPARE_MAX_S = 600 };
 
 enum { SEGMENT_LISTS = 2 }; /* `segment` and `exclude_segment` */
@@ -28,19 +30,20 @@ struct report_run {
     bool has_deputy;
     uint64_t as_of_seq; /* with shards, the sum of shard_seqs */
     struct exchange *x;
-    /* By shard: the rows of the others. SHARD_NONE: this node's, for a download. */
+    /* The rows of the other shards and of a deputy, by shard. For a download, this node's own rows
+     * are at SHARD_NONE. */
     struct part_file parts[SHARDS_MAX + 1];
     atomic_bool refused_parameter; /* a shard has answered 400 */
     uint64_t shard_seqs[SHARDS_MAX + 1];
     /* By shard and list: a bit for each segment in the list that has no player there. */
     uint64_t unknown_segments[SHARDS_MAX + 1][SEGMENT_LISTS];
     char segment_warnings[SEGMENT_LISTS][ID_MAX + 64];
-    struct rate_list rates; /* with `in`, these two */
+    struct rate_list rates; /* this and the digest are set only with `in` */
     char rates_digest[crypto_generichash_BYTES];
     /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
     const char *(*interruption)(const void *run);
     uint64_t deadline_us;   /* time_steady_us */
-    uint64_t scratch_bytes; /* of a workbook, without a backend */
+    uint64_t scratch_bytes; /* a workbook's disk space, if there is no backend */
     struct fault fault;     /* set by each function that returns -1 */
 };
 
@@ -50,17 +53,19 @@ enum { PART_MISSING_RATE = 422 };
 /* currency.c: corrects the letter case of the request's currencies, and reads its rates. Sets the
  * request's problem on -1. */
 int report_find_currencies(struct report_run *run, struct report_request *request);
-/* currency.c: appends the query string for other shards, with a NUL. It has the corrected filter,
- * because a shard of 0.4.0 corrects none. It has the parameter `partial` only if `partial`. */
+/* currency.c: appends the query string for other shards, with a NUL. The string has the currency
+ * filter in its corrected case, because a shard of 0.4.0 does not correct it. It keeps the
+ * parameter `partial` only if `partial` is true. */
 void report_relayed_query(const struct report_run *run, bool partial, struct bytes *out);
-/* currency.c: rounds the converted amounts of a row that is complete, and mirrors its keys back. */
+/* currency.c: prepares a row for rendering, once all shards' sums are in it. Rounds its converted
+ * amounts, and undoes report_mirror. */
 void report_finish_row(const struct report_run *run, struct report_row *row);
 
 /* segments.c: notes the segments that a shard's response names as unknown. `head` has its headers.
  */
 void report_take_segments(struct report_run *run, unsigned shard, struct slice head);
-/* segments.c: warns of the request's segments that no shard has. Needs the parts and the snapshot.
- */
+/* segments.c: warns of the request's segments that no shard has. Call it after the parts have been
+ * fetched and while the snapshot is open. */
 void report_check_segments(struct report_run *run, struct report_request *request);
 
 /* rows.c: reads one page of all shards. The caller releases the table, also after -1. */
@@ -80,12 +85,13 @@ static inline unsigned report_own_shard(const struct report_run *run)
     return run->x->topology == NULL ? SHARD_HOME : run->x->topology->self;
 }
 
-/* parts.c. Fetching sets the request's problem on -1; close the parts in either case. */
+/* parts.c: fetches the parts of the other shards and of a deputy, and sets the request's problem on
+ * -1. Close the parts in either case. */
 int report_fetch_parts(struct report_run *run);
 void report_close_parts(struct report_run *run);
 /* Adds the parts' positions to as_of_seq, once the local snapshot is open. */
 void report_total_positions(struct report_run *run);
-/* This shard's part, for a relayed request. */
+/* Writes this shard's part, for a relayed request. */
 int report_write_part(struct report_run *run, FILE *file);
 
 /* json.c: the requested page, as JSON or MessagePack. */
@@ -95,7 +101,7 @@ int report_write_page(struct report_run *run, struct writer *w);
 int report_write_csv(struct report_run *run, FILE *file);
 int report_write_xlsx(struct report_run *run, FILE *file);
 
-/* csv.c: the same as a chunked body. After a failure it lacks the last chunk. */
+/* csv.c: all collected rows, as a chunked body. After a failure the body lacks its last chunk. */
 int report_stream_csv(struct report_run *run, const struct sink *sink);
 
 #endif

@@ -11,7 +11,7 @@
 
 enum { ROW_BYTES_MAX = 16 << 10, MEASURES_OF_0_2 = 23, KEYS_OF_0_2 = 17 };
 
-/* Shards may run different releases: only append. */
+/* The order of the sums in a part. Shards may run different releases, so only append to it. */
 static const enum measure sent_measures[] = {
     SUM_BETS,         SUM_WINS,           SUM_PROMO_WINS,    SUM_ADJUSTMENTS,
     SUM_SHORTFALLS,   SUM_DEPOSITS,       SUM_WITHDRAWALS,   SUM_REFUNDS,

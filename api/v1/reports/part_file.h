@@ -1,11 +1,11 @@
 /* A part: one shard's rows of a report, sorted, in a temporary file. Shards exchange these files.
  *
- * A part is the u64 PART_MARK, the u64 as_of_seq, and each row with a u32 length. A row is its keys
- * as in struct report_row, a u8 scale, a u64 bitmap of the sums that are not zero, and those as
- * i128. Encoded rows sort as their cursors do.
+ * A part is the u64 PART_MARK, the u64 as_of_seq, and then the rows, each after its u32 length. A
+ * row has its keys as in struct report_row, a u8 scale, a u64 bitmap of the sums that are not zero,
+ * and those sums as i128. The keys come first, so encoded rows sort as their cursors do.
  *
- * The parts of 0.2.0 lack the mark. Their rows are the scale, each sum and each key as a frame.
- * One thread at a time. */
+ * Release 0.2.0 has an older format without the mark. A row in that format has the scale, every
+ * sum, and then each key as a frame. One thread at a time uses a part. */
 #ifndef FLORIN_REPORT_PART_FILE_H
 #define FLORIN_REPORT_PART_FILE_H
 

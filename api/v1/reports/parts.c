@@ -82,7 +82,7 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
         return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
     }
     if (shard == report_own_shard(run) && run->backend != NULL) {
-        run->has_deputy = false; /* this node tries itself */
+        run->has_deputy = false; /* The deputy has failed, so this node tries its own read model. */
         if (d.part->file != NULL) {
             fclose(d.part->file);
         }
@@ -157,7 +157,8 @@ static int fetch_parts(struct report_run *run, bool partial)
     return failed ? -1 : 0;
 }
 
-/* A shard before 0.6.0 refuses `partial`. A missing rate on another shard then fails the report. */
+/* A shard before 0.6.0 refuses the parameter `partial`, so all parts are then fetched again without
+ * it. In that case a missing rate on another shard fails the report. */
 int report_fetch_parts(struct report_run *run)
 {
     const bool partial = run->request->query.partial;

@@ -18,7 +18,7 @@ enum {
     STUCK_AFTER_S_MAX = 366 * 86400,
     DAYS_MAX = 36500,
     DATE_LENGTH = 10,
-    NEWEST_MARK = 1, /* ends a cursor of order=newest; 0.7.0 finds the same place with it */
+    NEWEST_MARK = 1, /* ends a cursor of order=newest; 0.7.0 still finds its place */
     BASE64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING,
 };
 
@@ -355,7 +355,8 @@ static int read_criteria(struct exchange *x, struct report_request *request)
                        &request->query.dormant_days);
 }
 
-/* A cursor leaves out the keys that 0.2.0 lacks if they are empty, so that its shards accept it. */
+/* A cursor is the row's keys in base64. It omits the keys that release 0.2.0 lacks if they are
+ * empty, so that a shard of that release accepts the cursor. */
 void report_cursor_encode(const struct report_query *query, const struct report_row *row,
                           char text[static PARAMETER_TEXT_MAX + 1])
 {

@@ -20,8 +20,8 @@ enum report_criterion {
 /* The name of its parameter. */
 const char *report_criterion_name(enum report_criterion criterion);
 
-/* A parameter that had no effect, or another than it seems to ask for. Both texts last as long as
- * the request. */
+/* A parameter that had no effect, or not the effect that it seems to ask for. Both texts must last
+ * as long as the request. */
 struct report_warning {
     const char *parameter, *detail;
 };
@@ -59,7 +59,7 @@ void report_request_release(struct report_request *request);
 
 void report_warn(struct report_request *request, const char *parameter, const char *detail);
 
-/* The value of `after` that continues behind `row`. */
+/* Writes the value of `after` for the page that follows `row`. */
 void report_cursor_encode(const struct report_query *query, const struct report_row *row,
                           char text[static PARAMETER_TEXT_MAX + 1]);
 

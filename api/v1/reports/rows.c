@@ -1,7 +1,9 @@
 /* Fetches a report's rows from the read model, and merges them with those of the other shards.
  *
- * The read model yields rows series by series, which is not the report's order. A page keeps the
- * first ones in memory. A download sorts all of them on disk. */
+ * The read model yields rows series by series, which is not the report's order. A page keeps only
+ * its own rows in memory. A download sorts all rows on disk. The merge adds up rows with equal
+ * keys: if two shards have bets of 70 and 30 for one provider and day, the report has one row with
+ * 100. */
 #include <stdlib.h>
 
 #include "api/files/scratch.h"
@@ -70,7 +72,8 @@ static int read_into_sorter(struct collector *c)
     return rc;
 }
 
-/* A slow client then holds a file, and not the sorter's memory. */
+/* Copies the sorted rows into a part, so that a slow client holds only a file and not the sorter's
+ * memory. */
 static int drain_sorter(struct collector *c, struct part_file *part)
 {
     struct fault *fault = &c->run->fault;
@@ -108,7 +111,8 @@ struct merge {
     size_t n_parts;
 };
 
-/* Sets *row to the sum of the first rows with equal keys, or to NULL. The caller frees it. */
+/* Takes the rows with the lowest keys from all parts, and sets *row to their sum, or to NULL at the
+ * end. The caller frees *row. */
 static int merge_next(struct merge *m, struct report_row **row, struct fault *fault)
 {
     size_t first = 0;

@@ -1,8 +1,8 @@
-/* Warns of a misspelled segment, which would leave test players in a report, or real ones out.
+/* Warns of a misspelled segment, which would leave test players in a report, or real players out.
  *
- * A segment may have players on one shard only. So a relayed response names those that its shard
- * lacks, in a header with a bitmap for each list. A shard before 0.6.0 is taken to have them all.
- */
+ * A segment may have players on only one shard, so it is unknown only if every shard lacks it. Each
+ * shard's relayed response names the segments that the shard lacks, in a header with a bitmap for
+ * each list. A shard before 0.6.0 sends no such header, and is taken to have every segment. */
 #define _GNU_SOURCE /* memmem */
 #include <inttypes.h>
 #include <stdio.h>
