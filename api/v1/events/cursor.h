@@ -1,5 +1,5 @@
-/* Where a reader of events stands, as the text of `next`, `after` and a stream's ids. Clients keep
- * it across upgrades. Pure; any thread. */
+/* A reader's position in the events, as the text of `next`, `after` and a stream's ids. Clients
+ * keep cursors across upgrades, so the format must stay readable. Pure; any thread. */
 #ifndef FLORIN_EVENTS_CURSOR_H
 #define FLORIN_EVENTS_CURSOR_H
 
@@ -9,8 +9,8 @@ enum { EVENT_CURSOR_MAX = 7 * 21 };
 
 struct event_cursor {
     struct event_position position;
-    /* One change of a player can give several events. Those of the next change that are of a lower
-     * kind than this have been read. */
+    /* One change of a player can give several events, and a page can end among them. The reader
+     * already has those events of the next such change whose kind is lower than this value. */
     uint64_t kind;
 };
 

@@ -20,7 +20,9 @@ static const struct kind {
     const char *type;
     enum event_source source;
     enum command_type call;
-    const char *words; /* NAME or NAME=VALUE; an update gives the event if it has one of them */
+    /* Words of the form NAME or NAME=VALUE. An update gives the event if its detail has any of
+     * them. */
+    const char *words;
 } kinds[] = {
     {"transaction.", EVENT_ENTRY, 0, NULL},
     {"withdrawal.expired", EVENT_EXPIRY, 0, NULL},
@@ -167,7 +169,9 @@ int happening_decode(struct exchange *x, const struct event_filter *filter, stru
     return 0;
 }
 
-/* `origin` is the same in every copy of the history that has the event, and in no other. */
+/* Writes the event's id, type and time, and opens its `data`. The id is a hash of `origin` and the
+ * type, so `origin` must be the same in every copy of a history that has the event, and must differ
+ * in any other history. */
 static void put_head(struct writer *w, const char *type, const void *origin, size_t len,
                      uint64_t at_ms)
 {
@@ -214,7 +218,8 @@ static void put_player(struct writer *w, const struct action *a, const struct ki
     }
 }
 
-/* After a restore the same request may be decided again, so the time is part of the id. */
+/* After a restore the same request may be decided again, which is another event. So the time is
+ * part of the id. */
 static void put_approval(struct exchange *x, const struct decoded_approval *d,
                          const struct kind *kind)
 {

@@ -1,5 +1,12 @@
-/* The types of events, and how an item of the feed (types/event_feed.h) becomes events. Worker
- * threads. Functions that return int return 0, or -1 with the problem set. */
+/* The types of events, and how an item of the feed (statemachine/types/event_feed.h) becomes
+ * events.
+ *
+ * Events are not stored. They are derived on each read from ledger entries, expired withdrawals,
+ * approvals and audit events. One item can give several events: an update that blocks a player and
+ * lowers a limit gives two. An event's id is a hash of its type and its source, so the id is the
+ * same on every node and every delivery, and a client can drop duplicates by it.
+ *
+ * Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_API_EVENT_H
 #define FLORIN_API_EVENT_H
 
@@ -14,11 +21,11 @@ struct event_filter {
     char player[ID_MAX + 1];     /* empty: any */
 };
 
-/* A decoded item, which borrows from its body. */
+/* A decoded item of the feed. It borrows from the item's body. */
 struct happening {
     struct event_item item;
-    /* The events that it gives and the filter selects, as bits 1 << kind. They are delivered in
-     * the order of their kinds. */
+    /* The item's events that pass the filter, as bits 1 << kind. They are delivered in the order of
+     * their kinds. */
     uint32_t kinds;
     union {
         struct record record;

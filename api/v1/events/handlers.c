@@ -1,4 +1,9 @@
-/* Reads one shard's events, as a page or as server-sent events. */
+/* Reads one shard's events, as a page or as server-sent events.
+ *
+ * Both read the feed in bounded steps, and advance a cursor past each event that they write. A
+ * client that resumes at its last cursor therefore misses no event and gets none twice. The cursor
+ * has a check value of the history, so a cursor whose events a restore has lost gets
+ * history_changed. docs/integrating/events.md describes the events. */
 #include "api/v1/events/handlers.h"
 
 #include <stdlib.h>
@@ -12,12 +17,12 @@
 
 enum { LIMIT_DEFAULT = 100, STEP_ITEMS = 500, PAGE_STEPS = 50, POLL_MS = 50, SILENCE_MS = 2000 };
 
-/* The exchange's context. */
+/* The state of one page or stream. A stream keeps it as the exchange's context. */
 struct reader {
     struct event_filter filter;
     struct event_cursor cursor;
-    uint64_t since_ms; /* not 0: the cursor is still to be found by this time */
-    uint32_t room;     /* for events */
+    uint64_t since_ms; /* if not 0, the next step finds the cursor for this time */
+    uint32_t room;     /* how many more events may be written */
     bool more, streams;
 };
 
@@ -108,8 +113,9 @@ static int ask_step(struct exchange *x, const struct reader *r, enum ticket_kind
     return rc;
 }
 
-/* An idle cluster has no log entry that would move ledger time past an expiry. False if
- * writes are refused: the expiry then waits, and the reader must not be told to hurry back. */
+/* Submits a log entry, because ledger time passes a withdrawal's expiry only with an entry, and an
+ * idle cluster has none. Returns false if writes are refused. The expiry then has to wait, so the
+ * caller must not tell the reader that there is more. */
 static bool advance_ledger_time(struct exchange *x)
 {
     struct command c;
@@ -123,7 +129,8 @@ static bool advance_ledger_time(struct exchange *x)
     return true;
 }
 
-/* Only a linearizable read rejects a cursor: to a stale one, this node may just lag. */
+/* Only a linearizable read rejects a cursor. A stale read may fail to find a valid cursor merely
+ * because this node lags. */
 static int read_step(struct exchange *x, struct reader *r, enum ticket_kind kind)
 {
     struct event_step step;
@@ -219,8 +226,9 @@ int handle_events(struct exchange *x)
     return 0;
 }
 
-/* Polls this node's own state. The sign of life is a linearizable read and tells the position, so a
- * node that is cut off from its cluster ends the stream instead of staying silent. */
+/* Polls this node's own state. Every SILENCE_MS it makes a linearizable read instead, and sends the
+ * cursor as a keep-alive. A node that is cut off from its cluster fails that read, and so ends the
+ * stream instead of staying silent. */
 static void run_stream(struct exchange *x, const struct sink *sink)
 {
     struct reader *r = x->context;

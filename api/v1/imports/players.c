@@ -1,9 +1,22 @@
 /* POST /v1/imports/players: a batch of players from another wallet.
  *
- * A row becomes up to five commands: create the player, restrict the player, link the player, book
- * the opening balance or debt, raise the use of limits. Each is safe to repeat, and restrictions
- * precede the money. The players are created first, and the rest of a row is sent only if its
- * player was accepted: the same id in another segment is another person. */
+ * A row becomes up to five commands, in this order:
+ * 1. Create the player.
+ * 2. Apply the row's status, limits and rule set. These can only tighten what the player has.
+ * 3. Link the player to another account of the same person.
+ * 4. Book the opening balance or debt.
+ * 5. Record how much of the limits the player has already used.
+ *
+ * The restrictions come before the money, so an interrupted import never leaves a self-excluded
+ * player with a balance and no exclusion. Each command is safe to repeat. The id of the opening
+ * balance is derived from the player and the currency, so a balance of 100 is credited only once,
+ * however often the row is sent.
+ *
+ * All rows are parsed before anything is sent, so a malformed row rejects the whole request. The
+ * players are then created in one batch. The other commands follow in a second batch, but only for
+ * the players who were accepted: an existing player with the same id in another segment is another
+ * person. The commands of the second batch are decided separately, so a row whose restrictions are
+ * rejected still gets its balance, and its result has the rejection. */
 #include <stdio.h>
 #include <strings.h>
 
@@ -29,8 +42,8 @@ struct row {
 struct import {
     struct ticket *players; /* each row's first command */
     struct bytes planned;   /* the frames of all further commands */
-    struct ticket *changes; /* those of them that are sent */
-    struct bytes zones;     /* each struct compiled_zone so far, as compiling one is slow */
+    struct ticket *changes; /* the planned commands of the accepted players */
+    struct bytes zones;     /* a cache of struct compiled_zone; compiling one is slow */
     unsigned n_rows, n_links;
     uint8_t steps[IMPORT_ROWS_MAX];
 };
@@ -41,15 +54,16 @@ struct budget {
     wide_sum spent[ALLOWANCES_MAX]; /* at SCALE_MAX */
 };
 
-/* The rules check each row against the day's usage. This check comes first, so that an import that
- * can never fit changes nothing. */
+/* Whether the request's balances so far fit the key's allowance. The ledger checks each row against
+ * what is left of the day's allowance. This earlier check ensures that an import which can never
+ * fit changes nothing. */
 static bool fits(struct budget *b, const struct row *row)
 {
     for (unsigned i = 0; i < b->rights->n_allowances; i++) {
         const struct allowance *a = &b->rights->allowances[i];
 
         if (slice_is(row->currency, a->currency)) {
-            b->spent[i] += decimal_at_largest_scale(row->balance); /* two such terms fit */
+            b->spent[i] += decimal_at_largest_scale(row->balance); /* cannot overflow */
             return b->spent[i] <= decimal_at_largest_scale(a->amount);
         }
     }
@@ -125,7 +139,7 @@ static int append(struct exchange *x, struct bytes *frames, struct command *c)
     return commands_append(c, frames, &x->problem);
 }
 
-/* A command of its own, so that the row's restrictions apply even if the link is refused. */
+/* The link is a command of its own, so that the restrictions apply even if the link is refused. */
 static int append_link(struct exchange *x, struct bytes *frames, const struct row *row)
 {
     struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player,
@@ -256,7 +270,8 @@ int import_next_outcome(struct exchange *x, struct cursor *frames, struct outcom
     return 0;
 }
 
-/* Fills im->changes, and takes the further steps from each row whose player was rejected. */
+/* Fills im->changes with the planned commands of the accepted players, and removes the later steps
+ * of the other rows. */
 static int select_changes(struct exchange *x, struct import *im)
 {
     struct cursor outcomes = cursor_of(im->players->out.base, im->players->out.len);
@@ -332,7 +347,8 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
                        o.verdict != VERDICT_UPGRADE_REQUIRED;
         }
     }
-    if (rejection.verdict == VERDICT_UNKNOWN_ACCOUNT) { /* it exists, but not on this shard */
+    /* The other account exists, but not on this player's shard. */
+    if (rejection.verdict == VERDICT_UNKNOWN_ACCOUNT) {
         person_refuse_link(&rejection);
     }
     if (rejection.code != NULL) {
@@ -346,7 +362,8 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
     return 0;
 }
 
-/* A row with an unknown rule set would get its balance but none of its restrictions. */
+/* Checks that every named rule set exists. Otherwise a row's restrictions would be rejected as a
+ * whole, and the player would still get the balance. */
 static int check_rule_sets(struct exchange *x, const struct value *list)
 {
     struct slice known[RULE_SETS_MAX];
@@ -379,9 +396,12 @@ static int check_rule_sets(struct exchange *x, const struct value *list)
     return 0;
 }
 
-/* An older level would create the players, and then reject their balances (level 2) or limits
- * (level 3). This node may lag behind an upgrade, so the leader decides, by a query that needs the
- * same level. No query needs level 6, which debts, usage and links do. */
+/* Rejects the whole import if the feature level is too low for any of its commands. Otherwise the
+ * players would be created, and their balances (which need level 2) or limits (level 3) rejected.
+ *
+ * This node may lag behind an upgrade, so it lets the leader decide, by a query that needs the same
+ * level. Debts, usage and links need level 6, which no query does, so for those this node
+ * decides. */
 static int check_level(struct exchange *x, const struct import *im)
 {
     struct request_needs needs = {0};

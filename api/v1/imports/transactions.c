@@ -1,5 +1,11 @@
-/* POST /v1/imports/transactions: what another wallet has booked, in the ids that its providers and
- * gateways sent. A row becomes one command, and a malformed row stops no other. */
+/* POST /v1/imports/transactions: transactions that another wallet has booked.
+ *
+ * After a migration, a provider or gateway may retry or reverse a transaction that it sent to the
+ * old wallet. An imported transaction moves no money, but lets the ledger recognize such a request.
+ * A row therefore has the ids as the sender sent them, and they are mapped here as the sender's
+ * dialect would map them.
+ *
+ * Each row becomes one command and gets its own result, so a malformed row stops no other. */
 #include "api/dialect/endpoints.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
@@ -29,7 +35,7 @@ static struct slice counterpart_of(const struct value *row)
     return text_of(row, value_get(row, "provider") != NULL ? "provider" : "gateway");
 }
 
-/* The entry after the last one, if there is none. */
+/* Returns the counterpart with this name, or else the free slot after the last counterpart. */
 static struct counterpart *find_counterpart(struct import *im, struct slice name)
 {
     struct counterpart *c = im->counterparts;
@@ -89,7 +95,7 @@ static int read_fields(const struct value *row, struct command *c, enum command_
     if (fields_read(row, fields, sizeof fields / sizeof *fields, c, problem) != 0) {
         return -1;
     }
-    command_type_parse(text_of(row, "type"), type); /* import_row_error judges it */
+    command_type_parse(text_of(row, "type"), type); /* import_row_error rejects a bad type */
     if ((c->principal.len > 0) == (c->gateway.len > 0)) {
         return problem_set(problem, PROBLEM_MALFORMED, "expected a provider or a gateway");
     }
@@ -125,7 +131,8 @@ static int read_row(struct import *im, const struct value *row, const struct val
             return problem_set(problem, PROBLEM_MALFORMED, "missing field: reference");
         }
     }
-    /* A provider without a dialect may send plays, which take ids of any shape. */
+    /* A provider's ids are mapped even without a dialect, because the provider may send plays,
+     * which take ids of any shape. */
     for (size_t i = 0; (dialect != NULL || c.gateway.len == 0) && i < ROW_IDS; i++) {
         *ids[i] = foreign_id(*ids[i], storage[i]);
     }
@@ -141,7 +148,7 @@ static int read_row(struct import *im, const struct value *row, const struct val
                          : commands_append(&c, frames, problem);
 }
 
-/* A row that was not sent is read again for its problem. */
+/* A row that was not sent is parsed again to get its problem, so that no problem need be stored. */
 static int write_results(struct import *im, const struct value *list, const bool *sent)
 {
     struct exchange *x = im->x;

@@ -1,4 +1,9 @@
-/* A player's balances and history. Without the newer parameters both work at feature level 1. */
+/* A player's balances and history.
+ *
+ * The history has three paths. Without filters it uses QUERY_HISTORY, which works at feature level
+ * 1, as the current balances do. With filters it uses a listing. The ledger cannot filter by game
+ * or amount, so for those a sieve drops entries here. The sieve examines a bounded number of
+ * entries, so its page can be short and still have a `next`. */
 #include <sys/param.h>
 
 #include "api/files/period.h"
@@ -91,7 +96,7 @@ int handle_balances(struct exchange *x)
     return rc;
 }
 
-/* Only an entry that changes the bonus funds knows them. */
+/* An entry's postings show the bonus balance only if the entry changes that balance. */
 static void put_bonus_funds(struct writer *w, const struct record *r)
 {
     const wide_sum change = record_credit_to(r, ACCOUNT_BONUS, NULL);
@@ -111,7 +116,8 @@ static void put_bonus_funds(struct writer *w, const struct record *r)
     render_put_money(w, "bonus_balance", funds, r->scale);
 }
 
-/* A history has no postings, so it says where their result differs from the amount. */
+/* A history shows no postings. So it adds `net_change` where the player's net result differs from
+ * the entry's amount, and says what was written off and how the bonus funds changed. */
 static void put_movements(struct writer *w, const struct record *r)
 {
     const wide_sum net =
@@ -132,7 +138,7 @@ static void write_state(struct listing *l, const struct listed *listed)
     writer_put_given(&l->x->w, "state", slice_of(item_state_name(listed->item.state)));
 }
 
-/* Says how the review of a held win has ended. The history is whole without that, so a failed read
+/* Writes the state of a held win's review. The history is complete without it, so a failed read
  * only leaves the member out. */
 static void put_review(const struct listing *history, const struct record *r)
 {
@@ -176,7 +182,8 @@ static bool is_in_range(const struct sieve *s, int64_t minor, uint8_t scale)
     return amount >= s->min && (s->max < 0 || amount <= s->max);
 }
 
-/* What moved differs from what was requested after a rejection, a shortfall or a settle. */
+/* Either the requested amount or the amount that moved may match. They differ after a rejection, a
+ * shortfall or a settle. */
 static bool passes(const struct sieve *s, const struct record *r)
 {
     return (s->game[0] == '\0' || slice_is(r->game, s->game)) &&
@@ -204,7 +211,8 @@ static bool sifts(const struct sieve *s)
     return s->game[0] != '\0' || s->min > 0 || s->max >= 0;
 }
 
-/* Both take the seq to start before, and replace it with the next page's, or 0. */
+/* This function and write_filtered start before the seq *before, and replace it with that of the
+ * next page, or with 0 at the end. */
 static int write_unfiltered(struct listing *l, uint64_t *before)
 {
     const struct query q = {
@@ -281,7 +289,7 @@ static int read_period(struct exchange *x, struct period_texts texts, struct lis
         return problem_set(&x->problem, PROBLEM_MALFORMED, "%s", fault.text);
     }
     zone_close(interval.zone);
-    /* To the filter, zero is no bound. */
+    /* The filter takes zero for no bound, so an upper bound must be at least 1. */
     f->from_ms = (uint64_t)MAX(interval.from_ms, 0);
     f->to_ms = interval.end_ms == INT64_MAX ? 0 : (uint64_t)MAX(interval.end_ms - 1, 1);
     return 0;

@@ -5,7 +5,8 @@
 
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* A payment is set aside on the shard that rejected its deposit, but may have left it since. */
+/* An unallocated payment begins on the shard that rejected its deposit, but may have been handed
+ * over since. */
 static int link_rejected(const struct listing *l, const struct record *deposit)
 {
     const struct query q = {QUERY_UNALLOCATED, .principal = deposit->gateway, .id = deposit->id};
@@ -34,8 +35,8 @@ static void put_if_release(struct listing *l, const struct listed *listed)
     }
 }
 
-/* An assignment's id may hold the payment's only as a hash. The next record, which releases the
- * amount from the house, names the payment. */
+/* The id of an assignment's deposit may contain the payment's id only as a hash. So this reads the
+ * next record, which releases the amount from the house and names the payment. */
 static int link_assignment(const struct listing *l, const struct record *deposit)
 {
     struct listing next;

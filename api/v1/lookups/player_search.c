@@ -26,7 +26,8 @@ struct search {
     uint32_t n_written;
 };
 
-/* The search is to reflect every change that this shard has acknowledged. */
+/* The query has the number of this shard's newest audit event, for which the read model waits. The
+ * search thus reflects every change that the shard has acknowledged. */
 static int prepare_query(struct listing *l, struct slice text, struct player_query *query)
 {
     const struct query newest = {.type = QUERY_ACTIONS_BEFORE, .limit = 1};
@@ -81,7 +82,8 @@ int player_search_answer_shard(struct listing *l, struct slice text)
 {
     struct player_query query;
 
-    /* The caller tries the next endpoint. */
+    /* Another member's read model is current and this node's is not, so the caller is to try its
+     * next endpoint. */
     if (l->x->api->reports != NULL && deputy_find(l->x->api, &(struct deputy){0})) {
         return problem_set(&l->x->problem, PROBLEM_REPORT_NOT_READY, "its search is behind");
     }
@@ -136,7 +138,8 @@ static bool is_written(const struct search *s, struct slice player)
     return false;
 }
 
-/* A read model can know a player whom a restore has taken from the directory. */
+/* Skips a player whom the ledger does not find. A read model can know a player whom a restore has
+ * removed from the directory. */
 static int write_match(struct listing *l, struct slice player)
 {
     const struct query q = {.type = QUERY_PLAYER, .player = player};
@@ -153,7 +156,8 @@ static int write_match(struct listing *l, struct slice player)
     return 0;
 }
 
-/* The shards take turns, so that one's partial matches do not crowd out another's whole ones. */
+/* Takes one match from each shard in turn, so that one shard's partial matches do not crowd out
+ * another shard's exact matches. */
 static int write_matches(struct search *s, bool *more, bool *complete)
 {
     unsigned count = routing_shard_count(s->listing->x);

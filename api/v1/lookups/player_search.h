@@ -1,5 +1,9 @@
-/* Finds players by part of their id or metadata, in the read model of every shard. Worker threads.
- */
+/* Finds players by part of their id or metadata.
+ *
+ * The ledger can list players only by a prefix of their id. Other matches come from the read model
+ * of each shard, which yields only ids. Each such player is then read from the ledger, which
+ * supplies the player's details. A read model that is behind or turned off does not fail the
+ * search, but marks it as incomplete. Worker threads. */
 #ifndef FLORIN_PLAYER_SEARCH_H
 #define FLORIN_PLAYER_SEARCH_H
 
@@ -10,7 +14,8 @@
  * problem. */
 int player_search_write(struct listing *l, struct slice text, bool *more);
 
-/* Responds to a search that another shard has relayed, with this shard's ids. Returns as above. */
+/* Responds to a search that another shard has relayed, with the ids of this shard's matches.
+ * Returns 0, or -1 with the problem. */
 int player_search_answer_shard(struct listing *l, struct slice text);
 
 #endif

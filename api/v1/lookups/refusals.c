@@ -10,7 +10,7 @@
 #include "api/v1/render.h"
 #include "statemachine/types/level.h"
 
-/* Short, because every search waits for a node that hangs. */
+/* The waits are short, because a node that hangs delays every search by that long. */
 enum { MEMBER_WAIT_MS = 1000, SHARD_WAIT_MS = 2000, LIMIT_DEFAULT = 100 };
 
 void refusals_of_node(const struct api *api, struct slice filter, struct bytes *out)
@@ -74,7 +74,7 @@ struct found {
     struct refusal refusal;
     unsigned shard;
     uint64_t node;
-    size_t position; /* among all, so that one node's order holds within a millisecond */
+    size_t position; /* the sort's tie-breaker, which keeps one node's order within a millisecond */
 };
 
 static bool receive(void *context, struct slice data)
@@ -83,7 +83,8 @@ static bool receive(void *context, struct slice data)
     return true;
 }
 
-/* As a long-running call, whose failure does not steer bets or new players away from the shard. */
+/* The call is marked as long-running, so that its failure does not steer bets or new players away
+ * from the shard. */
 static int ask_shard(struct shard_call *call, unsigned shard, void *context)
 {
     struct gathering *g = context;
@@ -100,7 +101,7 @@ static int ask_shard(struct shard_call *call, unsigned shard, void *context)
     return shard_rpc(call, shard, &rpc, false);
 }
 
-/* Node 0: the whole shard. */
+/* A `node` of 0 stands for the whole shard. */
 static void write_place(struct exchange *x, unsigned shard, uint64_t node)
 {
     writer_put_given(&x->w, "shard", routing_shard_name(x, shard));
@@ -151,7 +152,7 @@ static int newest_first(const void *a, const void *b)
     return (left->position > right->position) - (left->position < right->position);
 }
 
-/* Adds the attempts that reached other nodes to the first of the list, and zeroes their counts. */
+/* Adds the attempts of the same request at other nodes to list[0], and zeroes their counts. */
 static void merge_repeats(struct found *list, size_t n)
 {
     struct refusal *first = &list->refusal;
@@ -294,7 +295,7 @@ static int check_principal(struct exchange *x, enum ticket_kind kind, enum role 
     return exists ? 0 : -1;
 }
 
-/* This node's copy of the catalogue comes first, so that the list needs no leader. */
+/* Tries this node's copy of the catalogue first, so that the list works without a leader. */
 static int find_principal(struct exchange *x, enum role role)
 {
     if (check_principal(x, TICKET_STALE_QUERY, role) == 0) {

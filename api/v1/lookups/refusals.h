@@ -1,5 +1,9 @@
-/* Gathers the refusal logs (api/metrics/refusal_log.h) of all nodes. Worker threads, unless noted.
- */
+/* Lists the requests of providers and gateways that were refused without a ledger entry.
+ *
+ * Each node keeps its own refusals in memory (api/metrics/refusal_log.h), and a sender may have
+ * reached any node. So this module asks every member of every shard, and merges the repeats of one
+ * request. A node that does not answer in time is listed in `unanswered`, and does not fail the
+ * request. Worker threads, unless noted. */
 #ifndef FLORIN_LOOKUPS_REFUSALS_H
 #define FLORIN_LOOKUPS_REFUSALS_H
 
@@ -10,13 +14,15 @@ int handle_provider_requests(struct exchange *x);
 int handle_gateway_requests(struct exchange *x);
 
 /* Writes the members `requests` and `unanswered`, and sets *more if the filter's limit left some
- * out. Returns the Unix ms at which the last of the nodes that answered was started. */
+ * out. Returns the latest start of any node that answered, in Unix ms. Refusals from before that
+ * time may have been lost. */
 uint64_t refusals_write(struct exchange *x, struct refusal_filter filter, bool *more);
 
-/* Appends this node's reply to an encoded filter: u64 its start, then refusals. Any thread. */
+/* Appends this node's reply to an encoded filter: the node's start time as a u64, and then the
+ * matching refusals. Any thread. */
 void refusals_of_node(const struct api *api, struct slice filter, struct bytes *out);
-/* Appends, for each member of this node's cluster: u64 its id, and a frame with its reply, which is
- * empty if none came. Appends nothing if the members are not known. */
+/* Appends, for each member of this node's cluster, the member's id as a u64 and a frame with its
+ * reply. The frame is empty if no reply came. Appends nothing if the members are not known. */
 void refusals_of_cluster(const struct exchange *x, struct slice filter, struct bytes *out);
 
 #endif

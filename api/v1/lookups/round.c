@@ -1,4 +1,7 @@
-/* GET /v1/rounds/{round}: one player's round at one provider, with its totals. */
+/* GET /v1/rounds/{round}: one player's round at one provider, with its totals.
+ *
+ * The totals cover the whole round, so every request reads all of the round's transactions, and
+ * writes only those of the requested page. */
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -20,7 +23,7 @@ struct round_view {
     uint32_t room;
 
     /* From every transaction, whichever page it is on. */
-    enum item_state state; /* ITEM_NONE: there is none */
+    enum item_state state; /* ITEM_NONE: there is no such round */
     enum lifecycle lifecycle;
     uint64_t opened_at_ms, closed_at_ms;
     char currency[ID_MAX + 1];
@@ -43,7 +46,7 @@ static void note_candidate(struct listing *l, const struct listed *listed)
     }
 }
 
-/* Provider and player may be left out while only one round matches. */
+/* Finds the round's provider and player. A request may omit them if only one round has the id. */
 static int identify(struct round_view *v)
 {
     struct listing *l = &v->listing;
@@ -67,8 +70,9 @@ static int identify(struct round_view *v)
     return 0;
 }
 
-/* Totals follow the provider's account, so a rollback counts in full even with a shortfall. An
- * imported entry has no postings, so it counts as the one that it stands for. */
+/* The totals follow the provider's account. If a win of 100 is rolled back and the player has only
+ * 30 left, `won` still falls by 100. An imported entry has no postings, so it counts as the posting
+ * that it stands for. */
 static void add_to_totals(struct round_view *v, const struct record *r)
 {
     bool rollback = r->type == COMMAND_ROLLBACK;
@@ -92,7 +96,7 @@ static void add_to_totals(struct round_view *v, const struct record *r)
     v->written_off_minor -= record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
 }
 
-/* Staff have taken back a win or a settle. */
+/* Whether staff have taken back a win or a settle with this record. */
 static bool voids_payment(const struct record *r)
 {
     return r->type == COMMAND_ROLLBACK && r->verdict == VERDICT_APPLIED && r->actor.len > 0 &&

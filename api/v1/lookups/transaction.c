@@ -47,8 +47,9 @@ static int ask_owner(const struct lookup *lookup, struct ticket **held, struct a
     return reads_ask(l->x, l->consistency, &q, held, a);
 }
 
-/* Finds the owner where staff name none, where a platform reported a gateway's payment, and where
- * the id is unique per player and no player is named. */
+/* Searches for the principal and player under whom the id is stored. That is needed if staff name
+ * no principal, if a platform has reported a gateway's payment, or if ids are unique per player and
+ * no player is named. */
 static int find_owner(struct lookup *lookup)
 {
     struct listing *l = &lookup->listing;
@@ -116,7 +117,9 @@ static int find(struct lookup *lookup, struct ticket **held, struct answer *a)
     return find_owner(lookup) != 0 ? -1 : ask_owner(lookup, held, a);
 }
 
-/* An overlong id is one that a dialect has shortened, or else one that the ledger has derived. */
+/* An overlong id in the path has two possible forms in the ledger. A dialect may have shortened the
+ * whole id. Or the ledger may have appended a suffix such as ":void" to a shortened id. This tries
+ * the first form, and then the second. */
 static int find_either_form(struct lookup *lookup, struct ticket **held, struct answer *a)
 {
     struct listing *l = &lookup->listing;
@@ -201,7 +204,7 @@ static int next_record(struct exchange *x, struct answer *a, struct record *r)
     return more < 0 ? problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text) : more;
 }
 
-/* The id of an atomic request: `r` is its first item, or the rejected one. */
+/* Responds for the id of an atomic transaction. `r` is its first item, or the rejected item. */
 static int put_atomic(const struct lookup *lookup, struct answer *a, struct record *r)
 {
     struct exchange *x = lookup->listing.x;

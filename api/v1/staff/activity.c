@@ -39,7 +39,8 @@ struct row {
     } text;
 };
 
-/* The amount is the one asked for: a hold moves nothing yet, and a part may have become debt. */
+/* The row shows the requested amount, not what moved: a hold moves nothing yet, and a part of an
+ * amount may have become debt. */
 static void describe_record(const struct record *r, struct row *row)
 {
     *row = (struct row){

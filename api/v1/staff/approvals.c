@@ -20,7 +20,7 @@
 
 enum { PAGE_DEFAULT = 100 };
 
-/* The amount as it was asked for. What the allowance counts can be more, such as a lost bonus. */
+/* Writes the amount that was asked for. The allowance can count more, such as a lost bonus. */
 static void write_amount(struct writer *w, const struct command *c)
 {
     const char *name = c->type == COMMAND_WITHDRAW_CONFIRM ? "paid"
@@ -57,7 +57,8 @@ static void write_options(struct writer *w, const struct command *c)
     if (c->expires_s != 0) {
         writer_put_u64(w, "expires_s", c->expires_s);
     }
-    if (c->if_seq != 0 && c->type != COMMAND_WITHDRAW_CANCEL) { /* there it counts confirmations */
+    /* In a withdrawal's cancellation, if_seq is no seq but a count of the attempts to confirm. */
+    if (c->if_seq != 0 && c->type != COMMAND_WITHDRAW_CANCEL) {
         writer_put_u64(w, "if_seq", c->if_seq);
     }
 }
@@ -280,8 +281,9 @@ int handle_approval(struct exchange *x)
     return parameters_read(x, NULL, 0) != 0 ? -1 : respond_with_approval(x);
 }
 
-/* Routing the operation again brings back a payment that has been handed to another shard since the
- * request. */
+/* Routes the stored operation again before its approval. That brings back a payment which has been
+ * handed to another shard since the request. If the operation creates a payment or grant, the
+ * approving command carries the operation, so that its id can be claimed across the shards. */
 static int prepare_operation(struct exchange *x, struct decoded_approval *d,
                              struct command *approve)
 {
@@ -305,8 +307,8 @@ static int prepare_operation(struct exchange *x, struct decoded_approval *d,
     return 0;
 }
 
-/* The operation is not routed, because that can claim an id or move a payment. Those that have a
- * preview need neither. */
+/* A preview must change nothing, so the operation is not routed: routing can claim an id or move a
+ * payment. No operation that has a preview needs either. */
 static int preview(struct exchange *x, const struct decoded_approval *d, struct command *approve)
 {
     struct outcome outcome;

@@ -37,7 +37,7 @@ int audit_search_respond(struct exchange *x, const struct audit_search *search,
                          enum ticket_kind consistency, const struct query *page)
 {
     struct listing l;
-    uint8_t *number = (uint8_t *)l.cursor + 8; /* see LIST_ACTIONS */
+    uint8_t *number = (uint8_t *)l.cursor + 8; /* the cursor's action number; see LIST_ACTIONS */
 
     listing_init(&l, x, LIST_ACTIONS);
     l.consistency = consistency;
@@ -47,7 +47,7 @@ int audit_search_respond(struct exchange *x, const struct audit_search *search,
     l.query.list.prefix = slice_of(search->call);
     l.query.list.from_ms = search->since_ms;
     l.query.list.to_ms = search->until_ms;
-    store_le64(number, page->seq - 1); /* from the newest if seq is 0 */
+    store_le64(number, page->seq - 1); /* a seq of 0 wraps, and so starts at the newest */
     l.cursor_len = 16;
     if (search->csv) {
         return download_list(&l, "audit.csv", search->bom, columns, COLUMNS, write_csv);

@@ -7,15 +7,15 @@
 #include "api/codec/writer.h"
 #include "statemachine/types/staff/rights.h"
 
-/* Rows for the caller's own table of fields, so that it does not reject these as unknown. */
+/* Rows for the caller's table of fields, so that fields_read does not reject these as unknown. */
 #define KEY_RIGHTS_FIELDS                                                                          \
     {"scopes", FIELD_SKIP, 0, false}, {"allowance", FIELD_SKIP, 0, false},                         \
     {                                                                                              \
         "expires_at", FIELD_SKIP, 0, false                                                         \
     }
 
-/* Reads the three members of `object`. *sets gets the SET_ bit of each one that is present; null
- * is present and restricts nothing. 0, or -1 and the problem. */
+/* Reads those three members of `object`. *sets gets the SET_ bit of each member that is present. A
+ * null counts as present, and means no restriction. Returns 0, or -1 with the problem. */
 int key_rights_read(const struct value *object, struct rights *r, uint32_t *sets,
                     struct problem *problem);
 

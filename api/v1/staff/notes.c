@@ -1,4 +1,4 @@
-/* /v1/players/{player}/notes. */
+/* /v1/players/{player}/notes: adds, lists and erases staff's notes about a player. */
 #include <ctype.h>
 
 #include "api/request/fields.h"
@@ -25,7 +25,7 @@ static void put_note(struct writer *w, const struct note *note)
     }
 }
 
-/* The notes of an answer, behind its notebook. */
+/* Skips the notebook at the start of an answer, and returns a cursor over the notes. */
 static struct cursor notes_of(const struct answer *a)
 {
     struct cursor in = cursor_of(a->payload.base, a->payload.len);

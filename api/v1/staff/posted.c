@@ -44,8 +44,8 @@ static void add_record(struct totals *totals, const struct record *r)
     t->written_off_minor -= record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
 }
 
-/* One step books all entries of a request, so they are adjacent in the player's history. Reads it
- * backwards from the last of them. Returns 0 or -1. */
+/* Sums the request's entries. One command books all of them, so they are adjacent in the player's
+ * history, which this reads backwards from the last of them. Returns 0 or -1. */
 static int add_records(struct exchange *x, const struct decoded_approval *request,
                        struct totals *totals)
 {

@@ -3,10 +3,12 @@
 #include "api/v1/render.h"
 #include "statemachine/types/staff/effects.h"
 
-/* A withdrawal that has expired beside a debt leaves cash that is neither held nor available, and
- * the player's next entry repays the debt with it. The outcome's funds lack that cash, so its
- * changes would not add up. The outcome is frozen with its feature level; this counts the cash as
- * held, like the balance less `available` of any other read. Returns 0 or -1. */
+/* Adds to the held funds any cash that is about to repay a debt. Returns 0 or -1.
+ *
+ * If a withdrawal expires while the player has a debt, its cash is neither held nor available, and
+ * the player's next entry repays the debt with it. The preview's outcome omits that cash, so its
+ * changes would not add up. The outcome is frozen with its feature level, so the correction is made
+ * here. Other reads also show such cash as part of the balance that is not available. */
 static int add_cash_due_to_debt(struct exchange *x, struct slice player, struct effect_on_funds *e)
 {
     const struct query q = {.type = QUERY_BALANCES, .player = player};
@@ -22,7 +24,8 @@ static int add_cash_due_to_debt(struct exchange *x, struct slice player, struct 
     }
     for (const struct balance *b = a.balances; b < a.balances + a.n_balances; b++) {
         const int64_t due_minor = b->balance_minor - b->available_minor - before[FUND_HELD];
-        /* If an entry has come between the preview and this read, the figures are not one state. */
+        /* If an entry has come between the preview and this read, their figures cannot be
+         * combined. */
         const bool is_unchanged =
             b->available_minor == before[FUND_AVAILABLE] && b->debt_minor == before[FUND_DEBT];
 

@@ -5,7 +5,8 @@
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 
-/* A monthly statement can list a win as missing long after it was settled. */
+/* Settles are searched further back, because a monthly statement can list a win as missing long
+ * after staff have paid it. */
 enum { LOOK_BACK_DAYS = 7, SETTLE_LOOK_BACK_DAYS = 90 };
 enum { SHOWN_MAX = 5, ENTRIES_MAX = LISTING_STEPS_MAX * QUERY_RECORDS_MAX };
 
@@ -32,7 +33,8 @@ int approval_decode(struct exchange *x, struct cursor *in, struct decoded_approv
                : 0;
 }
 
-/* Staff can pay one missing win in either way, and the provider may have paid it too. */
+/* Staff can pay a missing win by a settle or by a credit correction, and the provider may have paid
+ * the same win too. */
 static bool may_pay_win(const struct command *c)
 {
     return c->type == COMMAND_SETTLE || (c->type == COMMAND_CORRECTION && !c->negative);
@@ -45,7 +47,8 @@ static uint64_t days_before(const struct search *s, unsigned days)
     return at_ms > span_ms ? at_ms - span_ms : 0;
 }
 
-/* The other operations name a transaction or a round, and apply to it only once. */
+/* Whether a second request could apply the operation again. The other operations name a transaction
+ * or a round, and the ledger applies them to it only once. */
 static bool is_repeatable(const struct decoded_approval *d)
 {
     const struct command *c = &d->operation;
@@ -178,7 +181,8 @@ static int search_entries(struct search *s, enum command_type type, unsigned day
     return s->failed ? -1 : rc;
 }
 
-/* Only the last LOOK_BACK_DAYS must be searched whole, or every keen player would get a warning. */
+/* Sets *incomplete only if a search of the last LOOK_BACK_DAYS was cut short. The longer search for
+ * settles does not count, or every keen player would get that warning. */
 static int search_ledger(struct search *s, bool *incomplete)
 {
     const struct command *c = &s->request->operation;
@@ -202,7 +206,8 @@ int repeats_write(struct exchange *x, const struct decoded_approval *request)
 
     writer_key(&x->w, "duplicates");
     writer_open_list(&x->w);
-    /* In this order, a request that is approved in between is found at least once. */
+    /* The requests are searched before the ledger, so a request that is approved in between is
+     * found at least once. */
     if (is_repeatable(request) &&
         (search_requests(&s) != 0 || (s.in_ledger && search_ledger(&s, &incomplete) != 0))) {
         return -1;

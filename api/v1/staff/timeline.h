@@ -7,7 +7,8 @@
 /* Takes the next NAME=VALUE off the detail. False at its end. */
 bool timeline_next_word(struct slice *detail, struct slice *name, struct slice *value);
 
-/* Writes the member for one word, if it has one. Limits have none. */
+/* Writes the response's member for one word, if the word has a member. timeline_put_limits writes
+ * the limits. */
 void timeline_put_change(struct writer *w, struct slice name, struct slice value);
 
 /* Writes the member `limits`, unless the detail has none. */
