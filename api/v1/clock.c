@@ -1,7 +1,11 @@
-/* Moves ledger time to the nodes' system time: forward past an unconfirmed step, or back.
+/* POST /v1/cluster/clock/confirm and /reset: move ledger time to the nodes' system time.
  *
- * The operator states the current time, and both this node's clock and the leader's must agree.
- * Ledger time therefore never takes a mistyped value, and a repeated request changes nothing. */
+ * If the clocks of running nodes step forward by more than CLOCK_STEP_MAX_MS, ledger time ignores
+ * the step until an operator confirms it. A reset sets ledger time back after it has run ahead.
+ *
+ * The operator states the current time. The stated time must agree with this node's clock, and this
+ * node's clock with the leader's. The command carries this node's time and not the stated one, so
+ * ledger time never takes a mistyped value, and a repeated request does no harm. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -31,7 +31,7 @@ const struct record *counterpart_record_for(const struct caller *reader, const s
     replace(&copy->actor, NEUTRAL_NAME);
     replace(&copy->key, NEUTRAL_NAME);
     replace(&copy->approver, NEUTRAL_NAME);
-    /* A gateway may need the metadata of a payment that the back end began. */
+    /* A gateway keeps the metadata, which it may need for a payment that the platform began. */
     if (reader->role == ROLE_PROVIDER) {
         copy->metadata.len = 0;
     }

@@ -93,7 +93,8 @@ static int visit_step(struct listing *l, struct list_step *step, const uint8_t *
     return n;
 }
 
-/* The backfill advances with log entries, and an idle cluster has none: readers supply them. */
+/* The backfill advances only as log entries are applied, and an idle cluster has none. So a
+ * linearizable reader submits one. A stale read, or one that is out of time, gets 503. */
 static int advance_backfill(const struct listing *l, uint64_t unindexed, uint64_t deadline_us)
 {
     struct exchange *x = l->x;
@@ -112,7 +113,7 @@ static int advance_backfill(const struct listing *l, uint64_t unindexed, uint64_
                        (unsigned long long)unindexed);
 }
 
-/* Lists up to `left` items of one shard. Returns how many more the page can take, or -1. */
+/* Lists up to `left` items of one shard. Returns how many more items the page can take, or -1. */
 static int run_steps(struct listing *l, int left, listing_visit_fn *visit)
 {
     uint64_t deadline_us = time_steady_us() + UINT64_C(1000) * l->x->timeout_ms / 2;
@@ -170,7 +171,7 @@ static int run_merged(struct listing *l, listing_visit_fn *visit)
     return n < 0 ? -1 : 0;
 }
 
-/* One shard after the other. The cursor's last byte is the shard at which it continues. */
+/* Lists one shard after another. The cursor's last byte is the shard at which to continue. */
 static int run_in_turn(struct listing *l, listing_visit_fn *visit)
 {
     unsigned shard = l->cursor_len > 0 ? (uint8_t)l->cursor[--l->cursor_len] : SHARD_HOME;

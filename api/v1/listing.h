@@ -1,7 +1,18 @@
 /* Reads a list (statemachine/types/list.h) for one request.
  *
- * Each step is a query of its own, so bets are applied between steps. A listing takes a bounded
- * number of steps: a selective filter can give a short or empty page that still has a cursor.
+ * Queries run on the main loop, where bets wait for them. So a list is read in steps, each a query
+ * of its own, and bets are applied between the steps. One run takes at most LISTING_STEPS_MAX steps
+ * on a shard. A selective filter can therefore give a short or empty page that still has a cursor;
+ * only an empty cursor ends the list.
+ *
+ * With shards, the list of players is merged by id. Any other list that spans shards reads one
+ * shard after another.
+ *
+ * Some lists need an index that data from feature level 1 lacks. Adding that data to the index is
+ * called the backfill. A listing drives the backfill for up to half of the request's time, and then
+ * fails with 503.
+ *
+ * A handler calls listing_init, sets the query's filters, and runs the listing with a visitor.
  * Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_LISTING_H
 #define FLORIN_LISTING_H
@@ -30,7 +41,8 @@ struct listing {
     void *context;      /* for the visitor */
     bool optional;      /* list nothing, instead of waiting, while the index is incomplete */
 
-    /* Where to start; afterwards, where the list continues. Empty: at its start, or ended. */
+    /* Before a run, where to start; empty means the start of the list. After a run, where the list
+     * continues; empty means that it has ended. */
     char cursor[LIST_CURSOR_MAX];
     size_t cursor_len;
 
@@ -56,14 +68,15 @@ int listing_resume(struct listing *l, const char *after);
 /* listing_write, followed by the member `next`. */
 int listing_write_page(struct listing *l, const char *member, listing_visit_fn *visit);
 
-/* After a failure: whether a 0.2.0 node may have been unable to decode the query's id. That release
- * finds no record by such an id, so the caller treats it as unknown. */
+/* After a failure: whether the cause may be that a node of 0.2.0 could not decode the query's long
+ * id. That release finds no record by such an id, so the caller treats the id as unknown. */
 bool listing_id_was_too_long(const struct listing *l);
 
-/* Drives the backfill to its end, for a command that needs it. 503 if that takes too long. */
+/* Drives the backfill to its end, for a command that needs the index. Fails with 503 if that takes
+ * too long. */
 int listing_await_backfill(struct exchange *x, struct slice player);
 
-/* The members that say what became of a record: state, expires_at, reversed_by, lifecycle. */
+/* Writes the members that say what became of a record, such as `state` and `reversed_by`. */
 void listing_put_state(struct exchange *x, const struct listed *listed);
 void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle);
 

@@ -5,7 +5,8 @@
 
 static const int64_t HOUR_NS = INT64_C(3600) * 1000000000;
 
-/* The log is as sensitive as a backup, but an archiver polls several times a second. */
+/* Logs and audits a key's reads at most once an hour. The Raft log is as sensitive as a backup, but
+ * an archiver polls several times a second. */
 static void trace_hourly(struct exchange *x)
 {
     static const struct limiter_rule hourly = {.burst = 1, .interval_ns = HOUR_NS};
@@ -59,7 +60,9 @@ int handle_log(struct exchange *x)
     if (x->api->log_feed.read == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
-    if (phase_view_is_tentative(x->api->phase)) { /* an archiver would leave the old generation */
+    /* An archiver that saw the new generation would leave the old one, so the new generation is not
+     * served until it has committed. */
+    if (phase_view_is_tentative(x->api->phase)) {
         return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
                            "This node was restored or recovered, and its generation has not "
                            "committed yet. Start a majority of its voters.");

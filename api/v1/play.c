@@ -15,7 +15,8 @@
 #define KIND        "kind", FIELD_WIN_KIND, offsetof(struct play_step, kind), false
 #define STEP(...)   {NEEDS("type")}, {NEEDS("id")}, __VA_ARGS__
 
-/* A step has no `reference`, which would turn the rollback of a win into one of its bet. */
+/* Unlike a dialect's step, these have no `reference`. A rollback with a known reference applies to
+ * that reference's bet, so the rollback of a win of 500 would return the bet of 10 instead. */
 static const struct field bet_fields[] = {
     STEP({NEEDS("amount")}, {KIND}, {NO("bet")}, {NO("original")})};
 static const struct field win_fields[] = {
@@ -33,7 +34,8 @@ static const struct step_form {
     {COMMAND_ROLLBACK, rollback_fields, COUNT(rollback_fields)},
 };
 
-/* Unlike in a dialect, an empty text is an error: a lost `bet` must not pass for an absent one. */
+/* Reads an optional text. Unlike in a dialect, an empty text is an error: a `bet` whose value the
+ * sidecar has lost must not pass for a win without a bet. */
 static struct slice read_text(struct call *call, const struct value *object, const char *name)
 {
     return call_text(call, object, name, value_get(object, name) != NULL ? REQUIRED : OPTIONAL);
@@ -67,7 +69,7 @@ static void read_step(struct call *call, const struct value *object)
     call_step(call, step);
 }
 
-/* The second of two steps with one id would pass for a replay. */
+/* Rejects two steps with the same id, because the ledger would take the second for a replay. */
 static void read_steps(struct call *call, const struct value *steps)
 {
     struct problem *problem = &call->x->problem;
@@ -112,7 +114,8 @@ void play_parse(struct call *call, const struct value *body)
     if (head.close_round && round.len == 0) {
         call_expect(call, "round", "the round that close_round closes");
     }
-    /* Principals take turns by commands, so a play may cost no more than an atomic transaction. */
+    /* Principals share a node by taking turns with their commands, so a play may have no more steps
+     * than an atomic transaction has items. */
     if (head.steps->n > ITEMS_MAX || (head.steps->n == 0 && !head.close_round)) {
         static_assert(ITEMS_MAX == 64, "the message states the limit");
         call_expect(call, "steps", "a list of 1 to 64 steps, or none with close_round");
@@ -132,7 +135,7 @@ static void put_amount(struct call *call, const char *key, int64_t minor)
     writer_put_string(&call->x->w, key, text);
 }
 
-/* It renders no record, and so nothing that staff wrote. */
+/* The response has no record, so it needs no counterpart_record_for to hide what staff wrote. */
 void play_render(struct call *call, struct writer *w)
 {
     const struct slice payload = call->command.payload;
@@ -161,7 +164,8 @@ void play_render(struct call *call, struct writer *w)
     writer_close_list(w);
 }
 
-/* A dialect chooses the flags of its provider's plays, and with them what a rollback may undo. */
+/* A provider with a dialect may not use this route. The dialect chooses the flags of that
+ * provider's plays, which decide what a rollback may undo. */
 static int check_no_dialect(struct exchange *x)
 {
     struct endpoint *endpoint = NULL;
@@ -183,7 +187,7 @@ static void explain(struct exchange *x, const struct call *call)
     problem->has_playable = call->wallet.currency.len > 0;
     problem->scale = call->wallet.scale;
     problem->playable_minor = call->wallet.available_minor + call->wallet.bonus_minor;
-    /* The usual advice for these is to use a new id. */
+    /* The usual advice for a 422 is to use a new id, but this play must be sent again as it is. */
     if (problem->status == 422 && problem->verdict != VERDICT_SESSION_REQUIRED &&
         play_asks_retry(x)) {
         problem->advice = "The bet, funds or currency that it needs may still come. Send the same "
@@ -227,7 +231,8 @@ int handle_play(struct exchange *x)
     return rc;
 }
 
-/* A denial says nothing about an earlier attempt, and a win's bet may still be on its way. */
+/* A 401 or 403 asks for a retry, because it says nothing about an earlier attempt. So does a
+ * rejected win or rollback that can still succeed, such as a win whose bet is on its way. */
 bool play_asks_retry(const struct exchange *x)
 {
     const struct problem *problem = &x->problem;

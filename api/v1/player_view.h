@@ -8,10 +8,10 @@
 void render_player(struct writer *w, struct slice player, const struct answer *a);
 /* Without the limits, for lists. */
 void render_player_summary(struct writer *w, struct slice player, const struct answer *a);
-/* The members `status` and `until`, and the terms of a self-exclusion that does not lapse. */
+/* Writes `status` and `until`, and the terms of a self-exclusion that does not end by itself. */
 void render_player_status(struct writer *w, const struct answer *a);
 
-/* An object. `row` is the payload of the answer to QUERY_RULE_SET. */
+/* Writes a whole object. `row` is the payload of the answer to QUERY_RULE_SET. */
 void render_rule_set(struct writer *w, struct slice id, struct slice row);
 
 #endif

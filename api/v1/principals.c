@@ -39,7 +39,8 @@ static void select_strict(struct command *c)
     c->sets |= SET_REQUIRE_SESSION | SET_SETTLEMENT | SET_SHORTFALL | SET_DENY_ADJUST;
 }
 
-/* Fills the command, whose type and role are set, and its `sets`. Fields override the profile. */
+/* Reads the body into *c, whose type and role the caller has set, and notes in c->sets which
+ * policies were given. A field overrides the value that the profile selects. */
 static int read_policies(struct exchange *x, struct command *c)
 {
     const struct value *profile = value_get(x->tree.root, "profile");
@@ -68,7 +69,8 @@ static int read_policies(struct exchange *x, struct command *c)
     return fields_read(x->tree.root, fields, n, c, &x->problem);
 }
 
-/* The ledger stores a dialect's options without reading them, so it cannot check their level. */
+/* Every shard copies a principal, so all shards must have the level that its policies need. The
+ * same check covers the dialect's options, which the ledger stores without reading them. */
 static int submit(struct exchange *x, struct command *c)
 {
     struct bytes dialect = {0};

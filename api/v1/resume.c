@@ -2,7 +2,7 @@
 
 #include "api/request/submit.h"
 
-/* 1 and the hash of the ledger entry or audit event, 0 if there is none, or -1. */
+/* Returns 1 with the hash of the ledger entry or audit event, 0 if there is none, or -1. */
 static int read_hash(struct exchange *x, enum ticket_kind kind, enum query_type type,
                      uint64_t number, uint8_t hash[static HASH_BYTES])
 {

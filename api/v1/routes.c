@@ -67,7 +67,8 @@ static const struct route routes[] = {
      .handle = handle_note_erase, .long_ids = true, .needs = SCOPE_COMPLIANCE},
     {"POST", "/v1/players/{player}/password", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_password_set, .long_ids = true, .needs = SCOPE_SESSIONS},
-    /* These two look at the key themselves: a player's own secret can stand in for it. */
+    /* These two handlers check the key themselves, because a player's own secret can stand in for a
+     * key. */
     {"POST", "/v1/login", ANYBODY, BODY_REQUIRED, ON_OWNER, .handle = handle_login,
      .needs = SCOPE_SESSIONS},
     {"POST", "/v1/sessions", ANYBODY, BODY_REQUIRED, ON_OWNER, .handle = handle_session_open,

@@ -1,4 +1,4 @@
-/* POST /v1/rule-sets and GET /v1/rule-sets/{id}. The list is in lists.c. */
+/* POST /v1/rule-sets and GET /v1/rule-sets/{id}. The list is in lookups/lists.c. */
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/v1/player_view.h"

@@ -5,7 +5,8 @@
 #include "api/codec/time.h"
 #include "api/request/submit.h"
 
-/* The stream of a misspelt player, or of one on another shard, would be silent for ever. */
+/* Without this check, the stream of a misspelt player, or of a player on another shard, would stay
+ * silent for ever. */
 int stream_check_player(struct exchange *x, const char *player)
 {
     const struct query q = {QUERY_PLAYER, .player = slice_of(player)};
@@ -27,8 +28,9 @@ int stream_check_player(struct exchange *x, const char *player)
                              "The player is on another shard. Omit the parameter shard.");
 }
 
-/* False if the key is unknown, disabled or unreadable. A relayed caller comes without a grant, and
- * gets the first one that is read. */
+/* Compares the caller's grant, a hash of the key's state when it was admitted, with the key's state
+ * now. False also if the key is unknown, disabled or unreadable. A relayed caller comes without a
+ * grant, and gets the first one that is read. */
 static bool has_same_grant(struct exchange *x, enum ticket_kind kind)
 {
     const struct query q = {.type = QUERY_KEY, .name = slice_of(x->who.key)};
@@ -70,8 +72,9 @@ int stream_begin(struct exchange *x, void (*run)(struct exchange *x, const struc
     return 0;
 }
 
-/* Every sign-on changes the directory, so only a change of the caller's own grant ends a stream.
- * The leader has the last word: it may have admitted a key that this node has not applied yet. */
+/* Every sign-on changes directory_version, so a new version ends the stream only if the caller's
+ * own grant has changed. A mismatch is confirmed by a linearizable read, because the leader may
+ * have admitted a key that this node has not applied yet. */
 bool stream_grant_holds(struct exchange *x)
 {
     struct gate_view view;

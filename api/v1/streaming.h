@@ -8,11 +8,13 @@
 /* Fails unless the player, if one is given, is on the request's shard. */
 int stream_check_player(struct exchange *x, const char *player);
 
-/* Makes `run` the response. It must end with streams_leave. */
+/* Makes `run` produce the response, unless the request is a HEAD. Fails if the node has reached its
+ * limit of streams. `run` must call streams_leave when it ends. */
 int stream_begin(struct exchange *x, void (*run)(struct exchange *x, const struct sink *sink));
 
-/* A stream ends when the key or the policy that admitted its caller changes or expires, and when
- * this node is behind and so cannot tell. */
+/* Whether the stream may continue. A stream outlives the check of its key, so it must call this
+ * regularly. False once the key or the policy that admitted the caller has changed or expired. Also
+ * false while this node is behind, because it could then miss such a change. */
 bool stream_grant_holds(struct exchange *x);
 
 #endif

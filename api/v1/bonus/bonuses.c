@@ -13,7 +13,8 @@ enum { PAGE_DEFAULT = 100 };
 struct grant_request {
     struct command command;
     struct bonus_terms terms;
-    char spins_reference[ID_MAX + 1], deposit_id[ID_MAX + 1]; /* behind those of `terms` */
+    /* storage for the slices in `terms` */
+    char spins_reference[ID_MAX + 1], deposit_id[ID_MAX + 1];
 };
 
 #define OF_COMMAND(member, kind, required)                                                         \
@@ -25,7 +26,7 @@ struct grant_request {
 #member, FIELD_##kind, offsetof(struct grant_request, terms.member), false                 \
     }
 
-/* Sets *is_other unless the field is absent or has its default. */
+/* Reads a field that has two possible values. *is_other is false if the field is absent. */
 static int read_choice(struct exchange *x, const struct value *object, const char *name,
                        const char *by_default, const char *other, bool *is_other)
 {
@@ -51,7 +52,8 @@ int bonus_read_number(struct exchange *x, const struct value *object, const char
     return 0;
 }
 
-/* Maps a provider's or gateway's own id as its dialect does, so that the two match. */
+/* Maps a provider's or gateway's own id as a dialect does, so that it matches the id under which
+ * the ledger has that sender's transactions. */
 static int read_foreign_id(struct exchange *x, const struct value *object, const char *name,
                            char storage[static ID_MAX + 1], struct slice *id)
 {

@@ -13,8 +13,10 @@ int handle_bonus_list(struct exchange *x);
 int handle_weights_create(struct exchange *x);
 int handle_weights(struct exchange *x);
 
-/* For free rounds. Both return 0, or -1 with x->problem. The second fills their bonus from
- * `object`, keeps its spins and its default expires_s, and may point it at `deposit`. */
+/* These two also serve the routes of free rounds. Both return 0, or -1 with x->problem.
+ * bonus_read_spins_terms fills rounds->bonus from `object`. It keeps the spins that the caller has
+ * set there, and takes the caller's expires_s as the default. The terms may borrow from
+ * `deposit`. */
 int bonus_read_number(struct exchange *x, const struct value *object, const char *name,
                       uint32_t least, uint32_t most, uint32_t *number);
 int bonus_read_spins_terms(struct exchange *x, const struct value *object,

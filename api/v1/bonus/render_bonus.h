@@ -8,14 +8,14 @@
 void render_bonus_balance(struct writer *w, struct bonus_balance bonus, int64_t available_minor,
                           int64_t debt_minor, uint8_t scale);
 
-/* What every form of a transaction shows of its bonus. The record must have one. */
+/* The members about its bonus that every view of a transaction has. `r` must have a bonus. */
 void render_bonus_part(struct writer *w, const struct record *r);
-/* The rest of what its hash covers, for a ledger entry. */
+/* The remaining bonus members that the record's hash covers, for a full ledger entry. */
 void render_bonus_details(struct writer *w, const struct record *r);
 
-/* `terms`, as a map. */
+/* Writes the terms as a map under `key`. */
 void render_bonus_terms(struct writer *w, const char *key, const struct bonus_terms *terms);
-/* The same as members of the open object. */
+/* Writes the terms as members of the open map. */
 void render_put_terms(struct writer *w, const struct bonus_terms *t);
 
 void render_bonus(struct writer *w, const struct bonus *b);

@@ -1,4 +1,5 @@
-/* Grants tell the ledger whose free spins a provider will pay out under an id. */
+/* /v1/grants. A provider's payout of free spins may name only the id of those spins. A grant tells
+ * the ledger in advance which player and currency that id belongs to. */
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/shard_choice.h"
@@ -68,7 +69,8 @@ int handle_grant_create(struct exchange *x)
     return change_grant(x, &c);
 }
 
-/* A player selects the shard, where two have the id. */
+/* Reads the parameter `provider`. The optional `player` selects the shard, in case two shards have
+ * a grant with this id. */
 static int read_provider(struct exchange *x, char provider[static ID_MAX + 1])
 {
     char player[ID_MAX + 1] = "";

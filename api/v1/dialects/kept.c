@@ -1,4 +1,5 @@
-/* Gateway events that were acknowledged and not applied. See types/dialect/kept.h. */
+/* /v1/kept-events: gateway events that Florin has acknowledged but could not apply, such as a
+ * refund that arrived before its payment. See statemachine/types/dialect/kept.h. */
 #include "statemachine/types/dialect/kept.h"
 
 #include <inttypes.h>
@@ -23,7 +24,7 @@ static void put_name(struct exchange *x, const char *key, uint64_t number)
     writer_put_string(&x->w, key, name);
 }
 
-/* Sets x->shard. */
+/* Parses an event's name, and sets x->shard to the event's shard. */
 static bool read_name(struct exchange *x, struct slice name, uint64_t *number)
 {
     uint64_t shard;

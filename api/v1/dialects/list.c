@@ -1,4 +1,4 @@
-/* GET /v1/dialects, so that no client needs a list of its own. */
+/* GET /v1/dialects: the dialects and their settings, so that no client needs a list of its own. */
 #include "api/dialect/endpoints.h"
 #include "api/dialect/launch_setup.h"
 #include "api/request/parameters.h"

@@ -1,4 +1,5 @@
-/* Payments that a gateway has received and the ledger could not credit to a player. */
+/* /v1/unallocated: payments that a gateway has collected, but that the ledger could not credit to a
+ * player. Staff list them, and assign each to a player or record its refund. */
 #include <stdio.h>
 
 #include "api/codec/time.h"
@@ -50,8 +51,8 @@ static void put_payment(struct exchange *x, struct cursor *in)
 /* A cursor is "GATEWAY/ID". With several shards, "SHARD/" precedes it. */
 enum { CURSOR_MAX = sizeof "255/" + SHORT_ID_MAX + 1 + ID_MAX };
 
-/* Writes the payments of x->shard and deducts them from the limit, or the members of the one
- * payment that a query without a limit names. Sets `next` if the shard has more. */
+/* With a limit, writes the payments of x->shard, deducts them from the limit, and sets `next` if
+ * the shard has more. Without a limit, writes the members of the one payment that `q` names. */
 static int write_payments(struct exchange *x, struct query *q, char next[static CURSOR_MAX])
 {
     struct ticket *held;
