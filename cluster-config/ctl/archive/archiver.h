@@ -1,11 +1,15 @@
-/* The archiver of one shard. It has three jobs, which share nothing but the directory:
+/* The archiver of one shard. It keeps base backups and the committed Raft log in a directory, and
+ * uploads both, so that a point in time can be restored after the cluster is lost.
+ * cluster-config/archive/layout.h defines history, base, segment and bucket.
  *
- *   log      starts histories and writes their segments
- *   base     takes and uploads base backups, and applies the retention
- *   upload   uploads segments
+ * The archiver has three jobs, which share nothing but the directory:
  *
- * A file appears only when it is whole and synced, and every step finds its position in the
- * directory, so the process may die at any point. With --follow each job has a thread.
+ *    log      starts histories and writes their segments (log.c)
+ *    base     takes and uploads base backups, and applies the retention (base.c)
+ *    upload   uploads segments (upload.c)
+ *
+ * The process may die at any point, because a file appears only when it is whole and synced, and
+ * each job finds its position in the directory again. With --follow each job has a thread.
  *
  * Functions that return int give 0, or -1 with the fault, unless they say otherwise. */
 #ifndef FLORIN_CTL_ARCHIVER_H
@@ -24,19 +28,21 @@ struct archive_settings {
     bool base_by_size; /* a base is also due when enough log has followed the last */
 };
 
-/* What a history's file source.json says of the cluster. It is never uploaded, and a history
- * without it is another archiver's. */
+/* Identifies the cluster from which a history was copied. The struct is saved in the history's file
+ * source.json. That file is never uploaded, so a history that lacks the file was written by another
+ * archiver, and is never continued. */
 struct archive_source {
     char history[ARCHIVE_HISTORY_BYTES]; /* empty: there is none */
     uint64_t began_ms;
-    uint64_t after; /* the log starts behind this index */
+    uint64_t after; /* the history's first log entry is the one after this index */
     /* The hash of audit event 1, which every restored copy inherits. */
     char origin[2 * HASH_BYTES + 1];
-    /* The newest audit event seen, which the cluster must have. Clusters that were restored from
-     * one point, or rolled back with their disks, share their id and indexes. */
+    /* The number and hash of the newest audit event seen. A cluster may continue the history only
+     * if it has this event. The cluster id is not enough: clusters that were restored from one
+     * point, or rolled back with their disks, share their id and their log indexes. */
     uint64_t event;
     char event_hash[2 * HASH_BYTES + 1];
-    char settings[2 * HASH_BYTES + 1]; /* archiver_settings_hash, when it began */
+    char settings[2 * HASH_BYTES + 1]; /* archiver_settings_hash when the history began */
 };
 
 /* One job. It belongs to one thread. */
@@ -47,7 +53,8 @@ struct archiver {
     char shard_dir[ARCHIVE_PATH_MAX];
     bool fatal; /* a retry cannot help with the last fault */
 
-    /* The base job's: the size of the segments from that base up to the index `until`. */
+    /* Only the base job uses the tally: the total size of the segments after `base`, up to the log
+     * index `until`. */
     struct log_tally {
         struct archive_file base;
         uint64_t until, bytes;
@@ -55,9 +62,10 @@ struct archiver {
 
     /* Only the log job uses the rest. */
     unsigned endpoint; /* the last one that served the log */
+    /* False until the fields below have been read from the directory. */
     bool positioned;
     struct archive_source source;
-    struct archive_file newest; /* its `last` is the position */
+    struct archive_file newest; /* the newest segment; the log job continues after its `last` */
     size_t n_in_bucket;
     struct bytes segment;
 };
@@ -65,7 +73,8 @@ struct archiver {
 /* One step of a job. */
 typedef int archiver_step_fn(struct archiver *a, struct fault *fault);
 
-/* Writes at most one segment, or starts a history. Returns 1 if it should run again at once. */
+/* Writes at most one segment, or starts a history. Returns 1 if the caller should repeat the step
+ * at once. */
 archiver_step_fn archiver_log_step;
 archiver_step_fn archiver_base_step;
 archiver_step_fn archiver_upload_step;
@@ -79,9 +88,10 @@ int archiver_store(const struct archiver *a, struct archive_file *file,
 /* Seconds between now and the file's writing, or UINT64_MAX if it is missing. */
 uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file);
 
-/* A small JSON file of a history, or NULL if it is missing or malformed. The caller owns it. */
+/* Reads a note, which is a small JSON file in a history's directory. Returns NULL if the note is
+ * missing or malformed. The caller owns the result. */
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name);
-/* Replaces such a file. Takes over `note`. */
+/* Replaces a note atomically. Takes ownership of `note`. */
 int archiver_note_write(const struct archiver *a, const char *history, const char *name,
                         json_t *note, struct fault *fault);
 
@@ -94,49 +104,60 @@ int archiver_make_directory(const char *path, struct fault *fault);
 bool archiver_source_read(const struct archiver *a, const char *history,
                           struct archive_source *source);
 
-/* The newest history, if it is this archiver's. Otherwise source->history is empty. */
+/* Reads the source of the newest history. If there is no history, or the newest is another
+ * archiver's, source->history is left empty. */
 int archiver_source_current(const struct archiver *a, struct archive_source *source,
                             struct fault *fault);
 
-/* Returns 0 if the endpoint's cluster is the source, and 1 if it is certainly another. */
+/* Returns 0 if the endpoint's cluster has the source's audit event, 1 if the cluster certainly
+ * lacks that event, or -1 with the fault. `flags` is a set of these: */
 enum {
-    SOURCE_ADVANCE = 1, /* move and save the source's event */
-    SOURCE_CATCH_UP =
-        2, /* make the endpoint apply all that was acknowledged, as without --follow */
+    SOURCE_ADVANCE = 1,  /* move the source's event on to a newer event, and save the source */
+    SOURCE_CATCH_UP = 2, /* always read linearizably, as without --follow */
 };
 int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_source *source,
                           unsigned flags, struct fault *fault);
 
-/* Covers the recipients and the upload command. A history has one value of it, or its segments
- * could lie in another place than its base, or need another key. */
+/* Hashes the recipients and the upload command, and returns `out`. A change of this hash starts a
+ * new history. Otherwise a history's segments could lie on another remote than its base backup, or
+ * need another key. */
 char *archiver_settings_hash(const struct archiver *a, char out[static 2 * HASH_BYTES + 1]);
 
-/* Starts a history of the endpoint's cluster, behind entry `after`. */
+/* Starts a history of the endpoint's cluster, whose log begins after the index `after`. On entry
+ * *source is the previous history's source, or zeroed; on success it is the new source. Fails with
+ * a->fatal if the two clusters differ in their first audit event, and so are unrelated. */
 int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *cluster_id,
                           uint64_t after, struct archive_source *source, struct fault *fault);
 
-/* A GET at one endpoint. Returns the HTTP status, or -1; a fault is set unless it is 200. */
+/* Sends a GET to one endpoint, and returns the HTTP status or -1. The fault is set unless the
+ * status is 200. After a 200, the caller owns *body. If `body` is NULL, read the response with
+ * ctl_http_answer. */
 int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t **body,
                  struct fault *fault);
 
 /* --- upload.c --- */
 
-/* The index up to which a history's bases or segments need no upload: all of them, if there is no
- * upload command or the history is another archiver's. */
+/* Returns the log index up to which a history's bases, or its segments, are uploaded. Returns
+ * UINT64_MAX if nothing needs an upload: there is no upload command, or the history is another
+ * archiver's. */
 uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool bases);
 
 /* The last index that the remote lacks because its segment was removed before its upload, or 0. */
 uint64_t archiver_hole(const struct archiver *a, const char *history);
 
-/* The index up to which a history's uploaded files restore the cluster, or 0 if they do not. */
+/* Returns the log index up to which the history's uploaded files can restore the cluster. Returns 0
+ * if no usable base backup has been uploaded. The log job reports this index to the nodes, for
+ * their archive metrics. */
 uint64_t archiver_protected(const struct archiver *a, const char *history);
 
-/* Runs the upload command, then moves that index. */
+/* Runs the upload command for one file. On success, advances the index that archiver_uploaded
+ * returns. */
 int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault);
 
 /* --- retention.c --- */
 
-/* Removes the files that no point of the last keep_s needs, once they have been uploaded. */
+/* Removes the files that no point of the last keep_s needs. A segment is removed only after its
+ * upload. `bases` are all of the shard's bases, which the caller must have uploaded. */
 int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault);
 
 #endif

@@ -1,4 +1,11 @@
-/* The base job: a backup for each new history, and another by the last one's age or size. */
+/* The archiver's base job. Each step takes a base backup if one is due, uploads the base backups
+ * that the remote lacks, and then applies the retention.
+ *
+ * A base backup of the current history is due if:
+ *   - the history has none yet;
+ *   - the remote lacks log entries that follow the newest base backup (archiver_hole);
+ *   - the newest base backup is base_every_s old; or
+ *   - with base_by_size, the log since the newest base backup has a tenth of that backup's size. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -9,10 +16,12 @@
 #include "cluster-config/ctl/archive/archiver.h"
 #include "cluster-config/ctl/archive/ctl_backup.h"
 
-/* A base is due by size once it is at most this many times the log behind it. */
+/* A base is due by size once the last base is at most this many times as large as the log that
+ * follows it. */
 enum { BASE_TO_LOG = 10 };
 
-/* The download is not encrypted, so it gets no name that a copy of the directory could pick up. */
+/* Opens a temporary file for the download. The download is not encrypted, so the file is unlinked
+ * at once: a copy of the archive's directory must not pick it up. */
 static int open_download(const struct archiver *a, struct ctl_partial *download,
                          struct fault *fault)
 {
@@ -26,6 +35,7 @@ static int open_download(const struct archiver *a, struct ctl_partial *download,
     return 0;
 }
 
+/* Fails unless the downloaded backup belongs to the source's history. */
 static int check_base(struct archiver *a, struct archive_source *source,
                       const struct backup_seal *seal, struct fault *fault)
 {
@@ -46,7 +56,8 @@ static int check_base(struct archiver *a, struct archive_source *source,
     return -1;
 }
 
-/* So that one node with outdated or foreign data cannot fail every attempt. */
+/* Moves the first endpoint to the end, so that one node with outdated or foreign data cannot fail
+ * every attempt. */
 static void rotate_endpoints(struct ctl *ctl)
 {
     char first[CTL_ENDPOINT_LENGTH_MAX];
@@ -116,7 +127,7 @@ static bool is_outgrown(struct archiver *a, const struct archive_file *base)
     return a->tally.bytes * BASE_TO_LOG >= file_bytes(a, base);
 }
 
-/* By the file's age, because the ledger's clock may differ from this host's. */
+/* A base's age is that of its file, because the ledger's clock may differ from this host's. */
 static bool is_due(struct archiver *a, const char *history, const struct archive_bases *bases)
 {
     const struct archive_file *newest = bases->n > 0 ? &bases->files[bases->n - 1] : NULL;

@@ -29,7 +29,8 @@ static int read_period(const struct ctl *ctl, const char *name, uint64_t *out_s)
     return CTL_OK;
 }
 
-/* Encrypts nothing once, so that a wrong key or a missing age is found now. */
+/* Also encrypts an empty input as a trial, so that a wrong key, or a missing program `age`, is
+ * found at the start. */
 static int read_recipients(const struct ctl *ctl, struct packed_recipients *recipients)
 {
     struct bytes nothing = {0};
@@ -71,7 +72,8 @@ static bool is_encrypted(const char *dir)
     return found;
 }
 
-/* The lock lasts as long as the process. */
+/* Creates, locks and checks the archive's directory. The descriptor is never closed, so that the
+ * lock lasts as long as the process. */
 static int open_directory(const char *dir, struct archive_settings *s)
 {
     struct fault fault;
@@ -103,7 +105,8 @@ static int open_directory(const char *dir, struct archive_settings *s)
     return CTL_OK;
 }
 
-/* A retry would not help with these. A cluster that is down is no error yet. */
+/* Fails early on what no retry would mend: a refused key, or a node that is too old to serve its
+ * log. A cluster that is down is no error here. */
 static int check_access(struct ctl *ctl)
 {
     const struct ctl_request request = {.method = "GET",

@@ -17,11 +17,12 @@ json_t *ctl_backup_describe(const struct backup_seal *seal);
 int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
                     struct fault *fault);
 
-/* The same for a backup file, which is opened only if its digest is right. */
+/* Like ctl_audit_state, for a backup file. The file's state is opened only if its digest is
+ * right. */
 int ctl_audit_file(const char *file, json_t *found, struct fault *fault);
 
-/* Prints such an object. If it has `breaks`, prints `what` and that as an error instead, and
- * returns CTL_REFUSED. */
+/* Prints the result `o` of a verification. If `o` has the member `breaks`, prints an error that
+ * consists of `what` and that member, and returns CTL_REFUSED. */
 int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what);
 
 #endif

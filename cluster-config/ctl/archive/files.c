@@ -1,4 +1,5 @@
-/* How the archiver writes: to a hidden file, which is synced and then renamed. */
+/* The archiver's file operations. Each file is written under a hidden name, synced and then
+ * renamed, so a crash never leaves a part of a file under its final name. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -26,8 +27,9 @@ int archiver_make_directory(const char *path, struct fault *fault)
     return 0;
 }
 
-/* Each `kind` has one writer. The age process of a killed archiver may still write to the old
- * file, so that is never reused. */
+/* Creates the hidden file. Only one job writes each `kind` of file, so the name cannot collide. A
+ * leftover file is unlinked instead of reused, because the age process of a killed archiver may
+ * still be writing to it. */
 static int begin(const struct archiver *a, const char *kind, struct ctl_partial *partial,
                  struct fault *fault)
 {
@@ -42,7 +44,8 @@ static int begin(const struct archiver *a, const char *kind, struct ctl_partial 
                : fault_set(fault, "cannot create %s: %s", partial->path, strerror(errno));
 }
 
-/* `written` is the result of filling the file. */
+/* Renames the hidden file to `path`. If `written`, the result of filling the file, is not 0,
+ * removes the file instead. */
 static int end(struct ctl_partial *partial, int written, const char *path, struct fault *fault)
 {
     char parent[ARCHIVE_PATH_MAX];

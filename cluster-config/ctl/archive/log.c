@@ -1,5 +1,18 @@
-/* The log job: copies committed entries into segments. When no node can continue the history,
- * because the log was compacted or the cluster was restored, it starts a new one. */
+/* The archiver's log job, which copies committed Raft log entries into segments.
+ *
+ * Guarantee: a history holds the log of one cluster, without a gap. Each poll therefore checks that
+ * the node belongs to the history's cluster (source.c), and asks for the entries right after the
+ * newest segment.
+ *
+ * A step polls the endpoints in turn, beginning with the one that last served the log. A new
+ * history starts only if no endpoint can continue the current history, and a working node gives one
+ * of these reasons:
+ *   - the node has compacted the entries that are needed next;
+ *   - the cluster was restored or recovered, or there is no history yet;
+ *   - the archiver's recipients or upload command have changed.
+ *
+ * No history is started from a drill copy, from a generation that the archive shows as replaced, or
+ * from an unrelated cluster. */
 #include <inttypes.h>
 #include <sys/param.h>
 
@@ -9,7 +22,8 @@
 
 enum { SEGMENTS_PER_BUCKET = 1000, HTTP_GONE = 410 };
 
-/* Reads add entries without commands. They get a file of their own only if there are this many. */
+/* Linearizable reads add log entries without commands. A segment of only such entries is written
+ * once there are this many, so that an idle cluster does not produce a file at every poll. */
 enum { EMPTY_ENTRIES_MAX = 1000 };
 
 enum poll_result {
@@ -23,7 +37,9 @@ enum poll_result {
     POLL_RECONFIGURED,
 };
 
-/* The page borrows the connection's last response. Returns the HTTP status, or -1. */
+/* Fetches the log entries after the index `after`. The parameter `stored` asks the node to keep the
+ * entries that no segment has yet, and `archived` feeds the node's archive metrics. The page
+ * borrows the connection's last response. Returns the HTTP status, or -1. */
 static int read_page(struct archiver *a, unsigned endpoint, uint64_t after, uint64_t archived,
                      struct log_page *page, struct fault *fault)
 {
@@ -53,7 +69,7 @@ static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
     segment.last = last;
     segment.bucket = n_in_bucket == 0 ? segment.first : segment.bucket;
     if (archiver_store(a, &segment, (struct packed_content){-1, &a->segment, 0}, fault) != 0) {
-        a->positioned = false; /* it may have been renamed */
+        a->positioned = false; /* the file may exist despite the error */
         return -1;
     }
     a->newest = segment;
@@ -106,7 +122,9 @@ static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, uns
                                                                                 : POLL_RECONFIGURED;
 }
 
-/* A node that stays behind the archive after a linearizable read has lost committed entries. */
+/* A node that is behind the archive may only be slow, so it is polled again after a linearizable
+ * read. If the node is still behind, its cluster has lost committed entries, and cannot continue
+ * the history. */
 static enum poll_result poll_history(struct archiver *a, unsigned endpoint, struct fault *fault)
 {
     if (a->source.history[0] == '\0') {
@@ -142,7 +160,8 @@ static void report_new_history(const struct archiver *a, const char *old, enum p
     }
 }
 
-/* A replaced cluster may still answer, and would become the archive's latest point. */
+/* Refuses a cluster if the archive already has a later generation. A replaced cluster may still
+ * answer, and a new history of that cluster would become the archive's latest point. */
 static int check_generation(const struct archiver *a, unsigned endpoint, const char *cluster,
                             struct fault *fault)
 {
@@ -163,7 +182,8 @@ static int check_generation(const struct archiver *a, unsigned endpoint, const c
     return rc;
 }
 
-/* The log starts here, before the base is taken, so a slow backup cannot leave a gap. */
+/* Starts the new history's log at the node's commit index. The base job takes the backup
+ * afterwards, so even a slow backup leaves no gap between itself and the log. */
 static int begin_history(struct archiver *a, unsigned endpoint, enum poll_result reason,
                          struct fault *fault)
 {
@@ -202,7 +222,9 @@ static int find_position(struct archiver *a, struct fault *fault)
                              fault) != 0) {
         return -1;
     }
-    /* Somebody has removed segments. The remote must not get their entries in other files. */
+    /* If the uploads are ahead of the directory, someone has removed uploaded segments. Continue
+     * after those segments, so that the remote does not get the same entries again in other
+     * files. */
     uint64_t uploaded = archiver_uploaded(a, a->source.history, false);
     if (uploaded != UINT64_MAX && uploaded > a->newest.last) {
         a->newest.last = uploaded;

@@ -1,3 +1,15 @@
+/* Makes a restore plan. The point of each shard and the new generation are chosen once, here, so
+ * that every node is restored to the same state.
+ *
+ *   1. Find each wanted shard's point, by replaying its archive or opening its backup. Verify the
+ *      books at that point, unless --verify-later is given.
+ *   2. Compare the shards with the home shard's shard map at its point. A plan of the whole
+ *      deployment must have every shard of the map. A shard that the map lacks is dropped only with
+ *      --abandon, because its players and their money are lost.
+ *   3. Choose a generation later than any that the source has, and write the plan.
+ *
+ * Functions that return int give 0, or -1 with the planner's fault. The exceptions are write_plan,
+ * conclude and the command itself, which return an exit code. */
 #include "cluster-config/ctl/archive/restore_plan.h"
 
 #include <errno.h>
@@ -27,7 +39,7 @@ struct planner {
     struct plan plan;
     uint64_t known_generation; /* the latest that the source has */
     struct shard_names held;   /* the shards that the source has */
-    struct shard_names map;    /* of the home shard at its point; empty if it is not planned */
+    struct shard_names map;    /* the home shard's map at its point; empty if home is not planned */
     struct fault fault;
     bool is_usage_error;
 };
@@ -103,7 +115,8 @@ static int add_point(struct planner *p, const struct point *point, const char *s
 
 /* ---- an archive ---- */
 
-/* The last --history that is NAME, or ID=NAME for this shard. */
+/* Returns the history that the operator has named for the shard, or NULL. The last `--history NAME`
+ * or `--history SHARD=NAME` wins. */
 static const char *history_of(const struct planner *p, const char *shard)
 {
     const char *given, *found = NULL;
@@ -125,7 +138,8 @@ static uint64_t generation_of_history(const char *history)
     return cluster == NULL ? 0 : generation_of(slice_of(cluster));
 }
 
-/* Whether the shard's archive has that generation, and --history names an earlier one for it. */
+/* Whether the operator has rejected `generation` for this shard: the shard's archive has that
+ * generation, but --history names a history of an earlier one. */
 static bool has_passed_over(const struct planner *p, const char *shard, uint64_t generation)
 {
     const char *named = history_of(p, shard);
@@ -146,9 +160,10 @@ static bool has_passed_over(const struct planner *p, const char *shard, uint64_t
     return found;
 }
 
-/* A shard that has booked nothing since a rehearsal began shows no overlap, so its newest history
- * is the rehearsal's. One restore gives all shards the same generation. A generation that the
- * operator has rejected for one shard is therefore never taken for another by default. */
+/* Refuses a default history whose generation the operator has rejected for another shard. A
+ * rehearsal gives all shards the same generation. A shard that has booked nothing since the
+ * rehearsal began shows no overlap of histories, so its default would be the rehearsal's
+ * history. */
 static int check_default_history(struct planner *p, const struct replay *r)
 {
     const uint64_t generation = generation_of_history(r->base.history);
@@ -259,7 +274,8 @@ static int plan_archive(struct planner *p, const struct archive_listing *shards)
 
 /* ---- backups ---- */
 
-/* Tries the plan's few reads in a child process, because LMDB crashes on some damage. */
+/* Whether the few reads that a plan needs succeed on a backup whose digest has not been checked.
+ * The reads run in a child process, because LMDB crashes on some kinds of damage. */
 static bool is_readable(struct point *point)
 {
     struct shard_names names;
@@ -302,7 +318,8 @@ static int is_visible(const struct dirent *entry)
     return entry->d_name[0] != '.';
 }
 
-/* A shard whose backup is skipped is missed later, by the home shard's map. */
+/* Skips, with a warning, each file that is no whole backup. If a needed shard is then missing,
+ * check_shards fails. */
 static int plan_backups(struct planner *p)
 {
     struct archive_listing files = {0};

@@ -1,4 +1,10 @@
-/* Retention keeps the newest base that is older than keep_s, and everything after it. */
+/* Removes the local files that are no longer needed to restore any point of the last keep_s.
+ *
+ * The oldest such point needs a base backup from before that point. Retention therefore keeps the
+ * newest base that is older than keep_s, and everything after that base. For example, with a base
+ * each day and --keep 30d, the oldest base that stays is between 30 and 31 days old. Earlier bases,
+ * earlier histories and the segments that the kept base covers are removed, but no segment is
+ * removed before its upload. */
 #include <errno.h>
 #include <inttypes.h>
 #include <libgen.h>
@@ -11,7 +17,7 @@ enum { STOP = 1 };
 
 struct pruning {
     const struct archiver *archiver;
-    uint64_t up_to; /* an index */
+    uint64_t up_to; /* the last log index that may be removed */
 };
 
 static int remove_file(const struct archiver *a, const struct archive_file *file,
@@ -33,7 +39,8 @@ static int prune_segment(void *context, const struct archive_file *segment, stru
     return segment->last > p->up_to ? STOP : remove_file(p->archiver, segment, fault);
 }
 
-/* The newest segment stays, because it is the log job's position. */
+/* Removes the uploaded segments that `base` covers. The newest segment always stays, because the
+ * log job finds its position by that file. */
 static int prune_log(const struct archiver *a, const struct archive_file *base, struct fault *fault)
 {
     struct pruning p = {a, archiver_uploaded(a, base->history, false)};
@@ -76,8 +83,10 @@ static int remove_histories_before(const struct archiver *a, const char *kept, s
     return rc;
 }
 
-/* Both clocks must say that a base is old, so that a wrong one cannot empty the archive. A base
- * from a time when the ledger's clock was in the future goes with a later one. */
+/* Returns how many bases, from the oldest on, are older than keep_s. A base must be old both by the
+ * host's clock and by the ledger time of the newest base, so that one wrong clock cannot empty the
+ * archive. A base whose ledger time lies in the future does not block the count once its file is
+ * keep_s old: it is counted if a later base is. */
 static size_t count_old(const struct archiver *a, const struct archive_bases *bases)
 {
     uint64_t host_ms = (uint64_t)time(NULL) * 1000, ledger_ms = bases->files[bases->n - 1].clock_ms;
@@ -104,7 +113,8 @@ int archiver_retain(struct archiver *a, const struct archive_bases *bases, struc
         return 0;
     }
     const struct archive_file *kept = &bases->files[n_old - 1];
-    /* Bases go first: one whose log is gone would look like damage. */
+    /* Bases are removed before segments, because a base whose log is gone would look like
+     * damage. */
     for (const struct archive_file *base = bases->files; base < kept; base++) {
         if (remove_file(a, base, fault) != 0) {
             return -1;

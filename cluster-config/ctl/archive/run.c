@@ -1,3 +1,9 @@
+/* Schedules the archiver's jobs (archiver.h).
+ *
+ * Without --follow, the calling thread completes the jobs for one shard after another. With
+ * --follow, each job of each shard has a thread and connections of its own, so a slow backup or
+ * upload does not hold up the copying of the log. The calling thread then only looks for new
+ * shards. */
 #include "cluster-config/ctl/archive/run.h"
 
 #include <inttypes.h>
@@ -38,7 +44,8 @@ static bool lists(const json_t *urls, const char *endpoint)
     return false;
 }
 
-/* Any endpoint relays to the shard, but its own nodes come first. `urls` may be NULL. */
+/* Sets up one job for the shard `id`. Any endpoint can relay to the shard, but the shard's own
+ * nodes, which `urls` lists, are tried first. `urls` may be NULL. Returns an exit code. */
 static int archiver_open(struct archiver *a, const struct ctl *ctl,
                          const struct archive_settings *settings, const char *id,
                          const json_t *urls)
@@ -95,7 +102,7 @@ static int complete(struct archiver *a, archiver_step_fn *step)
 
 static int archive_shard(struct archiver *a)
 {
-    /* The last step tells the nodes what has been uploaded. */
+    /* The second log step tells the nodes what has been uploaded. */
     archiver_step_fn *const steps[] = {archiver_base_step, archiver_log_step, archiver_upload_step,
                                        archiver_log_step, archiver_upload_step};
     char history[ARCHIVE_HISTORY_BYTES];
@@ -198,7 +205,8 @@ static void *work(void *context)
     return NULL;
 }
 
-/* Ends the process if it fails, because a shard must not stay half archived. */
+/* Starts the threads of a shard, unless the shard is followed already. A failure ends the process,
+ * because a shard must not run with only some of its jobs. */
 static void follow_shard(const struct ctl *ctl, const struct archive_settings *settings,
                          struct shard_names *followed, const char *id, const json_t *urls)
 {

@@ -1,4 +1,10 @@
-/* Which cluster a history comes from. Its id is not enough: see struct archive_source. */
+/* Makes sure that a history is continued only from the cluster with which the history began.
+ *
+ * The cluster id cannot show that, because a restored or rolled-back cluster may have the same id
+ * and log indexes, but other entries. The hash chain of the audit log tells such clusters apart.
+ * The archiver saves the newest audit event that it has seen, and requires that event of each node
+ * before it copies the node's log. The first audit event, which every restored copy inherits, tells
+ * a restored cluster from an unrelated one. */
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -20,7 +26,7 @@ struct event {
     char hash[2 * HASH_BYTES + 1];
 };
 
-/* The ends of a page of the audit log. */
+/* The first and the last event of a page of the audit log. */
 struct events {
     struct event first, last;
 };
@@ -56,7 +62,8 @@ static bool read_event(json_t *json, struct event *event)
     return ok;
 }
 
-/* From event `from`, or the newest one if that is 0. */
+/* Reads a page of the audit log from the event `from` on. If `from` is 0, reads only the newest
+ * event. */
 static int read_events(struct archiver *a, unsigned endpoint, uint64_t from, bool stale,
                        struct events *events, struct fault *fault)
 {
@@ -78,7 +85,8 @@ static int read_events(struct archiver *a, unsigned endpoint, uint64_t from, boo
     return ok ? 0 : fault_set(fault, "%s is not a Florin node", a->ctl.endpoints[endpoint]);
 }
 
-/* age reads a file of recipients again for each segment, so its content counts. */
+/* A recipient may be a file of keys, which age reads again for each segment. The hash therefore
+ * covers the file's content instead of its name. */
 char *archiver_settings_hash(const struct archiver *a, char out[static 2 * HASH_BYTES + 1])
 {
     const struct archive_settings *s = a->settings;
@@ -158,7 +166,8 @@ int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_
                           unsigned flags, struct fault *fault)
 {
     uint64_t from = s->event > 0 ? s->event : 1;
-    /* A linearizable read may add an entry to the log, so a follower makes one only in doubt. */
+    /* A linearizable read may add an entry to the log. With --follow, the check therefore reads the
+     * node's own state first, and reads linearizably only if the event seems to be missing. */
     bool stale = ctl_flag(&a->ctl, "follow") && !(flags & SOURCE_CATCH_UP);
     struct events events;
 
@@ -205,7 +214,8 @@ int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *clu
                          cluster_id, a->ctl.endpoints[endpoint],
                          archive_history_cluster(source->history));
     }
-    /* Names order the histories, even if the clock has stepped back. */
+    /* Histories are ordered by the time in their names, so that time must rise even if the clock
+     * has stepped back. */
     clock_gettime(CLOCK_REALTIME, &now);
     s.began_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
     s.began_ms = s.began_ms > source->began_ms ? s.began_ms : source->began_ms + 1;

@@ -1,4 +1,12 @@
-/* Hands each file to the operator's command, in order and at least once. */
+/* Uploads the archive's files by running the operator's command for each file.
+ *
+ * Segments are uploaded in order, and so are base backups. After each success, a note in the
+ * history's directory records the last uploaded log index. A crash before that note repeats the
+ * upload, so a file is uploaded at least once.
+ *
+ * If someone removes a segment before its upload, the remote's log has a hole. The note hole.json
+ * records where the hole ends. The base job then takes a new base backup, unless the newest one
+ * already lies beyond the hole. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -49,12 +57,13 @@ uint64_t archiver_hole(const struct archiver *a, const char *history)
     return read_index(a, history, HOLE_FILE);
 }
 
-/* A remote may expire a base after keep_s and twice base_every_s. The alert comes a period earlier.
- */
+/* A base counts only if it is uploaded, lies beyond any hole, and is recent enough. The operator
+ * may let the remote expire files after keep_s plus twice base_every_s. A base stops counting one
+ * base_every_s before that, so that the alert on the archive's lag comes in time. */
 uint64_t archiver_protected(const struct archiver *a, const char *history)
 {
     uint64_t log = archiver_uploaded(a, history, false), base = archiver_uploaded(a, history, true);
-    uint64_t hole = archiver_hole(a, history); /* after `log`, since it is written before */
+    uint64_t hole = archiver_hole(a, history); /* read last: a hole is noted before `log` moves */
     uint64_t age_max_s = a->settings->keep_s + a->settings->base_every_s;
     struct archive_bases bases;
     struct fault ignored;
@@ -71,8 +80,9 @@ uint64_t archiver_protected(const struct archiver *a, const char *history)
     return has_base ? log : 0;
 }
 
-/* Florin's own names need no quotes, and DIR has been checked, so a placeholder works whether or
- * not the operator has quoted it. */
+/* Replaces {file} and {name} in the command, without quoting. Florin's own names have no character
+ * that a shell interprets, and command.c has checked the directory's path. A placeholder therefore
+ * works whether or not the operator has quoted it. */
 static void fill(struct bytes *out, const char *command, const char *path, const char *name)
 {
     while (*command != '\0') {

@@ -1,3 +1,9 @@
+/* Shows what an archive can restore, by replaying the archive as a restore would.
+ *
+ * With --to-seq or --to-time, only the files that this point needs are read. Otherwise every base
+ * backup is unpacked and the log is replayed. The check then goes on after a damaged file, so that
+ * it finds each range that can still be restored. In both cases the books are verified at the final
+ * point. Each shard is checked by itself. */
 #include "cluster-config/ctl/archive/verify.h"
 
 #include <stdlib.h>
@@ -22,7 +28,8 @@ struct archive_options archive_options_of(const struct ctl *ctl)
                                     .to_time = ctl_option(ctl, "to-time")};
 }
 
-/* The newest error matters most to a restore, so it becomes the result. */
+/* Makes this error the result, and prints any earlier error. Files are checked from oldest to
+ * newest, and the newest error matters most to a restore. */
 static void add_error(struct check *c, const struct fault *fault)
 {
     const char *earlier = json_string_value(json_object_get(c->found, "breaks"));
@@ -35,7 +42,8 @@ static void add_error(struct check *c, const struct fault *fault)
     json_object_set_new(c->found, "breaks", text != NULL ? text : json_string("unreadable"));
 }
 
-/* In a partial download, a file that cannot be read says nothing about the archive. */
+/* Whether the check needed a file that a partial download has not fetched. Such a failure says
+ * nothing about the archive itself. */
 static bool met_placeholder(const struct check *c)
 {
     return c->target.remote != NULL && c->target.remote->failure.text[0] != '\0';
@@ -59,7 +67,9 @@ static bool covers(const struct replay *r, const struct archive_file *base)
            base->last <= r->seal.applied_index;
 }
 
-/* Replays from each base that the replay before it did not reach, and unpacks the other bases. */
+/* Goes through the bases from oldest to newest. A base that the previous replay has already passed
+ * is only unpacked, to show that it is readable. Any other base starts a new replay, and so a new
+ * range. */
 static void check_everything(struct check *c)
 {
     struct archive_bases bases;

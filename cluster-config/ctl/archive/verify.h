@@ -5,9 +5,11 @@
 #include "cluster-config/archive/target.h"
 #include "cluster-config/ctl/cli/command.h"
 
+/* The command line's options that choose a point of an archive. The strings borrow from `ctl`. */
 struct archive_options archive_options_of(const struct ctl *ctl);
 
-/* Returns the exit code. */
+/* Verifies the archive in `dir`, prints the ranges that can be restored, and returns the exit
+ * code. */
 int archive_verify(struct ctl *ctl, const char *dir);
 
 #endif

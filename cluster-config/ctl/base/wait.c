@@ -16,7 +16,8 @@ struct ctl_wait ctl_wait_begin(const struct ctl *ctl, uint64_t idle_ms)
     return w;
 }
 
-/* The total may grow too, as a log does under load. */
+/* Estimates the time left from the rate at which the remaining work shrinks. The rate of `done`
+ * would mislead, because the total may grow too, as a log does under load. */
 static void estimate(struct ctl_wait *w, uint64_t now_ms)
 {
     const double left = (double)w->last.total - (double)w->last.done;
@@ -37,7 +38,8 @@ bool ctl_wait_goes_on(struct ctl_wait *w, struct ctl_work work)
 
     w->left[0] = '\0';
     if (work.stage == 1) {
-        /* A small step back is only the older view of another node. */
+        /* Only a fall below half counts as a restart. A small step back may be another node's older
+         * view of the same job. */
         w->restarts += work.done < w->opening_done / 2;
         w->opening_done = work.done;
     }

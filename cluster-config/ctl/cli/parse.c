@@ -1,4 +1,9 @@
-/* Finds the command, then runs getopt_long with the options that its usage text declares. */
+/* Parses the command line in two passes, because each command has its own options, and options may
+ * precede the command's name.
+ *
+ * The first pass finds the command. It knows the options of all commands, so that it can skip their
+ * values. The second pass runs getopt_long with only the global options and those that the
+ * command's usage text declares (command.h). */
 #include "cluster-config/ctl/cli/cli.h"
 
 #include <ctype.h>
@@ -185,8 +190,9 @@ static bool names_option(const struct option_table *t, const char *word)
            (strncmp(name, "--", 2) == 0 && name[2] != '\0' && lookup(t, name + 2) != NULL);
 }
 
-/* getopt takes whatever follows an option as its value. So with an empty variable,
- * `--reason $TICKET --dry-run` would book, with the reason "--dry-run". */
+/* Stores an option, but refuses a separate value that is itself an option. getopt takes whatever
+ * follows an option as its value. If the shell variable in `--reason $TICKET --dry-run` were empty,
+ * the command would otherwise move money, with the reason "--dry-run". */
 static int take_option(struct ctl *ctl, const struct option_table *t, int id, const char *last_word)
 {
     const char *name = t->names[id - FIRST_OPTION_ID];
@@ -202,8 +208,9 @@ static int take_option(struct ctl *ctl, const struct option_table *t, int id, co
     return remember(ctl, name, optarg);
 }
 
-/* An identity provider chooses a SUBJECT, which may start with a hyphen. So the last argument of
- * such a command is an option only if it names one. */
+/* Takes the SUBJECT of `key link` before getopt sees it. An identity provider chooses the subject,
+ * which may start with a hyphen. That argument therefore counts as an option only if it names a
+ * declared option. */
 static void take_subject(const struct option_table *t, int argc, char **argv,
                          struct cli_invocation *out)
 {

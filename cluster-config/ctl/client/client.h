@@ -1,5 +1,16 @@
-/* florinctl's client of the API: one transfer (transfer.c), its retries over the endpoints
- * (retry.c), and the JSON calls that most commands make (ctl_http.c). One thread. */
+/* florinctl's client of the API, in three layers:
+ *
+ *    transfer.c   one request to one node
+ *    retry.c      the same request to one endpoint after another
+ *    ctl_http.c   the JSON calls that most commands make, with their errors and exit codes
+ *
+ * A retry is safe because the ledger applies an id at most once. But an attempt whose response was
+ * lost may have been applied. The layers keep track of that, so that a write without a final
+ * response exits with CTL_UNKNOWN, and not with CTL_UNAVAILABLE, which promises that nothing was
+ * applied.
+ *
+ * A struct ctl and its connections belong to one thread. Another thread needs a copy of the struct,
+ * on which it calls ctl_http_open. */
 #ifndef FLORIN_CTL_CLIENT_H
 #define FLORIN_CTL_CLIENT_H
 
@@ -22,8 +33,9 @@ struct ctl_request {
     FILE *csv;                   /* a seekable body instead, or NULL */
     uint64_t csv_bytes;          /* its size */
     const struct ctl_sink *sink; /* NULL: the response stays in memory */
-    /* Called at least about once a second until the response is complete; or NULL. It may make
-     * requests only with a ctl_http of its own. False ends the request. */
+    /* If not NULL, this is called about once a second or more often, until the response is
+     * complete. Returning false ends the request. The callback may make requests only through a
+     * ctl_http of its own. */
     bool (*waiting)(void *context, unsigned endpoint);
     void *context;
 };
@@ -31,8 +43,8 @@ struct ctl_request {
 struct ctl_reply {
     int status;   /* HTTP */
     json_t *body; /* owned; NULL if it was not JSON, or went to a sink */
-    /* curl lost a connection and sent the request again by itself. The response is then that to
-     * the last send, and an earlier send may have been applied. */
+    /* curl lost a connection and sent the request again by itself. The response then answers the
+     * last send, and an earlier send may have been applied. */
     bool was_resent;
 };
 
@@ -51,8 +63,8 @@ enum ctl_try {
     TRY_NOT_KEPT,  /* the sink cannot be written, so no other node can help */
 };
 
-/* One request to one endpoint. Fills the reply if it was answered, and otherwise the fault. A
- * request with a sink may have the timeout 0, which is none. */
+/* Sends one request to one endpoint. Fills the reply after TRY_ANSWERED, and the fault otherwise. A
+ * request with a sink may pass 0 as `timeout_ms`, for no time limit. */
 enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_request *request,
                           uint64_t timeout_ms, struct ctl_reply *reply, struct fault *fault);
 
@@ -97,7 +109,8 @@ bool ctl_retry(struct ctl *ctl, const struct ctl_request *request, struct ctl_re
 /* True for a status that another node, or a later attempt, may not give. */
 bool ctl_is_transient(const struct ctl_reply *reply);
 
-/* Released commands differ in the exit code of some statuses. */
+/* Commands have been released with different exit codes for the same HTTP status, and scripts may
+ * rely on those codes. This selects a command's mapping. */
 enum ctl_exits { EXITS_CALL, EXITS_FILE, EXITS_BACKUP, EXITS_VERIFY, EXITS_KINDS };
 
 /* The exit code for a status that is no success. */
@@ -111,11 +124,11 @@ int ctl_exit_of_status(enum ctl_exits exits, int status);
 int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
              struct ctl_reply *reply);
 
-/* The same for a body that is JSON text already, which it borrows. */
+/* Like ctl_send, for a body that is JSON text already. Borrows `body`. */
 int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
                   struct ctl_reply *reply);
 
-/* The same: a GET without a body, a POST with one. */
+/* Like ctl_send: a GET if `body` is NULL, and a POST otherwise. */
 int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
 
 /* ctl_send for a caller that does not read the reply. */
@@ -124,8 +137,9 @@ int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *bo
 /* A GET that returns CTL_OK for any final response, and leaves its status to the caller. */
 int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
 
-/* For a read or a dry run that the command can do without: it prints no error, and returns the
- * response's status, or 0 if none was final. `body` is JSON text to post, or NULL for a GET. */
+/* Sends a read or a dry run that the command can do without. Tries each endpoint at most once, and
+ * prints no error. Returns the response's status, or 0 if no response was final. `body` is JSON
+ * text to post, or NULL for a GET. */
 int ctl_consult(struct ctl *ctl, const char *path, const char *body, struct ctl_reply *reply);
 
 #endif

@@ -25,8 +25,8 @@ struct ctl_pager {
 /* Fetches a page. False after the last one, and after an error, which has been printed. */
 bool ctl_pager_next(struct ctl *ctl, struct ctl_pager *p);
 
-/* Keeps the current page in *all, which starts as {0}: the first response, with the rows of all
- * pages and the latest `next`. */
+/* Adds the current page to *all, which starts as {0}. *all becomes the first response, with the
+ * rows of all pages so far and the latest `next`. */
 void ctl_pager_collect(const struct ctl_pager *p, struct ctl_reply *all);
 
 /* Releases the pager and returns its exit code. */

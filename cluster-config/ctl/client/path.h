@@ -7,8 +7,8 @@
 /* Appends percent-encoded text to the string in `path`, as much as fits in `cap` bytes. */
 void ctl_path_escape(char *path, size_t cap, const char *text);
 
-/* "?key=value", "&key=value" as they come, into a path of `cap` bytes; values are percent-encoded.
- * A NULL value adds nothing. */
+/* Appends "?key=value" to a path of `cap` bytes, or "&key=value" if the path has a query already.
+ * The key and the value are percent-encoded. A NULL value adds nothing. */
 void ctl_path_add(char *path, size_t cap, const char *key, const char *value);
 void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value);
 /* With --stale, lets a node answer from its own state, even without a majority. */

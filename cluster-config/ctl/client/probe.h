@@ -1,21 +1,24 @@
-/* Looks at a port from outside, on a new connection and without a key. One thread.
+/* Probes a port as an outside client would: on a new connection, and without an API key. One
+ * thread.
  *
- * `name` is the name under which clients reach the URL's host, or NULL for that of the URL. */
+ * A probe always connects to the URL's host. If `name` is not NULL, the TLS handshake and the
+ * request use that name instead of the host's, as a client does that knows only the public name. */
 #ifndef FLORIN_CTL_PROBE_H
 #define FLORIN_CTL_PROBE_H
 
 #include "cluster-config/ctl/client/client.h"
 
-/* Whether the port accepts a TCP connection, as that of a frozen process still does. */
+/* Whether the port accepts a TCP connection. The port of a frozen process still does, which tells a
+ * hung node from a stopped one. */
 bool ctl_probe_port(const struct ctl *ctl, const char *url);
 
-/* The Unix time at which the first certificate on the needed path of the served chain expires, or 0
- * without a handshake. The chain need not be trusted. */
+/* Returns the earliest expiry, in Unix seconds, among the served certificates that a client needs
+ * to verify the server. Returns 0 if there was no handshake. The chain need not be trusted. */
 int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char *name);
 
 enum ctl_probe { PROBE_READY, PROBE_UNTRUSTED, PROBE_FAILED };
 
-/* The node that has answered. What it did not say is 0. */
+/* The node that answered a probe. A field is 0 if the response did not give it. */
 struct ctl_responder {
     json_int_t node, generation;
 };

@@ -1,4 +1,9 @@
-/* The retry loop over the endpoints, and the exit code of each HTTP status. */
+/* The retry loop over the endpoints, and the exit code of each HTTP status.
+ *
+ * The loop tries the endpoints in order, and pauses for longer after each round. It ends when the
+ * caller's is_final accepts a response, or when --timeout has passed. The loop sets maybe_applied
+ * once an attempt may have taken effect unseen: the response was lost, curl resent the request, or
+ * a response that was not final had a 5xx status other than 503. */
 #include "cluster-config/ctl/client/client.h"
 
 enum {
@@ -30,7 +35,8 @@ static uint64_t attempt_timeout(const struct ctl_retry *r, const struct ctl_requ
     return left < TRY_MS_MIN ? TRY_MS_MIN : at_most(left, TRY_MS_MAX);
 }
 
-/* One transfer of a file can outlast --timeout, so each of its rounds reaches every endpoint. */
+/* Whether to make another attempt. One download can outlast --timeout, so a request with a sink
+ * always finishes its round, and every endpoint gets a try. */
 static bool may_continue(const struct ctl_retry *r, const struct ctl_request *request,
                          bool round_ended)
 {
@@ -61,7 +67,8 @@ bool ctl_retry(struct ctl *ctl, const struct ctl_request *request, struct ctl_re
             ctl_reply_fault(ctl, r->endpoint, reply, &fault);
             final = r->is_final(r, reply, &fault);
         }
-        /* A dead node says less about the cluster than another node's response. */
+        /* Keep the most useful fault: a failed connection says less about the cluster than another
+         * node's earlier response. */
         if (fault.text[0] != '\0' && (t == TRY_ANSWERED || t == TRY_NOT_KEPT || !answered)) {
             r->fault = fault;
             answered = t == TRY_ANSWERED && !r->verbose;

@@ -133,7 +133,7 @@ static size_t save(struct transfer *t, const char *data, size_t len)
     return len;
 }
 
-/* Returning less than it was given ends the transfer. */
+/* curl's write callback. Returning fewer bytes than were passed ends the transfer. */
 static size_t take(char *data, size_t size, size_t n, void *context)
 {
     struct transfer *t = context;
@@ -340,8 +340,9 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
     }
     if (rc != CURLE_OK) {
         ctl_http_fault(ctl, endpoint, rc, fault);
-        /* The error alone does not tell: when a kept connection breaks off, curl sends the request
-         * once more on a new one, and says of that one that it was refused. */
+        /* curl's error does not tell whether the request was sent. When a kept connection breaks,
+         * curl tries again on a new connection, and may report only that the new connection was
+         * refused. */
         return t.n_sends > 0 ? TRY_LOST : TRY_UNREACHED;
     }
     reply->status = status_of(&t);

@@ -9,7 +9,8 @@
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/replicas.h"
 
-/* Progress may be hidden behind a proxy. The total is only there because a request needs one. */
+/* The default wait for a verification's progress is long, because a proxy may hide that progress.
+ * AUDIT_MS_MAX exists only because a request needs a time limit. */
 enum { AUDIT_IDLE_MS = 24 * 3600 * 1000, AUDIT_MS_MAX = 10 * AUDIT_IDLE_MS, POLL_MS = 1000 };
 
 static void warn_if_outdated(const json_t *result)
@@ -102,7 +103,9 @@ struct watch {
     bool is_stuck;
 };
 
-/* Behind a proxy another node may answer, and then only the time is shown. */
+/* Called while a node verifies. Polls the node's progress, shows it on a terminal, and returns
+ * false when the wait is over. Behind a proxy another node may answer the poll, and then only the
+ * elapsed time is shown. */
 static bool watch_node(void *context, unsigned endpoint)
 {
     struct watch *w = context;
@@ -138,7 +141,8 @@ static bool watch_node(void *context, unsigned endpoint)
     return !w->is_stuck;
 }
 
-/* A node takes as long as its ledger is long, so it is asked once, and waited for. */
+/* A verification takes time in proportion to the ledger, so --timeout does not apply. Each endpoint
+ * is asked at most once, and watch_node decides how long to wait. */
 static int verify_node(struct ctl *ctl)
 {
     struct ctl_request request = {.method = "POST",

@@ -29,7 +29,8 @@ static void name_older_members(struct ctl *ctl)
     ctl_reply_release(&reply);
 }
 
-/* An upgrade succeeds if it reaches the highest level of an older member. */
+/* The server reports success even if an older member has kept the level below this release's
+ * highest. The operator is told which members need an upgrade. */
 static void warn_of_lower_level(struct ctl *ctl, const json_t *body)
 {
     json_int_t level = json_integer_value(json_object_get(body, "feature_level"));
@@ -43,7 +44,8 @@ static void warn_of_lower_level(struct ctl *ctl, const json_t *body)
     }
 }
 
-/* Follows `next`, and shows the last response. Takes over `body`. */
+/* Repeats the POST while the response has a `next`, and shows the last response. Takes ownership of
+ * `body`. */
 static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
 {
     struct ctl_pager pager = {.path = path, .cursor = "after", .post = true, .fields = body};

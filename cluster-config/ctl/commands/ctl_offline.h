@@ -4,9 +4,9 @@
 
 #include <stdbool.h>
 
-/* `restore FILE ...` and `recover ...` are florind's work, for they make a node's data: it is
- * called with what stands behind the command's name. Returns, with an exit code, only when it can't
- * be. */
+/* Replaces this process with florind, which implements `restore` and `recover` because they write a
+ * node's data. florind gets the arguments that follow the command's name. Returns, with an exit
+ * code, only if florind is not started. */
 int ctl_offline(int argc, char **argv);
 bool ctl_is_offline(int argc, char **argv);
 

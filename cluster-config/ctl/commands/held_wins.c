@@ -5,8 +5,8 @@
 
 enum { HTTP_OK = 200, HTTP_NOT_FOUND = 404 };
 
-/* Reads a bet or round of the win's provider and player, a round with `limit` of its entries. The
- * reply stays empty if there is none. */
+/* Reads the bet or round `id` of the win's provider and player. `limit` bounds a round's entries,
+ * and may be NULL. The reply stays empty if `id` is empty or the read does not succeed. */
 static int look_up(struct ctl *ctl, const json_t *win, const char *collection, const char *id,
                    const char *limit, struct ctl_reply *reply)
 {
@@ -54,7 +54,8 @@ static int add_settle_of_round(struct ctl *ctl, json_t *win, const char *name)
     return rc;
 }
 
-/* As a release does, this takes the round of the win's bet, or else its own. */
+/* Looks for a settle where a release would: in the round of the win's bet first, and then in the
+ * win's own round. */
 static int add_settle(struct ctl *ctl, json_t *win)
 {
     struct ctl_reply bet = {0};

@@ -1,11 +1,16 @@
-/* The settles beside held wins, which staff must know of before they release one. */
+/* Lists held wins together with the settles that may already have paid them.
+ *
+ * Suppose that staff have settled a missing win of 200, and a win of 200 in that round is now held.
+ * If both are the same money, a plain release gives the player 400 in all. Staff must therefore see
+ * the settle before they release the win. */
 #ifndef FLORIN_CTL_HELD_WINS_H
 #define FLORIN_CTL_HELD_WINS_H
 
 #include "cluster-config/ctl/base/ctl.h"
 
-/* Prints rows of GET /v1/held-wins as a table, with the settle that stands in the round of each
- * held one. Adds that member to `wins`, at up to three requests a row. Returns an exit code. */
+/* Prints rows of GET /v1/held-wins as a table. A win that is still held gets the member `settle` in
+ * `wins`, if its round has a settle. Finding that out takes up to three requests a row. Returns an
+ * exit code. */
 int ctl_show_held_wins(struct ctl *ctl, const json_t *wins);
 
 #endif

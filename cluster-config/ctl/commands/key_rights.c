@@ -107,7 +107,8 @@ int ctl_put_rights(const struct ctl *ctl, json_t *body)
     return CTL_OK;
 }
 
-/* The amounts get the largest scale, so that 5 equals 5.00. */
+/* Returns a new value with a key's rights, for json_equal. The amounts get the largest scale, so
+ * that 5 equals 5.00. */
 static json_t *comparable(const json_t *key)
 {
     const json_t *scopes = json_object_get(key, "scopes");

@@ -6,7 +6,9 @@
 
 enum { PATH_BYTES = 512 };
 
-/* Whether a node takes it: a call that not every role may make tells by 403 that it does. */
+/* Checks that an existing key has the secret from the credential file, by sending a request with
+ * that credential. Only a 401 means a wrong secret. A 403 shows that the node has authenticated the
+ * key, although its role may not make this request. */
 static int try_credential(struct ctl *ctl, const struct credential_text *credential)
 {
     struct ctl_reply reply = {0};
@@ -26,7 +28,9 @@ static int try_credential(struct ctl *ctl, const struct credential_text *credent
     return rc;
 }
 
-/* What was in the way is the key, or the principal, who has another role then. */
+/* Called when `key add` has met an existing object. Succeeds only if that object is the requested
+ * key, enabled, and with the same principal, role, rights and secret. If no such key exists, the
+ * conflict was with the principal, which has another role. */
 static int check_key(struct ctl *ctl, const char *principal, const char *role, const json_t *asked,
                      const struct credential_text *credential)
 {
@@ -77,7 +81,8 @@ static int read_keys(struct ctl *ctl, const char *principal, struct ctl_reply *r
                : rc;
 }
 
-/* One key without an allowance undoes that of the person's other keys. */
+/* Warns of each enabled key of the principal that has no allowance. With such a key, the person can
+ * avoid the allowance of the other keys. */
 static void warn_of_unlimited(struct ctl *ctl, const char *principal)
 {
     struct ctl_reply reply = {0};
@@ -180,7 +185,8 @@ static int ctl_key_list(struct ctl *ctl, char **args, int n_args)
     return ctl_finish_rows(ctl, rc, &reply, "keys", columns);
 }
 
-/* Goes on after a failure, so that one lagging shard leaves no key enabled on the others. */
+/* Continues with the other keys after a failure, so that one lagging shard does not leave those
+ * keys enabled on every shard. */
 static int ctl_key_disable_all(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};

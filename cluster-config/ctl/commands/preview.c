@@ -9,7 +9,7 @@ void ctl_put_preview(const struct ctl *ctl, json_t *body)
     if (ctl_flag(ctl, "dry-run")) {
         json_object_set_new(body, "dry_run", json_true());
     }
-    if (most != NULL) { /* the server must refuse a bad maximum, so it is never left out */
+    if (most != NULL) { /* invalid text is sent as "", so the server refuses it */
         json_t *text = json_string(most);
 
         json_object_set_new(body, "max_write_off", text != NULL ? text : json_string(""));

@@ -11,12 +11,14 @@ static void open_endpoint(struct ctl *ctl, unsigned endpoint)
     struct ctl_reply reply = {0};
     struct fault fault;
 
-    /* The nodes' own reports decide what has been missed. */
+    /* A failure is ignored here, because the caller reads each node's phase afterwards. */
     (void)ctl_http_try(ctl, endpoint, &request, ctl->options.timeout_ms, &reply, &fault);
     ctl_reply_release(&reply);
 }
 
-/* Below feature level 3 each node is closed by itself. Release 0.2.0 has no phase and never is. */
+/* Below feature level 3 the phase is not replicated, so each node must be opened separately. Fails
+ * unless every member is reached and is no longer closed. A node of 0.2.0 reports no phase, and is
+ * never closed. */
 static int open_each_node(struct ctl *ctl)
 {
     struct ctl_view view;
@@ -45,7 +47,8 @@ static int open_each_node(struct ctl *ctl)
     return rc;
 }
 
-/* Then some of them may not have been restored. */
+/* Whether the command is being run for each shard in turn. Some of those shards may not have been
+ * restored, so `already_open` is then no error. */
 static bool visits_all_shards(const struct ctl *ctl)
 {
     return ctl->shard != NULL && ctl_option(ctl, "shard") == NULL;

@@ -1,3 +1,13 @@
+/* Compares the replicated tables between the members of one cluster. Verifying one node cannot show
+ * that a limit, exclusion or key is lost, because the ledger does not imply such rows.
+ *
+ *   1. Find each member's endpoint, and the highest log index that any member has applied.
+ *   2. Ask every member for the digest of each table at that index.
+ *   3. For each table that differs, name the members with which no majority agrees.
+ *
+ * A member computes the digests from its last checkpoint and the log, so it cannot answer once a
+ * checkpoint has passed the index. All members are therefore asked at once, each from its own
+ * thread, and the comparison starts again after a 503. */
 #include "cluster-config/ctl/commands/replicas.h"
 
 #include <pthread.h>
@@ -9,9 +19,11 @@
 #include "statemachine/divergence.h"
 
 /* A digest shows no progress, so it gets a day, and a further second for each MiB of the store. */
+/* A node shows no progress while it computes digests, so the request gets a day, and a further
+ * second for each MiB of the store. */
 enum { DIGEST_MS = 24 * 3600 * 1000, ATTEMPTS = 3 };
 
-/* All members are asked at once, before a checkpoint of theirs passes the index. */
+/* The request to one member. Its thread owns the struct until the thread is joined. */
 struct member_call {
     struct ctl ctl; /* with a connection of its own, to this member only */
     json_int_t node;

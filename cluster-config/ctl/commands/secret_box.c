@@ -1,7 +1,11 @@
-/* florinctl secret-box ... */
+/* The commands for rotating the secret box key, with which the nodes encrypt stored secrets.
+ * `secret-box status` shows which keys each node has and which keys are still needed. `secret-box
+ * reencrypt` repeats its request until no secret is left to re-encrypt, and then says which keys
+ * can be removed. */
 #include "cluster-config/ctl/cli/command.h"
 
-/* A node reports its keys shortly after it has become ready. */
+/* A node reports its keys shortly after it has become ready, so `reencrypt` retries a
+ * secret_box_mismatch for this long. */
 enum { REPORT_WAIT_MS = 3000, REPORT_POLL_MS = 200 };
 
 static int show_tables(const json_t *status)
@@ -58,7 +62,8 @@ static int status(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-/* The first key is the one that every node encrypts with. */
+/* Says which old keys can be removed. The first of `keys` is skipped, because every node encrypts
+ * with that key. */
 static int advise(const struct ctl *ctl, const json_t *keys)
 {
     for (size_t i = 1; i < json_array_size(keys); i++) {

@@ -1,4 +1,6 @@
-/* Single sign-on. */
+/* Single sign-on from a terminal. florinctl opens no port for the identity provider's redirect.
+ * Instead it prints the provider's URL, and the person logs in with a browser and pastes the
+ * address at which the browser ends. A node exchanges the code in that address for a credential. */
 #include <curl/curl.h>
 
 #include "cluster-config/ctl/commands/ctl_named.h"
@@ -24,7 +26,7 @@ static bool copy_parameter(struct slice address, const char *name, json_t *body)
     return false;
 }
 
-/* For an address without a code. */
+/* Prints why the pasted address has no code or state, and returns the exit code. */
 static int explain(char *line)
 {
     for (char *plus; (plus = strchr(line, '+')) != NULL;) {
@@ -72,7 +74,8 @@ static int finish(struct ctl *ctl, const char *redirect_uri, const json_t *start
     return rc;
 }
 
-/* It has no key yet, so it opens the connection itself. */
+/* The command runs without a key (CTL_NOBODY), so it must set up the endpoints and the connection
+ * itself. */
 static int sign_on(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};

@@ -1,4 +1,9 @@
-/* Operations above an allowance, and the second person's decision. */
+/* The commands `approval ...`. An operation above its sender's allowance waits as an approval,
+ * until a second person approves or rejects it.
+ *
+ * The server enforces who may decide. These commands add what the approver should know: the
+ * operation's effect on the player's money (result.h), and any possible duplicate. `approval
+ * approve` refuses a possible duplicate unless --not-duplicate is given. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/approvals/result.h"
@@ -51,7 +56,7 @@ static void lead_with_result(struct ctl *ctl, struct ctl_reply *reply)
 
     flatten(reply->body);
     json_object_update(fields, reply->body);
-    /* These would suggest that the player pays the whole amount. */
+    /* A void's debit and credit would suggest that the player pays the whole amount. */
     if (ctl_text_is(fields, "type", "void") || ctl_text_is(fields, "type", "round_void")) {
         json_object_del(fields, "debit");
         json_object_del(fields, "credit");
@@ -60,7 +65,9 @@ static void lead_with_result(struct ctl *ctl, struct ctl_reply *reply)
     reply->body = fields;
 }
 
-/* Returns whether a warning must stop an approval. Equal wins are too common for that. */
+/* Prints the warnings about possible duplicates, and about voids in the round. Returns true if the
+ * approval needs --not-duplicate: a duplicate was found, or the search was incomplete. A duplicate
+ * that is a win only gets a warning, because equal wins are common. */
 static bool warn_of_duplicates(const json_t *approval)
 {
     const json_t *duplicates = json_object_get(approval, "duplicates"), *each;
@@ -113,7 +120,8 @@ static int list(struct ctl *ctl, char **args, int n_args)
     return ctl_finish_rows(ctl, rc, &reply, "approvals", columns);
 }
 
-/* Without a reason, it only reads the approval. */
+/* Posts `action` to the approval, and prints the response. If `reason` is NULL, only reads the
+ * approval. */
 static int call(struct ctl *ctl, const char *id, const char *action, const char *reason)
 {
     json_t *body = reason == NULL ? NULL : json_pack("{s:s}", "reason", reason);

@@ -3,7 +3,8 @@
 #include "cluster-config/ctl/client/path.h"
 #include "statemachine/types/money.h"
 
-/* Amounts in the responses of one currency all have its scale. */
+/* An amount in minor units. All amounts of one currency have the same scale, so they add up without
+ * conversion. */
 struct amount {
     wide_sum minor;
     uint8_t scale;
@@ -43,8 +44,9 @@ static bool has_preview(const json_t *approval)
            is_of_type(approval, "bonus_grant");
 }
 
-/* Sums would misname the other requests: a payout of 30 does not "take" 30, and a withdrawal of 30
- * that forfeits a bonus of 20 does not take 20. */
+/* Whether the net change of the player's funds describes the request truly. For other requests the
+ * net change would mislead: a payout of 30 does not "take" 30 from the player, and a withdrawal of
+ * 30 that forfeits a bonus of 20 does not take 20. */
 static bool is_told_by_sums(const json_t *approval)
 {
     return has_preview(approval) || is_of_type(approval, "refund") ||
@@ -189,8 +191,9 @@ static bool read_subject(struct ctl *ctl, const json_t *operation, struct ctl_re
     return ctl_consult(ctl, path, NULL, reply) == 200;
 }
 
-/* Adds up the player's rollbacks' write-offs, or the player's corrections, after the withdrawal's
- * request. Returns false if one page did not hold them all, or could not be read. */
+/* Adds up the player's entries of one `type` that follow the withdrawal request `hold`, in its
+ * currency. For rollbacks the sum is what was written off, and for corrections it is the net
+ * change. Returns false if the entries could not be read, or did not fit on one page. */
 static bool add_since(struct ctl *ctl, const json_t *hold, const char *type, struct amount *sum)
 {
     char path[CTL_PATH_MAX];

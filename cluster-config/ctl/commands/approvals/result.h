@@ -1,16 +1,21 @@
-/* What an approval does to the player's money, in words. It can differ from the request's amount.
- * These functions only inform: a read that fails never fails the command. One thread. */
+/* Describes in words what an approval does to the player's money. The effect can differ from the
+ * requested amount. For example, the void of a win of 100 takes only 30 from a player who has 30
+ * left, and the casino may write off the other 70.
+ *
+ * These functions only inform, so a read that fails never fails the command. One thread. */
 #ifndef FLORIN_CTL_APPROVAL_RESULT_H
 #define FLORIN_CTL_APPROVAL_RESULT_H
 
 #include "cluster-config/ctl/client/client.h"
 
-/* Returns a new string, or NULL if the request's own fields say it all. `approval` is a response
- * of the API. A pending one without `effects` is previewed first, if the key may approve it. */
+/* Returns a new JSON string, or NULL if there is nothing to add to the request's own fields.
+ * `approval` is a response of the API. For a pending approval without `effects`, the function asks
+ * for a dry run, which succeeds only if the key may approve the request. */
 json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval);
 
-/* Prints what the approver of a pending request should know about its transaction: a write-off
- * since a payout was requested, or that a void has nothing left to reverse. */
+/* Warns the approver of a pending request in two cases: the casino has written off money for the
+ * player since the withdrawal to be confirmed was requested, or the transaction to be voided has
+ * already been reversed. */
 void ctl_warn_of_subject(struct ctl *ctl, const json_t *approval);
 
 #endif

@@ -42,7 +42,8 @@ static void check_expiry(struct exam *e, const char *subject, json_int_t end_s, 
     }
 }
 
-/* Such a proxy serves as long as its own node does, so nothing else shows the fault. */
+/* Reports a proxy that cannot reach all other hosts. Such a proxy serves requests as long as its
+ * own node runs, so nothing else shows the fault before that node stops. */
 static void check_proxy(struct exam *e, const json_t *endpoint)
 {
     const json_t *proxy = json_object_get(endpoint, "proxy");
@@ -133,8 +134,8 @@ static void check_health(struct exam *e, const json_t *node, json_int_t id)
     }
 }
 
-/* Assumes that the last day's entries took their share of the store and of the report database,
- * and that each day will be like it. */
+/* Estimates the days of space that are left. If the last day added 2% of the ledger's entries, each
+ * further day is taken to add 2% of the present size of the store and of the report database. */
 static void check_disk(struct exam *e, const json_t *node, json_int_t id)
 {
     static const char remedy[] = "Add space before writes stop." SEE("storage-space.md");
@@ -226,7 +227,9 @@ static bool has_answered(const struct exam *e, json_int_t id)
     return false;
 }
 
-/* A member that receives a snapshot or keeps up is not bound by member_hold_bytes. */
+/* Warns if the log that is held for an absent or lagging member has reached half of
+ * member_hold_bytes. That limit does not apply to a member that keeps up, or that is receiving a
+ * snapshot. */
 static void check_hold(struct exam *e, const json_t *member)
 {
     const json_int_t id = ctl_number(member, "id");
@@ -308,7 +311,8 @@ static int check_members(struct exam *e)
     return voters;
 }
 
-/* Compares with the first shard that answered, so that shards must agree too. */
+/* Compares each member's version with that of `first`, the witness of the first shard that
+ * answered, so that a difference between shards is found too. */
 static void check_versions(struct exam *e, const json_t *first)
 {
     static const char remedy[] = "Finish the upgrade." SEE("upgrading.md");
@@ -342,8 +346,9 @@ static void check_versions(struct exam *e, const json_t *first)
     }
 }
 
-/* The member that a URL of the shard map leads to. If nothing answered there, the member that
- * advertises the URL. 0 if there is none. */
+/* Returns the id of the member that answered at a URL of the shard map or, if nothing answered, of
+ * the member that advertises the URL. Otherwise adds a finding, and returns 0 if the URL leads to a
+ * node that is no member, or -1 if it is unknown where the URL leads. */
 static json_int_t member_at(struct exam *e, const char *url, const char *remedy)
 {
     json_t *endpoint, *member;
@@ -380,7 +385,8 @@ static void check_shard_endpoints(struct exam *e, int voters)
                                  "each node's advertise_url." SEE("sharding.md");
     const json_t *urls = json_object_get(e->shard, "endpoints");
     json_t *listed = json_object(), *url;
-    /* A balancer's URL leads to other voters than the one that answered. */
+    /* Missing voters are a problem only if it is certain where each URL leads. A balancer's URL
+     * also leads to other voters than the one that answered. */
     bool certain = ctl_is_true(e->shard, "follows_members");
     size_t i;
 
@@ -404,7 +410,8 @@ static void check_shard_endpoints(struct exam *e, int voters)
     json_decref(listed);
 }
 
-/* Returns the age of the archive as the node knows it, or INT64_MAX. */
+/* Checks one node. Returns the archive's lag in seconds as that node knows it, or INT64_MAX if no
+ * archiver has reported to the node. */
 static json_int_t check_node(struct exam *e, const json_t *node)
 {
     const json_t *archive = json_object_get(node, "archive");

@@ -1,8 +1,9 @@
 /* Judges where the public name leads, from the fact that public_name.c has gathered. */
 #include "cluster-config/ctl/commands/doctor/exam.h"
 
-/* A restore by hand keeps the nodes' ids, so the generation counts too. The public endpoints'
- * own answers count as well, because a node of 0.8.0 names no generation in /readyz. */
+/* Whether the answer came from a node of this deployment. A restore by hand keeps the nodes' ids,
+ * so the generation must match too. The generation may also match a public endpoint's answer,
+ * because a node of 0.8.0 names no generation in /readyz. */
 static bool is_own_node(const struct exam *e, const json_t *answer)
 {
     bool is_member = false, has_generation = false;

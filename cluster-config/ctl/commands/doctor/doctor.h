@@ -1,23 +1,27 @@
-/* florinctl doctor: facts.c reads the deployment, and checks.c judges it from those facts alone.
- * One thread.
+/* florinctl doctor finds what would endanger a running deployment, and changes nothing. facts.c
+ * reads the deployment into facts, and checks.c judges those facts without any I/O. A finding is a
+ * problem, a warning, or "unchecked" if the facts that a check needs could not be read.
+ * docs/reference/doctor.md lists the checks. One thread.
  *
- * The facts are one JSON object, which a bundle saves whole. It must never hold a secret or a
- * player's data, so facts.c keeps only responses that have neither.
+ * The facts are one JSON object, which a bundle saves whole. The object must never hold a secret or
+ * a player's data, so facts.c keeps only responses that have neither. Its members are:
  *
- *   time_seconds   this machine's clock
- *   endpoints      each URL that was tried: url, given, certificate_end_seconds, and either node
- *                  and shard, or error. With an error comes http_status if there was a response,
- *                  or untrusted if a handshake succeeded only without verification, or hung if the
- *                  port is open and the node behind it does not answer. Behind the sample proxy,
- *                  proxy has the number of its peers, and peers_up
- *   public_endpoints      each URL that was asked as a provider would: url,
- *                  certificate_end_seconds, and perhaps generation, or error and untrusted
- *   public_name    name; resolves; and elsewhere, which has each of the name's addresses that is no
- *                  public endpoint's: address, and ready, node and generation if a node answered
- *   nodes          each node's GET /v1/cluster, with endpoint, clock_offset_seconds and metrics
- *   shards         the rows of GET /v1/shards, with seq_a_day_ago
- *   providers, gateways, currencies      those lists
- *   errors         why a list is missing, and under "reports" why no node answered a report
+ *    time_seconds       this machine's clock
+ *    endpoints          each URL that was tried: url, given, certificate_end_seconds, and either
+ *                       node and shard, or error. An error may come with http_status, if there was
+ *                       a response; with untrusted, if a handshake succeeded only without
+ *                       verification; and with hung, if the port is open but its node does not
+ *                       answer. Behind the sample proxy, the member proxy counts peers and peers_up
+ *    public_endpoints   each URL that was asked as a provider would ask: url,
+ *                       certificate_end_seconds, and perhaps generation, or error and untrusted
+ *    public_name        name, resolves and elsewhere. The last lists each of the name's addresses
+ *                       that is no public endpoint's: address, and ready, node and generation if a
+ *                       node answered
+ *    nodes              each node's GET /v1/cluster, with endpoint, clock_offset_seconds and
+ *                       metrics
+ *    shards             the rows of GET /v1/shards, with seq_a_day_ago
+ *    providers, gateways, currencies: the API's lists of those names
+ *    errors             why a list is missing, and under "reports" why no node answered a report
  *
  * A member is absent if it could not be read. */
 #ifndef FLORIN_CTL_DOCTOR_H
@@ -36,7 +40,8 @@ struct doctor_front {
 /* Sends only GET requests, each once, and prints nothing. The caller owns the result. */
 json_t *doctor_gather(const struct ctl *ctl, struct doctor_front front);
 
-/* The fact public_name, which the caller owns. */
+/* Looks up the public name, and probes each of its addresses that is no public endpoint's. Returns
+ * the fact public_name, which the caller owns. */
 json_t *doctor_follow_name(const struct ctl *ctl, const char *name, const json_t *public_endpoints);
 
 /* A list of {severity, check, shard, text, remedy}, which the caller owns. Pure. */
@@ -45,8 +50,9 @@ json_t *doctor_check(const json_t *facts);
 /* Whether a node or an endpoint belongs to the shard. */
 bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shard);
 
-/* The node whose view of the shard counts: the newest leader, or else any node. Borrowed; NULL if
- * no node of the shard answered. */
+/* Returns the shard's witness: the node whose view of the shard the checks trust. The choice
+ * prefers the latest generation, then a leader, then a ready node, then the highest commit index.
+ * The result is borrowed, and NULL if no node of the shard answered. */
 json_t *doctor_witness(const json_t *facts, const json_t *shard);
 
 #endif

@@ -82,7 +82,8 @@ static bool agree(const json_t *a, const json_t *b, const char *key)
     return strcmp(ctl_text(a, key), ctl_text(b, key)) == 0;
 }
 
-/* Returns the node that answers, or NULL. Several URLs can lead to one node. */
+/* Returns the facts of the node that answers at the URL, or NULL. Several URLs can lead to one
+ * node, which is recorded only once. */
 static json_t *read_node(struct survey *s, const char *url, const char *path)
 {
     time_t asked_s = time(NULL);
@@ -219,7 +220,8 @@ static void visit(struct survey *s, const char *url, bool given)
     }
     if (ctl_number(endpoint, "certificate_end_seconds") > 0 && s->outcome == TRY_UNREACHED) {
         json_object_set_new(endpoint, "untrusted", json_true());
-        /* The certificate may be sound for providers. The key is not sent to such a port. */
+        /* The certificate may be valid only for the public name. The URL then counts as a public
+         * endpoint, and never gets the key. */
         if (s->public_name != NULL &&
             ctl_probe_public(&s->ctl, url, s->public_name, &(struct ctl_responder){0}, &s->fault) !=
                 PROBE_UNTRUSTED) {
@@ -231,8 +233,9 @@ static void visit(struct survey *s, const char *url, bool given)
     }
 }
 
-/* Visits a URL that the node at `source` has named. The key must not travel in clear text unless
- * it already does, and another host's loopback address would lead to this machine. */
+/* Visits a URL that the node at `source` has named, with two exceptions. A plain HTTP URL is
+ * skipped if `source` uses TLS, because the key would travel in clear text. A loopback URL is
+ * skipped if `source` is another host, because the URL would lead to this machine. */
 static void follow(struct survey *s, const char *url, const char *source)
 {
     if (url != NULL && (is_https(url) || !is_https(source)) &&
@@ -273,7 +276,9 @@ static const char *read_list(struct survey *s, const char *name)
     return NULL;
 }
 
-/* A dialect may require `unchecked`, and the list names no dialect. */
+/* Reads the providers, and adds the dialect of each provider whose settlement is `unchecked`. A
+ * dialect may require that setting, which then deserves no warning, but the list does not name
+ * dialects. */
 static void read_providers(struct survey *s)
 {
     const char *url = read_list(s, "providers");

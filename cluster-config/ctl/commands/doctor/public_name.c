@@ -1,8 +1,9 @@
-/* Where the public name leads. The doctor asks the public endpoints at their own addresses, so they
- * pass while providers are still sent to the site from before a restore or failover.
+/* Finds out where the public name leads.
  *
- * The name may rightly lead to a balancer, so another address alone is no problem. What counts is
- * the node that answers there. No key is sent. */
+ * The doctor asks the public endpoints at their own addresses. Those checks therefore pass even
+ * while DNS still sends providers to the site from before a restore or failover. This file looks
+ * the name up, and probes each address that is no public endpoint's. Such an address may rightly be
+ * a balancer's, so checks_name.c judges by the node that answers there. No key is sent. */
 #include "cluster-config/ctl/commands/doctor/doctor.h"
 
 #include <arpa/inet.h>

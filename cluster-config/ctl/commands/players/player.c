@@ -120,7 +120,8 @@ static int end_of_day(struct ctl *ctl, const char *id, const char *day,
     return rc;
 }
 
-/* A self-exclusion cannot be ended or shortened, so a permanent one has to be asked for. */
+/* A self-exclusion cannot be ended or shortened, so a forgotten --until must not make it permanent.
+ * A permanent self-exclusion needs `--until never`. */
 static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
 {
     const char *status = args[1], *until = ctl->options.until;
@@ -190,7 +191,7 @@ static int unlock_withdrawals(struct ctl *ctl, char **args, int n_args)
     return update(ctl, args[0], json_pack("{sb}", "withdrawals_locked", false));
 }
 
-/* Without a second account, it unlinks. */
+/* Links two accounts as one person's. Without a second account, unlinks the first. */
 static int set_person(struct ctl *ctl, char **args, int n_args)
 {
     return update(ctl, args[0], json_pack("{ss?}", "same_person_as", n_args > 1 ? args[1] : NULL));
@@ -225,7 +226,8 @@ static int set_time_zone(struct ctl *ctl, char **args, int n_args)
     return update(ctl, args[0], json_pack("{ss}", "time_zone", args[1]));
 }
 
-/* Takes over `pairs`. They replace all metadata, which is easy to take for adding one pair. */
+/* Replaces all of the player's metadata, and warns of each key that is dropped, because the command
+ * is easily mistaken for adding a pair. Takes ownership of `pairs`. */
 static int replace_metadata(struct ctl *ctl, const char *id, json_t *pairs)
 {
     struct ctl_reply before = {0};
