@@ -15,12 +15,13 @@ struct input {
     FILE *file;       /* seekable CSV */
     uint64_t size;    /* bytes */
     bool spreadsheet; /* converted from a workbook */
-    FILE *formatted;  /* of a workbook: see workbook_next_formatted */
+    FILE *formatted;  /* for workbook_next_formatted; NULL unless the file is a workbook */
     json_t *ignored;  /* the values of --ignore as csv_options.ignore takes them, or NULL */
 };
 
-/* Opens a file, a pipe or "-" (standard input). An xlsx workbook is converted to CSV.
- * Returns an exit code, after printing any error. */
+/* Opens a file, a pipe or "-" (standard input). A pipe is copied to a temporary file, so that the
+ * input can be read more than once. An xlsx workbook is converted to CSV. Returns an exit code,
+ * after printing any error. Call input_close only after a success. */
 int input_open(const struct ctl *ctl, const char *path, struct input *out);
 void input_close(struct input *in);
 

@@ -1,5 +1,16 @@
-/* `ledger save` and `ledger compare`: what a faulty leader booked, and so told its clients, against
- * the ledger that continues. The file has one entry of GET /v1/ledger on each line. */
+/* `ledger save` and `ledger compare`, for a recovery that abandons the ledger of a faulty leader
+ * (docs/operating/differing-replicas.md).
+ *
+ * That leader has told its clients results which the continuing ledger may not have. `ledger save`
+ * writes the end of the leader's ledger to a file, with one entry of GET /v1/ledger on each line.
+ * `ledger compare` lists each transaction whose result in that file ("told") differs from its
+ * result in the continuing ledger ("booked"), with the action that the difference needs:
+ *
+ *    resend      only the file has the transaction, so its sender must send it again
+ *    correct     both have the transaction, with different results or postings
+ *    reconcile   only the continuing ledger has the transaction
+ *
+ * Transactions are matched by type, sender, id and player, because their seqs may differ. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -81,7 +92,8 @@ static int save(struct ctl *ctl, char **args, int n_args)
     return CTL_OK;
 }
 
-/* Its postings without the balances, which differ after any earlier difference. */
+/* Returns the entry's postings without their balances, because one earlier difference would make
+ * all later balances differ. */
 static json_t *postings_of(const json_t *entry)
 {
     const json_t *postings = json_object_get(entry, "postings");

@@ -1,3 +1,10 @@
+/* Reads a table of exchange rates, whose header decides among three layouts (enum layout).
+ *
+ * Each rate is stored as the price of one unit of a base currency, to nine decimal places. A file
+ * may instead give the price of several units, or the price of the currency in the base. The reader
+ * converts such rates, but stops where it would have to guess which of the two currencies the units
+ * count. Currencies that the ledger lacks are skipped. Two different rates for one pair and day are
+ * an error. */
 #include "cluster-config/ctl/files/rates_file.h"
 
 #include <strings.h>
@@ -10,7 +17,8 @@
 enum { DATE, CURRENCY, RATE, BASE, UNITS, EXPONENT, COLUMNS };
 enum { UNITS_MAX = 1000000000 };
 
-/* What the columns of rates stand for. */
+/* Where the rates stand: in one column, with a row for each rate; in a column for each currency; or
+ * in a column for each day. */
 enum layout { ONE_COLUMN, BY_CURRENCY, BY_DAY };
 
 static const char *const column_names[COLUMNS] = {
@@ -307,8 +315,8 @@ static int keep(struct rates_file *f, int column, const struct rate *rate, const
         json_pack("{ss ss ss}", "date", date, "currency", rate->currency.base, "rate", value));
 }
 
-/* The number of units that the row prices. Unless an option says so, it is in doubt what they
- * count. */
+/* Reads how many units the row's rate is the price of. A number other than 1 could count either the
+ * base or the currency, so it is an error unless an option or the file's format says which. */
 static int read_units(struct rates_file *f, nanos *units, struct fault *fault)
 {
     struct csv_table *t = &f->table;
@@ -349,9 +357,10 @@ static void swap_pair(struct rate *rate)
     *rate = (struct rate){rate->day, .base = rate->currency, .currency = rate->base};
 }
 
-/* The price of one unit, rounded half up to nine places. `price` is in units of 10^-18. A rate that
- * would keep fewer than five digits is turned round: 0.0000012345 BTC a krona are 810,044.55 kronor
- * a bitcoin. */
+/* Returns the price of one unit in nanos, rounded half up. `price` is that of `units` units, and is
+ * given in units of 10^-18. If rounding would leave fewer than five digits, the function swaps the
+ * pair in *rate and returns the inverse. For example, 0.0000012345 BTC for a krona becomes
+ * 810,044.55 kronor for a bitcoin. */
 static nanos unit_price(nanos price, nanos units, struct rate *rate)
 {
     const nanos one = nanos_unit(0), digits_min = 10000;

@@ -17,11 +17,11 @@ struct rates_options {
     const char *codes;        /* the same, as csv_assumptions.codes */
     json_t *mapped;   /* by --map: for a field or a currency, its name in the file; or NULL */
     bool invert;      /* a rate is the price of the currency in the base */
-    int64_t day;      /* of a file without dates, or 0 */
+    int64_t day;      /* days since 1970, for a file without dates; or 0 */
     int64_t from_day; /* earlier rates are left out */
 };
 
-/* The caller creates both objects. */
+/* The result. The caller creates and owns both JSON objects. */
 struct file_rates {
     json_t *by_base;     /* for each base, an array of rates as POST /v1/rates takes them */
     json_t *skipped;     /* its keys are the codes that the ledger lacks */

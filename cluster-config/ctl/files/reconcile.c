@@ -1,4 +1,6 @@
-/* florinctl reconcile: turns flags and a profile file into API parameters, and shows the result. */
+/* florinctl reconcile. A node compares the statement with the ledger. This command only turns its
+ * options and a profile file into API parameters, uploads the statement as CSV, and shows the
+ * result. An option overrides the profile's value. */
 #include <ctype.h>
 #include <errno.h>
 
@@ -123,7 +125,8 @@ static int show(const struct ctl *ctl, const char *format, FILE *response)
     if (!preview && result_is_file(format)) {
         uint64_t lines;
         int rc = result_write_file(ctl, response, &lines);
-        /* Nodes that write no workbooks do not send the header either. */
+        /* A CSV file has differences if it has more than its header line. That test also works with
+         * older nodes, which write no workbooks and do not send Florin-Differences. */
         bool differs = strcmp(format, "csv") == 0
                            ? lines > 1
                            : strcmp(ctl_http_header(ctl, "Florin-Differences"), "0") != 0;

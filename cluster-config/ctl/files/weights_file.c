@@ -61,7 +61,9 @@ struct weights_file {
     const char *mapped[COLUMNS];
     int columns[COLUMNS];
     const char *unit;
-    bool has_bare_one, has_percentage; /* 1 without a sign; a value that no fraction can be */
+    /* Among the weights without a percent sign: one of them is 1; one of them is above 1. With only
+     * the first, the file may hold fractions, in which 1 means 100%. */
+    bool has_bare_one, has_percentage;
 };
 
 static bool is_column(const void *context, struct slice name)

@@ -8,14 +8,15 @@
 
 #define PERCENT_RULE "a whole percentage from 0 to 100, such as 10 or 10%"
 
-/* A new integer for "10", "10 %" or "10.00%"; NULL if the text breaks PERCENT_RULE. */
+/* Returns a new JSON integer for "10", "10 %" or "10.00%". Returns NULL if the text breaks
+ * PERCENT_RULE, and also for "1.0" without a percent sign, which may mean 100%. */
 json_t *weights_parse_percent(struct slice text);
 
 /* Appends `game` with its percentage. Takes over `game`. False if it is NULL, or `percent` is bad.
  */
 bool weights_add_rule(json_t *rules, json_t *game, struct slice percent);
 
-/* As typed; NULL if absent. */
+/* The strings are as typed on the command line, and NULL if absent. */
 struct weights_options {
     struct csv_options csv;
     const char *unit; /* "percent" or "fraction" */

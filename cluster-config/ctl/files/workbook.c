@@ -37,7 +37,8 @@ static int run_script(FILE *const files[static SCRIPT_FILES], struct workbook_op
 
     posix_spawn_file_actions_init(&actions);
     for (int i = 0; i < SCRIPT_FILES; i++) {
-        /* A file may have a descriptor that an earlier one is about to take. */
+        /* A file's descriptor may itself be below 4, where an earlier dup2 would overwrite it. Each
+         * is therefore copied to a higher number first. */
         copies[i] = fcntl(fileno(files[i]), F_DUPFD_CLOEXEC, SCRIPT_FILES);
         posix_spawn_file_actions_adddup2(&actions, copies[i], i);
     }

@@ -8,8 +8,9 @@
 
 enum { UUID_DIGITS_MIN = 24, CASE_LOOK_UPS_MAX = 32 };
 
-/* The length of the UUID that `text` starts with, or 0. Without hyphens, that is 24 or more hex
- * digits in groups of 8, which covers other binary ids too. So TXID0B8E... keeps its D. */
+/* Returns the length of the UUID with which `text` starts, or 0. Without hyphens, a UUID is a run
+ * of 24 or more hex digits whose length is a multiple of 8, which covers other binary ids too. That
+ * rule keeps the D of the prefix in TXID0B8E... from counting as part of the UUID. */
 static size_t uuid_length(const char *text)
 {
     static const char form[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
@@ -26,8 +27,9 @@ static const char *case_option(int field)
     return field < IMPORT_TYPE ? "player-uuid-case" : "uuid-case";
 }
 
-/* SQL Server exports UUIDs in capitals, whatever the counterpart sent, and ids are compared as
- * bytes. The platform and a provider may differ in case, so each has an option. */
+/* SQL Server exports UUIDs in capitals, even if the requests had them in lower case. Florin
+ * compares ids as bytes, so a later request would not find the imported id. The platform and a
+ * provider may differ in case, so player ids and other ids each have an option. */
 int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault)
 {
     const char *choice = ctl_option(f->ctl, case_option(field));
@@ -63,7 +65,8 @@ int player_file_id(struct player_file *f, int field, struct slice *out, struct f
     return 0;
 }
 
-/* An interrupted import has booked its first rows, so only those are looked up. */
+/* Only the first few ids are looked up. That is enough, because rows are sent in order, so even an
+ * interrupted import has booked the file's first rows. */
 int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
                            struct slice player, struct fault *fault)
 {
@@ -185,7 +188,9 @@ bool player_file_exclusion_lasts(const struct player_file *f)
     return ctl_number(json_object_get(f->known, path), "return_wait_s") > 0;
 }
 
-/* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */
+/* Reads a limit that is written as a dash. A dash usually means no limit, but a spreadsheet's
+ * accounting format writes zero as a dash between spaces. Such a padded dash therefore needs
+ * --dash. */
 static int read_dash(const struct player_file *f, int column, const struct import_currency *c,
                      nanos *out, struct fault *fault)
 {

@@ -1,5 +1,16 @@
-/* florinctl import players and transactions: validates the whole file into a temporary one, then
- * sends that. Every row is idempotent on the server, so the command keeps no state between runs. */
+/* `florinctl import players` and `florinctl import transactions`, which move a casino's data in
+ * from another wallet. docs/reference/imports.md has the columns and the rules.
+ *
+ * Guarantees: if the file has an error, nothing is sent. An interrupted import can be repeated,
+ * because the server applies each row at most once. The command therefore keeps no state between
+ * runs.
+ *
+ *   1. Find the columns, and judge those that would not be read (player_file.c).
+ *   2. Validate every row, and then the file as a whole (player_check.c, transaction_check.c). The
+ *      rows go to a temporary file, the spool, so that memory does not grow with the file.
+ *   3. Unless this is a dry run, send the spool in batches (spool.c). The ledger may still reject
+ *      single rows, which does not stop the others.
+ *   4. Print each currency's control totals, for comparison with the old wallet. */
 #include "cluster-config/ctl/files/import/import.h"
 
 #include <inttypes.h>
@@ -7,7 +18,8 @@
 #include "api/files/scratch.h"
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
-/* What the file leaves open gets a note, or an error under --strict. */
+/* Reports an ambiguity in the file as a note, or as an error under --strict. `doubt` may be
+ * empty. */
 static void report_doubt(struct import *im, const char *doubt)
 {
     if (doubt[0] != '\0' && im->file.table.options.strict) {
@@ -19,14 +31,17 @@ static void report_doubt(struct import *im, const char *doubt)
     }
 }
 
-/* No header reliably says that 1000 is in cents, and a column with Florin's own name needs none. */
+/* Whether the amounts may be in minor units: none has a fraction, and no option gives the unit. A
+ * header cannot reliably tell whether 1000 means 1000.00 or 10.00. There is no doubt if the column
+ * has one of Florin's own names, and the file has no unread column. */
 static bool unit_is_in_doubt(const struct player_file *f)
 {
     return f->has_amount && !f->has_fraction && f->unit.places == CSV_NO_UNIT &&
            f->unit.column == CSV_NO_COLUMN && (f->mapped[IMPORT_BALANCE] != NULL || f->has_unread);
 }
 
-/* Only a warning, because some wallets do keep every currency in hundredths. */
+/* Warns if one --amount-scale has been applied to currencies with different minor units, such as
+ * EUR and JPY. That is no error, because some wallets do keep every currency in hundredths. */
 static void warn_of_one_scale(const struct player_file *f)
 {
     int n_units = 0;
@@ -76,7 +91,8 @@ static int validate(struct import *im, const struct input *input)
     return im->rows > 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s has no rows below its header", im->path);
 }
 
-/* Takes over `keys`, which say what the total is of. */
+/* Appends a row of control totals to `list`. `keys` is an object that labels the row, such as its
+ * currency and type. Takes ownership of `keys`. */
 static void add_total(json_t *list, json_t *keys, const char *counted,
                       const struct control_total *t, unsigned scale)
 {

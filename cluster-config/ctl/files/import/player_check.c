@@ -1,4 +1,11 @@
-/* Checks a file of players as a whole: its total rows, duplicates, segments and links. */
+/* Checks a file of players as a whole, in these steps:
+ *
+ *   1. Survey the file for total rows whose labels are unknown (totals.h).
+ *   2. Read the file again. Validate and spool each row, and skip the total rows.
+ *   3. Sort a key for each row by player, so that a player's rows are adjacent, however large the
+ *      file is. Refuse a second row in one currency, rows that disagree about the segment or the
+ *      linked account, and a link to a player who neither exists nor has an earlier row.
+ *   4. For a workbook, check the ids that a cell's number format has changed. */
 #include <inttypes.h>
 #include <sys/param.h>
 #include <time.h>
@@ -8,8 +15,8 @@
 #include "cluster-config/ctl/files/workbook.h"
 
 enum {
-    NO_CURRENCY = UINT16_MAX - 1, /* in a sort key */
-    NAMED = UINT16_MAX,           /* likewise: not a row of the player, but one that names it */
+    NO_CURRENCY = UINT16_MAX - 1, /* in place of a sort key's currency: the row has none */
+    NAMED = UINT16_MAX,           /* likewise: a row of another player links to this player */
 };
 
 /* A total that does not add up may be a player named "Total", or a sign of missing rows. */
@@ -36,14 +43,18 @@ static void refuse_as_total(struct import *im)
     import_report_error(im);
 }
 
-/* A subtotal can stand above its rows, or name its group, so that no sum gives it away. The survey
- * must not apply this rule, because --last-row total may yet skip the row. */
+/* Whether a row that was read as a player's has an id such as "North Total". Such a row is refused
+ * by its label alone, because a subtotal can stand above its rows, or cover only a group, so that
+ * no sum reveals it. The survey must not apply this rule, because --last-row total may yet skip the
+ * row. */
 static bool has_total_label(const struct player_file *f, const struct player_row *row)
 {
     return !row->is_total && !f->table.options.literal_ids && csv_ends_in_total(row->player);
 }
 
-/* An ignored cell must not decide whether "Total Fan" is a player, so the balance has to. */
+/* Judges a row whose id, such as "Total Fan", reads like a label, but follows another cell with a
+ * value. That cell may be an ignored one, so it must not decide alone. The row counts as a player's
+ * only if it has a balance that differs from the sum of the rows above. */
 static void check_not_total(struct import *im, const struct player_row *row)
 {
     const struct player_file *f = &im->file;
@@ -54,8 +65,8 @@ static void check_not_total(struct import *im, const struct player_row *row)
     }
 }
 
-/* A sort key. Line 0 stands for a player that exists already, and sorts before the player's rows.
- */
+/* Writes a sort key, which orders by player, then currency, then line. Line 0 stands for a player
+ * who already exists in the ledger, and sorts before that player's rows. */
 static void write_key(struct bytes *key, struct slice player, uint16_t currency, uint64_t line,
                       struct slice other, struct slice segment)
 {
@@ -126,7 +137,8 @@ static int spool_player(struct import *im, const struct player_row *row)
     writer_put_given(&w, "rule_set", row->rule_set);
     writer_put_given(&w, "time_zone", row->time_zone);
     writer_put_given(&w, "same_person_as", row->same_person_as);
-    /* A player may already have a rule set under which even an ended exclusion locks them out. */
+    /* A placeholder date is not sent as an exclusion that has ended. The player may already have a
+     * rule set under which even an ended exclusion locks the player out. */
     if (row->has_placeholder) {
         writer_put_string(&w, "status", player_status_name(PLAYER_ACTIVE));
     } else {
@@ -192,9 +204,11 @@ static int check_rows(struct import *im, struct sorter *keys)
     return rc;
 }
 
-/* Two brands may each have a player 1001, and the server rejects the second one's row. A dry run
- * sends no row, so it compares the file's segments with those of all players. Links need that
- * list in every run, because an account that went to the wrong shard cannot move. */
+/* Adds a sort key for each player in the ledger, if one of two checks needs those players:
+ *   - A dry run compares segments. Two brands may each have a player 1001. In a real run the server
+ *     rejects the second brand's row, but a dry run sends no rows.
+ *   - Every run checks the players that links name, because an account that was created on the
+ *     wrong shard cannot move. */
 static int add_existing(struct import *im, struct sorter *keys)
 {
     struct ctl_pager p = {"/v1/players?limit=1000", "after", .member = "players"};
@@ -310,8 +324,9 @@ static int has_opening_balance(struct import *im, uint64_t player)
     return im->file.request_error != CTL_OK ? -1 : found;
 }
 
-/* A cell that shows 000123 stores 123, and release 0.2.0 imported it as that player.
- * Importing the row under its other id would credit the balance twice. */
+/* A workbook's cell can store 123 and display 000123. Release 0.2.0 imported such a row as the
+ * player 123. If that player has an opening balance, the row is refused, because importing it as
+ * 000123 would credit the balance twice. */
 static void check_formatted_ids(struct import *im, FILE *formatted)
 {
     struct formatted_id id;

@@ -1,4 +1,9 @@
-/* Opens a file of an import: reads the options, finds its columns and judges the unread ones. */
+/* Opens the file of an import: reads the options, finds the columns, and judges the unread columns.
+ *
+ * A column that is left out can cost money or drop an exclusion. An unread column is therefore an
+ * error if its name suggests such content, or if it casts doubt on which column has the id, the
+ * currency or the unit. The operator resolves the error with --map or --ignore. Any other unread
+ * column gets a note, or is an error under --strict. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
 #include <inttypes.h>
@@ -7,9 +12,10 @@
 #include "api/files/csv/unused.h"
 #include "cluster-config/ctl/client/pager.h"
 
-/* A column with such a name may mean something else, and a wrong value is hard to take back. A
- * segment may be marketing's, a unit the currency's, and a debt a flag or a sum booked elsewhere.
- */
+/* Whether the field is read only if --map names its column. A column with the field's name may mean
+ * something else, and a wrong value is hard to take back. For example, `segment` may be a marketing
+ * segment, `unit` may name the currency, and `debt` may be a flag or a sum that is booked
+ * elsewhere. */
 static bool needs_map(int field)
 {
     return field == IMPORT_SEGMENT || field == IMPORT_UNIT || field == IMPORT_TIME_ZONE ||
@@ -61,7 +67,9 @@ static int read_mappings(struct player_file *f, struct fault *fault)
     return 0;
 }
 
-/* Dropping such a column could pay a win twice, or return a stake that was never taken. */
+/* Refuses an unread column that may say how a transaction ended. If a bet's `payout` of 25 were
+ * dropped, the provider's retry of that win would pay 25 again. If its `status` of `rejected` were
+ * dropped, a rollback would return a stake that was never taken. */
 static int check_outcome(const struct player_file *f, struct slice name, struct fault *fault)
 {
     return f->form->is_outcome != NULL && f->form->is_outcome(name)
@@ -86,8 +94,9 @@ static void note_unused(const struct player_file *f, struct slice name)
                  : "");
 }
 
-/* A column named `id` may number wallets, while another one names their owners. Or it may be the
- * old wallet's own number of a transaction, while another one has the provider's. */
+/* Whether the id's column was chosen by a name that may mislead. In a file of players, `id` may
+ * number the wallets, while another column names their owners. In a file of transactions, the
+ * column may have the old wallet's own ids, while another column has the provider's. */
 static bool guesses_id(const struct player_file *f)
 {
     const enum player_field id = f->form->id;
@@ -152,7 +161,7 @@ static int check_unused(struct player_file *f, struct fault *fault)
             }
         }
     }
-    if (rc == 0 || t->options.strict) { /* the advice about an outcome is not to ignore it */
+    if (rc == 0 || t->options.strict) { /* keep an outcome's error, which says what to do first */
         rc |= input_check_unread(t, rc == 0 ? fault : &advice);
     }
     if (rc != 0 || check_assumptions(f, fault) != 0) {
@@ -184,7 +193,8 @@ static int find_columns(struct player_file *f, struct fault *fault)
             return -1;
         }
         int column = f->columns[field];
-        /* Without --strict, the first fields of a player are read even under --ignore. */
+        /* Without --strict, --ignore does not hide the fields of a player file that precede
+         * IMPORT_TIME_ZONE, such as the balance and the status. */
         bool may_skip =
             f->mapped[field] == NULL && (field >= IMPORT_TIME_ZONE || f->form != &player_form);
         bool required = field == IMPORT_PLAYER || field == IMPORT_TYPE || field == IMPORT_ID;

@@ -1,5 +1,9 @@
-/* Reads and validates the rows of `florinctl import players`: one row per player and currency.
- * transaction_file.h reads other rows from the same kind of file.
+/* An open file of `florinctl import`: its columns, its options, and what has been learnt from the
+ * cluster about its currencies, rule sets, providers and gateways.
+ *
+ * Both imports use this struct, despite its name. player_file_row reads a row of players, which has
+ * one player and one currency. transaction_file.h reads a row of transactions.
+ *
  * One thread. An int result is 0, or -1 with the fault set. */
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
@@ -31,7 +35,8 @@ enum player_field {
     IMPORT_DEBT,
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
     IMPORT_FIRST_USED = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
-    /* Of transactions. Their amount is IMPORT_BALANCE, and their time IMPORT_UNTIL. */
+    /* The fields of transactions. A transaction also uses IMPORT_BALANCE for its amount, and
+     * IMPORT_UNTIL for its time. */
     IMPORT_TYPE = IMPORT_FIRST_USED + IMPORT_LIMITS,
     IMPORT_ID,
     IMPORT_PROVIDER,
@@ -49,9 +54,11 @@ enum player_field {
 /* The columns of one kind of file. */
 struct import_form {
     const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
-    const char
-        *sensitive; /* for csv_header_matches: an unread column that it matches is an error */
-    bool (*is_outcome)(struct slice header); /* the column may say how a row ended; or NULL */
+    /* A pattern for csv_header_matches. An unread column whose name matches is an error, unless
+     * --ignore names the column. */
+    const char *sensitive;
+    /* Optional. Whether a column of this name may say how a transaction ended. */
+    bool (*is_outcome)(struct slice header);
     /* Optional. The values by which a column says that a row is not booked yet, or NULL. */
     const char *(*pending_words)(struct slice header);
     enum player_field id; /* the field that a column named `id` is taken for */
@@ -68,8 +75,10 @@ struct control_total {
 struct spooled_row {
     struct control_total *total; /* or NULL */
     nanos amount;
-    int64_t at_ms;               /* of a transaction, or 0 */
-    uint64_t line, len, follows; /* follows: better sent with the row before it */
+    int64_t at_ms; /* of a transaction, or 0 */
+    /* `len` is that of the row's JSON. `follows` is set if the row should go in the same batch as
+     * the row before it. */
+    uint64_t line, len, follows;
 };
 
 /* A currency and its control totals. */
@@ -79,12 +88,14 @@ struct import_currency {
     int minor_places; /* by csv_minor_places */
     struct control_total balances, transactions[IMPORT_TYPES];
     nanos debt;
-    uint64_t total_line; /* a total row without a known label, by --last-row total; or 0 */
+    /* The line of the total row with an unknown label that --last-row total skips, or 0. */
+    uint64_t total_line;
 };
 
 struct player_row {
-    bool is_total;        /* a total row, of which only currency and balance are set */
-    bool resembles_total; /* only an ignored cell before the id makes the row a player's */
+    bool is_total; /* a total row, of which only currency and balance are set */
+    /* The id reads like a total's label, but a cell before the id has a value. */
+    bool resembles_total;
     bool has_placeholder; /* until_ms stands for a missing date, as 1970-01-01 does */
     struct slice player, segment, rule_set, time_zone,
         same_person_as;               /* valid until the next row */
@@ -106,20 +117,26 @@ struct player_file {
     const char *pending_words[CSV_COLUMNS_MAX]; /* of each unread column, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
-    json_t *known;           /* by path: what player_file_known has read, or null */
+    /* The cache of player_file_known: for each path, the response, or null if not found. */
+    json_t *known;
     int64_t usage_at_ms;     /* by --usage-at, or 0 */
     uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
     struct csv_unit unit;
-    char scaled[NANOS_SCALE + 1]
-               [160];         /* by csv_minor_places: an example of --amount-scale, or empty */
-    struct fault capitals[2]; /* for each option that is missing: the first UUID in capitals */
+    /* For each number of minor places: an example of an amount as --amount-scale has
+     * read it, or empty. */
+    char scaled[NANOS_SCALE + 1][160];
+    /* For player ids [0] and for other ids [1]: a message about the first UUID in capitals, if the
+     * option that decides its case is missing. */
+    struct fault capitals[2];
     char lowered[IMPORT_FIELDS][IMPORT_CELL_BYTES_MAX + 1]; /* for player_file_id */
-    struct slice
-        other_case[IMPORT_FIELDS]; /* of this row's UUIDs in capitals: the form not taken */
+    /* For each id of this row that has a UUID in capitals: the spelling that was not chosen. */
+    struct slice other_case[IMPORT_FIELDS];
     unsigned case_look_ups;
-    bool has_unread;               /* columns */
-    bool has_amount, has_fraction; /* some amount so far, in a currency that can have a fraction */
-    int request_error;             /* the exit code of a failed look-up, already printed */
+    bool has_unread; /* some column is neither read nor ignored */
+    /* Whether any amount so far was above zero, and whether any such amount had a fraction. Only
+     * currencies with decimal places count. */
+    bool has_amount, has_fraction;
+    int request_error; /* the exit code of a failed look-up, already printed */
 };
 
 /* Borrows its arguments; *f must not move. Close it whether or not this succeeds. */
@@ -139,18 +156,22 @@ static inline struct slice player_file_text(const struct player_file *f, int fie
 /* Like csv_id, but applies the options for UUIDs in capitals. */
 int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
 
-/* Fails if the ledger has the row's own id in the other case, as after an import with another
- * option. `role` is "provider" or "gateway"; NULL for a player. Call it once, after player_file_id.
- */
+/* Fails if the ledger has the row's own id with its UUID in the other letter case, as after an
+ * earlier import with another option. The row would otherwise be booked twice. `role` is "provider"
+ * or "gateway" for a transaction, and NULL for a player. Call this once for a row, after
+ * player_file_id. */
 int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
                            struct slice player, struct fault *fault);
 
-/* The steps of player_file_row. The first leaves *out NULL for a row without a currency, and the
- * second leaves *out unchanged for an empty cell. The third returns NULL unless the cell is the id
- * of one of `/v1/THINGs`; else the name of its dialect, or an empty string. */
+/* Reads the row's currency, or else --currency. *out borrows from `f`. The caller sets *out to NULL
+ * beforehand, and it stays NULL if the row has no currency. */
 int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
+/* Reads an amount in the currency `c`, which may be NULL. Leaves *out unchanged for an empty cell,
+ * and for a limit's cell that says that there is no limit. */
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault);
+/* Checks that the cell names an existing `thing`: "provider", "gateway" or "rule-set". Returns the
+ * name of its dialect, or "" if it has none. Otherwise returns NULL with the fault set. */
 const char *player_file_known(struct player_file *f, int field, const char *thing,
                               struct fault *fault);
 

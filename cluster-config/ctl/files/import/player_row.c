@@ -22,7 +22,9 @@ const struct import_form player_form = {
 /* Exporters write a missing date as the start of 1970, 1980, 2000 or 2001, in some time zone. */
 static const int64_t PLACEHOLDERS_END_MS = INT64_C(978393600000); /* 2 January 2001 */
 
-/* A row without a status gets its restriction from the date alone, so a placeholder lifts none. */
+/* Reads the end of a restriction. A placeholder date, such as 1970-01-01, is an error beside a
+ * restricting status, because the past date would lift the restriction. In a row without such a
+ * status, the placeholder only means that the player was never excluded. */
 static int read_until(struct player_file *f, int field, struct player_row *row, struct fault *fault)
 {
     const int64_t last_ms = INT64_C(253402300799000); /* the end of the year 9999 */
@@ -118,7 +120,8 @@ static int read_amounts(struct player_file *f, struct player_row *row, struct fa
     return 0;
 }
 
-/* Leaving out an ignored column must lose no restriction, and change no currency. */
+/* Under --strict, an ignored column is not read even if it has a field's name. Fails if leaving out
+ * such a column would lose a restriction of this row, or change its currency. */
 static int check_dropped(const struct player_file *f, const struct player_row *row,
                          struct fault *fault)
 {

@@ -146,7 +146,8 @@ int import_send_rows(struct import *im)
         size_t n = im->batch.len / sizeof row;
 
         readable = readable && fread(&row, sizeof row, 1, im->spool) == 1;
-        /* A batch may grow by an eighth for the rest of a list of rollbacks, which shares an id. */
+        /* A provider's rollback of several transactions is a run of rows with one id. A batch may
+         * grow by an eighth, so that such a run stays in one request if possible. */
         size_t eighths = readable && row.follows ? 9 : 8;
 
         if (readable &&

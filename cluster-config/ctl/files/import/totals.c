@@ -2,7 +2,9 @@
 
 #include <inttypes.h>
 
-/* One bit for each way in which a label can differ from ids, or a total's row from a player's. */
+/* Returns the row's traits as bits. The first four describe the id: it has no digits, is a
+ * capitalized word, is a non-ASCII word, or has a space. Each further bit stands for a column, and
+ * is set if the row's cell is empty, or holds a status that restricts the player. */
 static uint64_t traits_of(const struct player_file *f, const struct player_row *row)
 {
     const struct csv_table *table = &f->table;
@@ -15,7 +17,8 @@ static uint64_t traits_of(const struct player_file *f, const struct player_row *
     uint64_t traits = 0;
 
     for (int i = 0; i < n + table->header.n_cells && i < TOTALS_TRAITS; i++) {
-        /* That others have restrictions says nothing about a row without any. */
+        /* An empty amount or date is no trait: a player without limits or an exclusion is ordinary,
+         * even if most other players have them. */
         bool restricts = i >= n && (table->amounts.columns[i - n] || table->dates.columns[i - n]);
         bool bars = i - n == f->columns[IMPORT_STATUS] && row->status != PLAYER_ACTIVE;
         bool has = i < n ? of_id[i] : bars || (!restricts && !csv_has_own_value(table, i - n));
@@ -51,12 +54,16 @@ static struct totals_tally minus(struct totals_tally a, struct totals_tally b)
     return (struct totals_tally){a.sum - b.sum, a.rows - b.rows, a.funded - b.funded};
 }
 
+/* Whether `balance` is within 1% of the sum of the rows `of`, of which at least `funded_min` must
+ * have a balance above zero. */
 static bool is_sum(nanos balance, struct totals_tally of, uint64_t funded_min)
 {
     return of.funded >= funded_min && 100 * balance >= 99 * of.sum && 100 * balance <= 101 * of.sum;
 }
 
-/* The rule. A sum can be chance, so it also takes the row's place or its form. */
+/* Whether a row with this balance could be a total, or a count of the rows. A player's balance can
+ * equal a sum by chance, so the amount alone is not enough. The row must also be its currency's
+ * first or last row, or be unusual. */
 static bool is_suspect(const struct totals_currency *c, nanos balance, bool unusual)
 {
     struct totals_tally others = minus(c->all, (struct totals_tally){balance, 1, 1});
@@ -105,8 +112,10 @@ int totals_check(struct totals *t, const struct player_file *f, const struct pla
                    : 0;
 }
 
-/* Marks the last rows that have the totals' label: the id of those that are exact sums, by
- * preference of several balances. Returns false, and marks none, unless there is one such id. */
+/* For --last-row total: marks each currency's last row as a total, if the row has the totals'
+ * label. That label is the id of the last rows that are exact sums. Sums of several balances take
+ * precedence over sums of one. Returns false, and marks nothing, unless those rows agree on one
+ * id. */
 static bool mark_totals(struct totals *t, struct player_file *f)
 {
     const struct totals_currency *best = t->of;
@@ -170,7 +179,8 @@ int totals_survey(struct totals *t, struct player_file *f, struct fault *fault)
         footer = c == NULL && !row.is_total;
         line = f->table.row.line;
     }
-    /* Rare: at most half of a short file has it, or 5% of a long one. */
+    /* A trait is rare if at most half of the rows have it, and at most 10 rows plus 5% of all
+     * rows. */
     for (int i = 0; i < TOTALS_TRAITS; i++) {
         uint64_t n = t->with_trait[i];
 

@@ -1,13 +1,21 @@
-/* Checks a file of transactions as a whole: no row is repeated, and each follows what it names.
+/* Checks a file of transactions as a whole: no row is repeated, and each row comes after the row
+ * that it names.
  *
- * The ledger cannot do this. It takes a repeated row for a replay, and lets a win or rollback come
- * without its bet. That bet would then look open for ever, and a void would return its stake. */
+ * The ledger cannot check this. It takes a repeated row for a replay, and accepts a win or rollback
+ * without its bet. A bet that has lost the link to its win would look open for ever, and a void
+ * would return its stake.
+ *
+ * Each row adds a sort key for its own id, and a key for the id that it names. Sorting brings all
+ * uses of one id together, in the order of their lines, however large the file is. */
 #include <inttypes.h>
 
 #include "cluster-config/ctl/files/import/import.h"
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
-/* What a row does with an id. Within a row, the uses sort in this order. */
+/* What a row does with an id. Within one row, the uses sort in this order:
+ *    NEEDS   the row names the id, so an earlier row must have that id
+ *    BARS    the row is a rollback of 0: the id need not exist, but must not first appear later
+ *    HAS     the id is the row's own */
 enum use { NEEDS, BARS, HAS };
 
 /* The rows so far of one id. A line is 0 if there is no such row. */
@@ -22,7 +30,9 @@ static void append_text(struct bytes *key, struct slice text)
     bytes_append(key, text.base, text.len);
 }
 
-/* The key has the id with its owners, and then the line. A reference is an id of its own kind. */
+/* Adds a sort key, unless `id` is empty. The key begins with the provider or gateway, the player
+ * and the id, followed by the line. References are kept apart from ids, so that equal texts do not
+ * meet. */
 static int add_use(struct import *im, struct sorter *keys, const struct row_links *row,
                    bool of_reference, struct slice id, enum use use)
 {
@@ -81,7 +91,7 @@ static int check_use(struct id_uses *u, struct slice id, struct cursor rest, str
         u->bar_line = is_known ? u->bar_line : line;
         return 0;
     }
-    if (undone.len > 0) { /* it may share its id with its original, or with the rest of a list */
+    if (undone.len > 0) { /* an undoing row may share an id with its original or its list */
         same_line = slice_equal(undone, slice_of_bytes(&u->undone)) ? u->undo_line : 0;
         u->undo_line = line;
         bytes_clear(&u->undone);
@@ -152,6 +162,7 @@ int import_check_transactions(struct import *im, struct sorter *keys)
             rc = import_spool_row(im, &w, row) != 0 ? -1 : add_uses(im, keys, &links);
         }
     }
-    /* A row with an error would also be reported as missing. */
+    /* After an error the links are not checked, because the rows that name the faulty row would
+     * report it as missing. */
     return rc != 0 || im->errors > 0 ? rc : check_uses(im, keys);
 }

@@ -11,7 +11,8 @@ enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 const char *const transaction_types[IMPORT_TYPES] = {"bet",    "win",        "rollback", "deposit",
                                                      "refund", "chargeback", "reversal"};
 
-/* No list is complete, which is why --strict refuses every unread column. */
+/* Whether a column's name suggests that the column says how a transaction ended. No list of names
+ * is complete, which is why --strict refuses every unread column. */
 static bool is_outcome(struct slice header)
 {
     static const char outcomes[] =
@@ -41,7 +42,7 @@ static const char *pending_words(struct slice header)
     if (csv_header_matches(
             header, "kyc|verif|mail|phone|player|user|account|bonus|wager|round|"
                     "settle|dispute|refund|charge ?back|withdraw|" CSV_WORD("aml|bets|count"))) {
-        return NULL; /* it describes something else than the credit */
+        return NULL; /* the column is not about the transaction's own credit */
     }
     if (csv_header_matches(header, CSV_WORD(PENDING))) {
         return PENDING "|1|t|true|y|yes";
@@ -66,7 +67,8 @@ const struct import_form transaction_form = {
     .id = IMPORT_ID,
 };
 
-/* 9001.0 or 9,001, which would not be the 9001 of a late win. */
+/* Whether a spreadsheet seems to have reformatted the id, as in 9001.0 or 9,001. A late win that
+ * names the bet 9001 would not find such a row. */
 static bool is_formatted_number(struct slice id)
 {
     size_t digits = strspn(id.base, "0123456789");
@@ -80,8 +82,9 @@ static int either(const struct slice *cells, int field, int other)
     return cells[field].len > 0 || cells[other].len == 0 ? field : other;
 }
 
-/* An export often has the old wallet's own number as `id`, and the counterpart's id in a column
- * that the row has no use for. A retry would then be booked again. */
+/* Refuses a row whose `id` may not be the id that the provider or gateway sent, because a retry
+ * would then be booked again. An export often has the old wallet's own number as `id`. The sign of
+ * that is the real id in a column for which the row's type has no use. */
 static int check_ids(const struct player_file *f, int type, struct row_links *row,
                      const char *dialect, struct fault *fault)
 {
@@ -181,8 +184,10 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
     return 0;
 }
 
-/* Judges the cells that are not imported, ignored ones too. A pending bet is only an open one, but
- * the later report of a pending credit would be taken for a retry. */
+/* Judges the cells that are not imported, including ignored ones, and refuses a credit that such a
+ * cell calls pending. Suppose that a pending deposit of 100 were imported, although the opening
+ * balance lacks it. Florin would take the gateway's later report for a retry, and never pay the
+ * 100. A pending bet is harmless: it is just an open bet. */
 static int check_unread(const struct player_file *f, int type, const char *currency,
                         struct fault *fault)
 {
@@ -204,7 +209,8 @@ static int check_unread(const struct player_file *f, int type, const char *curre
                : 0;
 }
 
-/* A player or game may be named "Total Eclipse". Such a row has an id, and a word as its type. */
+/* Whether the row is a total. A label alone does not decide, because a player or game may be named
+ * "Total Eclipse". A row that has an id, and a word as its type, is therefore no total. */
 static bool is_total_row(const struct player_file *f)
 {
     const struct csv_table *t = &f->table;

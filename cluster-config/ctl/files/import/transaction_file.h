@@ -9,7 +9,8 @@
 extern const struct import_form transaction_form;
 extern const char *const transaction_types[IMPORT_TYPES];
 
-/* What ties a row to others. The texts are valid until the next row, and may be empty. */
+/* The ids by which a row refers to other rows. `counterpart` is the provider or gateway. The texts
+ * are valid until the next row, and may be empty. */
 struct row_links {
     struct slice counterpart, player, id, reference;
     struct slice target; /* the bet or original */
@@ -18,7 +19,8 @@ struct row_links {
 };
 
 /* Validates the row that csv_table_next has read, and writes its members as the API takes them.
- * 0, or -1 with the fault set. A total row gets no `total`. */
+ * Returns 0, or -1 with the fault set. For a total row, which the caller skips, *row is left
+ * unchanged, so that row->total stays NULL. */
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
                          struct row_links *links, struct fault *fault);
 
