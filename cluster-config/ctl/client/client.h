@@ -5,9 +5,8 @@
  *    ctl_http.c   the JSON calls that most commands make, with their errors and exit codes
  *
  * A retry is safe because the ledger applies an id at most once. But an attempt whose response was
- * lost may have been applied. The layers keep track of that, so that a write without a final
- * response exits with CTL_UNKNOWN, and not with CTL_UNAVAILABLE, which promises that nothing was
- * applied.
+ * lost may have been applied. If no later attempt of such a write gets a final response, the exit
+ * code is CTL_UNKNOWN, and not CTL_UNAVAILABLE, which promises that nothing was applied.
  *
  * A struct ctl and its connections belong to one thread. Another thread needs a copy of the struct,
  * on which it calls ctl_http_open. */

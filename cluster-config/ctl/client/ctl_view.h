@@ -9,10 +9,9 @@
 
 struct ctl_view {
     json_t *rows; /* one row an endpoint, in order: its GET /v1/cluster, or the failure */
-    json_t
-        /* The row whose list of members is used: a leader's, or else the first answering node's.
-         * NULL if no node answered. Borrowed from `rows`. */
-        *best;
+    /* The row whose list of members is used: a leader's, or else the first answering node's.
+     * NULL if no node answered. Borrowed from `rows`. */
+    json_t *best;
     bool denied; /* an endpoint did not take the key */
 };
 

@@ -300,8 +300,8 @@ static bool path_of_any_id(const struct ctl *ctl, char path[static CTL_PATH_MAX]
     bool foreign = ctl_option(ctl, "provider") != NULL || ctl_option(ctl, "gateway") != NULL;
     char mapped[RECORD_ID_MAX + 1];
 
-    /* The ledger may have such an id in either of two mapped forms. Only the node can tell which,
-     * so the id is sent unmapped. */
+    /* A long id with a suffix, such as ID:void, may have been mapped as a whole, or before the
+     * ledger appended the suffix. Only the node knows which, so the id is sent unmapped. */
     if (strlen(id) < CTL_PATH_MAX / 4 && foreign_id_with_suffix(slice_of(id), mapped).len > 0) {
         snprintf(path, CTL_PATH_MAX, "%s", collection);
         ctl_path_escape(path, CTL_PATH_MAX, id);

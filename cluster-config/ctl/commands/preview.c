@@ -9,9 +9,11 @@ void ctl_put_preview(const struct ctl *ctl, json_t *body)
     if (ctl_flag(ctl, "dry-run")) {
         json_object_set_new(body, "dry_run", json_true());
     }
-    if (most != NULL) { /* invalid text is sent as "", so the server refuses it */
+    if (most != NULL) {
         json_t *text = json_string(most);
 
+        /* Invalid UTF-8 is sent as "", which the server refuses. Leaving the member out would let
+         * the operation run without a maximum. */
         json_object_set_new(body, "max_write_off", text != NULL ? text : json_string(""));
     }
 }

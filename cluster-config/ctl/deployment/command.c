@@ -1,4 +1,5 @@
-/* florinctl deployment plan */
+/* florinctl deployment plan: the command through which a playbook calls deployment_plan
+ * (plan.h). */
 #include "cluster-config/ctl/cli/command.h"
 
 #include "cluster-config/ctl/deployment/plan.h"

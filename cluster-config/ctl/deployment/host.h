@@ -7,20 +7,24 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* The host must be bare, or belong to this shard and have the workstation's secrets. */
+/* The host must either have no configuration and no data, or belong to this shard and have the same
+ * secrets as the workstation. */
 void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
                             json_t *refusals);
 
-/* A member that was set up by hand must not lose a listener or its proxy's rules. */
+/* A playbook may take over a member that was set up by hand only if the member would lose neither a
+ * listener nor its proxy's rules. */
 void deployment_check_adoption(const json_t *host, json_t *refusals);
 
-/* Only the playbook restore may continue its work. */
+/* Refuses a host with an unfinished restore, which only the playbook `restore` may continue. */
 void deployment_check_restore(const json_t *host, json_t *refusals);
 
-/* A restore needs the shard's authority and secret. Returns whether the workstation has them. */
+/* A restore needs the shard's certificate authority and cluster secret. Returns whether the
+ * workstation has both. */
 bool deployment_check_secrets(const char *id, const json_t *shard, json_t *refusals);
 
-/* The inventory must have exactly the shards of `plan`, the output of `restore-plan`, or NULL. */
+/* The inventory must have exactly the shards of `plan`, which is the output of `restore-plan`.
+ * Nothing is checked if `plan` is NULL. */
 void deployment_check_points(const json_t *shards, const json_t *plan, json_t *refusals);
 
 #endif

@@ -1,3 +1,17 @@
+/* Plans the playbooks install, renew, upgrade and replace. plan.h has the guarantees, the facts and
+ * the form of the plan.
+ *
+ * The home shard is planned first, because its leader's site is where a new shard is founded. For
+ * each shard, the first case that applies decides:
+ *
+ *    a host is foreign, or has an unfinished restore   refuse
+ *    the action is renew                               plan each host that has a node
+ *    install, no leader, and the shard is new          found the shard, or finish founding it
+ *    a leader answers                                  compare its members with the inventory
+ *    otherwise                                         refuse
+ *
+ * A newcomer is a node that a playbook has formatted and has not finished with. Its host has the
+ * note /etc/florin/newcomer.json, by which a repeated playbook continues with the same node id. */
 #include "cluster-config/ctl/deployment/plan.h"
 
 #include <string.h>
@@ -21,9 +35,9 @@ struct planner {
 struct shard {
     const char *id;
     const json_t *facts;
-    json_t *hosts;        /* of the inventory */
-    const json_t *leader; /* its view, or NULL */
-    json_int_t last_id;   /* the highest that was ever given out */
+    json_t *hosts;        /* the inventory's hosts of this shard */
+    const json_t *leader; /* the leader's GET /v1/cluster, or NULL */
+    json_int_t last_id;   /* the highest node id that was ever given out */
     json_t *founders, *planned_hosts, *commands;
 };
 
@@ -37,7 +51,8 @@ static bool does(const struct planner *p, const char *action)
     return ctl_text_is(p->facts, "action", action);
 }
 
-/* What a playbook noted on the host before it formatted the node, until the node is a member. */
+/* Returns the newcomer's note, or NULL if the host has no newcomer. A playbook writes the note
+ * before it formats the node, so a note on a host without data does not count. */
 static const json_t *newcomer(const json_t *host)
 {
     return flag(facts_of(host), "data") ? json_object_get(facts_of(host), "newcomer") : NULL;
@@ -231,7 +246,9 @@ static void plan_founding(struct planner *p, struct shard *s)
 
 /* --- a shard that runs --- */
 
-/* A sick member stops install and upgrade. Replace is the remedy, so it goes on. */
+/* Plans an existing member. A member that is down or damaged makes install and upgrade refuse,
+ * except that upgrade skips a standby that is down. For replace, which is the remedy, such a member
+ * gets only a note. */
 static void plan_member(struct planner *p, struct shard *s, const json_t *member)
 {
     json_t *trouble = does(p, "replace") ? p->notes : p->refusals;
@@ -303,8 +320,9 @@ static void plan_outsider(struct planner *p, const struct shard *s, json_t *host
     }
 }
 
-/* `cluster replace` may have been interrupted after it removed the lost node. The newcomer's note
- * then still says whether that node voted. */
+/* Plans the node on `host` as the successor of the lost node. An earlier `cluster replace` may have
+ * been interrupted after it removed the lost node. The newcomer's note then still has the lost
+ * node's id, and says whether that node voted. */
 static void plan_replacement(struct planner *p, struct shard *s, const json_t *host)
 {
     const char *name = ctl_text(host, "name"), *lost_host = ctl_text(p->facts, "lost");
@@ -425,7 +443,7 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
         }
     }
     if (json_array_size(p->refusals) > refused) {
-        /* The other facts may be another cluster's. */
+        /* Plan nothing more, because the other facts may describe another cluster. */
     } else if (s.last_id > INT64_MAX / 2) {
         say(p->refusals, "The node id %lld is too high for the playbooks.", s.last_id);
     } else if (does(p, "renew")) {
@@ -450,8 +468,9 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
 
 /* --- the whole deployment --- */
 
-/* A failover disables the archiver. A playbook enables it before it writes archive.env, so an
- * archiver that is configured and disabled was stopped on purpose. */
+/* Returns the host whose archiver is to run, or "". An archiver that is configured but disabled
+ * stays disabled. It must have been stopped on purpose, as a failover does, because a playbook
+ * enables the archiver before it writes archive.env. */
 static const char *plan_archiver(struct planner *p)
 {
     const char *recipient = ctl_text(json_object_get(p->facts, "workstation"), "recipient");

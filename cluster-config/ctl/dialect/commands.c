@@ -20,8 +20,9 @@ static const char *overlap_end(const struct ctl_reply *principal)
     return ctl_text(json_object_get(principal->body, "dialect"), "overlap_until");
 }
 
-/* Only two credentials work at a time, so a rotation during an overlap ends the older one at once.
- * The overlap that the response shows is then that of the credential in between. */
+/* Sets a new secret or public key, and warns if that cuts an overlap short. Only two credentials
+ * work at a time. Suppose that B has replaced A, and A is still in its overlap. Rotating to C then
+ * ends A at once, and the overlap in the response is B's. Takes ownership of `body`. */
 static int rotate(struct ctl *ctl, const char *path, json_t *body)
 {
     struct ctl_reply before = {0}, after = {0};
@@ -32,7 +33,8 @@ static int rotate(struct ctl *ctl, const char *path, json_t *body)
     } else if ((rc = ctl_send(ctl, "PATCH", path, body, &after)) == CTL_OK) {
         rc = ctl_dialect_show(ctl, after.body);
     }
-    /* A repeat after an unknown outcome may change nothing, and so could not warn. */
+    /* Warn after an unknown outcome too, because the repeated command may change nothing, and could
+     * then not warn. */
     if ((after.status == 200 || rc == CTL_UNKNOWN) && overlap_end(&before)[0] != '\0' &&
         strcmp(overlap_end(&before), overlap_end(&after)) != 0) {
         ctl_fail(CTL_OK,

@@ -20,7 +20,8 @@ int ctl_dialect_read(const struct ctl *ctl, json_t *request);
 /* For --if-missing: prints the principal, or fails if it has another dialect than requested. */
 int ctl_dialect_show_existing(const struct ctl *ctl, json_t *principal);
 
-/* Prints a response. If it has a dialect, adds the member `url`: the URL to hand over. */
+/* Prints a response. If the response has a dialect, adds the member `url`, which is the URL to give
+ * to the provider or gateway. */
 int ctl_dialect_show(const struct ctl *ctl, json_t *response);
 
 #endif

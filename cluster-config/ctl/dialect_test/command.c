@@ -16,8 +16,8 @@ static bool is_url(const char *text)
            strncmp(text, "https://", strlen("https://")) == 0;
 }
 
-/* `name` is an id, or a URL that contains /p/ID or /g/ID. A URL with a query or a password is not
- * printed, because it may contain a secret. */
+/* `name` is an id, or a URL that contains /p/ID or /g/ID. A URL with a query or a user name is
+ * refused without being printed, because it may contain a secret. */
 static int read_target(const struct ctl *ctl, const char *name, struct target *target)
 {
     const char *url = is_url(name) ? name : ctl_option(ctl, "url");

@@ -16,8 +16,9 @@ static int read_balances(const struct test_player *p, struct ctl_reply *reply)
     return ctl_call(p->ctl, path, NULL, reply);
 }
 
-/* The list holds codes, or objects with the code in member `name`. Prefers a currency in which the
- * test's amounts are small change: the first in the alphabet may be BTC. */
+/* Chooses the test's currency from a list of codes, or of objects with the code in the member
+ * `name`. Prefers EUR or USD, in which the test's amounts are small change. The list's first
+ * currency is only a fallback, because it may be BTC. */
 static void choose_currency(struct test_player *p, const json_t *list, const char *name)
 {
     for (size_t i = json_array_size(list); i-- > 0;) {

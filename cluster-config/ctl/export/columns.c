@@ -1,6 +1,7 @@
 #include "cluster-config/ctl/export/export.h"
 
-/* Users' queries and scripts depend on this order, and an exporter may not own the table. */
+/* Do not reorder or extend this list. Users' queries and scripts depend on the order, and an
+ * exporter may not own the table, and so could not add a column. */
 const struct export_column export_entry_columns[] = {
     {"seq", "bigint"},         {"at", "timestamptz"},
     {"type", "text"},          {"outcome", "text"},
@@ -66,9 +67,11 @@ struct slice export_value(const json_t *object, const char *name, struct bytes *
     const json_t *value = json_object_get(object, name);
 
     if (value == NULL && strcmp(name, "requested") == 0) {
-        value = json_object_get(object, "amount"); /* the API omits it when they are equal */
+        /* The API omits `requested` if it equals `amount`. */
+        value = json_object_get(object, "amount");
     }
-    /* The columns are fixed, and a sum over the applied rows must be of money that moved. */
+    /* An imported transaction moved no money, so a sum over the `applied` rows must not include it.
+     * The columns are fixed, so the outcome marks such a row. */
     if (strcmp(name, "outcome") == 0 && json_is_true(json_object_get(object, "imported"))) {
         return slice_of("imported");
     }

@@ -1,5 +1,8 @@
-/* The parts of `florinctl export`. Functions that return int return an exit code and have printed
- * any error. */
+/* The parts of `florinctl export`. A feed reads and verifies each shard's ledger (feed.c). export.c
+ * writes the entries as CSV or JSON Lines, and postgres.c stores them in PostgreSQL. `florinctl
+ * publish` uses a feed too, but only to take the shards in turn.
+ *
+ * Functions that return int return an exit code and have printed any error. One thread. */
 #ifndef FLORIN_CTL_EXPORT_H
 #define FLORIN_CTL_EXPORT_H
 
@@ -16,7 +19,7 @@ struct export_position {
 /* One shard's ledger. An unsharded cluster has only "home". */
 struct export_ledger {
     char shard[SHORT_ID_MAX + 1];
-    uint64_t start_seq, last_seq; /* the range is after the first, up to the second */
+    uint64_t start_seq, last_seq; /* export the entries after start_seq, up to last_seq */
     struct export_position position;
 };
 
@@ -25,9 +28,10 @@ struct export_feed {
     struct ctl *ctl;
     struct export_ledger ledgers[SHARDS_MAX];
     size_t n_ledgers;
-    struct export_ledger *current; /* that of the latest page */
+    struct export_ledger *current; /* the ledger of the latest page */
     size_t n_shards;               /* in the deployment; 0 for release 0.1.0 */
     uint64_t listed_at_ms;
+    /* The current ledger has more entries ready, so it keeps its turn. */
     bool has_backlog;
     bool diverged; /* the current ledger lacks the entry at its position */
     bool follow;   /* wait for new entries, and outlast outages */
@@ -36,21 +40,25 @@ struct export_feed {
 /* Sets the range from --from, --to, --tz, --shard and --follow. */
 int export_feed_open(struct export_feed *feed, struct ctl *ctl);
 
-/* Sets *entries to the next page of one ledger, which the caller releases, and advances the
- * position. *entries is NULL at the end and on errors. CTL_REFUSED means that the chain is broken.
- */
+/* Sets *entries to the next page of one ledger, and advances that ledger's position. The caller
+ * releases the page. *entries is NULL at the end and after an error. CTL_REFUSED means that the
+ * hash chain is broken, or that the ledger has diverged. */
 int export_feed_next(struct export_feed *feed, json_t **entries);
 
-/* For a reader that fetches its own pages: both make a shard current, and address requests to it.
- * The second takes the shards in turn, but stays with one that has a backlog, and learns of new
- * ones. `idle` counts the empty turns in a row: it pauses after each round of them. */
+/* These two are for a reader that fetches its own pages. Each makes a shard current, and addresses
+ * the following requests to that shard.
+ *
+ * export_feed_turn takes the shards in turn, but stays with a shard that has a backlog. Every five
+ * seconds it looks for new shards, and moves on despite a backlog. `idle` is the number of empty
+ * turns in a row: the function pauses after each full round of empty turns. */
 void export_feed_select(struct export_feed *feed, size_t index);
 void export_feed_turn(struct export_feed *feed, size_t idle);
 
 /* Whether the current ledger has an entry with this seq and hash. */
 int export_feed_contains(struct export_feed *feed, const struct export_position *p, bool *contains);
 
-/* Fails if the export covers all shards, and the cluster does not have this one. */
+/* Fails if the export covers all shards, and the cluster does not have `shard`. That can happen
+ * after a restore of the home shard. */
 int export_feed_check_shard(struct export_feed *feed, const char *shard);
 
 /* A member of a ledger entry or of a posting, as a column (columns.c). */

@@ -1,5 +1,12 @@
-/* Each page starts with the last entry that was exported. Comparing that entry's hash detects
- * another cluster or a restored backup, even if the ledger has nothing new. */
+/* Reads each shard's ledger page by page, and verifies the entries before they are exported.
+ *
+ * Guarantee: the entries that the feed returns for a shard are consecutive, and form one hash
+ * chain. The feed recomputes each entry's hash, and checks its link to the entry before. Only the
+ * first entry of an export that starts in the middle of a ledger has no link to check.
+ *
+ * Each request begins with the last entry that was exported. If that entry is missing or has
+ * another hash, the ledger is another cluster's, or was restored from a backup. The overlap detects
+ * that even if the ledger has nothing new. */
 #include "cluster-config/ctl/export/export.h"
 
 #include <inttypes.h>

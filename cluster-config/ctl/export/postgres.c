@@ -33,7 +33,8 @@ static void append(struct bytes *out, const char *text)
     bytes_append(out, text, strlen(text));
 }
 
-/* Prints the first line of libpq's error. Only --follow retries, and only transient errors. */
+/* Prints the first line of libpq's error. Returns RECONNECT if the error is transient and --follow
+ * is given, and CTL_UNAVAILABLE otherwise. */
 static int failed(struct sink *s)
 {
     static const char *const transient[] = {"08", "25006", "25P03", "40", "53", "55P03", "57"};
@@ -65,8 +66,9 @@ static int execute(struct sink *s, const char *sql)
     return take_result(s, PQexec(s->db, sql));
 }
 
-/* Executes the first statements of a transaction, which ends with them unless they include BEGIN.
- * The idle timeout frees the position's lock if an exporter's host disappears in a transaction. */
+/* Executes the first statements of a transaction, after setting the schema and an idle timeout. The
+ * transaction ends with these statements, unless they include BEGIN. The timeout frees the lock on
+ * the position's row if an exporter's host disappears during a transaction. */
 static int execute_first(struct sink *s, const char *statements)
 {
     char sql[2 * SQL_MAX];
@@ -288,7 +290,8 @@ static bool has_details(const json_t *entry)
     return c->name != NULL || json_object_get(entry, "spins") != NULL;
 }
 
-/* A row belongs to a hash, not to a seq, so a rewind need not remove it. */
+/* The table's key is the entry's hash instead of its seq, so the rows can stay when an operator
+ * rewinds the export after a restore. */
 static int insert_details(struct sink *s, const json_t *entries, bool with_spins)
 {
     struct bytes *sql = &s->scratch;
@@ -311,7 +314,9 @@ static int insert_details(struct sink *s, const json_t *entries, bool with_spins
                        PQexecParams(s->db, (const char *)sql->base, 1, NULL, &json, NULL, NULL, 0));
 }
 
-/* An export that an older version began goes on without them if its role lacks the privilege. */
+/* Stores the entries' detail columns. In a schema that an older release created, the role may lack
+ * the privilege to create or write entry_details. The export then warns once, and continues without
+ * the details. */
 static int store_details(struct sink *s, const json_t *entries)
 {
     json_t *detailed = json_array();
@@ -385,8 +390,9 @@ static int check_shards(struct sink *s)
     return rc;
 }
 
-/* Tells the user up to where the export and a diverged ledger agree. The chain makes that a prefix,
- * so it bisects. Rows before that point may be missing: an export need not start at 1. */
+/* Tells the user up to which seq the export agrees with a ledger that has diverged. Because of the
+ * hash chain, the entries that agree form a prefix, so a binary search finds its end. Each probe
+ * takes the next row that exists, because an export need not start at seq 1. */
 static void show_last_match(struct sink *s)
 {
     const struct export_ledger *ledger = s->feed->current;
@@ -460,7 +466,8 @@ static int show_position(const struct sink *s)
 
 int export_to_postgres(struct export_feed *feed, const char *url)
 {
-    /* The URL can override the settings before it, but not the one after it. */
+    /* `dbname` takes the URL, which can override the settings before it, but not
+     * client_encoding. */
     const char *const keys[] = {"application_name",
                                 "connect_timeout",
                                 "keepalives_idle",

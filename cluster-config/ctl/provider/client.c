@@ -190,7 +190,8 @@ static void finish(struct provider *p, struct transfer *t)
     bytes_release(&a->response);
 }
 
-/* `no_retry` accepts any response as the result, but still needs one. */
+/* Whether the call must be sent again. With `no_retry`, a retryable error counts as the result, but
+ * a call that got no response is still repeated. */
 static bool is_pending(const struct provider_call *call, const struct provider_result *r)
 {
     return r->outcome == PROVIDER_UNKNOWN && !(call->no_retry && r->code[0] != '\0');

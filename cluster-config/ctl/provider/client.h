@@ -26,7 +26,7 @@ enum provider_action {
     PROVIDER_DISPUTE,
     PROVIDER_DISPUTE_WON, /* has the id of the dispute */
     /* adyen */
-    PROVIDER_DISPUTE_AGAIN, /* likewise */
+    PROVIDER_DISPUTE_AGAIN, /* a second chargeback, with the id of the dispute */
     PROVIDER_CAPTURE_FAILED,
 };
 
@@ -68,6 +68,8 @@ struct provider_config {
 };
 
 enum checklist_suite { SUITE_GAMES, SUITE_PAYMENTS, SUITE_QUEUED_PAYMENTS };
+/* The balance that the response to a repeated call must show: that of the first response, the
+ * current one, or either. */
 enum repeat_balance { REPEAT_EITHER, REPEAT_FIRST, REPEAT_CURRENT };
 
 /* What one protocol prescribes. The strings are its error codes; "" stands for any code. */
@@ -75,10 +77,12 @@ struct checklist {
     enum checklist_suite suite;
     const char *bad_signature, *insufficient_funds, *bet_after_rollback;
     const char *expired_token;    /* NULL: the protocol has no token */
-    const char *unknown_rollback; /* NULL: it succeeds */
+    const char *unknown_rollback; /* NULL: a rollback of an unknown bet succeeds */
     enum repeat_balance repeat_balance;
     bool always_rejects_credential; /* wins and rollbacks get `bad_signature` too */
-    bool defers_after_rotation; /* ... but for a day after a new secret, a transaction is retried */
+    /* For a day after a change of the secret, a transaction with a wrong credential may get a
+     * retryable error instead, because it may repeat a transaction that was applied. */
+    bool defers_after_rotation;
     unsigned signature_window_s; /* 0: no time is signed */
 };
 

@@ -1,4 +1,5 @@
-/* Hub88's side of the operator Wallet API, version 2. Its amounts are in the client's own unit. */
+/* Hub88's side of the operator Wallet API, version 2. Hub88 counts amounts in 1/100,000 of the
+ * currency, as client.h does, so they need no conversion. */
 #include "cluster-config/ctl/provider/protocol.h"
 
 static void encode(struct attempt *a)

@@ -1,4 +1,5 @@
-/* QTech's side of the Common Wallet. Each status and error code must be the manual's. */
+/* QTech's side of the Common Wallet. A response is valid only with the HTTP status that QTech's
+ * manual gives for the call or the error code. */
 #include <curl/curl.h>
 
 #include "cluster-config/ctl/provider/protocol.h"

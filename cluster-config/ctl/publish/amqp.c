@@ -1,11 +1,13 @@
-/* Delivers events as persistent AMQP 0-9-1 messages, in batches, with publisher confirms.
+/* Delivers events as persistent AMQP 0-9-1 messages, in batches, with publisher confirms. An event
+ * counts as delivered once the broker has confirmed it and every event before it.
  *
- * A broker also confirms a message that it drops for lack of a queue, so messages are mandatory and
- * a returned one is a failure. The events after it in its batch are sent again, so a batch starts
- * with one event and doubles with each success.
+ * A broker also confirms a message that it drops because no queue takes it. Messages are therefore
+ * sent as mandatory, and a returned message is a failure. After a failure, the later events of the
+ * batch are sent again, although the broker may have taken them. To keep such duplicates few, each
+ * connection starts with a batch of one event, and doubles the size with each success.
  *
- * Every failure ends the connection, except a resource alarm: the broker takes the batch when the
- * alarm is over, so the next attempt goes on waiting for it. */
+ * Every failure ends the connection, except a resource alarm. The broker takes the batch when the
+ * alarm is over, so the next attempt only goes on waiting for the confirms. */
 #if __has_include(<rabbitmq-c/amqp.h>) /* the headers have moved in release 0.12 */
 #include <rabbitmq-c/amqp.h>
 #include <rabbitmq-c/ssl_socket.h>
@@ -84,7 +86,8 @@ static bool accepted(amqp_rpc_reply_t reply, struct fault *fault)
     return reply.reply_type == AMQP_RESPONSE_NORMAL;
 }
 
-/* In place of the library's check of the name, which knows no IP addresses. */
+/* Verifies the chain and the host's name. This replaces the library's check of the name, which does
+ * not handle IP addresses. */
 static int verify_certificate(X509_STORE_CTX *chain, void *context)
 {
     struct broker *b = context;
@@ -176,7 +179,8 @@ static bool publish(struct broker *b, const struct page_event *event, struct fau
                      fault);
 }
 
-/* A send to a broker that has stopped reading would wait for as long as its heartbeats come. */
+/* Whether the socket has room for more. A batch ends early if not, because a send to a broker that
+ * has stopped reading would block for as long as the broker's heartbeats arrive. */
 static bool can_send(const struct broker *b)
 {
     struct pollfd socket = {amqp_get_sockfd(b->connection), .events = POLLOUT};
@@ -214,7 +218,8 @@ static void take_confirm(struct broker *b, uint64_t tag, bool multiple, bool rej
     }
 }
 
-/* A return comes before its message's confirm, and has no delivery tag. */
+/* Marks a returned message as failed. A return arrives before the message's confirm, and has no
+ * delivery tag, so it is matched by the message's id. */
 static bool take_return(struct broker *b, const struct page_event *events, struct fault *fault)
 {
     amqp_message_t message;
@@ -317,7 +322,9 @@ static void disconnect(struct broker *b)
     b->alarm = (struct fault){""};
 }
 
-/* Waiting exchanges the heartbeats. After any other frame, a new connection is simplest. */
+/* Lets the library exchange heartbeats, which it does while it waits for a frame. Any other frame
+ * is unexpected between batches, so the connection is dropped, and the next batch opens a new
+ * one. */
 static void keep_alive(struct broker *b)
 {
     struct timeval moment = {0, 1000};
@@ -373,7 +380,7 @@ static void close_broker(struct sink *sink)
 {
     struct broker *b = (struct broker *)sink;
 
-    if (b->connection != NULL && b->alarm.text[0] == '\0') { /* or it would not answer */
+    if (b->connection != NULL && b->alarm.text[0] == '\0') { /* a blocked broker would not answer */
         amqp_connection_close(b->connection, AMQP_REPLY_SUCCESS);
     }
     disconnect(b);

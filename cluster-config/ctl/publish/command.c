@@ -1,5 +1,13 @@
-/* florinctl publish: reads each shard's events a page at a time, delivers the page, and only then
- * saves its cursor. So a crash repeats events and never skips one. */
+/* florinctl publish: sends the events of each shard to a webhook or an AMQP broker (sink.h).
+ *
+ * Guarantee: every event is delivered at least once, and events are sent in their shard's order.
+ * The publisher reads a page of one shard's events, delivers the page, and only then saves the
+ * cursor (state.h). A crash therefore repeats at most a page, and never skips an event. A failed
+ * event is retried with growing pauses, and holds up all other events meanwhile.
+ *
+ * After a restore, a node refuses a cursor from the lost history with history_changed. The
+ * publisher then stops, until the operator gives the restored time with --rewind. See also
+ * docs/reference/publishing.md. */
 #define _GNU_SOURCE /* strptime */
 #include <sodium.h>
 #include <sys/param.h>
@@ -19,12 +27,13 @@ struct publisher {
     struct publish_state state;
     struct sink *sink;
     struct event_page *page; /* valid until the next request to a node */
-    size_t page_events;      /* to ask for */
+    size_t page_events;      /* how many events to request for a page */
     uint64_t saved_at_ms, metrics_at_ms;
     unsigned long long n_delivered;
 };
 
-/* Adds it if the shard is new, to start at `since` or else at its first event. */
+/* Returns the shard's position, borrowed from the state. A new shard gets a position that starts at
+ * `since`, or at the shard's first event if `since` is NULL. */
 static json_t *position_of(struct publisher *p, const char *shard, const char *since)
 {
     if (json_object_get(p->state.shards, shard) == NULL) {
@@ -42,7 +51,7 @@ static void add_shards(struct publisher *p)
     const time_t now_s = time(NULL);
     char now[32];
 
-    if (since != NULL && strcmp(since, "now") == 0) { /* a shard may be down for now */
+    if (since != NULL && strcmp(since, "now") == 0) { /* fix the time, for a shard that is down */
         strftime(now, sizeof now, TIME_FORMAT "Z", gmtime_r(&now_s, &(struct tm){0}));
         since = now;
     }
@@ -80,7 +89,9 @@ static void pause_ms(struct publisher *p, uint64_t ms)
     }
 }
 
-/* Without --follow, it gives up once the same event has failed for --timeout. */
+/* Delivers the current page, retrying with backoff. *done counts the acknowledged events, even
+ * after a failure. Gives up if the receiver wants no more events or, without --follow, once the
+ * same event has failed for --timeout. */
 static int deliver(struct publisher *p, json_t *position, size_t *done)
 {
     uint64_t backoff_ms = 0, deadline_ms = 0;
@@ -144,7 +155,8 @@ static int read_page(struct publisher *p, const json_t *position, struct ctl_rep
     if (!ctl_is_problem(reply, "history_changed")) {
         return rc;
     }
-    /* A second rewind could follow a replaced cluster that has returned. */
+    /* Each value of --rewind works only once for a shard. If the option stayed in place, a second
+     * rewind could follow a replaced cluster that has come back. */
     if (rewind != NULL && strcmp(rewind, ctl_text(position, "rewound")) != 0) {
         return get_page(p, "since", rewind, reply);
     }
@@ -165,8 +177,9 @@ static void pass_page(const struct publisher *p, json_t *position)
     json_object_set_new(position, "after", json_string(p->page->next));
 }
 
-/* Saves the position after the first `done` events of the page. Only a page has a cursor, so it
- * reads a page of just those. If that fails, the next run repeats them. */
+/* After a failed delivery, saves the position after the first `done` events of the page. A node
+ * gives a cursor only for the end of a page, so this requests a page of just those events. If that
+ * fails, the next run repeats the events. */
 static void keep_progress(struct publisher *p, json_t *position, size_t done)
 {
     const struct page_event last = p->page->events[done - 1];
@@ -191,7 +204,8 @@ static int publish_page(struct publisher *p, bool *was_idle)
     int rc = read_page(p, position, &reply);
     size_t n = rc == CTL_OK ? p->page->n : 0, done = 0;
 
-    /* The node has accepted --since: a restart must not move it, even if nothing arrives. */
+    /* Save the starting point as soon as a node has accepted it. Otherwise a restart before the
+     * first delivery would move `--since now` forward, and skip events. */
     if (rc == CTL_OK && p->saved_at_ms == 0) {
         rc = publish_state_save(&p->state);
     }

@@ -24,7 +24,8 @@ struct sink {
     unsigned page_events;             /* a crash repeats at most this many */
 };
 
-/* Both check the options, and connect only to deliver. NULL after printing the error. */
+/* Each function checks the options and returns a new sink, which borrows `ctl` and connects only
+ * when it first delivers. Returns NULL after printing the error. */
 struct sink *sink_webhook(const struct ctl *ctl);
 struct sink *sink_amqp(const struct ctl *ctl);
 

@@ -8,9 +8,12 @@
 struct publish_state {
     char directory[CTL_PATH_MAX];
     int lock;
-    /* By shard, an object with the parameter `after` or `since`, or neither, and `delivered_s`: the
-     * Unix time before which every event has been delivered. `rewound` is the last --rewind that
-     * the shard was read with. Empty in a new directory. */
+    /* An object with a member for each shard, and empty in a new directory. Each shard has:
+     *    after         the cursor after the last delivered page
+     *    since         the time at which to start, until there is a cursor. With neither, the shard
+     *                  starts at its first event
+     *    delivered_s   the Unix time before which every event has been delivered
+     *    rewound       the last --rewind with which the shard was read */
     json_t *shards;
 };
 

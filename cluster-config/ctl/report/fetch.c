@@ -1,3 +1,6 @@
+/* Downloads a report from whichever endpoint can serve it. An endpoint with reports turned off is
+ * passed over. While a node is still indexing the ledger, each advance of its index renews
+ * --timeout. */
 #include "cluster-config/ctl/report/report.h"
 
 enum { SILENCE_S = 900 }; /* a node prepares a download for up to 10 minutes */

@@ -1,4 +1,5 @@
-/* florinctl shard ... */
+/* The commands `shard ...`, which list, add, change and repair shards. Those about duplicate
+ * players and conflicting payments are implemented in duplicates.c. */
 #include "cluster-config/ctl/shard/duplicates.h"
 #include "cluster-config/ctl/shard/select.h"
 #include "cluster-config/ctl/client/pager.h"
@@ -36,7 +37,8 @@ static json_t *home_endpoints(const struct ctl *ctl)
     return url_list(words, n);
 }
 
-/* The node rejects a text that is no number, and states the rule. */
+/* A text that is no number is passed on as a string, so that the node rejects it with an error that
+ * states the rule. */
 static json_t *weight_of(const char *text)
 {
     uint64_t weight;

@@ -6,7 +6,8 @@
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/pager.h"
 
-/* Appends all pages of /v1/shards/NAME to `list`. A release without the route has none. */
+/* Appends all pages of /v1/shards/NAME to `list`. The problem in ctl->expected counts as an empty
+ * list, which is how a caller allows for a release without the route. */
 static int fetch(struct ctl *ctl, const char *name, json_t *list)
 {
     char path[CTL_PATH_MAX];

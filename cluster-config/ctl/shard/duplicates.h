@@ -1,4 +1,14 @@
-/* Players who exist on several shards. Functions return an exit code and have printed any error. */
+/* The commands for what a restore of some shards can leave behind below feature level 4
+ * (docs/reference/older-levels/duplicate-players.md):
+ *
+ *   - A duplicate is a player who exists on several shards. The copy that the directory names is
+ *     the owner, and any other copy is a stray. `shard merge` has the owner adopt the strays'
+ *     transactions. Where the copies disagree about an id, staff must give a decision.
+ *   - A conflict is a payment or grant that two shards have given to different players. `shard
+ *     retract` takes such a payment back from the wrong player, by booking a refund.
+ *
+ * The nodes apply the rules; these functions only send the requests and show the results. They
+ * return an exit code and have printed any error. */
 #ifndef FLORIN_CTL_SHARD_DUPLICATES_H
 #define FLORIN_CTL_SHARD_DUPLICATES_H
 
@@ -6,7 +16,8 @@
 
 ctl_command_fn ctl_shard_duplicates, ctl_shard_merge, ctl_shard_conflicts, ctl_shard_retract;
 
-/* The part of `verify` that concerns all shards, which are given as GET /v1/shards lists them. */
+/* The part of `verify` that concerns all shards together. Fails if a shard has diverged or was
+ * replaced, or if a duplicate or conflict is unresolved. `shards` is the list of GET /v1/shards. */
 int ctl_shard_verify_players(struct ctl *ctl, const json_t *shards);
 
 #endif

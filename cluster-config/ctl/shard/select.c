@@ -55,7 +55,8 @@ static bool is_sharded(struct ctl *ctl)
     return shard != NULL && shard[0] != '\0';
 }
 
-/* By the shard map, or else by asking. "" if it is unknown, as that of a new member is. */
+/* Returns an endpoint's shard, from the shard map or else by asking the endpoint. Returns "" if the
+ * shard is unknown, as that of a new member is. */
 static const char *shard_of_endpoint(struct ctl *ctl, const json_t *shards, unsigned endpoint)
 {
     for (size_t i = 0; i < json_array_size(shards); i++) {
@@ -72,8 +73,9 @@ static const char *shard_of_endpoint(struct ctl *ctl, const json_t *shards, unsi
     return shard == NULL ? "" : shard;
 }
 
-/* Drops the endpoints of other shards. Adds those in the shard map, unless one that is left is
- * known to be this shard's: an unknown one may be a stopped former member of another. */
+/* Drops the endpoints of other shards, and keeps those whose shard is unknown. If no remaining
+ * endpoint is known to be this shard's, adds the shard's endpoints from the shard map. An unknown
+ * endpoint is not enough, because it may be a stopped former member of another shard. */
 static void keep_endpoints(struct ctl *ctl, const json_t *shards, const json_t *shard)
 {
     const json_t *urls = json_object_get(shard, "endpoints");

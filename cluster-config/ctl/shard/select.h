@@ -5,7 +5,14 @@
 
 #include "cluster-config/ctl/cli/command.h"
 
-/* Runs a command. One that works on a single cluster sees only the endpoints of its shard. */
+/* Runs a command, and applies --shard:
+ *   - A command that addresses nodes, such as `cluster add` or `top`, sees only the endpoints of
+ *     the selected shard. In a sharded deployment it needs --shard, unless the next case applies.
+ *   - Without --shard, commands such as `cluster status` and `verify` run for each shard in turn.
+ *     The result is the first failure.
+ *   - Commands that read one ledger, such as `backup`, keep all endpoints, and name the shard in
+ *     their requests.
+ *   - A command that covers all shards refuses --shard. */
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args);
 
 /* CTL_UNKNOWN if a catalogue change's response lists a shard that has not applied it. */
