@@ -38,10 +38,10 @@ int access_check(const struct access *access, const char *principal, const char 
                            "%s is disabled. Ask the operator to enable it.", principal);
     }
     if (access->restricted && !is_listed(access, address)) {
-        return problem_set(
-            problem, PROBLEM_FORBIDDEN,
-            "The ip_allow policy of %s does not include this address. Ask the operator to add it.",
-            principal);
+        return problem_set(problem, PROBLEM_FORBIDDEN,
+                           "The ip_allow policy of %s does not include the address %s. Ask the "
+                           "operator to add it.",
+                           principal, address == NULL ? "of this request" : address);
     }
     if (access->rate_per_s > 0) {
         struct limiter_rule rule = {access->rate_per_s, SECOND_NS / (int64_t)access->rate_per_s};

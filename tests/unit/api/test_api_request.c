@@ -239,6 +239,7 @@ static void an_allow_list_sees_the_client(void **state)
     r->headers = "X-Forwarded-For: 192.0.2.7, 198.51.100.1";
     rig_get(r, "/v1/players/alice/balances");
     assert_problem(r, 403, "forbidden");
+    assert_non_null(strstr(rig_text(r, "detail"), "does not include the address 198.51.100.1."));
     r->headers = "X-Forwarded-For: 192.0.2.7\nX-Forwarded-For: 198.51.100.1";
     rig_get(r, "/v1/players/alice/balances");
     assert_problem(r, 403, "forbidden");
