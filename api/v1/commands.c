@@ -25,9 +25,19 @@
 #define ENDS_PAYMENT MAY(player, LONG_ID), MAY(gateway, ID), MAY(reason, REASON)
 #define TAKES_BACK   PAYMENT, NEEDS(original, LONG_ID), MAY(amount, AMOUNT), MAY(reason, REASON)
 
-/* Every body may have metadata. `type` comes last: it is there only in a batch. */
-#define FIELDS(...)                                                                                \
-    ((const struct field[]){__VA_ARGS__, MAY(metadata, METADATA), NEEDS(type, SKIP)})
+#define OF_OTHERS(name) FIELD(#name, FIELD_OF_OTHERS, type, false)
+
+/* What only an item of a batch has. A generated client has one class for all types of item, and may
+ * send null in the fields of the other types. The first field of a name counts, so these do not
+ * hide the item's own. */
+#define BATCH_ONLY                                                                                 \
+    NEEDS(type, SKIP), OF_OTHERS(currency), OF_OTHERS(amount), OF_OTHERS(round), OF_OTHERS(game),  \
+        OF_OTHERS(session), OF_OTHERS(dry_run), OF_OTHERS(bet), OF_OTHERS(kind),                   \
+        OF_OTHERS(original), OF_OTHERS(items), OF_OTHERS(close_round), OF_OTHERS(spins)
+#define N_BATCH_ONLY COUNT(((const struct field[]){BATCH_ONLY}))
+
+/* Every body may have metadata. The fields of a batch come last, so that they can be left out. */
+#define FIELDS(...) ((const struct field[]){__VA_ARGS__, MAY(metadata, METADATA), BATCH_ONLY})
 #define BODY(...)                                                                                  \
     {                                                                                              \
         FIELDS(__VA_ARGS__), COUNT(FIELDS(__VA_ARGS__))                                            \
@@ -128,11 +138,12 @@ int commands_read_money(const struct value *object, enum command_type type, bool
                         const struct caller *who, struct command *c, struct problem *problem)
 {
     const struct body *body = body_of(type, in_batch, who->role);
+    size_t n_fields = in_batch ? body->n : body->n - N_BATCH_ONLY;
 
     command_init(c);
     c->type = type;
     c->principal = slice_of(who->name);
-    if (fields_read(object, body->fields, body->n - !in_batch, c, problem) != 0) {
+    if (fields_read(object, body->fields, n_fields, c, problem) != 0) {
         return -1;
     }
     if (command_spec(type)->has_preview) {

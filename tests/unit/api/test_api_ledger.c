@@ -71,6 +71,28 @@ static void batches_answer_each_item(void **state)
     assert_problem(r, 400, "malformed");
 }
 
+/* A generated client has one class for every type of item. */
+static void an_item_ignores_only_null_in_a_field_of_another_type(void **state)
+{
+#define STAKE "\"player\":\"alice\",\"currency\":\"EUR\",\"amount\":\"1\""
+    struct rig *r = rig_of(state);
+
+    rig_deposit(r, "flat-d", "100");
+    r->key = "provider";
+    rig_post(r, "/v1/batches",
+             "{\"transactions\":["
+             "{\"type\":\"bet\",\"id\":\"flat-1\"," STAKE ",\"original\":null,\"items\":null},"
+             "{\"type\":\"bet\",\"id\":\"flat-2\"," STAKE ",\"original\":\"flat-1\"},"
+             "{\"type\":\"bet\",\"id\":\"flat-3\"," STAKE ",\"orginal\":null}]}");
+    assert_status(r, 200);
+    assert_string_equal(json_string_value(json_object_get(result(r, 0), "code")), "applied");
+    assert_string_equal(json_string_value(json_object_get(result(r, 1), "code")), "unknown_field");
+    assert_string_equal(json_string_value(json_object_get(result(r, 2), "code")), "unknown_field");
+    rig_post(r, "/v1/bets", "{\"id\":\"flat-4\"," STAKE ",\"original\":null}");
+    assert_problem(r, 400, "unknown_field");
+#undef STAKE
+}
+
 static void a_batch_has_at_most_8192(void **state)
 {
     struct rig *r = rig_of(state);
@@ -391,6 +413,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(batches_answer_each_item),
+        cmocka_unit_test(an_item_ignores_only_null_in_a_field_of_another_type),
         cmocka_unit_test(a_batch_has_at_most_8192),
         cmocka_unit_test(a_batch_counts_the_items_of_atomics),
         cmocka_unit_test(history_is_newest_first_in_pages),
