@@ -1,13 +1,17 @@
 # Florin's HTTP API. Every node serves this file at /openapi.yaml.
 # tests/unit/api/test_api_openapi.c compares it with the routes and fields of the server, and
-# tests/e2e/openapi.test.js validates it and runs a client generated from it.
+# tests/e2e/openapi/examples.test.js runs its examples.
 #
 # Quote descriptions inside {...}. State a body field's default in its description: client
-# generators treat a property with `default` as always present. Give each operation one tag, and each
-# integer a `format` or a `maximum`: without either, generators choose 32 bits.
+# generators treat a property with `default` as always present. Give each operation one tag.
 #
-# Make each optional list or map of a request `nullable`, or generators send it empty. In a response,
-# write `x-extensible-enum` for `enum`, and an open object with `x-florin-one-of` for `oneOf`.
+# Generators mistranslate much of OpenAPI, so this file keeps to a subset. In
+# tests/e2e/openapi/portable.test.js each rule has its reason, and `make clients-test` runs the
+# generators. The rules that come up most often:
+# - An optional field of a request is `nullable`, unless it is a plain string or an object.
+# - An integer has a `format` or a `maximum`.
+# - A response has `x-extensible-enum` for `enum`.
+# - A union is one flat object, with its forms under `x-florin-one-of`.
 openapi: 3.0.3
 info:
   title: Florin, a replicated wallet ledger
@@ -17,6 +21,17 @@ info:
     Any node serves any request. `x-florin-roles` lists the roles that may call an operation.
     A key with scopes also needs one of the operation's `x-florin-scopes`, unless that list is empty.
     A GET without the list needs `read`.
+
+    ## Authentication
+    A bearer key is sent as `Authorization: Bearer KEYID.SECRET`. An HMAC key signs each request
+    instead, and every operation that takes a bearer key also takes these three headers. A generated
+    client cannot sign by itself, so add the headers in a hook that sees the final request.
+
+    | Header | Value |
+    |---|---|
+    | `Florin-Key` | The key id. |
+    | `Florin-Timestamp` | Unix time in milliseconds, within 30 seconds of the node's clock. |
+    | `Florin-Signature` | `hex(HMAC-SHA256(secret, METHOD "\n" PATH_AND_QUERY "\n" UNIX_MS "\n" hex(SHA256(body))))`, over the exact bytes of the body. |
 
     ## Outcomes and retries
     - 2xx: the change is on disk on a majority of the nodes and has been applied.
@@ -55,9 +70,6 @@ servers:
   - {url: /, description: The node that served this document.}
 security:
   - bearer: []
-  - hmacKey: []
-    hmacTimestamp: []
-    hmacSignature: []
 tags:
   - {name: Play, description: "Bets, wins, rollbacks and rounds, as a game provider sends them."}
   - {name: Players, description: "Players, their balances and their history."}
@@ -86,12 +98,20 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Bet"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Bet"}
+            example: {id: bet-1, player: alice, currency: EUR, amount: "10", round: round-1, game: roulette,
+              session: "91e3aeef679ce0644e6d90ce"}
       responses:
         "200":
           description: The transaction. A retry with the same id returns the original result.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: bet-1, type: bet, player: alice, currency: EUR, amount: "10.00000", balance: "90.00000",
+                seq: 2, at: "2026-03-14T12:18:55.077Z", available: "90.00000", debt: "0.00000", replayed: false,
+                round: round-1, game: roulette, session: "91e3aeef679ce0644e6d90ce",
+                hash: baf7d8d4600d832102f90ea342bcb459560078364cfe68a0e0ebdda1fd6dbd5c}
         default: {$ref: "#/components/responses/Problem"}
   /v1/wins:
     post:
@@ -105,12 +125,20 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Win"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Win"}
+            example: {id: win-1, player: alice, currency: EUR, amount: "25", round: round-1, game: roulette,
+              bet: bet-1}
       responses:
         "200":
           description: The transaction. A retry with the same id returns the original result.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: win-1, type: win, player: alice, currency: EUR, amount: "25.00000",
+                balance: "115.00000", seq: 3, at: "2026-03-14T12:18:55.110Z", available: "115.00000",
+                debt: "0.00000", replayed: false, round: round-1, game: roulette, bet: bet-1,
+                hash: "2159f598dd66815491cdeb8a5add5853c09e46faee184525b754f42871ef813c"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/rollbacks:
     post:
@@ -127,12 +155,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Rollback"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Rollback"}
+            example: {id: rollback-3, player: alice, currency: EUR, original: bet-3}
       responses:
         "200":
           description: The transaction. A retry with the same id returns the original result.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: rollback-3, type: rollback, player: alice, currency: EUR, amount: "1.00000",
+                balance: "112.00000", seq: 9, at: "2026-03-14T12:18:55.169Z", available: "112.00000",
+                debt: "0.00000", replayed: false, original: bet-3,
+                hash: d30e06c769e1bda3338117971b0d74310fd31b614fed54dbf30ef7faedaaf828}
         default: {$ref: "#/components/responses/Problem"}
   /v1/transactions:
     post:
@@ -149,12 +184,24 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Atomic"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Atomic"}
+            example: {id: spin-2, player: alice, currency: EUR, round: round-2, items: [{type: bet, id: bet-2,
+              amount: "5"}, {type: win, id: win-2, amount: "2", bet: bet-2}]}
       responses:
         "200":
           description: One transaction per item, in order.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transactions"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transactions"}
+              example: {transactions: [{id: bet-2, type: bet, player: alice, currency: EUR, amount: "5.00000",
+                balance: "110.00000", seq: 5, at: "2026-03-14T12:18:55.138Z", available: "110.00000",
+                debt: "0.00000", replayed: false, round: round-2,
+                hash: "27d9582ec0dda6912be57ffc823dad6ae58fce2dd85a7cbe847a5f72a8d09a9a"}, {id: win-2, type: win,
+                player: alice, currency: EUR, amount: "2.00000", balance: "112.00000", seq: 6,
+                at: "2026-03-14T12:18:55.138Z", available: "112.00000", debt: "0.00000", replayed: false,
+                round: round-2, bet: bet-2,
+                hash: "6a084cf7ea1f5c3d1558251b691a87307f6b082f4bdb8ac2219903c0f428b5f3"}]}
         default: {$ref: "#/components/responses/Problem"}
   /v1/transactions/{id}:
     parameters:
@@ -195,12 +242,23 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Batch"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Batch"}
+            example: {transactions: [{type: bet, id: bet-3, player: alice, currency: EUR, amount: "1"}, {type: bet,
+              id: bet-4, player: alice, currency: EUR, amount: "500"}]}
       responses:
         "200":
           description: One result per transaction, in order, each with its own `status` and `code`.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/BatchResults"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchResults"}
+              example: {results: [{status: 200, code: applied, id: bet-3, type: bet, player: alice, currency: EUR,
+                amount: "1.00000", balance: "111.00000", seq: 7, at: "2026-03-14T12:18:55.162Z",
+                available: "111.00000", debt: "0.00000", replayed: false,
+                hash: ed88c1c29ea6990aebcc5e421614671ae2a402efee1e06518908d8878f3182e1}, {status: 422,
+                code: insufficient_funds, title: "The player has insufficient funds.",
+                detail: "Requested 500.00000, available 111.00000. A debit cannot exceed the available balance, which excludes holds and debt. Use a new id for another attempt.",
+                balance: "111.00000", available: "111.00000", debt: "0.00000", seq: 8}]}
         default: {$ref: "#/components/responses/Problem"}
   /v1/plays:
     post:
@@ -217,12 +275,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Play"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Play"}
+            example: {player: alice, currency: EUR, token: a-secret-token-of-this-session, round: round-5,
+              game: roulette, close_round: true, steps: [{type: bet, id: bet-5, amount: "4"}, {type: win, id: win-5,
+              amount: "12", bet: bet-5}]}
       responses:
         "200":
           description: The current balances, and one outcome per step, in order.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/PlayResult"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/PlayResult"}
+              example: {available: "120.00000", playable: "120.00000", steps: [{id: bet-5, outcome: applied,
+                seq: 10, replayed: false}, {id: win-5, outcome: applied, seq: 11, replayed: false}]}
         default: {$ref: "#/components/responses/Problem"}
   /v1/authenticate:
     post:
@@ -236,12 +301,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Authenticate"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Authenticate"}
+            example: {token: a-secret-token-of-this-session}
       responses:
         "200":
           description: The player, the balances and the session.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Authenticated"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Authenticated"}
+              example: {player: alice, currencies: [EUR], balances: [{currency: EUR, balance: "100.00000",
+                available: "100.00000", debt: "0.00000"}], session: {id: "91e3aeef679ce0644e6d90ce", player: alice,
+                provider: demo, game: roulette, opened_at: "2026-03-14T12:18:55.061Z",
+                expires_at: "2026-03-14T13:18:55.061Z", authenticated_at: "2026-03-14T12:18:55.070Z"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/rounds:
     get:
@@ -422,6 +494,7 @@ paths:
       - name: round
         in: path
         required: true
+        example: round-1
         description: The round id.
         schema: {$ref: "#/components/schemas/LongId"}
     post:
@@ -437,12 +510,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/RoundClose"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/RoundClose"}
+            example: {id: close-1, player: alice}
       responses:
         "200":
           description: The transaction. A retry with the same id returns the original result.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: close-1, type: round_close, player: alice, currency: EUR, amount: "0.00000",
+                balance: "115.00000", seq: 4, at: "2026-03-14T12:18:55.130Z", available: "115.00000",
+                debt: "0.00000", replayed: false, round: round-1,
+                hash: "3223345c3414081a9e2239d452884cdda041a07b322478a94efa6bbdae05d508"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/players:
     post:
@@ -454,12 +534,16 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/PlayerCreate"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/PlayerCreate"}
+            example: {id: alice, currencies: [EUR], time_zone: Europe/Malta}
       responses:
         "201":
           description: The new player.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/PlayerCreated"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/PlayerCreated"}
+              example: {id: alice, currencies: [EUR], time_zone: Europe/Malta}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listPlayers
@@ -484,6 +568,7 @@ paths:
       - name: player
         in: path
         required: true
+        example: alice
         description: The player id.
         schema: {$ref: "#/components/schemas/LongId"}
     get:
@@ -521,18 +606,25 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/PlayerUpdate"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/PlayerUpdate"}
+            example: {limits: [{kind: deposit, period: day, currency: EUR, amount: "200"}]}
       responses:
         "200":
           description: The updated player.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Player"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Player"}
+              example: {id: alice, status: active, created_at: "2026-03-14T12:18:55.045Z", has_password: false,
+                frozen: false, time_zone: Europe/Malta, currencies: [EUR], limits: [{kind: deposit, period: day,
+                currency: EUR, amount: "200.00000", used: "100.00000"}], unlimited_currencies: []}
         default: {$ref: "#/components/responses/Problem"}
   /v1/players/{player}/balances:
     parameters:
       - name: player
         in: path
         required: true
+        example: alice
         description: The player id.
         schema: {$ref: "#/components/schemas/LongId"}
     get:
@@ -547,7 +639,10 @@ paths:
         "200":
           description: One balance per currency.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Balances"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Balances"}
+              example: {player: alice, balances: [{currency: EUR, balance: "70.00000", available: "70.00000",
+                debt: "0.00000"}]}
         default: {$ref: "#/components/responses/Problem"}
   /v1/players/{player}/timeline:
     parameters:
@@ -701,7 +796,7 @@ paths:
         in the same time.
       x-florin-roles: []
       x-florin-scopes: [sessions]
-      security: [{}, {bearer: []}, {hmacKey: [], hmacTimestamp: [], hmacSignature: []}]
+      security: [{}, {bearer: []}]
       requestBody:
         required: true
         content:
@@ -779,16 +874,22 @@ paths:
         cannot set `ttl_s` or `reminder_s` (403).
       x-florin-roles: []
       x-florin-scopes: [sessions]
-      security: [{}, {bearer: []}, {hmacKey: [], hmacTimestamp: [], hmacSignature: []}]
+      security: [{}, {bearer: []}]
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/SessionOpen"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/SessionOpen"}
+            example: {player: alice, provider: demo, game: roulette, ttl_s: 3600}
       responses:
         "201":
           description: The session and its token. The token cannot be retrieved later.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/SessionToken"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/SessionToken"}
+              example: {id: "91e3aeef679ce0644e6d90ce", player: alice, provider: demo, game: roulette,
+                opened_at: "2026-03-14T12:18:55.061Z", expires_at: "2026-03-14T13:18:55.061Z",
+                token: a-secret-token-of-this-session}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listSessions
@@ -814,6 +915,7 @@ paths:
       - name: session
         in: path
         required: true
+        example: "91e3aeef679ce0644e6d90ce"
         description: The session id.
         schema: {$ref: "#/components/schemas/Id"}
     get:
@@ -839,7 +941,11 @@ paths:
         "200":
           description: The closed session. Later bets in it are rejected.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Session"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Session"}
+              example: {id: "91e3aeef679ce0644e6d90ce", player: alice, provider: demo, game: roulette,
+                opened_at: "2026-03-14T12:18:55.061Z", expires_at: "2026-03-14T13:18:55.061Z",
+                authenticated_at: "2026-03-14T12:18:55.070Z", closed_at: "2026-03-14T12:18:55.208Z"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/sessions/{session}/rotate:
     parameters:
@@ -877,12 +983,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Deposit"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Deposit"}
+            example: {id: deposit-1, player: alice, currency: EUR, amount: "100", gateway: bank}
       responses:
         "200":
           description: The transaction. A retry with the same id returns the original result.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: deposit-1, type: deposit, player: alice, currency: EUR, amount: "100.00000",
+                balance: "100.00000", seq: 1, at: "2026-03-14T12:18:55.053Z", available: "100.00000",
+                debt: "0.00000", replayed: false, gateway: bank,
+                hash: ba704a0e4dbcc725108fb8402f22e378212c82bc0e8f5e0332fd13aab2ae75aa}
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/chargebacks:
@@ -1161,12 +1274,19 @@ paths:
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/Withdrawal"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/Withdrawal"}
+            example: {id: withdrawal-1, player: alice, currency: EUR, amount: "50", gateway: bank}
       responses:
         "200":
           description: The hold. `amount` is zero, and `requested` is held until confirmation, cancellation or expiry.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: withdrawal-1, type: withdrawal, player: alice, currency: EUR, amount: "0.00000",
+                balance: "120.00000", seq: 12, at: "2026-03-14T12:18:55.214Z", available: "70.00000",
+                debt: "0.00000", replayed: false, gateway: bank,
+                hash: "80c14bd9c1aedc2bc47609273037cc2619231ddde6fd4df697cf7667afd2efb3", requested: "50.00000"}
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
     get:
@@ -1193,6 +1313,7 @@ paths:
       - name: id
         in: path
         required: true
+        example: withdrawal-1
         description: The withdrawal id.
         schema: {$ref: "#/components/schemas/LongId"}
     post:
@@ -1214,12 +1335,19 @@ paths:
       requestBody:
         required: false
         content:
-          application/json: {schema: {$ref: "#/components/schemas/WithdrawalConfirm"}}
+          application/json:
+            schema: {$ref: "#/components/schemas/WithdrawalConfirm"}
+            example: {amount: "50"}
       responses:
         "200":
           description: The debit. Any remainder of the hold is released.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Transaction"}
+              example: {id: "withdrawal-1:confirm", type: withdrawal_confirm, player: alice, currency: EUR,
+                amount: "50.00000", balance: "70.00000", seq: 13, at: "2026-03-14T12:18:55.222Z",
+                available: "70.00000", debt: "0.00000", replayed: false, original: withdrawal-1, gateway: bank,
+                hash: a08d2b4e0777217dad5eb585eb7398b7414743217901958addf954ddc8cf5e6c}
         "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/withdrawals/{id}/cancel:
@@ -3269,14 +3397,6 @@ paths:
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: "Authorization: Bearer KEYID.SECRET"}
-    hmacKey: {type: apiKey, in: header, name: Florin-Key, description: "The key id."}
-    hmacTimestamp: {type: apiKey, in: header, name: Florin-Timestamp, description: "Unix time in milliseconds, within 30 seconds of the node's clock."}
-    hmacSignature:
-      type: apiKey
-      in: header
-      name: Florin-Signature
-      description: |
-        hex(HMAC-SHA256(secret, METHOD "\n" PATH_AND_QUERY "\n" UNIX_MS "\n" hex(SHA256(body)))), over the exact bytes of the body.
   parameters:
     Consistency:
       name: consistency
@@ -3375,16 +3495,20 @@ components:
       example: "12.50"
     SignedAmount: {type: string, pattern: "^[-+]?((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$", example: "-0.75"}
     Moved:
-      allOf: [{$ref: "#/components/schemas/Amount"}]
+      type: string
+      pattern: "^((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$"
       description: The amount moved, or zero. It is unsigned, also for adjustments.
     DryRun:
       type: boolean
+      nullable: true
       description: Return the result without applying it. The response has `seq` 0 and no `hash`.
     Preview:
       type: boolean
+      nullable: true
       description: Change nothing, and return the call's refusal or its `effects`. Feature level 8.
     MaxWriteOff:
-      allOf: [{$ref: "#/components/schemas/Amount"}]
+      type: string
+      pattern: "^((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$"
       description: "If more would be written off in any currency, nothing happens, the response is 409 `stale`, and an approval stays pending. A retry does not compare it, and a request that waits for approval does not keep it. Feature level 8."
     Effect:
       type: object
@@ -3420,7 +3544,7 @@ components:
         game: {$ref: "#/components/schemas/LongId"}
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
-        kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
+        kind: {type: string, nullable: true, enum: [freespin], description: "A free spin may have a zero amount."}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     Win:
@@ -3437,7 +3561,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         bet: {$ref: "#/components/schemas/LongId"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     Rollback:
@@ -3463,7 +3587,7 @@ components:
         round: {$ref: "#/components/schemas/ForeignId"}
         game: {$ref: "#/components/schemas/ForeignId"}
         spins: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "The reference of a bonus's free spins."}
-        close_round: {type: boolean, description: "Requires `round`. A later bet opens the round again, unless staff have voided it."}
+        close_round: {type: boolean, nullable: true, description: "Requires `round`. A later bet opens the round again, unless staff have voided it."}
         steps: {type: array, maxItems: 64, items: {$ref: "#/components/schemas/PlayStep"}, description: "Empty only with `close_round`."}
     PlayStep:
       type: object
@@ -3473,7 +3597,7 @@ components:
         type: {type: string, enum: [bet, win, rollback]}
         id: {$ref: "#/components/schemas/ForeignId"}
         amount: {type: string, maxLength: 64, example: "12.50", description: "Required in a bet or win: a decimal, which may be zero. A win is rounded down to the currency's scale, and a bet must be exact."}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Of a win. A bet may be a `freespin`."}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin], description: "Of a win. A bet may be a `freespin`."}
         bet: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Of a win: its bet, which must have arrived."}
         original: {allOf: [{$ref: "#/components/schemas/ForeignId"}], description: "Required in a rollback: a bet, a win, or the provider's own rollback of a bet."}
     PlayResult:
@@ -3504,7 +3628,7 @@ components:
         amount: {$ref: "#/components/schemas/SignedAmount"}
         original: {$ref: "#/components/schemas/LongId"}
         bet: {$ref: "#/components/schemas/LongId"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin], description: "Default: win."}
     Atomic:
       type: object
       additionalProperties: false
@@ -3518,7 +3642,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
-        close_round: {type: boolean}
+        close_round: {type: boolean, nullable: true}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     Batch:
@@ -3532,21 +3656,33 @@ components:
           description: Each item of an atomic transaction counts towards the limit.
           items: {$ref: "#/components/schemas/BatchItem"}
     BatchItem:
-      description: The body of the single operation, plus `type`.
-      oneOf:
+      type: object
+      description: The body of the single operation, plus `type`. A field of another type must be absent or null.
+      additionalProperties: false
+      required: [type, id, player]
+      properties:
+        type: {type: string, enum: [bet, win, rollback, transaction, round_close]}
+        id: {$ref: "#/components/schemas/LongId"}
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Required, except in a `round_close`."}
+        amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Required in a `bet` or `win`."}
+        round: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Required in a `round_close`."}
+        game: {$ref: "#/components/schemas/LongId"}
+        session: {$ref: "#/components/schemas/Id"}
+        dry_run: {$ref: "#/components/schemas/DryRun"}
+        bet: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Of a `win`."}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin], description: "Of a `win`. A `bet` may be a `freespin`."}
+        original: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Required in a `rollback`."}
+        items: {type: array, nullable: true, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64, description: "Required in a `transaction`."}
+        close_round: {type: boolean, nullable: true, description: "Of a `transaction`."}
+        spins: {$ref: "#/components/schemas/Spins"}
+        metadata: {$ref: "#/components/schemas/NewMetadata"}
+      x-florin-one-of:
         - $ref: "#/components/schemas/BatchBet"
         - $ref: "#/components/schemas/BatchWin"
         - $ref: "#/components/schemas/BatchRollback"
         - $ref: "#/components/schemas/BatchAtomic"
         - $ref: "#/components/schemas/BatchRoundClose"
-      discriminator:
-        propertyName: type
-        mapping:
-          bet: "#/components/schemas/BatchBet"
-          win: "#/components/schemas/BatchWin"
-          rollback: "#/components/schemas/BatchRollback"
-          transaction: "#/components/schemas/BatchAtomic"
-          round_close: "#/components/schemas/BatchRoundClose"
     BatchBet:
       type: object
       additionalProperties: false
@@ -3561,7 +3697,7 @@ components:
         game: {$ref: "#/components/schemas/LongId"}
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
-        kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
+        kind: {type: string, nullable: true, enum: [freespin], description: "A free spin may have a zero amount."}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchWin:
@@ -3579,7 +3715,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         bet: {$ref: "#/components/schemas/LongId"}
-        kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin], description: "Default: win."}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchRollback:
@@ -3608,7 +3744,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
-        close_round: {type: boolean}
+        close_round: {type: boolean, nullable: true}
         spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     BatchRoundClose:
@@ -3670,26 +3806,26 @@ components:
         period: {type: string, enum: [day, week, month]}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {type: string, nullable: true, description: "Required unless `remove` is true. In a request without `clear`, null removes the limit too."}
-        remove: {type: boolean, description: "Removes the limit. Excludes an amount."}
-        set_by: {type: string, enum: [player, operator], description: "Each has its own limit, and the lower decides. Default: player. `operator` and the kind `net_deposit` need feature level 3."}
+        remove: {type: boolean, nullable: true, description: "Removes the limit. Excludes an amount."}
+        set_by: {type: string, nullable: true, enum: [player, operator], description: "Each has its own limit, and the lower decides. Default: player. `operator` and the kind `net_deposit` need feature level 3."}
     PlayerUpdate:
       type: object
       additionalProperties: false
       properties:
-        status: {type: string, enum: [active, blocked, self_excluded, closed]}
-        until: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
-        lapses: {type: boolean, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. Feature level 6. From level 7 it extends a self-exclusion from which the player could be back earlier. During any other it gets 409 `self_excluded`."}
+        status: {type: string, nullable: true, enum: [active, blocked, self_excluded, closed]}
+        until: {type: string, nullable: true, format: date-time, allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
+        lapses: {type: boolean, nullable: true, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. Feature level 6. From level 7 it extends a self-exclusion from which the player could be back earlier. During any other it gets 409 `self_excluded`."}
         same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Clearing it unlinks this account, and needs the scope `compliance` and a `reason`. Feature level 6."}
-        reminder_s: {type: integer, minimum: 0, maximum: 86400}
+        reminder_s: {type: integer, nullable: true, minimum: 0, maximum: 86400}
         limits: {type: array, nullable: true, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
         rule_set: {type: string, nullable: true, description: "A rule set's id. Clear it for none. What is looser applies only after the old `cooling_off_s`. Feature level 3."}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
         currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
-        frozen: {type: boolean}
-        withdrawals_locked: {type: boolean, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4. A lock that is set with the scope `compliance` is lifted only with it, or by a key without scopes."}
+        frozen: {type: boolean, nullable: true}
+        withdrawals_locked: {type: boolean, nullable: true, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4. A lock that is set with the scope `compliance` is lifted only with it, or by a key without scopes."}
         reason: {type: string, maxLength: 500, description: "Recorded in the audit log."}
-        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, enum: [rule_set, same_person_as, until]}, description: "The fields to clear. `until` makes this request's block or self-exclusion permanent. If `clear` is present, even as null, no null clears anything."}
+        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, x-extensible-enum: [rule_set, same_person_as, until]}, description: "The fields to clear. `until` makes this request's block or self-exclusion permanent. If `clear` is present, even as null, no null clears anything."}
     PasswordSet:
       type: object
       additionalProperties: false
@@ -3711,8 +3847,8 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         provider: {$ref: "#/components/schemas/Id"}
         game: {$ref: "#/components/schemas/LongId"}
-        ttl_s: {type: integer, minimum: 1, maximum: 2592000, description: "Default: 43200."}
-        reminder_s: {type: integer, minimum: 0, maximum: 86400}
+        ttl_s: {type: integer, nullable: true, minimum: 1, maximum: 2592000, description: "Default: 43200."}
+        reminder_s: {type: integer, nullable: true, minimum: 0, maximum: 86400}
         player_token: {type: string}
         currency: {$ref: "#/components/schemas/Id"}
     LaunchRequest:
@@ -3725,19 +3861,19 @@ components:
         game: {$ref: "#/components/schemas/LongId"}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
-        demo: {type: boolean, description: "Play money, without a session. Not for evolution."}
+        demo: {type: boolean, nullable: true, description: "Play money, without a session. Not for evolution."}
         language: {type: string, description: "Default: en.", example: pt-BR}
         country: {type: string, description: "Two letters. Required for hub88, evolution and qtech.", example: DE}
         ip: {type: string, description: "The player's address. Required for hub88 and evolution."}
-        device: {type: string, enum: [desktop, mobile], description: "Default: desktop."}
+        device: {type: string, nullable: true, enum: [desktop, mobile], description: "Default: desktop."}
         return_url: {type: string, maxLength: 2048, description: "The lobby."}
         deposit_url: {type: string, maxLength: 2048, description: "The cashier."}
         first_name: {type: string, maxLength: 200, description: "For evolution. Default: the player's id."}
         last_name: {type: string, maxLength: 200, description: "For evolution. Default: the player's id."}
         nickname: {type: string, maxLength: 200, description: "Other players may see it."}
         table: {type: string, maxLength: 2048, description: "An id from `/v1/tables`."}
-        ttl_s: {type: integer, minimum: 1, maximum: 2592000, description: "Of the session. Default: 43200."}
-        reminder_s: {type: integer, minimum: 0, maximum: 86400}
+        ttl_s: {type: integer, nullable: true, minimum: 1, maximum: 2592000, description: "Of the session. Default: 43200."}
+        reminder_s: {type: integer, nullable: true, minimum: 0, maximum: 86400}
     Launch:
       type: object
       required: [url]
@@ -3786,7 +3922,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        ttl_s: {type: integer, minimum: 1, maximum: 2592000}
+        ttl_s: {type: integer, nullable: true, minimum: 1, maximum: 2592000}
     Deposit:
       type: object
       additionalProperties: false
@@ -3810,9 +3946,9 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {$ref: "#/components/schemas/Id"}
-        expires_s: {type: integer, minimum: 1, maximum: 31536000, description: "Default: 604800, or no expiry if the player's rule set says so."}
-        no_expiry: {type: boolean, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
-        resent: {type: boolean, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
+        expires_s: {type: integer, nullable: true, minimum: 1, maximum: 31536000, description: "Default: 604800, or no expiry if the player's rule set says so."}
+        no_expiry: {type: boolean, nullable: true, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
+        resent: {type: boolean, nullable: true, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalConfirm:
@@ -3822,8 +3958,8 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
-        check_debt: {type: boolean, description: "Refuses the confirmation with 422 `player_in_debt` while the player has a debt in this currency. The refusal is not recorded, and the hold is kept. A replay, `paid` and resending after a restore skip the check. Feature level 7."}
-        paid: {type: boolean, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. With another amount than an earlier confirmation it gets 409 `idempotency_conflict`, and reconciliation shows the difference. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
+        check_debt: {type: boolean, nullable: true, description: "Refuses the confirmation with 422 `player_in_debt` while the player has a debt in this currency. The refusal is not recorded, and the hold is kept. A replay, `paid` and resending after a restore skip the check. Feature level 7."}
+        paid: {type: boolean, nullable: true, description: "The money has already left. It is booked even under a lock or freeze, or after the hold has ended; what the player has spent becomes debt. With another amount than an earlier confirmation it gets 409 `idempotency_conflict`, and reconciliation shows the difference. A person's key, which has scopes or an allowance, gets 403. Feature level 6."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalReturn:
@@ -3843,7 +3979,7 @@ components:
       properties:
         player: {$ref: "#/components/schemas/LongId"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
-        not_paid: {type: boolean, description: "States that the gateway has not paid, despite `confirmation_refused`. Needs a `reason`. Feature level 5."}
+        not_paid: {type: boolean, nullable: true, description: "States that the gateway has not paid, despite `confirmation_refused`. Needs a `reason`. Feature level 5."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     Metadata:
@@ -3899,7 +4035,7 @@ components:
       properties:
         provider: {$ref: "#/components/schemas/Id"}
         player: {$ref: "#/components/schemas/LongId"}
-        missing_win: {type: boolean, description: "It is the win that the settle of its round has paid in advance. That settle is voided in the same step. Feature level 6."}
+        missing_win: {type: boolean, nullable: true, description: "It is the win that the settle of its round has paid in advance. That settle is voided in the same step. Feature level 6."}
         if_seq: {allOf: [{$ref: "#/components/schemas/IfSeq"}], description: "Only with `missing_win`."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
@@ -3956,12 +4092,14 @@ components:
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     IfSeq:
       type: integer
+      nullable: true
       format: int64
       minimum: 1
       description: "The round's `last_seq` as the caller saw it. If the round has changed since, nothing happens and the response is 409 `stale`. Needs feature level 3."
     Provisional:
       description: "An amount of a provisional win. On a round with a standing settle, `provisional` is what no win has replaced. On a win, `replaces` is the part of `amount` that staff had already paid. On its rollback, `restores` is the part that the player keeps."
-      allOf: [{$ref: "#/components/schemas/Amount"}]
+      type: string
+      pattern: "^((0|[1-9][0-9]*)([.][0-9]{1,9}0*)?([Ee][-+][0-9]+)?|0[.][0-9]+[Ee][0-9]+)$"
     MaxWin:
       type: object
       required: [currency, amount]
@@ -3981,6 +4119,7 @@ components:
         (409 `already_settled`). A win that names no bet is always paid.
     Profile:
       type: string
+      nullable: true
       enum: [strict]
       description: |
         For a provider, selects `require_session`, settlement `checked`, no adjustments and shortfall
@@ -3991,7 +4130,7 @@ components:
       required: [code]
       properties:
         code: {type: string, pattern: "^[A-Za-z0-9._:-]{1,12}$"}
-        scale: {type: integer, minimum: 0, maximum: 9, description: "Default: 5."}
+        scale: {type: integer, nullable: true, minimum: 0, maximum: 9, description: "Default: 5."}
     PrincipalCreate:
       type: object
       additionalProperties: false
@@ -3999,18 +4138,18 @@ components:
       properties:
         id: {$ref: "#/components/schemas/Id"}
         ids_scope: {$ref: "#/components/schemas/IdsScope"}
-        disabled: {type: boolean}
+        disabled: {type: boolean, nullable: true}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
-        rate_per_s: {type: integer, minimum: 0, maximum: 1000000}
+        rate_per_s: {type: integer, nullable: true, minimum: 0, maximum: 1000000}
         ip_allow: {type: array, nullable: true, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
         currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
-        require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
+        require_session: {type: boolean, nullable: true, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
-        allow_adjust: {type: boolean, description: "Providers only. Default: true."}
-        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
-        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
+        allow_adjust: {type: boolean, nullable: true, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, nullable: true, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, nullable: true, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, nullable: true, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
-        shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
+        shared_ids: {type: boolean, nullable: true, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
         dialect: {$ref: "#/components/schemas/DialectChange"}
     IdsScope:
@@ -4026,18 +4165,18 @@ components:
       additionalProperties: false
       properties:
         ids_scope: {$ref: "#/components/schemas/IdsScope"}
-        disabled: {type: boolean}
+        disabled: {type: boolean, nullable: true}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
-        rate_per_s: {type: integer, minimum: 0, maximum: 1000000}
+        rate_per_s: {type: integer, nullable: true, minimum: 0, maximum: 1000000}
         ip_allow: {type: array, nullable: true, items: {type: string, example: "192.0.2.0/24"}, maxItems: 16}
         currencies: {type: array, nullable: true, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
-        require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
+        require_session: {type: boolean, nullable: true, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
-        allow_adjust: {type: boolean, description: "Providers only. Default: true."}
-        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
-        silent_losses: {type: boolean, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
+        allow_adjust: {type: boolean, nullable: true, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, nullable: true, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
+        silent_losses: {type: boolean, nullable: true, description: "Providers only; feature level 7. The provider sends nothing for a lost round, so reports count its rounds neither as stuck nor as open stakes. Default false, which responses leave out."}
         max_win: {type: array, nullable: true, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
-        shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
+        shared_ids: {type: boolean, nullable: true, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
         dialect: {$ref: "#/components/schemas/DialectChange"}
     Scopes:
@@ -4075,20 +4214,20 @@ components:
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
         secret: {type: string, minLength: 16, maxLength: 128, description: "Printable characters without spaces. At most 88 for an HMAC key."}
-        kind: {type: string, enum: [bearer, hmac], description: "Default: bearer."}
+        kind: {type: string, nullable: true, enum: [bearer, hmac], description: "Default: bearer."}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
-        service: {$ref: "#/components/schemas/ServiceKey"}
+        service: {type: boolean, nullable: true, allOf: [{$ref: "#/components/schemas/ServiceKey"}]}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     KeyUpdate:
       type: object
       additionalProperties: false
       properties:
-        disabled: {type: boolean}
+        disabled: {type: boolean, nullable: true}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
-        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, enum: [scopes, allowance, expires_at]}, description: "The restrictions to lift. If `clear` is present, even as null, no null lifts one."}
+        clear: {type: array, nullable: true, maxItems: 3, items: {type: string, x-extensible-enum: [scopes, allowance, expires_at]}, description: "The restrictions to lift. If `clear` is present, even as null, no null lifts one."}
     SignOnStart:
       type: object
       additionalProperties: false
@@ -4123,7 +4262,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        to: {type: integer, format: int64}
+        to: {type: integer, nullable: true, format: int64}
 
     LedgerPosition:
       type: object
@@ -4147,8 +4286,8 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owes, in place of a balance. Feature level 6."}
         time_zone: {type: string, description: "An IANA name. It applies only if the row creates the player."}
         usage: {$ref: "#/components/schemas/ImportedUsage"}
-        status: {type: string, enum: [active, blocked, self_excluded]}
-        until: {type: string, format: date-time, description: "Without it, the status is permanent."}
+        status: {type: string, nullable: true, enum: [active, blocked, self_excluded]}
+        until: {type: string, nullable: true, format: date-time, description: "Without it, the status is permanent."}
         segment: {$ref: "#/components/schemas/Segment"}
         rule_set: {$ref: "#/components/schemas/RuleSetId"}
         same_person_as: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "An existing player, or any row of this request. The rest of the row applies even if the link gets `shard_conflict` or `too_many_accounts`. Feature level 6. From level 7, a running self-exclusion is copied despite `too_many_accounts`."}
@@ -4189,12 +4328,12 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the old wallet booked. Optional in a rollback or a whole reversal."}
-        at: {type: string, format: date-time, description: "When the old wallet booked it. Undoing it later changes the use of limits only in periods that contain this time."}
+        at: {type: string, nullable: true, format: date-time, description: "When the old wallet booked it. Undoing it later changes the use of limits only in periods that contain this time."}
         provider: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a bet, win or rollback."}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of the other types. It must have `shared_ids`."}
         round: {type: string, maxLength: 1024}
         game: {type: string, maxLength: 1024}
-        kind: {type: string, enum: [win, jackpot, promo, freespin]}
+        kind: {type: string, nullable: true, enum: [win, jackpot, promo, freespin]}
         spins: {type: string, maxLength: 1024}
         bet: {type: string, maxLength: 1024, description: "The bet of a win."}
         original: {type: string, maxLength: 1024, description: "What a rollback, refund, chargeback or reversal undoes."}
@@ -4500,7 +4639,6 @@ components:
       type: object
       description: With the status 200, it has every field of the single operation's response. Otherwise it is a problem.
       required: [status, code]
-      additionalProperties: true
       properties:
         status: {type: integer, format: int32}
         code: {type: string, description: "`applied`, `tombstone` or an error code."}
@@ -4512,7 +4650,9 @@ components:
         seq: {type: integer, format: int64}
         replayed: {type: boolean}
         transactions: {type: array, items: {$ref: "#/components/schemas/Transaction"}}
+        title: {type: string}
         detail: {type: string}
+        item: {type: integer, format: int64, description: "Of a rejected atomic transaction: the zero-based index of the item that was rejected."}
       x-florin-one-of:
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transaction"}]
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transactions"}]
@@ -4552,9 +4692,9 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         wagering: {type: integer, minimum: 0, maximum: 200, description: "A multiple of the amount. 0 converts at once."}
         expires_s: {type: integer, minimum: 1, maximum: 31622400}
-        spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
-        counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
-        on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        spend: {type: string, nullable: true, enum: [cash_first, bonus_first], description: "Default: cash_first."}
+        counts: {type: string, nullable: true, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
+        on_withdrawal: {type: string, nullable: true, enum: [forfeit, keep], description: "Default: forfeit."}
         late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
@@ -4638,10 +4778,10 @@ components:
         amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Funds that the bonus begins with, as in a welcome offer. Feature level 5."}
         wagering: {type: integer, minimum: 1, maximum: 200, description: "A multiple of the amount and the wins."}
         max_conversion: {$ref: "#/components/schemas/Amount"}
-        expires_s: {type: integer, minimum: 3601, maximum: 31622400, description: "At least an hour more than that of the rounds. Default: a week more."}
-        spend: {type: string, enum: [cash_first, bonus_first]}
-        counts: {type: string, enum: [bonus, all]}
-        on_withdrawal: {type: string, enum: [forfeit, keep]}
+        expires_s: {type: integer, nullable: true, minimum: 3601, maximum: 31622400, description: "At least an hour more than that of the rounds. Default: a week more."}
+        spend: {type: string, nullable: true, enum: [cash_first, bonus_first]}
+        counts: {type: string, nullable: true, enum: [bonus, all]}
+        on_withdrawal: {type: string, nullable: true, enum: [forfeit, keep]}
         late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {$ref: "#/components/schemas/Amount"}
         weights: {$ref: "#/components/schemas/Id"}
@@ -4767,7 +4907,9 @@ components:
       x-extensible-enum: [pay, review]
       description: "`review` holds a free-spin win that arrives after the bonus has converted (feature level 5). The default, `pay`, is not shown."
     Spins:
-      allOf: [{$ref: "#/components/schemas/LongId"}]
+      type: string
+      minLength: 1
+      maxLength: 128
       description: "The `free_spins.reference` of a bonus. A win belongs to that bonus, whatever its state (feature level 4), and so does the settle of a bet (feature level 5). A retry does not compare it."
     BonusDeposit:
       type: object
@@ -5304,11 +5446,11 @@ components:
       required: [id]
       properties:
         id: {$ref: "#/components/schemas/RuleSetId"}
-        cooling_off_s: {type: integer, minimum: 0, maximum: 31622400, description: "The wait before a limit rises or goes. Default: 86400."}
-        confirm_increase: {type: boolean, description: "After the wait, a rise applies only when it is requested again."}
-        return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
-        withdrawals_no_expiry: {type: boolean, description: "A withdrawal without `expires_s` is held until it is confirmed or cancelled."}
-        max_wagering: {type: integer, minimum: 0, maximum: 200, description: "A bonus with a higher `wagering` gets 422 `wagering_too_high`."}
+        cooling_off_s: {type: integer, nullable: true, minimum: 0, maximum: 31622400, description: "The wait before a limit rises or goes. Default: 86400."}
+        confirm_increase: {type: boolean, nullable: true, description: "After the wait, a rise applies only when it is requested again."}
+        return_wait_s: {type: integer, nullable: true, format: int32, allOf: [{$ref: "#/components/schemas/ReturnWait"}]}
+        withdrawals_no_expiry: {type: boolean, nullable: true, description: "A withdrawal without `expires_s` is held until it is confirmed or cancelled."}
+        max_wagering: {type: integer, nullable: true, minimum: 0, maximum: 200, description: "A bonus with a higher `wagering` gets 422 `wagering_too_high`."}
         default_limits:
           type: array
           nullable: true
@@ -5411,28 +5553,29 @@ components:
         `name` and the credentials. Later, absent fields stay as they are and `name` cannot change.
       additionalProperties: false
       properties:
-        name: {type: string, enum: [adyen, beexar, evolution, hub88, qtech, slotegrator, stripe]}
+        name: {type: string, nullable: true, enum: [adyen, beexar, evolution, hub88, qtech, slotegrator, stripe]}
         secret: {type: string, maxLength: 256, description: "Stored encrypted and never returned."}
         public_key: {type: string, maxLength: 4096, description: "For hub88: an RSA key in PEM."}
         overlap_s:
           type: integer
+          nullable: true
           minimum: 0
           maximum: 2592000
           description: How long the previous credential stays valid. A day if a rotation omits it.
         merchant_id: {type: string, description: "For slotegrator, and for adyen the merchant account."}
-        deadline_ms: {type: integer, minimum: 100, maximum: 30000}
-        debit_free_bets: {type: boolean, description: "For hub88 and slotegrator."}
-        exact_refunds: {type: boolean, description: "For slotegrator."}
-        http_errors: {type: boolean, description: "For slotegrator."}
-        retry_any_amount: {type: boolean, description: "For qtech: a debit that repeats an id with another amount gets the first response. Its certification expects this."}
-        test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
-        game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
-        livemode: {type: boolean, description: "For stripe and adyen. If false, test-mode events count too."}
+        deadline_ms: {type: integer, nullable: true, minimum: 100, maximum: 30000}
+        debit_free_bets: {type: boolean, nullable: true, description: "For hub88 and slotegrator."}
+        exact_refunds: {type: boolean, nullable: true, description: "For slotegrator."}
+        http_errors: {type: boolean, nullable: true, description: "For slotegrator."}
+        retry_any_amount: {type: boolean, nullable: true, description: "For qtech: a debit that repeats an id with another amount gets the first response. Its certification expects this."}
+        test_sid_route: {type: boolean, nullable: true, description: "For evolution. Never enable it in production."}
+        game_wise_settlement: {type: boolean, nullable: true, description: "For evolution: one credit settles a round. Needs feature level 3."}
+        livemode: {type: boolean, nullable: true, description: "For stripe and adyen. If false, test-mode events count too."}
         launch_url: {type: string, maxLength: 512, description: "The provider's base URL: https, or http on loopback. Needs feature level 3. An empty string removes all launch settings."}
         launch_proxy: {type: string, maxLength: 512, description: "An HTTP proxy for the calls to this provider. An empty string removes it."}
-        launch_timeout_ms: {type: integer, minimum: 100, maximum: 30000, description: "Default: 10000."}
-        launch_concurrency: {type: integer, minimum: 1, maximum: 1024, description: "Requests that may wait for this provider on each node. Default: 32."}
-        games_refresh_s: {type: integer, minimum: 1, maximum: 604800, description: "Default: 3600."}
+        launch_timeout_ms: {type: integer, nullable: true, minimum: 100, maximum: 30000, description: "Default: 10000."}
+        launch_concurrency: {type: integer, nullable: true, minimum: 1, maximum: 1024, description: "Requests that may wait for this provider on each node. Default: 32."}
+        games_refresh_s: {type: integer, nullable: true, minimum: 1, maximum: 604800, description: "Default: 3600."}
         operator_id: {type: string, description: "For hub88's launches: digits."}
         casino_key: {type: string, maxLength: 128, description: "For evolution's launches."}
         casino_id: {type: string, maxLength: 128, description: "For beexar's launches."}
@@ -5754,7 +5897,7 @@ components:
       required: [id]
       properties:
         id: {$ref: "#/components/schemas/Id"}
-        kind: {type: string, enum: [note, check], description: "Default: `note`. A check marks the player in the reports thresholds and dormant."}
+        kind: {type: string, nullable: true, enum: [note, check], description: "Default: `note`. A check marks the player in the reports thresholds and dormant."}
         text: {type: string, description: "At most 4,000 bytes, with tabs and line ends. Only a check may have none."}
     Note:
       type: object
@@ -5801,13 +5944,13 @@ components:
         type: {type: string, example: transaction.bet}
         timestamp: {$ref: "#/components/schemas/Time"}
         segment: {$ref: "#/components/schemas/EventSegment"}
-        data: {type: object, additionalProperties: true}
+        data: {type: object, additionalProperties: {}}
       x-florin-one-of:
         - {$ref: "#/components/schemas/TransactionEvent"}
         - {$ref: "#/components/schemas/PlayerEvent"}
         - {$ref: "#/components/schemas/ApprovalEvent"}
         - {$ref: "#/components/schemas/WithdrawalEvent"}
-    EventSegment: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The segment of the event's player, if there is one."}
+    EventSegment: {type: string, pattern: "^[A-Za-z0-9._:-]{1,64}$", description: "The segment of the event's player, if there is one."}
     EventId: {type: string, pattern: "^evt_[0-9a-f]{32}$", description: "Unique across shards, and the same on every delivery and after a restore."}
     TransactionEvent:
       type: object
@@ -6105,13 +6248,13 @@ components:
         id: {$ref: "#/components/schemas/Id"}
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
         home_endpoints: {type: array, nullable: true, maxItems: 9, items: {type: string, maxLength: 128}}
-        weight: {$ref: "#/components/schemas/ShardWeight"}
+        weight: {type: integer, nullable: true, format: int32, allOf: [{$ref: "#/components/schemas/ShardWeight"}]}
     ShardUpdate:
       type: object
       additionalProperties: false
       properties:
         endpoints: {type: array, nullable: true, maxItems: 9, items: {type: string, maxLength: 128}}
-        weight: {$ref: "#/components/schemas/ShardWeight"}
+        weight: {type: integer, nullable: true, format: int32, allOf: [{$ref: "#/components/schemas/ShardWeight"}]}
     SecretBox:
       type: object
       required: [keys, nodes, undecryptable, consistent]
@@ -6323,7 +6466,7 @@ components:
             description: Has an amount, a payment, or both, as one of the entry's `choices`.
             properties:
               entry: {type: string}
-              payment: {type: string, enum: [same, other], description: Whether the entry and the owner's `report` are one payment.}
+              payment: {type: string, nullable: true, enum: [same, other], description: Whether the entry and the owner's `report` are one payment.}
               amount: {type: string, description: "What the player gets, in the entry's currency. Negative to take money, and 0 if the owner's outcome is right."}
         after: {type: string, description: The `next` of the previous response.}
     Upgrade:
@@ -6348,13 +6491,14 @@ components:
       type: object
       additionalProperties: false
       properties:
-        resend: {type: boolean, description: Enter the resend phase instead of opening.}
+        resend: {type: boolean, nullable: true, description: Enter the resend phase instead of opening.}
         waive:
           type: boolean
+          nullable: true
           description: |
             With `resend`: the next attempts of the transactions that are listed now may overdraw the
             balance, and skip the other checks that depend on their order.
-        force: {type: boolean, description: Open although transactions are unresolved. A win that is listed as `unknown_bonus` is then paid as cash.}
+        force: {type: boolean, nullable: true, description: Open although transactions are unresolved. A win that is listed as `unknown_bonus` is then paid as cash.}
     RejectedPage:
       type: object
       required: [unresolved, overflowed, transactions, next]
@@ -6521,12 +6665,8 @@ components:
               type: {type: string, x-extensible-enum: [text, seq, amount, count, percent]}
         rows:
           type: array
-          description: One member per column. Amounts and percentages are signed decimal strings.
-          items:
-            type: object
-            required: [currency]
-            properties: {currency: {type: string}}
-            additionalProperties: true
+          description: One member per column, of which `currency` is always one. Amounts and percentages are signed decimal strings.
+          items: {type: object, additionalProperties: {}}
         note: {type: string, description: Present when the period has no rows.}
         warnings:
           type: array

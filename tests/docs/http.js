@@ -34,7 +34,7 @@ function typeOf(schema, linked) {
   const values = schema.enum ?? schema['x-extensible-enum'];
   if (values) text = list(values);
   if (schema.items) text = `list of ${of(schema.items)}`;
-  if (schema.additionalProperties instanceof Object) text = `map of ${of(schema.additionalProperties)}`;
+  if (Object.keys(schema.additionalProperties ?? {}).length > 0) text = `map of ${of(schema.additionalProperties)}`;
   const pattern = schema.pattern && `matching ${code(schema.pattern)}`;
   return present([text, range(schema), pattern, schema.nullable && 'or null']).join(', ');
 }
@@ -77,6 +77,16 @@ function responseRows(responses, linked) {
     ]);
 }
 
+/** The request and the response of an operation that has an example. */
+function example({ title, parameters, requestBody, responses }) {
+  const of = (message) => message?.content?.['application/json']?.example;
+  const [status, response] = Object.entries(responses).find(([, each]) => of(each)) ?? [];
+  if (!response) return undefined;
+  const target = title.replace(/{\w+}/, () => parameters[0].example);
+  const block = (body) => body && `\`\`\`json\n${JSON.stringify(body, null, 2)}\n\`\`\``;
+  return present([`Example: ${code(target)}`, block(of(requestBody)), `The response is ${status}:`, block(of(response))]).join('\n\n');
+}
+
 function section(operation, linked) {
   const parameters = operation.parameters.map((p) =>
     fieldRow(p.name, p.required, p.schema, p.in === 'header' ? `A header. ${p.description}` : p.description, linked),
@@ -94,6 +104,7 @@ function section(operation, linked) {
     Object.keys(otherBodies).length > 0 && `Body: ${list(Object.keys(otherBodies))}.`,
     table(['Status', 'Response', 'Meaning'], responseRows(operation.responses, linked)),
     ...present(unnamed).map((schema) => fields('Response field', schema, linked)),
+    example(operation),
   ]).join('\n\n');
 }
 

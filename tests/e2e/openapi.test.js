@@ -9,6 +9,7 @@ import { Validator } from '@seriousme/openapi-schema-validator';
 import { errors } from '../docs/reference.js';
 import { ROOT, startCluster } from './support/cluster.js';
 import { Conformance } from './support/conformance.js';
+import { objects, reachable } from './support/specification.js';
 import { run, waitFor } from './support/util.js';
 
 const MODULES = join(ROOT, 'tests/node_modules');
@@ -19,12 +20,6 @@ const validator = new Validator();
 const validation = await validator.validate(document);
 const spec = validator.specification;
 after(() => cluster.stop());
-
-function* objects(value, path = '#') {
-  if (value === null || typeof value !== 'object') return;
-  yield [path, value];
-  for (const [key, child] of Object.entries(value)) yield* objects(child, `${path}/${key}`);
-}
 
 async function tool(name, ...args) {
   const result = await run(join(MODULES, '.bin', name), args, { cwd: cluster.dir });
@@ -52,14 +47,6 @@ test('every operation has one of the declared tags', () => {
   const names = spec.tags.map(({ name }) => name);
   for (const [path, { responses, tags }] of objects(spec.paths)) {
     if (responses) assert.ok(tags?.length === 1 && names.includes(tags[0]), `${path}: tags`);
-  }
-});
-
-test('no integer overflows in a generated client', () => {
-  for (const [path, { type, format, maximum }] of objects(spec)) {
-    if (type !== 'integer') continue;
-    const fits = path.endsWith('/status') || format === 'int64' || maximum < 2 ** 31;
-    assert.ok(fits, `${path}: add "format: int64"`);
   }
 });
 
@@ -97,45 +84,10 @@ test('the harness notices a response that differs from the description', async (
   assert.match(check({}, 202), /status/);
 });
 
-/** The objects at and behind `value`, through references. Generators ignore extensions. */
-function* reachable(value, path, seen = new Set()) {
-  for (const [at, object] of objects(value, path)) {
-    if (at.includes('/x-') || seen.has(object)) continue;
-    seen.add(object);
-    yield [at, object];
-    const [, , kind, name] = object.$ref?.split('/') ?? [];
-    if (kind) yield* reachable(spec.components[kind][name], name, seen);
-  }
-}
-const everything = (member) => [...objects(spec.paths)].map(([, object]) => object[member]);
-
-test('a later release can extend any response, and only a batch has a union', () => {
-  const paths = (member, isWrong) => [...reachable(everything(member))].filter(([, each]) => isWrong(each)).map(([path]) => path);
-  assert.deepEqual(paths('responses', (each) => each.enum || each.additionalProperties === false), [], 'use x-extensible-enum');
-  assert.deepEqual(paths('responses', ({ type, nullable }) => nullable && /array|object/.test(type)), ['Scopes', 'Allowance']);
-  assert.deepEqual([...objects(spec)].filter(([, each]) => (each.oneOf || each.anyOf) && !each.discriminator), []);
-});
-
-test('no two components share a name in Go, where oapi-codegen puts all in one package', () => {
-  const names = ['schemas', 'parameters', 'responses'].flatMap((kind) =>
-    Object.entries(spec.components[kind]).map(([name, each]) => each['x-go-name'] ?? name));
-  assert.deepEqual(names.filter((name, i) => names.indexOf(name) !== i), []);
-});
-
-test('every optional list or map of a request is nullable', () => {
-  for (const [path, { properties = {}, required = [] }] of reachable(everything('requestBody'))) {
-    for (const [name, field] of Object.entries(properties)) {
-      const schema = spec.components.schemas[(field.allOf?.[0] ?? field).$ref?.split('/').pop()] ?? field;
-      const isContainer = schema.items || schema.additionalProperties;
-      assert.ok(!isContainer || schema.nullable || required.includes(name), `${path}.${name}`);
-    }
-  }
-});
-
 test('every flag in a query may be written as PHP and Python write it', async () => {
   for (const [route, item] of Object.entries(spec.paths)) {
     for (const [method, { parameters, requestBody, 'x-florin-roles': roles }] of Object.entries(item)) {
-      for (const [, { name }] of [...reachable(parameters)].filter(([, { schema }]) => schema?.type === 'boolean')) {
+      for (const [, { name }] of [...reachable(spec, parameters)].filter(([, { schema }]) => schema?.type === 'boolean')) {
         const ask = async (value) => {
           const path = `${route.replace(/{\w+}/, 'ggr')}?${requestBody ? 'provider=demo&from=2024-01-01&to=2024-01-01&' : ''}${name}=${value}`;
           const { status, body } = await cluster.request(roles[0], method.toUpperCase(), path, requestBody && 'id,type,currency,amount,x\n');
@@ -145,14 +97,6 @@ test('every flag in a query may be written as PHP and Python write it', async ()
         assert.match(await ask('2'), new RegExp(`^400 .*${name}`));
       }
     }
-  }
-});
-
-test('batch items have the fields of the single operations', () => {
-  const { schemas } = spec.components;
-  for (const name of ['Bet', 'Win', 'Rollback', 'Atomic']) {
-    const { properties } = schemas[`Batch${name}`];
-    assert.deepEqual(properties, { ...schemas[name].properties, type: properties.type });
   }
 });
 

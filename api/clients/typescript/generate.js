@@ -5,21 +5,71 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import openapiTS, { astToString } from 'openapi-typescript';
 import { parse } from 'yaml';
 
-const CLEARED_BY_NULL = ['Scopes', 'Allowance'];
+/** The fields of a request in which null removes something. In all others it only means absent. */
+const CLEARED_BY_NULL = ['scopes', 'allowance', 'expires_at', 'rule_set', 'same_person_as', 'amount'];
 
 /**
- * @param {unknown} name
+ * Restores the unions and enums that the description keeps in extensions.
+ * @param {unknown} _name
  * @param {any} node any value of the description
  * @returns {unknown} its replacement
  */
-function exact(name, node) {
+function exact(_name, node) {
   if (node?.['x-florin-one-of']) return { description: node.description, oneOf: node['x-florin-one-of'] };
   if (node?.['x-extensible-enum']) node.enum = node['x-extensible-enum'];
-  if (['array', 'object'].includes(node?.type) && !CLEARED_BY_NULL.includes(String(name))) delete node.nullable;
-  // Released programs may read the amount as `string | null`.
-  if (name === 'LimitChange') node.required.push('amount');
   return node;
 }
 
 const description = parse(readFileSync('../../openapi.yaml', 'utf8'), exact);
+const { schemas } = description.components;
+
+/**
+ * @param {any} schema
+ * @returns {any} the schema that it refers to, or itself
+ */
+const resolve = (schema) => (schema.$ref ? schemas[schema.$ref.split('/').at(-1)] : schema);
+
+/**
+ * Removes `nullable` from the fields of a request, except where null has an effect.
+ * @param {any} reference
+ */
+function forbidNull(reference) {
+  const { properties = {}, items, oneOf = [] } = resolve(reference);
+  for (const [name, field] of Object.entries(properties)) {
+    if (!CLEARED_BY_NULL.includes(name)) delete resolve(field).nullable;
+    // Beside `allOf`, a type is there only because `nullable` needs one.
+    if (field.allOf) delete field.type;
+    forbidNull(field);
+  }
+  if (items) forbidNull(items);
+  oneOf.forEach(forbidNull);
+}
+
+for (const operation of Object.values(description.paths).flatMap(Object.values)) {
+  const body = operation.requestBody?.content['application/json'];
+  if (body) forbidNull(body.schema);
+}
+
+schemas.Report.properties.rows.items = {
+  type: 'object',
+  required: ['currency'],
+  properties: { currency: { type: 'string' } },
+  additionalProperties: true,
+};
+
+// Released programs may read a change's amount as `string | null`. So the named types require the
+// amount, and only the body of the route also takes a removal that has none.
+const { LimitChange, PlayerUpdate } = schemas;
+schemas.LimitRemoval = {
+  ...LimitChange,
+  required: [...LimitChange.required, 'remove'],
+  properties: { ...LimitChange.properties, amount: { type: 'null' }, remove: { type: 'boolean', enum: [true] } },
+};
+LimitChange.required.push('amount');
+const limits = { type: 'array', items: { oneOf: ['LimitChange', 'LimitRemoval'].map((name) => ({ $ref: `#/components/schemas/${name}` })) } };
+description.paths['/v1/players/{player}'].patch.requestBody.content['application/json'].schema = {
+  ...PlayerUpdate,
+  properties: { ...PlayerUpdate.properties, limits },
+};
+
 writeFileSync('src/schema.ts', astToString(await openapiTS(description)));

@@ -32,7 +32,18 @@ all.PrincipalUpdate.ip_allow satisfies string[] | undefined;
 all.LimitChange.amount satisfies string | null;
 await florin.post('/v1/rule-sets', { body: all.RuleSet });
 await florin.patch('/v1/keys/{id}', { path: { id: 'k' }, body: { scopes: null, allowance: null } });
+all.KeyUpdate.disabled satisfies boolean | undefined;
+all.PlayerUpdate.until satisfies string | undefined;
+all.Report.rows.map(({ currency, ggr }) => [currency satisfies string, ggr]);
 
+const limit = { kind: 'deposit', period: 'day', currency: 'EUR' } as const;
+await florin.patch('/v1/players/{player}', { path: { player: 'ann' }, body: all.PlayerUpdate });
+await florin.patch('/v1/players/{player}', { path: { player: 'ann' }, body: { limits: [{ ...limit, remove: true }] } });
+
+// @ts-expect-error: a change of a limit needs an amount or a removal
+await florin.patch('/v1/players/{player}', { path: { player: 'ann' }, body: { limits: [limit] } });
+// @ts-expect-error: a rollback needs its original
+await florin.post('/v1/batches', { body: { transactions: [{ type: 'rollback', id: 'r1', player: 'ann', currency: 'EUR' }] } });
 // @ts-expect-error: an amount is a string
 await florin.post('/v1/bets', { body: { ...body, amount: 1 } });
 // @ts-expect-error: a bet needs a body

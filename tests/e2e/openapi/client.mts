@@ -9,7 +9,7 @@ type BatchItem = components['schemas']['BatchItem'];
 const account = { player: 'alice', currency: 'EUR' };
 
 // @ts-expect-error: a rollback needs `original`.
-export const incomplete: BatchItem = { type: 'rollback', id: 'r0', ...account };
+export const incomplete: components['schemas']['BatchRollback'] = { type: 'rollback', id: 'r0', ...account };
 
 /** Returns each item's resulting balance or error code. */
 export async function placeBatch(baseUrl: string, key: string): Promise<string[]> {

@@ -2,12 +2,19 @@
 
 const emptyOf = ({ type, properties }) => (properties ? undefined : { array: [], object: {} }[type]);
 
+/** What a variable of this type holds in C# or Go before it is set. A plain string is null there. */
+function zeroOf({ type, format, enum: values }) {
+  if (format === 'date-time') return '0001-01-01T00:00:00+00:00';
+  return values?.[0] ?? { boolean: false, integer: 0 }[type];
+}
+
 /** What each kind of generator sends for an unset field. */
 export const WAYS = {
   'omitted': () => undefined,
   'null': () => null,
   'null if nullable': ({ nullable }) => (nullable ? null : undefined),
   'empty unless nullable': (field) => (field.nullable ? undefined : emptyOf(field)),
+  'zero unless nullable': (field) => (field.nullable ? undefined : zeroOf(field)),
 };
 
 export class Requests {
@@ -16,7 +23,7 @@ export class Requests {
   }
 
   #resolve(schema) {
-    if (schema.allOf) return this.#resolve(schema.allOf[0]);
+    if (schema.allOf) return { ...this.#resolve(schema.allOf[0]), ...(schema.nullable && { nullable: true }) };
     return schema.$ref ? this.#resolve(this.schemas[schema.$ref.split('/').pop()]) : schema;
   }
 
@@ -27,8 +34,8 @@ export class Requests {
   *variants(reference, samples, needs, path = '') {
     const schema = this.#resolve(reference);
     const lookUp = (table, at) => table[at.split('.').slice(-2).join('.')] ?? table[at.split('.').pop()];
-    if (schema.oneOf) {
-      for (const form of schema.oneOf) yield* this.variants(form, samples, needs, path);
+    if (schema['x-florin-one-of']) {
+      for (const form of schema['x-florin-one-of']) yield* this.variants(form, samples, needs, path);
     } else if (schema.items) {
       for (const [at, item] of this.variants(schema.items, samples, needs, path)) yield [at, [item]];
     } else if (schema.properties) {
@@ -48,9 +55,9 @@ export class Requests {
     }
   }
 
+  /** An item of a batch is one flat object, so it is also filled with the fields of the other types. */
   fill(reference, value, way) {
-    const { discriminator, items, properties } = this.#resolve(reference);
-    if (discriminator) return this.fill({ $ref: discriminator.mapping[value.type] }, value, way);
+    const { items, properties } = this.#resolve(reference);
     if (items) return value.map((item) => this.fill(items, item, way));
     if (!properties) return value;
     return Object.fromEntries(Object.entries(properties).map(([name, field]) =>

@@ -32,7 +32,7 @@ test('a generated client that validates serves a player', { skip }, async (t) =>
   const cluster = await startCluster({ nodes: 1, config: { request_timeout: '30s' } });
   t.after(() => cluster.stop());
   const sdk = await generate(cluster);
-  const as = (key) => ({ baseUrl: cluster.nodes[0].url, auth: ({ scheme }) => scheme && key, throwOnError: true });
+  const as = (key) => ({ baseUrl: cluster.nodes[0].url, auth: key, throwOnError: true });
   const [platform, provider] = [as(cluster.keys.platform), as(cluster.keys.provider)];
   const money = (id, amount) => ({ id, player: 'ann', currency: 'EUR', amount });
   const path = { player: 'ann' };

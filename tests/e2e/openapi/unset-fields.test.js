@@ -1,4 +1,4 @@
-// A field that the caller did not set changes nothing. Four equal deployments get every request of the
+// A field that the caller did not set changes nothing. Five equal deployments get every request of the
 // description, each filled in its own way. Their responses, ledgers and audit logs must stay equal.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';

@@ -25,7 +25,7 @@ function descriptionAsJson() {
 function close(node, schemas) {
   if (node === null || typeof node !== 'object') return;
   if (node['x-extensible-enum']) node.enum = node['x-extensible-enum'];
-  if (node['x-florin-one-of']) node.anyOf = node['x-florin-one-of'];
+  if (node['x-florin-one-of']) Object.assign(node, { anyOf: node['x-florin-one-of'], additionalProperties: true });
   if (node.allOf?.length > 1) {
     const parts = node.allOf.map((part) => schemas[part.$ref?.split('/').pop()] ?? part);
     node.properties = Object.assign({}, ...parts.map(({ properties }) => properties));
