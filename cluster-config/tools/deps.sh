@@ -76,6 +76,11 @@ want_group() {
     deployment) wanted+=(debootstrap apt-utils systemd-container iproute2 openssh-client ansible-core) ;;
     container) wanted+=(buildah docker-compose iproute2 jq python3-yaml) ;;
     kubernetes) wanted+=(iproute2 jq openssl python3) ;;
+    clients) # the toolchains of make clients-test, and the libraries that generated clients need
+        wanted+=(default-jdk-headless libjackson2-databind-java libjsr305-java
+            golang-go golang-golang-x-oauth2-dev php-cli php-guzzlehttp-guzzle php-mbstring
+            python3-urllib3 python3-dateutil python3-six python3-certifi)
+        ;;
     *) die "unknown group $1; want_group in cluster-config/tools/deps.sh has them" ;;
     esac
 }
