@@ -25,7 +25,9 @@ int divergence_check(struct machine *m, const uint8_t head[MACHINE_CHECK_BYTES],
         ours = r.hash;
     }
     if (seq <= m->state.seq && memcmp(ours, head + sizeof seq, HASH_BYTES) == 0) {
-        d->agreed_seq = seq > d->agreed_seq ? seq : d->agreed_seq;
+        if (seq > d->agreed_seq) {
+            d->agreed_seq = seq;
+        }
         return 0;
     }
     d->index = m->applied.index + 1;

@@ -156,7 +156,9 @@ void preview_decide(rule_fn *decide, rule_fn *execute, struct state *s, const st
         d->verdict = VERDICT_WRITES_OFF_MORE;
     } else if (c->dry_run) {
         *d = tried;
-        d->payload = verdict_is_success(d->verdict) ? encode_effects(s, &p) : d->payload;
+        if (verdict_is_success(d->verdict)) {
+            d->payload = encode_effects(s, &p);
+        }
     } else {
         decide(s, &unbounded, d);
     }

@@ -121,6 +121,8 @@ int saved_filter_write(struct machine *m, bool (*append)(void *context, const vo
         written = append(context, part, len + sizeof crc);
     }
     bytes_release(&buffer);
-    m->saved_filter.records = written ? h.records : m->saved_filter.records;
+    if (written) {
+        m->saved_filter.records = h.records;
+    }
     return written;
 }

@@ -78,7 +78,9 @@ static struct endpoint *find_endpoint(struct exchange *x)
 
     if (parameters_decode_id(slice_cut(&path, '/'), name) == 0) {
         found = endpoint_find(x, slice_of(name), &endpoint);
-        found = found != 0 ? found : read_latest(x, slice_of(name), &endpoint);
+        if (found == 0) {
+            found = read_latest(x, slice_of(name), &endpoint);
+        }
     }
     if (found == 1 && endpoint->dialect->role == role) {
         return endpoint;
@@ -179,7 +181,9 @@ static int check_latest_keys(struct exchange *x, struct request *r)
     if (read_latest(x, slice_of(r->endpoint->name), &latest) != 1) {
         /* Without a quorum, this node cannot tell whether the key has changed. It then reports the
          * retryable 503 instead of the mismatch. */
-        x->problem = x->problem.status == 503 ? x->problem : mismatch;
+        if (x->problem.status != 503) {
+            x->problem = mismatch;
+        }
         return -1;
     }
     endpoint_release(r->endpoint);

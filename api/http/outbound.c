@@ -32,7 +32,9 @@ enum url_class url_classify(const char *url)
         curl_url_set(parsed, CURLUPART_URL, url, CURLU_DISALLOW_USER) == CURLUE_OK &&
         curl_url_get(parsed, CURLUPART_HOST, &host, 0) == CURLUE_OK) {
         class = https ? URL_REMOTE : URL_INVALID;
-        class = is_loopback(host) ? URL_LOOPBACK : class;
+        if (is_loopback(host)) {
+            class = URL_LOOPBACK;
+        }
     }
     curl_free(host);
     curl_url_cleanup(parsed);
@@ -178,7 +180,9 @@ int outbound_send(struct outbound_client *client, const struct outbound_request 
     for (struct slice rest = request->headers; rest.len > 0;) {
         struct curl_slist *longer = curl_slist_append(headers, slice_cut(&rest, '\0').base);
 
-        headers = longer != NULL ? longer : headers;
+        if (longer != NULL) {
+            headers = longer;
+        }
     }
     CURLcode code = perform(client, &transfer, headers);
 

@@ -155,7 +155,9 @@ enum game_finding game_peers_search(const struct api *api, const struct game_sea
     for (struct slice rest = slice_of_bytes(&nodes); rest.len > 0 && best != GAMES_TAKEN;) {
         enum game_finding found = look_at(api, slice_cut(&rest, ' '), search, list, fetched_at_ms);
 
-        best = found > best ? found : best;
+        if (found > best) {
+            best = found;
+        }
     }
     bytes_release(&nodes);
     return best;

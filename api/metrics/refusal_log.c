@@ -143,7 +143,9 @@ static struct entry *entry_of(struct row *row, enum refusal_class class, struct 
         if (slice_equal(facts, (struct slice){(*slot)->facts, (*slot)->len})) {
             return *slot;
         }
-        oldest = (*slot)->order < (*oldest)->order ? slot : oldest;
+        if ((*slot)->order < (*oldest)->order) {
+            oldest = slot;
+        }
     }
     free(*oldest);
     *oldest = xcalloc(1, sizeof **oldest + facts.len);
@@ -165,7 +167,10 @@ void refusal_log_add(struct refusal_log *log, const struct refusal *r)
 
         e->order = ++log->order;
         e->at_ms = r->at_ms;
-        e->first_at_ms = e->count++ == 0 ? r->at_ms : e->first_at_ms;
+        if (e->count == 0) {
+            e->first_at_ms = r->at_ms;
+        }
+        e->count++;
         snprintf(e->request_id, sizeof e->request_id, "%.*s", (int)r->request_id.len,
                  r->request_id.base);
         snprintf(e->from, sizeof e->from, "%.*s", (int)r->from.len, r->from.base);

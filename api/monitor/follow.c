@@ -41,7 +41,9 @@ static const struct roster_node *owner_of(const struct roster *roster, struct sl
         if (list_has(node->urls, url)) {
             return node;
         }
-        former = former == NULL && list_has(node->former_urls, url) ? node : former;
+        if (former == NULL && list_has(node->former_urls, url)) {
+            former = node;
+        }
     }
     return former;
 }
@@ -217,9 +219,13 @@ static void add_members(struct plan *p, unsigned former_count)
             done = add_member(p, node);
             p->incomplete |= !done;
         }
-        first_pending = is_new && !done && id < first_pending ? id : first_pending;
+        if (is_new && !done && id < first_pending) {
+            first_pending = id;
+        }
     }
-    p->followed_id = first_pending <= p->followed_id ? first_pending - 1 : p->followed_id;
+    if (first_pending <= p->followed_id) {
+        p->followed_id = first_pending - 1;
+    }
 }
 
 static void make_plan(struct plan *p, struct slice listed)

@@ -50,7 +50,9 @@ static bool is_due(uint64_t *logged_us)
     uint64_t now_us = time_steady_us();
     bool due = *logged_us == 0 || now_us - *logged_us >= REPEAT_US;
 
-    *logged_us = due ? now_us : *logged_us;
+    if (due) {
+        *logged_us = now_us;
+    }
     return due;
 }
 

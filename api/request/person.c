@@ -71,7 +71,9 @@ static int join(struct exchange *x, const struct placement *rows, struct placeme
     const struct slice to = named < n ? groups[named].player : other;
 
     for (size_t j = 0; j < n; j++) {
-        groups[j].player = slice_equal(groups[j].player, from) ? to : groups[j].player;
+        if (slice_equal(groups[j].player, from)) {
+            groups[j].player = to;
+        }
     }
     return 0;
 }
@@ -96,7 +98,9 @@ int person_place_rows(struct exchange *x, const struct value *list)
         for (i = 0; i < list->n; i++) {
             rows[i].shard = groups[i].shard;
         }
-        rc = rc == 0 ? routing_place(x, rows, list->n) : rc;
+        if (rc == 0) {
+            rc = routing_place(x, rows, list->n);
+        }
     }
     free(rows);
     return rc;

@@ -206,7 +206,9 @@ static const struct value *native_body(const struct exchange *x, struct tree *st
     if (x->tree.root != NULL || x->body.len == 0 || x->body.len > REREAD_BYTES_MAX) {
         return x->tree.root;
     }
-    form = body_form(x->headers.content_type, &form) == 0 ? form : FORM_JSON;
+    if (body_form(x->headers.content_type, &form) != 0) {
+        form = FORM_JSON;
+    }
     body_parse(x->body, form, storage, &(struct problem){0});
     return storage->root;
 }

@@ -100,7 +100,9 @@ static int explain_terms(struct exchange *x, const struct command *grant, struct
     }
     int rc = explain(x, grant, grant->currency, terms.max_bet, problem);
 
-    rc = rc != 0 ? rc : explain(x, grant, grant->currency, terms.max_conversion, problem);
+    if (rc == 0) {
+        rc = explain(x, grant, grant->currency, terms.max_conversion, problem);
+    }
     if (rc == 0) {
         snprintf(problem->detail, sizeof problem->detail,
                  "The amount times wagering is too large for this currency. Lower one of them.");

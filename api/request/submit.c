@@ -34,7 +34,9 @@ static void name_staff(const struct exchange *x, struct command *c)
 {
     field_set fields = command_spec_fields(command_spec(c->type));
 
-    c->key = fields & BIT(KEY_KEY) ? slice_of(x->who.key) : c->key;
+    if (fields & BIT(KEY_KEY)) {
+        c->key = slice_of(x->who.key);
+    }
     c->staff = (fields & BIT(KEY_STAFF)) != 0;
 }
 

@@ -81,7 +81,9 @@ static int handle_metrics(struct exchange *x)
         }
     }
     x->content_type = "text/plain; version=0.0.4; charset=utf-8";
-    x->timeout_ms = x->timeout_ms < STATUS_TIMEOUT_MS ? x->timeout_ms : STATUS_TIMEOUT_MS;
+    if (x->timeout_ms > STATUS_TIMEOUT_MS) {
+        x->timeout_ms = STATUS_TIMEOUT_MS;
+    }
     metrics_write(x->api->metrics, labels, ask_status(x, &status) == 0 ? &status : NULL, x->out);
     metrics_write_health(sync->age_us != NULL ? sync->age_us(sync->impl) : status.sync_age_us,
                          gate_is_behind(x->api->gate, 0), x->out);

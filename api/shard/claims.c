@@ -57,13 +57,17 @@ static int enter(struct shard_call *call, struct inquiry *i, unsigned *shard)
         return -1;
     }
     for (unsigned other = SHARD_HOME + 1; other <= SHARDS_MAX; other++) {
-        page.shard = i->of[other].owner != SHARD_NONE ? other : page.shard;
+        if (i->of[other].owner != SHARD_NONE) {
+            page.shard = other;
+        }
     }
     claim_page_append(&payload, &page);
     claim_append(&payload, &i->claim);
     int rc = shard_send(call, SHARD_HOME, COMMAND_CLAIM, &payload, &reply);
 
-    *shard = reply.len == 1 ? reply.base[0] : *shard;
+    if (reply.len == 1) {
+        *shard = reply.base[0];
+    }
     bytes_release(&payload);
     bytes_release(&reply);
     return rc;

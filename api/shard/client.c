@@ -473,7 +473,9 @@ static unsigned list_endpoints(struct rpc_client *client, const struct rpc_call 
         return n;
     }
     for (unsigned i = 0; i < n; i++) {
-        probed = slice_equal(endpoints[i].url, call->probed) ? endpoints[i] : probed;
+        if (slice_equal(endpoints[i].url, call->probed)) {
+            probed = endpoints[i];
+        }
     }
     endpoints[0] = probed;
     return 1;
@@ -563,7 +565,9 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
         if (is_accepted(&a) && a.n_frames > 1) {
             return a.complete ? ROUND_DONE : ROUND_FAILED;
         }
-        round = a.status == RPC_NO_LEADER || a.left ? ROUND_AGAIN : round;
+        if (a.status == RPC_NO_LEADER || a.left) {
+            round = ROUND_AGAIN;
+        }
     }
     return round;
 }

@@ -59,7 +59,9 @@ static unsigned room_to_wait(struct shared_call *s, const struct shared_call *ow
     for (*open = NULL; s != NULL; s = s->next) {
         bool alike = s->kind == own->kind && s->call.topology == own->call.topology;
 
-        *open = alike && s->open ? s : *open;
+        if (alike && s->open) {
+            *open = s;
+        }
         calls += alike && !s->open;
         requests += alike && !s->open ? s->n : 0;
     }

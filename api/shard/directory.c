@@ -152,7 +152,9 @@ static unsigned draw_shard(const struct shard_call *call, uint64_t eligible, boo
 
         if (weight > 0 && !(healthy_only && rpc_client_suspects(call->shards->client, shard))) {
             total += weight;
-            chosen = randombytes_uniform(total) < weight ? shard : chosen;
+            if (randombytes_uniform(total) < weight) {
+                chosen = shard;
+            }
         }
     }
     return chosen;
@@ -214,8 +216,12 @@ static int propose(struct shard_call *call, uint64_t eligible, struct placement 
 
     if (p->shard == SHARD_NONE) {
         p->shard = draw_shard(call, eligible, true);
-        p->shard = p->shard != SHARD_NONE ? p->shard : draw_shard(call, eligible, false);
-        p->shard = p->shard != SHARD_NONE ? p->shard : SHARD_HOME;
+        if (p->shard == SHARD_NONE) {
+            p->shard = draw_shard(call, eligible, false);
+        }
+        if (p->shard == SHARD_NONE) {
+            p->shard = SHARD_HOME;
+        }
     }
     if (eligible & SHARD_BIT(p->shard)) {
         return 0;
@@ -280,7 +286,9 @@ int directory_place(struct shard_call *call, struct placement *players, size_t n
     for (size_t i = 0; rc == 0 && i < n; i++) {
         others |= players[i].shard != SHARD_HOME ? SHARD_BIT(players[i].shard) : 0;
     }
-    rc = others == 0 || call->repairing ? rc : fence_check_directory(call, others);
+    if (others != 0 && !call->repairing) {
+        rc = fence_check_directory(call, others);
+    }
     for (size_t i = 0; rc == 0 && i < n; i++) {
         placement_cache_put(call->shards->placements, call->topology->map.epoch, players[i]);
     }

@@ -75,7 +75,9 @@ int fence_raise(const struct shard_call *call, uint32_t epoch)
     advance(&call->shards->fenced_epoch, epoch);
     plain.authoritative = false;
     append_mark(call, epoch, &page);
-    rc = rc == 0 ? shard_send(&plain, SHARD_LOCAL, COMMAND_PLACE, &page, NULL) : rc;
+    if (rc == 0) {
+        rc = shard_send(&plain, SHARD_LOCAL, COMMAND_PLACE, &page, NULL);
+    }
     bytes_release(&page);
     return rc < 0 ? -1 : 0;
 }

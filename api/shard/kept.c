@@ -167,7 +167,9 @@ static int retry_page(const struct shard_call *call, unsigned keeper, enum ticke
         }
         q->seq = k.number;
     }
-    q->seq = in.left == 0 && n < q->limit ? 0 : q->seq;
+    if (in.left == 0 && n < q->limit) {
+        q->seq = 0;
+    }
     bytes_release(&page);
     return rc;
 }

@@ -59,7 +59,9 @@ static void *run(void *context)
         respond(e);
         pthread_mutex_lock(&d->lock);
         d->first = e->next;
-        d->end = d->first == NULL ? &d->first : d->end;
+        if (d->first == NULL) {
+            d->end = &d->first;
+        }
         d->n--;
         free(e);
     }

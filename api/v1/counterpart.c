@@ -17,7 +17,9 @@ struct slice counterpart_name_for(const struct caller *reader, struct slice name
 /* A field that is absent stays absent. */
 static void replace(struct slice *field, const char *text)
 {
-    *field = field->len > 0 ? slice_of(text) : *field;
+    if (field->len > 0) {
+        *field = slice_of(text);
+    }
 }
 
 const struct record *counterpart_record_for(const struct caller *reader, const struct record *r,

@@ -82,7 +82,9 @@ static int visit_step(struct listing *l, struct list_step *step, const uint8_t *
         if (decode(l->query.list.kind, &listed, &body, &fault) != 0) {
             break;
         }
-        l->x->shard = origins != NULL ? origins[n] : l->x->shard;
+        if (origins != NULL) {
+            l->x->shard = origins[n];
+        }
         visit(l, &listed);
     }
     if (rc != 0) {

@@ -56,7 +56,9 @@ int handle_log(struct exchange *x)
     if (request.archived > request.after) {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "archived: must not exceed `after`");
     }
-    request.stored = request.stored < request.after ? request.stored : request.after;
+    if (request.stored > request.after) {
+        request.stored = request.after;
+    }
     if (x->api->log_feed.read == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }

@@ -43,7 +43,9 @@ static struct slice merge_items(struct merge *m, struct bytes *items, struct byt
     struct slice examined = slice_of(""), last = examined;
 
     for (const struct source_list *list = m->lists; list <= m->lists + SHARDS_MAX; list++) {
-        examined = precedes(list->step.cursor, examined) ? list->step.cursor : examined;
+        if (precedes(list->step.cursor, examined)) {
+            examined = list->step.cursor;
+        }
     }
     for (uint32_t n = 0;; n++) {
         struct source_list *first = NULL;

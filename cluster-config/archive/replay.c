@@ -138,7 +138,9 @@ int replay_open(struct replay *r, const struct archive_target *target,
     const char *parent = target->work_dir != NULL ? target->work_dir : getenv("TMPDIR");
 
     *r = (struct replay){.target = target, .base = *base};
-    parent = parent == NULL || parent[0] == '\0' ? "/var/tmp" : parent;
+    if (parent == NULL || parent[0] == '\0') {
+        parent = "/var/tmp";
+    }
     if (mkdtemp(archive_path(r->directory, "%.3000s/florin-replay.XXXXXX", parent)) == NULL) {
         r->directory[0] = '\0';
         return fault_set(fault, "cannot create a directory in %s: %s; set TMPDIR", parent,

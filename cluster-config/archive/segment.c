@@ -39,7 +39,9 @@ static int check_pages(struct cursor pages, const struct archive_file *file, str
         if (first > 0 && page.after != last) {
             return fault_set(fault, "its entries are out of order after entry %" PRIu64, last);
         }
-        first = first > 0 ? first : page.after + 1;
+        if (first == 0) {
+            first = page.after + 1;
+        }
         last = page.after + page.count;
     }
     if (first != file->first || last != file->last) {

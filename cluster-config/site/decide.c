@@ -79,7 +79,9 @@ static node_set latest(const struct site_group *g, node_set nodes)
 
     each_node(n, nodes)
     {
-        best = ends_later(&g->nodes[n], &g->nodes[set_first(best)]) ? NODE_BIT(n) : best;
+        if (ends_later(&g->nodes[n], &g->nodes[set_first(best)])) {
+            best = NODE_BIT(n);
+        }
     }
     return best;
 }
@@ -282,7 +284,9 @@ static node_set choose_lead(const struct view *v, struct site_move *m)
         continuing |= only_if(g->nodes[n].first_index <= own->last_index, NODE_BIT(n));
     }
     m->source = latest(g, ahead & continuing & ~g->fenced);
-    own = m->source != 0 ? &g->nodes[set_first(m->source)] : own;
+    if (m->source != 0) {
+        own = &g->nodes[set_first(m->source)];
+    }
     each_node(n, ahead)
     {
         m->unsaved |= only_if(ends_later(&g->nodes[n], own), NODE_BIT(n));
@@ -396,7 +400,9 @@ static void include(struct site_plan *plan, const struct site_move *m)
         (plan->refusal == REFUSAL_NONE || m->refusal < plan->refusal)) {
         plan->refusal = m->refusal;
     }
-    plan->step = m->step < plan->step ? m->step : plan->step;
+    if (m->step < plan->step) {
+        plan->step = m->step;
+    }
 }
 
 void site_decide(const struct site *site, struct site_plan *plan)

@@ -39,7 +39,9 @@ struct host {
 static bool goes_on(const struct host *h, bool moved, uint64_t *moved_us)
 {
     fputs(moved && h->beats ? HOST_BEAT : "", stderr);
-    *moved_us = moved ? monotonic_us() : *moved_us;
+    if (moved) {
+        *moved_us = monotonic_us();
+    }
     return monotonic_us() - *moved_us < h->idle_s * 1000000;
 }
 
@@ -103,7 +105,9 @@ static int open_host(struct host *h, bool changes)
         return fault_set(h->fault, "cannot sync the directory of %s: %s", path, strerror(errno));
     }
     h->marks = json_loadfd(h->fd, JSON_DISABLE_EOF_CHECK, NULL);
-    h->marks = h->marks != NULL ? h->marks : json_object();
+    if (h->marks == NULL) {
+        h->marks = json_object();
+    }
     return 0;
 }
 
@@ -180,7 +184,9 @@ static json_t *public_url(const struct florin_config *c, const json_t *members)
 
     json_array_foreach(members, i, member)
     {
-        peer = number_at(member, "id") == c->node_id ? text_at(member, "address") : peer;
+        if (number_at(member, "id") == c->node_id) {
+            peer = text_at(member, "address");
+        }
     }
     if (c->advertise_url[0] != '\0') {
         return json_string(c->advertise_url);
@@ -281,8 +287,12 @@ static int await(const struct host *h, const char *path, const char *key)
         json_t *status = key == NULL ? NULL : ask_node(h, "/v1/cluster", key, h->fault);
         bool moved = applied < goal && number_at(status, "applied_index") > applied;
 
-        applied = moved ? number_at(status, "applied_index") : applied;
-        goal = goal != 0 ? goal : number_at(status, "last_index");
+        if (moved) {
+            applied = number_at(status, "applied_index");
+        }
+        if (goal == 0) {
+            goal = number_at(status, "last_index");
+        }
         json_decref(status);
         if (!goes_on(h, moved, &moved_us) ||
             as_root(h, WORDS("systemctl", "is-active", "--quiet", "florind")) != 0) {

@@ -71,7 +71,9 @@ struct remote *remote_get(struct remotes *remotes, const char *login)
 static const char *user_of(const struct remotes *remotes, const struct remote *host)
 {
     for (size_t i = 0; host->user[0] == '\0' && !host->named && i < remotes->n; i++) {
-        host = remotes->all[i]->named ? remotes->all[i] : host;
+        if (remotes->all[i]->named) {
+            host = remotes->all[i];
+        }
     }
     return host->user;
 }
@@ -105,7 +107,9 @@ static void start(const struct remotes *remotes, struct job *job, bool probes)
         snprintf(alive, sizeof alive, "-oServerAliveInterval=%u", brief_s(remotes));
         words_add(&w, WORDS("ssh", "-oBatchMode=yes", connect, alive,
                             probes ? "-oLogLevel=DEBUG1" : NULL));
-        user = user[0] == '\0' ? "root" : user;
+        if (user[0] == '\0') {
+            user = "root";
+        }
     }
     snprintf(login, sizeof login, "%s%s%s", user, user[0] == '\0' ? "" : "@", host->name);
     bool sudo = !probes && user[0] != '\0' && strcmp(user, "root") != 0;

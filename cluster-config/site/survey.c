@@ -110,7 +110,9 @@ static void place_hosts(struct reading *r)
         if (host->named && *placed != NULL && (*placed)->named) {
             r->failed = fault_set(r->fault, "%s names a node a second time", host->name);
         }
-        *placed = *placed == NULL || host->named ? host : *placed;
+        if (*placed == NULL || host->named) {
+            *placed = host;
+        }
         r->group->named |= (node_set)host->named << n;
     }
 }

@@ -68,7 +68,9 @@ void driver_take_read_frame(struct driver *d, uint64_t peer, struct slice frame)
         for (unsigned i = 0; i < d->raft.configuration.n; i++) {
             struct read_peer *p = read_peer(d, i);
 
-            p->echoed = p->id == peer ? MAX(p->echoed, number) : p->echoed;
+            if (p->id == peer) {
+                p->echoed = MAX(p->echoed, number);
+            }
         }
     }
 }

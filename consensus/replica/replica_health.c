@@ -95,7 +95,9 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
 
         s->members[i].round_trip_us =
             word != NULL && s->members[i].connected ? word->round_trip_us : 0;
-        s->archived_ms = health.archived_ms > s->archived_ms ? health.archived_ms : s->archived_ms;
+        if (health.archived_ms > s->archived_ms) {
+            s->archived_ms = health.archived_ms;
+        }
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;
         s->members[i].books_in_order = health.books_in_order && s->members[i].connected;

@@ -178,7 +178,9 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
         if (found < 0) {
             return -1;
         }
-        *id = found == 1 ? reversed.original : *id;
+        if (found == 1) {
+            *id = reversed.original;
+        }
     }
     /* The deposit that assigns an unallocated payment brings no new money. */
     bool assigned = run->request->form != NULL && strip_staff_suffix(id, "assign");

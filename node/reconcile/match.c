@@ -109,7 +109,9 @@ static int pair(struct run *run, struct side *file, struct side *ledger)
     }
     if (file->item.type != ITEM_ROUND) {
         file->item.amounts = amounts_against(run, &file->item, &ledger->item);
-        file->inside = file->in_period ? file->item.amounts : file->inside;
+        if (file->in_period) {
+            file->inside = file->item.amounts;
+        }
     }
     c.mismatches |= ledger->item.paid_twice ? DIFFERS_SETTLE : 0;
     if (c.mismatches == 0) {

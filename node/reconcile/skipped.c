@@ -27,7 +27,9 @@ void skipped_add(struct run *run, struct slice category, const struct item *row)
     char name[TYPE_ALIAS_MAX + 1];
 
     category.len = (size_t)csv_excerpt(category, TYPE_ALIAS_MAX);
-    category = utf8_printable(category) ? category : slice_of("(unreadable)");
+    if (!utf8_printable(category)) {
+        category = slice_of("(unreadable)");
+    }
     snprintf(name, sizeof name, "%.*s", (int)category.len, category.base);
     struct skipped *g = group_of(run, name, row->no_amount ? "" : row->currency);
 

@@ -297,7 +297,9 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
         return csv_cell_error(t, s->columns[COLUMN_PLAYER], fault,
                               "is not an id; expected " LONG_ID_RULE);
     }
-    currency = currency.len > 0 ? currency : slice_of(s->settings.currency);
+    if (currency.len == 0) {
+        currency = slice_of(s->settings.currency);
+    }
     if (!id_valid(currency)) {
         return csv_cell_error(t, s->columns[COLUMN_CURRENCY], fault,
                               "is not a currency code such as EUR");
@@ -393,7 +395,9 @@ static void read_skipped(struct statement *s, struct item *item)
     struct slice currency = text(s, COLUMN_CURRENCY), none = slice_of("");
     struct fault ignored;
 
-    currency = currency.len > 0 ? currency : slice_of(s->settings.currency);
+    if (currency.len == 0) {
+        currency = slice_of(s->settings.currency);
+    }
     item_set_names(item, none, none, id_valid(currency) ? currency : none);
     item->no_amount = read_amounts(s, item, &ignored) != 0;
     s->skipped_as = text(s, COLUMN_TYPE);

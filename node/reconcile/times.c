@@ -87,7 +87,11 @@ int statement_read_time(struct statement *s, struct item *item, struct fault *fa
     if (to_unix_ms(s, date, &item->time_ms, fault) != 0) {
         return -1;
     }
-    s->first_ms = item->time_ms < s->first_ms ? item->time_ms : s->first_ms;
-    s->last_ms = item->time_ms > s->last_ms ? item->time_ms : s->last_ms;
+    if (item->time_ms < s->first_ms) {
+        s->first_ms = item->time_ms;
+    }
+    if (item->time_ms > s->last_ms) {
+        s->last_ms = item->time_ms;
+    }
     return 0;
 }

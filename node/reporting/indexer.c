@@ -421,7 +421,9 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     track_round(&effect, entry->context.in_bets_round);
     track_stake(&effect, entry->context.stake);
     track_stake(&effect, entry->context.closes);
-    position->first_ms = position->seq == 0 ? at_ms : position->first_ms;
+    if (position->seq == 0) {
+        position->first_ms = at_ms;
+    }
     position->last_ms = at_ms;
     position->seq = r->seq;
     memcpy(position->hash, r->hash, HASH_BYTES);

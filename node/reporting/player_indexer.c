@@ -72,7 +72,9 @@ int player_indexer_add(struct database *db, struct feed_source *source, uint64_t
     struct page page = {source, *database_position(db), .last = last};
     int rc = feed_source_view(source, read_page, &page, fault);
 
-    rc = rc == 0 ? read_page(NULL, &page, fault) : rc;
+    if (rc == 0) {
+        rc = read_page(NULL, &page, fault);
+    }
     if (page.foreign) {
         database_invalidate(db, "built from a different audit log");
     }

@@ -138,8 +138,12 @@ static void continue_at(const struct report_query *query, struct slice after,
     if (time_parse(report_cursor_key(slice_of_bytes(&cursor), BY_AT), &at_ms) == 0 &&
         slice_number(report_cursor_key(slice_of_bytes(&cursor), BY_SEQ), &seq) == 0 &&
         seq <= INT64_MAX && (int64_t)at_ms >= range->from_ms && (int64_t)at_ms < range->end_ms) {
-        range->from_ms = query->newest_first ? range->from_ms : (int64_t)at_ms;
-        range->end_ms = query->newest_first ? (int64_t)at_ms + 1 : range->end_ms;
+        if (!query->newest_first) {
+            range->from_ms = (int64_t)at_ms;
+        }
+        if (query->newest_first) {
+            range->end_ms = (int64_t)at_ms + 1;
+        }
         range->first_seq = seq;
     }
     bytes_release(&cursor);

@@ -149,7 +149,9 @@ static bool add_entry(void *context, const struct feed_entry *entry)
     if (r->verdict != VERDICT_APPLIED || r->imported || (is_marker && r->n_postings == 0)) {
         return true;
     }
-    wallet = wallet != NULL ? wallet : &unused;
+    if (wallet == NULL) {
+        wallet = &unused;
+    }
     add_expiries_after(s, wallet, entry->context.effective_ms);
     wallet->figures.of[SUM_BALANCE] = r->balance_minor;
     wallet->figures.of[SUM_DEBT] = r->debt_minor;

@@ -209,7 +209,9 @@ static int find_converted(const struct player_scan *scan, struct series *first,
     }
     finding->mark = "no";
     for (series_scan_named(scan->db, SERIES_PLAYER, first->key.name); next_currency(scan, &own);) {
-        finding->mark = own.totals.of[SUM_MIGRATIONS] != 0 ? "yes" : finding->mark;
+        if (own.totals.of[SUM_MIGRATIONS] != 0) {
+            finding->mark = "yes";
+        }
         read_changes(scan, &own, range.first - range.span, &changes);
     }
     merge_changes(&changes);

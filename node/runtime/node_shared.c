@@ -106,7 +106,9 @@ int node_checkpoint_now(struct node *n, struct fault *fault)
     }
     if (rv == 0 && machine_checkpoint_begin(n->machine)) {
         rv = machine_checkpoint_write(n->machine, fault);
-        rv = rv == 0 ? machine_checkpoint_end(n->machine, &index, fault) : rv;
+        if (rv == 0) {
+            rv = machine_checkpoint_end(n->machine, &index, fault);
+        }
     }
     return rv;
 }

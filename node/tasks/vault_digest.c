@@ -79,7 +79,9 @@ enum vault_result vault_digest(void *impl, uint64_t index, struct table_digest d
     result =
         machine_view(machine, &c.view, fault) != 0 ? VAULT_BROKEN : digest_view(&c, index, digests);
     machine_close(c.view);
-    result = vault_asked_to_leave(v) ? VAULT_AWAY : result;
+    if (vault_asked_to_leave(v)) {
+        result = VAULT_AWAY;
+    }
     vault_leave(v, &v->digesting);
     return result;
 }

@@ -53,7 +53,9 @@ static void append_character(struct bytes *out, const char *at)
         (g_unichar_get_script(c) == G_UNICODE_SCRIPT_LATIN || g_unichar_ispunct(c))) {
         size_t len = transliterate(character, ascii);
 
-        character = len > 0 ? (struct slice){ascii, len} : character;
+        if (len > 0) {
+            character = (struct slice){ascii, len};
+        }
     }
     for (size_t i = 0; i < character.len; i++) {
         if (character.base[i] != '\'' && character.base[i] != '`') {

@@ -37,7 +37,9 @@ int query_claim(struct state *s, const struct query *q, struct bytes *out, struc
             return -1;
         }
         status.unswept |= listed && sweep.seq == SWEEP_DONE ? 0 : SHARD_BIT(other);
-        status.sweep = other == q->seq ? sweep : status.sweep;
+        if (other == q->seq) {
+            status.sweep = sweep;
+        }
     }
     claim_status_append(out, &status);
     return 0;
@@ -93,7 +95,9 @@ static int sweep_ledger(const struct state *s, bool all_unallocated, struct swee
             n++;
         }
     }
-    at->seq = at->seq > s->seq ? SWEEP_DONE : at->seq;
+    if (at->seq > s->seq) {
+        at->seq = SWEEP_DONE;
+    }
     return 0;
 }
 

@@ -110,7 +110,9 @@ int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t le
     s->clock_ms = ledger_ms;
     int rc = layers_get(&s->layers, queues[queue].table, key, &value, fault);
 
-    rc = rc == 1 ? queues[queue].is_open(s, key, value, fault) : rc;
+    if (rc == 1) {
+        rc = queues[queue].is_open(s, key, value, fault);
+    }
     s->clock_ms = clock_ms;
     if (rc == 0) {
         shortlist_remove(&s->shortlists[queue], shortlist_find(&s->shortlists[queue], key));

@@ -53,7 +53,9 @@ int64_t money_uncovered(struct money *m, int64_t missing_minor, int64_t repaid_m
                         enum verdict *verdict)
 {
     if (mode_lends(m->state)) {
-        m->waived = missing_minor > 0 ? VERDICT_INSUFFICIENT_FUNDS : m->waived;
+        if (missing_minor > 0) {
+            m->waived = VERDICT_INSUFFICIENT_FUNDS;
+        }
         return 0;
     }
     int64_t uncovered = uncovered_part(m, missing_minor, repaid_minor);

@@ -157,7 +157,9 @@ static enum verdict check_limits(struct money *m)
         return VERDICT_APPLIED;
     }
     if (mode_is_late(m->state)) {
-        m->waived = m->waived == VERDICT_APPLIED ? VERDICT_LIMIT_REACHED : m->waived;
+        if (m->waived == VERDICT_APPLIED) {
+            m->waived = VERDICT_LIMIT_REACHED;
+        }
         return VERDICT_APPLIED;
     }
     if (!is_legacy(m->state, LEGACY_SHORT_OUTCOMES)) {

@@ -148,7 +148,9 @@ int state_capture(const struct state *s, struct slice gateway, struct slice paym
 {
     int rc = get(s, 'c', gateway, payment, encoded, fault);
 
-    *encoded = rc == 1 ? *encoded : slice_of("");
+    if (rc != 1) {
+        *encoded = slice_of("");
+    }
     return rc;
 }
 

@@ -74,10 +74,16 @@ int state_is_empty(const struct state *s, struct fault *fault)
 {
     int rc = s->seq > 0 ? 1 : has_data(s, TABLE_CURRENCY, fault);
 
-    rc = rc != 0 ? rc : has_data(s, TABLE_RULE_SET, fault);
-    rc = rc != 0 ? rc : has_data(s, TABLE_WEIGHTS, fault);
+    if (rc == 0) {
+        rc = has_data(s, TABLE_RULE_SET, fault);
+    }
+    if (rc == 0) {
+        rc = has_data(s, TABLE_WEIGHTS, fault);
+    }
     /* Only a platform can create players, so a cluster with nothing but operators has no player. */
-    rc = rc != 0 ? rc : has_data(s, TABLE_PRINCIPAL, fault);
+    if (rc == 0) {
+        rc = has_data(s, TABLE_PRINCIPAL, fault);
+    }
     return rc < 0 ? -1 : rc == 0;
 }
 

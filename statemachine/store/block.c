@@ -187,12 +187,16 @@ static struct choice choose(const uint8_t *text, size_t left, size_t distance, c
     if (text[0] == 0) {
         size_t len = count_equal(text, zeros, MIN(left, COUNT_MAX));
 
-        c = len > c.len ? (struct choice){OP_ZEROS, len, distance} : c;
+        if (len > c.len) {
+            c = (struct choice){OP_ZEROS, len, distance};
+        }
     }
     if (found < text) {
         size_t back = (size_t)(text - found), len = count_repeat(text, back, left);
 
-        c = len >= COPY_MIN && len > c.len + 2 ? (struct choice){OP_COPY, len, back} : c;
+        if (len >= COPY_MIN && len > c.len + 2) {
+            c = (struct choice){OP_COPY, len, back};
+        }
     }
     if (text[0] == '-' && left >= TAIL_CHARS && c.len < TAIL_CHARS - TAIL_BYTES &&
         is_uuid_tail(text)) {

@@ -2,7 +2,9 @@
 
 static void raise_to(unsigned *level, unsigned least)
 {
-    *level = *level < least ? least : *level;
+    if (*level < least) {
+        *level = least;
+    }
 }
 
 void command_needs(struct slice encoded, struct request_needs *needs)

@@ -25,7 +25,10 @@ struct misstated {
 /* Counts the record, and rewrites the warning. */
 static inline void misstated_add(struct misstated *m, uint64_t seq, struct fault *warning)
 {
-    m->first_seq = m->count++ == 0 ? seq : m->first_seq;
+    if (m->count == 0) {
+        m->first_seq = seq;
+    }
+    m->count++;
     fault_set(warning,
               "ledger record %llu ends a round and states the player's balance in another "
               "currency, as a shard merge can (%llu such in all); no money is affected",

@@ -72,7 +72,9 @@ bool policy_is_default(const struct policy *p)
 void policy_update(struct policy *p, const struct command *c, uint32_t sets)
 {
 #define COPY(name, member, kind, role, key, bit, level)                                            \
-    p->member = sets & (bit) ? c->member : p->member;
+    if (sets & (bit)) {                                                                            \
+        p->member = c->member;                                                                     \
+    }
     POLICIES(COPY)
     /* A list that is not in `sets` is empty in the command. */
     memcpy(p->currencies, c->currencies, c->n_currencies * sizeof *c->currencies);
@@ -84,7 +86,9 @@ unsigned policy_level(const struct policy *p, uint32_t sets)
     unsigned highest = FEATURE_LEVEL_1;
 
 #define RAISE(name, member, kind, role, key, bit, level)                                           \
-    highest = ((sets & (bit)) || p->member != 0) && (level) > highest ? (level) : highest;
+    if (((sets & (bit)) || p->member != 0) && (level) > highest) {                                 \
+        highest = (level);                                                                         \
+    }
     POLICIES(RAISE)
     return highest;
 }
@@ -120,7 +124,9 @@ static void take_extension(struct cursor *in, struct policy *p)
         in->failed = true;
         return;
     }
-    p->shortfall = flags & RULE_DEBT ? SHORTFALL_DEBT : p->shortfall;
+    if (flags & RULE_DEBT) {
+        p->shortfall = SHORTFALL_DEBT;
+    }
     p->require_session = (flags & RULE_SESSION) != 0;
     p->deny_adjust = (flags & RULE_DENY_ADJUST) != 0;
     p->shared_ids = (flags & RULE_SHARED_IDS) != 0;

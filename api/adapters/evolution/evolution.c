@@ -105,7 +105,9 @@ static struct slice cancel_id(struct slice debit, char out[static ID_MAX + 1])
 static bool import(struct dialect_row *row, struct command *c)
 {
     if (row->type == COMMAND_ROLLBACK) {
-        c->original = c->original.len > 0 ? c->original : c->id;
+        if (c->original.len == 0) {
+            c->original = c->id;
+        }
         c->id = cancel_id(c->original, row->id);
     }
     return c->payload.len > 0 || row->type == COMMAND_ROLLBACK || c->bet.len > 0 ||

@@ -153,7 +153,9 @@ static struct rounds_reply read_cancel(const struct free_rounds *f, int status,
 {
     struct rounds_reply reply = read_issue(f, status, body);
 
-    reply.finding = reply.finding == FOUND_ISSUED ? FOUND_CANCELLED : reply.finding;
+    if (reply.finding == FOUND_ISSUED) {
+        reply.finding = FOUND_CANCELLED;
+    }
     return reply;
 }
 

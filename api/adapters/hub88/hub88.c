@@ -118,7 +118,9 @@ static void parse_win(struct call *call, const struct value *body)
         if (!call_prefer(call, VERDICT_IDEMPOTENCY_CONFLICT)) {
             linked = !linked;
         }
-        win.target = linked ? win.target : slice_of("");
+        if (!linked) {
+            win.target = slice_of("");
+        }
     }
     call_spins(call, spins_of(body));
     call_step(call, win);

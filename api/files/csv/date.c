@@ -205,7 +205,9 @@ static int64_t read_time(const char **at)
     if (!skip(at, " ")) {
         skip(at, "\u202f");
     }
-    half = half != HOURS_24 ? half : read_half_day(at);
+    if (half == HOURS_24) {
+        half = read_half_day(at);
+    }
     if (half != HOURS_24) {
         hour = hour > 12 ? 24 : hour % 12 + (half == PM ? 12 : 0);
     }
@@ -277,7 +279,9 @@ int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date 
     }
     int64_t day = read_marked_day(&text, order);
 
-    day = text != start ? day : read_day(&text, order);
+    if (text == start) {
+        day = read_day(&text, order);
+    }
     skip_weekday(&text);
     skip(&text, " at ");
     text += strspn(text, " ,.Tt");

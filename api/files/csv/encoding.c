@@ -112,9 +112,13 @@ static struct runs find_runs(struct slice cell)
         runs.western &= n == 1 ? is_western_single(before, at[i], after)
                                : n == 2 && is_western_pair(before, at + i, after);
         runs.hangul |= n > 1 && (at[i] == 0xc7 || at[i] == 0xc8) && at[i + 1] > 0xa0;
-        runs.first = runs.bytes == 0 ? i : runs.first;
+        if (runs.bytes == 0) {
+            runs.first = i;
+        }
         runs.bytes += n;
-        runs.longest = n > runs.longest ? n : runs.longest;
+        if (n > runs.longest) {
+            runs.longest = n;
+        }
     }
     return runs;
 }

@@ -291,7 +291,9 @@ static int select_changes(struct exchange *x, struct import *im)
                 im->changes->n_commands++;
             }
         }
-        im->steps[i] = accepted ? im->steps[i] : STEP_CREATE;
+        if (!accepted) {
+            im->steps[i] = STEP_CREATE;
+        }
     }
     return 0;
 }

@@ -249,7 +249,9 @@ static int write_filtered(struct listing *l, uint64_t *before)
         }
     } while (--runs > 0 && s->room > 0 && l->cursor_len > 0);
     *before = l->cursor_len > 0 ? load_le64((const uint8_t *)l->cursor) : 0;
-    *before = s->more ? s->last_written : *before;
+    if (s->more) {
+        *before = s->last_written;
+    }
     return 0;
 }
 

@@ -280,7 +280,9 @@ static const struct report_column threshold_keys[] = {
 
 static bool derive_if_converted(const wide_sum *sums, wide_sum *value)
 {
-    *value = sums[SUM_NOT_CONVERTED] == 0 ? *value : 0;
+    if (sums[SUM_NOT_CONVERTED] != 0) {
+        *value = 0;
+    }
     return sums[SUM_NOT_CONVERTED] == 0;
 }
 

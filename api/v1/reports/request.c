@@ -152,7 +152,9 @@ static int read_period(struct exchange *x, struct report_request *request,
         report_warn(request, "from",
                     "It is ignored: this report shows the state at the end of `to`.");
         query->from_day = 0;
-        query->to_day = texts->to[0] == '\0' ? today : query->to_day;
+        if (texts->to[0] == '\0') {
+            query->to_day = today;
+        }
     } else if (texts->from[0] != '\0') {
         format_date(query->from_day, request->from);
     }

@@ -67,7 +67,9 @@ static int read_into_sorter(struct collector *c)
     if (rc == 0) {
         report_table_finish(&table);
     }
-    rc = table.stopped ? -1 : rc;
+    if (table.stopped) {
+        rc = -1;
+    }
     report_table_release(&table);
     return rc;
 }

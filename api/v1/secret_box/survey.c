@@ -51,8 +51,9 @@ int survey_secrets(struct exchange *x, struct survey *survey)
             return -1;
         }
         for (unsigned i = 0; i < KEYRING_MAX; i++) {
-            most->by_key[i] =
-                counts.by_key[i] > most->by_key[i] ? counts.by_key[i] : most->by_key[i];
+            if (counts.by_key[i] > most->by_key[i]) {
+                most->by_key[i] = counts.by_key[i];
+            }
         }
         if (counts.undecryptable > most->undecryptable) {
             most->undecryptable = counts.undecryptable;

@@ -15,7 +15,9 @@ static int read_log(struct shard_call *call, unsigned shard, void *context)
     for (struct cursor in = cursor_of(log->base, log->len); rc == 0 && in.left > 0;) {
         const struct catalogue_entry entry = catalogue_entry_take(&in);
 
-        all->maps[shard] = entry.kind == CATALOGUE_MAP ? entry.row : all->maps[shard];
+        if (entry.kind == CATALOGUE_MAP) {
+            all->maps[shard] = entry.row;
+        }
     }
     return rc;
 }
@@ -60,7 +62,9 @@ static int compare_sightings(const void *left, const void *right)
     const struct sighting *a = left, *b = right;
     int order = compare_rows(&a->entry, &b->entry);
 
-    order = order != 0 ? order : (int)a->shard - (int)b->shard;
+    if (order == 0) {
+        order = (int)a->shard - (int)b->shard;
+    }
     return order != 0
                ? order
                : (a->entry.version > b->entry.version) - (a->entry.version < b->entry.version);
@@ -206,9 +210,13 @@ static int merge_rows(const struct shard_call *call, const struct sighting *s,
             if (v->changed == NULL || !slice_equal(v->changed->entry.row, s->entry.row)) {
                 v->changed = s;
             }
-            v->first = v->first != NULL ? v->first : s;
+            if (v->first == NULL) {
+                v->first = s;
+            }
             v->last = s;
-            v->last_disabled = is_disabled(&s->entry) ? s->entry.version : v->last_disabled;
+            if (is_disabled(&s->entry)) {
+                v->last_disabled = s->entry.version;
+            }
         }
         if (merge_views(call, views, &a->row) != 0) {
             return -1;

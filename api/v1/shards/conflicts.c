@@ -57,7 +57,9 @@ static int visit_page(struct shard_call *call, struct cursor claims, conflict_fn
         struct conflict c = {.id = claim_take(&claims)};
         int visited = take_conflict(holdings, count, &c) ? visit(call, &c, context) : 0;
 
-        rc = visited != 0 ? visited : rc;
+        if (visited != 0) {
+            rc = visited;
+        }
     }
     for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
         bytes_release(&page.holdings[shard]);
@@ -84,7 +86,9 @@ static int skip_older(struct shard_call *call, uint64_t since_ms, struct positio
     int rc = shard_ask(call, at->shard, TICKET_STALE_QUERY,
                        &(struct query){QUERY_HEAD, .seq = since_ms}, &held, &a);
 
-    at->number = rc == 0 && a.seq > at->number ? a.seq : at->number;
+    if (rc == 0 && a.seq > at->number) {
+        at->number = a.seq;
+    }
     ticket_release(held);
     return rc;
 }
@@ -121,7 +125,9 @@ int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms, str
         if (rc == 0 && (in.left == 0 || (rc = visit_page(call, in, visit, context)) >= 0)) {
             move_to(at, &page.next);
         }
-        rc = rc != 0 ? rc : shard_call_left_ms(call) <= reserve_ms;
+        if (rc == 0) {
+            rc = shard_call_left_ms(call) <= reserve_ms;
+        }
     }
     bytes_release(&reply);
     if (rc < 0 && shard_call_needs_upgrade(call)) {

@@ -54,11 +54,15 @@ static int locate_unlisted(const struct shard_call *call, unsigned own, struct p
         memcpy(there, players, n * sizeof *there);
         rc = read_entries(call, shard, there, shard == own ? 0 : n);
         for (size_t i = 0; i < n; i++) {
-            players[i].shard = players[i].shard == SHARD_NONE ? there[i].shard : players[i].shard;
+            if (players[i].shard == SHARD_NONE) {
+                players[i].shard = there[i].shard;
+            }
         }
     }
     for (size_t i = 0; i < n; i++) {
-        players[i].shard = players[i].shard == SHARD_NONE ? own : players[i].shard;
+        if (players[i].shard == SHARD_NONE) {
+            players[i].shard = own;
+        }
     }
     return rc;
 }
@@ -110,7 +114,9 @@ int players_walk(struct shard_call *call, struct player_walk *walk)
         bytes_clear(&page);
         rc = shard_query(call, walk->at->shard, TICKET_QUERY, &q, &page);
         rc = rc != 0 ? -1 : walk_page(call, walk, list_step_of(slice_of_bytes(&page)), reserve_ms);
-        rc = rc != 0 ? rc : shard_call_left_ms(call) <= reserve_ms;
+        if (rc == 0) {
+            rc = shard_call_left_ms(call) <= reserve_ms;
+        }
     }
     bytes_release(&page);
     return rc < 0 ? -1 : 0;

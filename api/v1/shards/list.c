@@ -42,9 +42,9 @@ static int check_shard(struct shard_call *call, unsigned shard, void *context)
     call->cause = &health->cause;
     if (shard_status_read(call, shard, TICKET_QUERY, &health->state) != 0) {
         health->status = "down";
-        health->cause = health->cause == CAUSE_NONE && shard == call->topology->self
-                            ? CAUSE_NO_LEADER
-                            : health->cause;
+        if (health->cause == CAUSE_NONE && shard == call->topology->self) {
+            health->cause = CAUSE_NO_LEADER;
+        }
         memcpy(health->detail, call->problem->detail, sizeof health->detail);
         return 0;
     }
@@ -111,7 +111,9 @@ int handle_shard_list(struct exchange *x)
         shard_status_read(&part, SHARD_LOCAL, TICKET_STALE_QUERY, &own->state);
         own->status = "drill";
         snprintf(own->detail, sizeof own->detail, "It " SHARD_DRILL_TEXT ".");
-        only.name = own->state.name[0] != '\0' ? slice_of(own->state.name) : only.name;
+        if (own->state.name[0] != '\0') {
+            only.name = slice_of(own->state.name);
+        }
     }
     writer_open_map(&x->w);
     writer_key(&x->w, "shards");

@@ -122,7 +122,9 @@ int duplicates_list(struct shard_call *call, struct position *at, struct writer 
     struct player_walk walk = {at, .visit = list_duplicate, .context = &listing};
     int rc = at->shard == SHARD_HOME ? list_owners(call, &listing, at) : 0;
 
-    rc = rc == 0 ? players_walk(call, &walk) : rc;
+    if (rc == 0) {
+        rc = players_walk(call, &walk);
+    }
     *n = listing.n;
     return rc < 0 ? -1 : 0;
 }
@@ -146,7 +148,9 @@ int handle_duplicate_list(struct exchange *x)
 
         at.shard =
             shard_map_find(&call.topology->map, slice_of(starts ? after.second : after.first));
-        at.shard = strcmp(after.first, MERGED_PLAYERS) == 0 ? SHARD_HOME : at.shard;
+        if (strcmp(after.first, MERGED_PLAYERS) == 0) {
+            at.shard = SHARD_HOME;
+        }
         memcpy(at.after, after.second, starts ? 0 : sizeof at.after);
     }
     if (at.shard < SHARD_HOME) {

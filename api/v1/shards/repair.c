@@ -230,7 +230,9 @@ static int admit(struct repair *r)
     if (reachable < 0 || repair_begin_epoch(r) != 0) {
         return -1;
     }
-    r->cursor.epoch = r->tail_only ? began : r->cursor.epoch; /* for repair_since_ms */
+    if (r->tail_only) {
+        r->cursor.epoch = began; /* for repair_since_ms */
+    }
     r->cursor.home_unreachable = reachable == 0;
     r->cursor.stage = STAGE_CONFLICTS;
     r->cursor.at = (struct position){.shard = SHARD_HOME};

@@ -79,7 +79,9 @@ static int explain_failure(const struct provider *p, const struct fetch *f, int 
     } else if (f->headers.len > 0 || description.len == 0) {
         description = slice_of("Its log may have the reason.");
     }
-    error = error.len > 0 ? error : slice_of("no error code");
+    if (error.len == 0) {
+        error = slice_of("no error code");
+    }
     return problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER, "Its %s returned %d (%.*s). %.*s",
                        f->what, status, quoted_length(error, ERROR_TEXT_MAX), error.base,
                        quoted_length(description, sizeof p->problem->detail), description.base);

@@ -208,7 +208,9 @@ static int raise_allowance(struct rights *r, const struct allowance *to)
 {
     for (struct allowance *a = r->allowances; a < r->allowances + r->n_allowances; a++) {
         if (strcmp(a->currency, to->currency) == 0) {
-            a->amount = is_greater(to->amount, a->amount) ? to->amount : a->amount;
+            if (is_greater(to->amount, a->amount)) {
+                a->amount = to->amount;
+            }
             return 0;
         }
     }

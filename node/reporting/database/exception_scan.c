@@ -109,7 +109,9 @@ static bool collect_next(struct merge *m)
     const struct source *source;
 
     for (int64_t id = 1; (source = source_of(m, id)) != NULL; id++) {
-        rank = source->next_rank < rank ? source->next_rank : rank;
+        if (source->next_rank < rank) {
+            rank = source->next_rank;
+        }
     }
     for (int64_t id = 1; rank != ENDED && (source = source_of(m, id)) != NULL; id++) {
         if (source->next_rank == rank) {

@@ -124,7 +124,9 @@ static void read_words(struct finder *f, struct slice text)
             if (word.len > 0) {
                 append_value(&f->words, word);
             }
-            longest = word.len > longest.len ? word : longest;
+            if (word.len > longest.len) {
+                longest = word;
+            }
         }
     }
     bytes_append(&f->longest, longest.base, longest.len);

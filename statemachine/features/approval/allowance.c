@@ -185,7 +185,9 @@ static bool answer_retry(struct request *r)
 
     a.status = approval_status_at(&a, s->clock_ms);
     if (r->rehearsal.has_outcome) {
-        a.status = a.status == APPROVAL_PENDING && conflicts == 0 ? APPROVAL_SUPERSEDED : a.status;
+        if (a.status == APPROVAL_PENDING && conflicts == 0) {
+            a.status = APPROVAL_SUPERSEDED;
+        }
         answered = false;
     } else if (a.status != APPROVAL_PENDING && asks_anew(c, &a, &first)) {
         answered = false;

@@ -181,7 +181,10 @@ static void decide(struct review *r, struct decision *d)
     }
     a->status = c->type == COMMAND_REJECT ? APPROVAL_REJECTED : status_after(r, d->verdict);
     if (a->status != APPROVAL_PENDING) {
-        d->verdict = a->verdict = a->status == APPROVAL_APPROVED ? VERDICT_APPLIED : d->verdict;
+        if (a->status == APPROVAL_APPROVED) {
+            d->verdict = VERDICT_APPLIED;
+        }
+        a->verdict = d->verdict;
         a->decider = c->by[0].principal;
         a->decided_at_ms = r->state->clock_ms;
         a->reason = c->reason;

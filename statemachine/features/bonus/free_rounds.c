@@ -230,7 +230,9 @@ void rules_free_rounds_step(struct state *s, const struct command *c, struct dec
     count_unnamed(s, &f, step.status);
     f.status = step.status;
     f.attempts += step.status == ROUNDS_UNCONFIRMED;
-    f.provider_id = f.provider_id.len > 0 ? f.provider_id : step.provider_id;
+    if (f.provider_id.len == 0) {
+        f.provider_id = step.provider_id;
+    }
     f.changed_at_ms = s->clock_ms;
     f.origin = c->origin;
     state_put_free_rounds(s, &f);

@@ -275,7 +275,9 @@ static uint64_t guessed_bonus(struct money *m, const struct basis *own)
             continue;
         }
         TRY(state_record, m->state, old->seq, &win);
-        seq = seq != 0 ? seq : bonus_of_win(m, &win);
+        if (seq == 0) {
+            seq = bonus_of_win(m, &win);
+        }
         is_certain = ++n_candidates == 1 && old->n_new_wins == 1 &&
                      win.bonus.exception != BONUS_UNMATCHED_WIN &&
                      (m->record.amount_minor == 0 || netting_has_split(m->state, old->seq));

@@ -111,7 +111,9 @@ static int push_expiry(struct state *s, struct expiry item, struct fault *fault)
         put_queue_item(s, at, parent);
     }
     put_queue_item(s, at, item);
-    s->expiry_ms = item.at_ms < s->expiry_ms ? item.at_ms : s->expiry_ms;
+    if (item.at_ms < s->expiry_ms) {
+        s->expiry_ms = item.at_ms;
+    }
     return 0;
 }
 

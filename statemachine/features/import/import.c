@@ -160,7 +160,9 @@ static bool begin_reversal(struct money *m, struct state *s, struct command *c, 
         return false;
     }
     c->amount = (struct decimal){minor == taken->requested_minor ? 0 : minor, taken->scale};
-    c->id = c->amount.digits == 0 ? slice_of(NULL) : c->id;
+    if (c->amount.digits == 0) {
+        c->id = slice_of(NULL);
+    }
     if (c->amount.digits != 0 && (c->id.len == 0 || slice_equal(c->id, c->original))) {
         d->verdict = VERDICT_BAD_AMOUNT;
         return false;

@@ -102,7 +102,9 @@ static bool name_decision(const struct adoptee *a, uint8_t name[static HASH_BYTE
     struct adoptee reported = {a->state, .record = &r};
     struct entry_ref own;
 
-    r.id = a->context->payment_minor > 0 ? a->context->payment : r.id;
+    if (a->context->payment_minor > 0) {
+        r.id = a->context->payment;
+    }
     const struct slice principal =
         merge_find_own(&reported, &own) ? own.record.principal : r.principal;
 

@@ -417,7 +417,9 @@ static void find_sample(const struct export *x, uint64_t *seq)
     }
     if (n == SAMPLES_AHEAD && index_position(key) < *seq) {
         TRY(state_record, x->state, index_position(key), &r);
-        *seq = slice_equal(r.player, x->player) ? r.seq : *seq;
+        if (slice_equal(r.player, x->player)) {
+            *seq = r.seq;
+        }
     }
     exit_close(x->state, &scan);
 }

@@ -46,8 +46,12 @@ bool mode_redirect(struct money *m, struct account *debit, struct account *credi
     }
     merge_add_outside(&m->outside, *debit, -amount_minor);
     merge_add_outside(&m->outside, *credit, amount_minor);
-    *debit = is_players(*debit) ? *debit : house;
-    *credit = is_players(*credit) ? *credit : house;
+    if (!is_players(*debit)) {
+        *debit = house;
+    }
+    if (!is_players(*credit)) {
+        *credit = house;
+    }
     return is_players(*debit) || is_players(*credit);
 }
 

@@ -148,7 +148,9 @@ static void send_entries(struct adoptee *a)
     while (in.left > 0) {
         a->decision = (struct decision){.verdict = VERDICT_APPLIED};
         send_entry(a, handover_entry_take(&in), cursor_u8(&twins) != 0);
-        verdict = verdict_is_success(a->decision.verdict) ? verdict : a->decision.verdict;
+        if (!verdict_is_success(a->decision.verdict)) {
+            verdict = a->decision.verdict;
+        }
     }
     a->decision = (struct decision){.verdict = verdict};
 }

@@ -100,7 +100,9 @@ static void filter_controls(struct state *s, struct player p, struct command *up
     } else {
         /* An exclusion that ends on request has no end in the row, but must not be compared as a
          * permanent one. */
-        p.until_ms = running ? MAX(e->until_ms, s->clock_ms + 1) : p.until_ms;
+        if (running) {
+            p.until_ms = MAX(e->until_ms, s->clock_ms + 1);
+        }
         tightens = tightens_status(p, update, s->clock_ms);
     }
     if (!tightens) {

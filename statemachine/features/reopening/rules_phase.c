@@ -84,7 +84,9 @@ void rules_open(struct state *s, const struct command *c, struct decision *d)
     } else if (!open && has_unchecked_player(s, c)) {
         d->verdict = VERDICT_STALE;
     } else {
-        r->waived = opening == OPENING_WAIVE ? r->listed : r->waived;
+        if (opening == OPENING_WAIVE) {
+            r->waived = r->listed;
+        }
         enter(s, c, phase_after(opening));
     }
 }

@@ -48,7 +48,9 @@ static void void_and_release(struct state *s, struct command *release, uint64_t 
     undo.original = settle->id;
     undo.missing_win = false;
     undo.if_seq = 0;
-    undo.reason = undo.reason.len > 0 ? undo.reason : slice_of("The missing win has arrived.");
+    if (undo.reason.len == 0) {
+        undo.reason = slice_of("The missing win has arrived.");
+    }
     undo.options = &(struct step_options){.may_overdraw = true};
     release->category = slice_of(CATEGORY_MISSING_WIN);
     draft_begin(s, &draft);

@@ -28,7 +28,9 @@ static int descend(const struct step *step, struct walk *w, uint64_t limit)
 /* Starts at or below w->at. Without a name, every position is a candidate. */
 static int start(const struct step *step, struct walk *w, enum index_kind kind, struct slice name)
 {
-    w->unindexed = name.len > 0 ? w->unindexed : UINT64_MAX;
+    if (name.len == 0) {
+        w->unindexed = UINT64_MAX;
+    }
     w->scanning = w->at > w->unindexed;
     if (w->scanning) {
         w->start = index_key(kind, name, slice_of(NULL), w->at + 1);

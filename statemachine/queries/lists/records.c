@@ -283,7 +283,9 @@ int list_house_entries(struct step *step)
         struct entry_ref entry;
 
         rc = state_entry(step->state, gateway, text_take(&ids), &entry, step->fault);
-        rc = rc == 1 ? add_if_wanted(step, &entry.record) : rc;
+        if (rc == 1) {
+            rc = add_if_wanted(step, &entry.record);
+        }
     }
     return rc < 0 ? -1 : 0;
 }
@@ -305,7 +307,9 @@ static int load_round(const struct step *step, struct slice key, struct record *
     rc = state_round(step->state, record_provider(r), r->player, r->round, round, step->fault);
     if (rc == 1) {
         item->state = round->closed_by == 0 ? ITEM_OPEN : ITEM_CLOSED;
-        item->state = round->voided ? ITEM_VOIDED : item->state;
+        if (round->voided) {
+            item->state = ITEM_VOIDED;
+        }
         item->ends_at_ms = round->closed_at_ms;
         item->name = round->currency;
         if (step->state->level >= FEATURE_LEVEL_3) {

@@ -23,7 +23,6 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/rules/book.h"
 #include "statemachine/rules/shard/rules_shard.h"
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_shard.h"
@@ -172,7 +171,9 @@ static void take_from_house(struct event *e, enum command_type type)
     if (!event_read_amount(e, payment->currency, payment->scale, &amount_minor)) {
         return;
     }
-    booked_minor = booked_minor < amount_minor ? booked_minor : amount_minor;
+    if (booked_minor > amount_minor) {
+        booked_minor = amount_minor;
+    }
     if (payment->deposit.len > 0 && amount_minor - booked_minor > payment->remaining_minor) {
         take_from_player(e, type, payment->deposit);
         replace_staff_refund(e, booked_minor);

@@ -10,7 +10,9 @@ static bool replace(struct slice *stored, const struct reencryption *change)
 {
     bool found = slice_equal(*stored, change->from);
 
-    *stored = found ? change->to : *stored;
+    if (found) {
+        *stored = change->to;
+    }
     return found;
 }
 

@@ -13,7 +13,6 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/rules/book.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 enum { SEARCHED_MAX = 10000 }; /* records of a player; bounds the time of one apply */

@@ -53,7 +53,9 @@ uint64_t legacy_find_stake(const struct state *s, const struct record *bet, uint
     }
     related_open_old(&related, s, bet, INDEX_REFERENCE, bet->id);
     while (related_next(&related, &r)) {
-        seq = r.type == COMMAND_ROLLBACK ? MAX(seq, related.rolled_by) : seq;
+        if (r.type == COMMAND_ROLLBACK) {
+            seq = MAX(seq, related.rolled_by);
+        }
     }
     related_close(&related);
     return seq;

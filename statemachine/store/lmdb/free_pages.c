@@ -10,7 +10,9 @@ int free_pages_count(struct free_pages *f, MDB_env *env)
     MDB_envinfo info;
     int rc = mdb_env_info(env, &info);
 
-    f->n = rc == 0 ? (uint64_t)info.me_last_pgno + 1 : f->n;
+    if (rc == 0) {
+        f->n = (uint64_t)info.me_last_pgno + 1;
+    }
     return rc;
 }
 
@@ -55,7 +57,9 @@ static int mark_difference(struct free_pages *f, MDB_cursor *cursor, MDB_cursor 
 
     while (rc == 0) {
         rc = has_list(other, key, list) ? 0 : mark_list(f, list, is_free);
-        rc = rc == 0 ? mdb_cursor_get(cursor, &key, &list, MDB_NEXT) : rc;
+        if (rc == 0) {
+            rc = mdb_cursor_get(cursor, &key, &list, MDB_NEXT);
+        }
     }
     return rc == MDB_NOTFOUND ? 0 : rc;
 }
@@ -80,11 +84,15 @@ int free_pages_move(struct free_pages *f, MDB_txn *from, MDB_txn *to)
     MDB_cursor *before = NULL, *after = NULL;
     int rc = grow(f, mdb_txn_env(to));
 
-    rc = rc == 0 ? mdb_cursor_open(to, FREE_TABLE, &after) : rc;
+    if (rc == 0) {
+        rc = mdb_cursor_open(to, FREE_TABLE, &after);
+    }
     if (rc == 0 && from != NULL && (rc = mdb_cursor_open(from, FREE_TABLE, &before)) == 0) {
         rc = mark_difference(f, before, after, false);
     }
-    rc = rc == 0 ? mark_difference(f, after, before, true) : rc;
+    if (rc == 0) {
+        rc = mark_difference(f, after, before, true);
+    }
     mdb_cursor_close(before); /* NULL is fine */
     mdb_cursor_close(after);
     return rc;

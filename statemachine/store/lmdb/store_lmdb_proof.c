@@ -132,8 +132,12 @@ static const char *descend(struct descent *d, struct slice key, bool just_below)
         const unsigned i = lmdb_page_choose_child(branch, key, just_below);
         const struct lmdb_node child = lmdb_page_node(branch, i);
 
-        d->low = i > 0 ? child.key : d->low;
-        d->high = i + 1 < lmdb_page_nodes(branch) ? lmdb_page_node(branch, i + 1).key : d->high;
+        if (i > 0) {
+            d->low = child.key;
+        }
+        if (i + 1 < lmdb_page_nodes(branch)) {
+            d->high = lmdb_page_node(branch, i + 1).key;
+        }
         number = lmdb_node_child(&child.head);
     }
     if ((wrong = check_page(d->s, d->free, number, PAGE_LEAF)) != NULL) {

@@ -31,7 +31,9 @@ static int delete_first(const struct store_work *w, const struct store_run *run,
 
     /* All pages are checked before the first deletion. That includes the page after the last
      * record, because LMDB may merge the two pages. */
-    rc = rc == 0 ? mdb_cursor_open(w->txn, dbi, &cursor) : rc;
+    if (rc == 0) {
+        rc = mdb_cursor_open(w->txn, dbi, &cursor);
+    }
     for (uint64_t i = 0; rc == 0 && i <= records; i++) {
         if ((rc = mdb_cursor_get(cursor, &k, &v, MDB_NEXT)) == 0) {
             read_ahead(&ahead, k.mv_data);
@@ -40,7 +42,9 @@ static int delete_first(const struct store_work *w, const struct store_run *run,
     }
     for (uint64_t i = 0; rc == 0 && i < records; i++) {
         rc = mdb_cursor_get(cursor, &k, &v, MDB_FIRST);
-        rc = rc == 0 ? mdb_cursor_del(cursor, 0) : rc;
+        if (rc == 0) {
+            rc = mdb_cursor_del(cursor, 0);
+        }
     }
     mdb_cursor_close(cursor); /* NULL is fine */
     return rc;
@@ -61,7 +65,9 @@ static int find_smaller(const struct store_work *w, struct choice *c)
         uint64_t records;
 
         rc = store_work_count(w, w->m.retired[i].slot, &records);
-        *c = records < c->records ? (struct choice){w->table, i, records} : *c;
+        if (records < c->records) {
+            *c = (struct choice){w->table, i, records};
+        }
     }
     return rc;
 }
@@ -99,6 +105,8 @@ int store_retired_shrink(struct store_lmdb *s, MDB_txn *txn, uint64_t most, stru
     }
     rc = delete_first(&w, &w.m.retired[c.at], most * RECORDS_A_PAGE);
     rc = rc == MDB_NOTFOUND ? drop(&w, c.at) : store_work_fault(&w, rc);
-    rc = rc == 0 ? store_work_save(&w) : rc;
+    if (rc == 0) {
+        rc = store_work_save(&w);
+    }
     return rc == 0 ? 1 : rc;
 }

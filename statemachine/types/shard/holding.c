@@ -19,6 +19,8 @@ struct holding holding_take(struct cursor *in)
     holding.currency = text_take_id(in);
     holding.record = text_take(in);
     in->failed |= holding.standing > STANDING_OWN;
-    holding.player = in->failed ? slice_of("") : holding.player;
+    if (in->failed) {
+        holding.player = slice_of("");
+    }
     return holding;
 }
