@@ -41,9 +41,12 @@ struct feed_ahead {
     struct page pages[];
 };
 
-/* Resting is all that many threads can do for bets, because together they fill any share of the
- * time. A page that has mostly rested is given up, so that its view ends and the owner takes over.
- */
+/* Sleeps while bets are slow. One background thread can yield by working only a share of the time,
+ * but eight threads with a share each would still keep the cores busy. So these stop altogether.
+ *
+ * A thread holds a view of the store while it reads, and LMDB cannot reuse the pages of an open
+ * view. So a page that has rested for most of its time is given up, which ends its view. The owner
+ * then reads on by itself. */
 static void rest_under_pressure(struct page *page)
 {
     const struct feed_ahead_options *options = &page->ahead->options;

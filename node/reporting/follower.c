@@ -5,7 +5,7 @@
  * 2. Index each checkpoint's entries in memory, while their rounds are in the store's newest run.
  *    While the database is far behind, other threads read those entries (feed_ahead.h).
  * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
- * passed.
+ *    passed.
  * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
  *    start again with exponential backoff.
  *
