@@ -145,7 +145,9 @@ static int take_if_due(struct archiver *a, struct fault *fault)
 
     if (rc == 0 && source.history[0] != '\0') {
         rc = archive_list_bases(a->shard_dir, source.history, &bases, fault);
-        rc = rc == 0 && is_due(a, source.history, &bases) ? take_base(a, &source, fault) : rc;
+        if (rc == 0 && is_due(a, source.history, &bases)) {
+            rc = take_base(a, &source, fault);
+        }
     }
     free(bases.files);
     return rc;

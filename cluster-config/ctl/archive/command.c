@@ -150,10 +150,18 @@ static int archive(struct ctl *ctl, char **args, int n_args)
                          "it keeps the path of each file below the directory");
     }
     int rc = read_period(ctl, "keep", &s.keep_s);
-    rc = rc != CTL_OK || is_auto ? rc : read_period(ctl, "base-every", &s.base_every_s);
-    rc = rc != CTL_OK ? rc : read_recipients(ctl, &s.recipients);
-    rc = rc != CTL_OK ? rc : check_access(ctl);
-    rc = rc != CTL_OK ? rc : open_directory(args[0], &s);
+    if (rc == CTL_OK && !is_auto) {
+        rc = read_period(ctl, "base-every", &s.base_every_s);
+    }
+    if (rc == CTL_OK) {
+        rc = read_recipients(ctl, &s.recipients);
+    }
+    if (rc == CTL_OK) {
+        rc = check_access(ctl);
+    }
+    if (rc == CTL_OK) {
+        rc = open_directory(args[0], &s);
+    }
     if (rc != CTL_OK) {
         return rc;
     }

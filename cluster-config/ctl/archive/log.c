@@ -67,7 +67,9 @@ static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
 
     segment.first = a->newest.last + 1;
     segment.last = last;
-    segment.bucket = n_in_bucket == 0 ? segment.first : segment.bucket;
+    if (n_in_bucket == 0) {
+        segment.bucket = segment.first;
+    }
     if (archiver_store(a, &segment, (struct packed_content){-1, &a->segment, 0}, fault) != 0) {
         a->positioned = false; /* the file may exist despite the error */
         return -1;
@@ -131,7 +133,9 @@ static enum poll_result poll_history(struct archiver *a, unsigned endpoint, stru
         return POLL_REPLACED;
     }
     enum poll_result result = poll_endpoint(a, endpoint, 0, fault);
-    result = result == POLL_BEHIND ? poll_endpoint(a, endpoint, SOURCE_CATCH_UP, fault) : result;
+    if (result == POLL_BEHIND) {
+        result = poll_endpoint(a, endpoint, SOURCE_CATCH_UP, fault);
+    }
     return result == POLL_BEHIND ? POLL_REPLACED : result;
 }
 

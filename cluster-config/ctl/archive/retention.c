@@ -53,8 +53,12 @@ static int prune_log(const struct archiver *a, const struct archive_file *base, 
     if (n == 0) {
         return 0;
     }
-    p.up_to = p.up_to < base->last ? p.up_to : base->last;
-    p.up_to = p.up_to < newest.last ? p.up_to : newest.last - 1;
+    if (p.up_to > base->last) {
+        p.up_to = base->last;
+    }
+    if (p.up_to >= newest.last) {
+        p.up_to = newest.last - 1;
+    }
     return archive_each_segment(NULL, a->shard_dir, base->history, 0, prune_segment, &p, fault) < 0
                ? -1
                : 0;

@@ -90,7 +90,9 @@ static int complete(struct archiver *a, archiver_step_fn *step)
             deadline_ms = 0;
             continue;
         }
-        deadline_ms = deadline_ms > 0 ? deadline_ms : ctl_now_ms() + a->ctl.options.timeout_ms;
+        if (deadline_ms <= 0) {
+            deadline_ms = ctl_now_ms() + a->ctl.options.timeout_ms;
+        }
         if (a->fatal || ctl_now_ms() >= deadline_ms) {
             return ctl_fail(a->fatal ? CTL_REFUSED : CTL_UNAVAILABLE, "shard %s: %s", a->shard,
                             fault.text);
@@ -145,8 +147,12 @@ int archive_once(struct ctl *ctl, const struct archive_settings *settings)
                                       : archiver_open(&a, ctl, settings, id_of(shard),
                                                       json_object_get(shard, "endpoints"));
 
-        rc = rc != CTL_OK ? rc : archive_shard(&a);
-        worst = worst != CTL_OK ? worst : rc;
+        if (rc == CTL_OK) {
+            rc = archive_shard(&a);
+        }
+        if (worst == CTL_OK) {
+            worst = rc;
+        }
         ctl_http_close(&a.ctl);
         bytes_release(&a.segment);
     }
@@ -218,7 +224,9 @@ static void follow_shard(const struct ctl *ctl, const struct archive_settings *s
                 {"uploading the log", archiver_upload_step}};
 
     for (size_t i = 0; id != NULL && i < followed->n; i++) {
-        id = strcmp(followed->ids[i], id) == 0 ? NULL : id;
+        if (strcmp(followed->ids[i], id) == 0) {
+            id = NULL;
+        }
     }
     if (id == NULL || followed->n == SHARDS_MAX) {
         return;

@@ -218,7 +218,9 @@ int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *clu
      * has stepped back. */
     clock_gettime(CLOCK_REALTIME, &now);
     s.began_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-    s.began_ms = s.began_ms > source->began_ms ? s.began_ms : source->began_ms + 1;
+    if (s.began_ms <= source->began_ms) {
+        s.began_ms = source->began_ms + 1;
+    }
     archive_history_name(s.began_ms, cluster_id, s.history);
     s.event = newest.first.number;
     memcpy(s.event_hash, newest.first.hash, sizeof s.event_hash);

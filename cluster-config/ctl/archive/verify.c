@@ -225,7 +225,9 @@ int archive_verify(struct ctl *ctl, const char *dir)
         options.shard = shards.entries[i]->d_name + strlen(ARCHIVE_SHARD_PREFIX);
         ctl_say(ctl, "shard %s:", options.shard);
         int rc = verify_shard(ctl, dir, &options);
-        worst = worst != CTL_OK ? worst : rc;
+        if (worst == CTL_OK) {
+            worst = rc;
+        }
     }
     archive_listing_release(&shards);
     return worst;

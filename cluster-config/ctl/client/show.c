@@ -9,7 +9,9 @@ int ctl_show(const struct ctl *ctl, const json_t *object)
 
 int ctl_finish(const struct ctl *ctl, int rc, struct ctl_reply *reply)
 {
-    rc = rc == CTL_OK ? ctl_show(ctl, reply->body) : rc;
+    if (rc == CTL_OK) {
+        rc = ctl_show(ctl, reply->body);
+    }
     ctl_reply_release(reply);
     return rc;
 }

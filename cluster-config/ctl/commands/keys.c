@@ -59,7 +59,9 @@ static int check_key(struct ctl *ctl, const char *principal, const char *role, c
     } else if (rc == CTL_OK) {
         rc = try_credential(ctl, credential);
     }
-    rc = rc == CTL_OK ? ctl_already_there(ctl, &reply) : rc;
+    if (rc == CTL_OK) {
+        rc = ctl_already_there(ctl, &reply);
+    }
     ctl_reply_release(&reply);
     return rc;
 }
@@ -139,7 +141,9 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
         json_object_set_new(body, "secret", json_string(credential.secret));
     }
     rc = ctl_create(ctl, "/v1/keys", json_incref(body), &there);
-    rc = rc == CTL_OK && there ? check_key(ctl, args[0], args[1], body, &credential) : rc;
+    if (rc == CTL_OK && there) {
+        rc = check_key(ctl, args[0], args[1], body, &credential);
+    }
     if (rc == CTL_OK && names_staff_rights(body)) {
         warn_of_unlimited(ctl, args[0]);
     }
@@ -198,7 +202,9 @@ static int ctl_key_disable_all(struct ctl *ctl, char **args, int n_args)
         int result =
             ctl_set_disabled(ctl, "/v1/keys", ctl_text(json_array_get(keys, i), "key"), true);
 
-        rc = rc == CTL_OK ? result : rc;
+        if (rc == CTL_OK) {
+            rc = result;
+        }
     }
     ctl_reply_release(&reply);
     return rc;

@@ -113,7 +113,9 @@ static int list_all(struct ctl *ctl, const char *name, const char *label)
 
     snprintf(path, sizeof path, "/v1/cluster/%s?limit=1000", name);
     int rc = ctl_pager_all(ctl, &pager, &all);
-    rc = rc == CTL_OK ? show_list(ctl, all.body, label) : rc;
+    if (rc == CTL_OK) {
+        rc = show_list(ctl, all.body, label);
+    }
     ctl_reply_release(&all);
     return rc;
 }

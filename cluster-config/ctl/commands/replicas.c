@@ -85,8 +85,9 @@ static int find_members(struct ctl *ctl, struct comparison *c)
         call->ctl.http = NULL;
         rc = ctl_http_open(&call->ctl);
         c->n++;
-        c->index = ctl_number(row, "applied_index") > c->index ? ctl_number(row, "applied_index")
-                                                               : c->index;
+        if (ctl_number(row, "applied_index") > c->index) {
+            c->index = ctl_number(row, "applied_index");
+        }
     }
     ctl_view_release(&view);
     return rc;
@@ -112,7 +113,9 @@ static const struct member_call *ask_members(struct comparison *c)
         } else if (call->reply.status == 200) {
             continue;
         }
-        failed = failed != NULL ? failed : call;
+        if (failed == NULL) {
+            failed = call;
+        }
     }
     return failed;
 }

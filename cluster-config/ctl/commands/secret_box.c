@@ -49,7 +49,9 @@ static int status(struct ctl *ctl, char **args, int n_args)
     int rc = ctl_call(ctl, "/v1/secret-box", NULL, &reply);
 
     (void)args, (void)n_args;
-    rc = rc == CTL_OK ? show(ctl, reply.body) : rc;
+    if (rc == CTL_OK) {
+        rc = show(ctl, reply.body);
+    }
     const json_t *keys = json_object_get(reply.body, "keys");
 
     for (size_t i = 0; rc == CTL_OK && i < json_array_size(keys); i++) {
@@ -108,7 +110,9 @@ static int reencrypt(struct ctl *ctl, char **args, int n_args)
         ctl_say(ctl, "Secrets re-encrypted: %" JSON_INTEGER_FORMAT, total);
         rc = show(ctl, reply.body);
     }
-    rc = rc == CTL_OK ? advise(ctl, json_object_get(reply.body, "keys")) : rc;
+    if (rc == CTL_OK) {
+        rc = advise(ctl, json_object_get(reply.body, "keys"));
+    }
     ctl_reply_release(&reply);
     return rc;
 }

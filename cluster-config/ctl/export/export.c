@@ -133,7 +133,9 @@ static int export_ledger(struct ctl *ctl, char **args, int n_args)
     bool as_csv = strcasecmp(format, "csv") == 0;
     struct export_feed feed;
 
-    path = path != NULL && strcmp(path, "-") == 0 ? NULL : path;
+    if (path != NULL && strcmp(path, "-") == 0) {
+        path = NULL;
+    }
     if (!as_csv && strcasecmp(format, "jsonl") != 0) {
         return ctl_fail(CTL_USAGE, "the format is \"%s\"; expected csv or jsonl", format);
     }

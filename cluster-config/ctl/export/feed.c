@@ -26,8 +26,12 @@ static int seq_before(struct ctl *ctl, int64_t unix_ms, uint64_t *seq)
     char path[128];
     struct tm tm;
 
-    unix_ms = unix_ms < 0 ? 0 : unix_ms;
-    unix_ms = unix_ms > last_ms ? last_ms : unix_ms;
+    if (unix_ms < 0) {
+        unix_ms = 0;
+    }
+    if (unix_ms > last_ms) {
+        unix_ms = last_ms;
+    }
     time_t seconds = (time_t)(unix_ms / 1000);
     size_t len = strftime(path, sizeof path, "/v1/ledger/position?before=%Y-%m-%dT%H:%M:%S",
                           gmtime_r(&seconds, &tm));
@@ -126,7 +130,9 @@ static int read_range(struct export_feed *feed)
     struct export_ledger *ledger = feed->current;
     int rc = read_bound(feed, false, &ledger->start_seq);
 
-    rc = rc == CTL_OK ? read_bound(feed, true, &ledger->last_seq) : rc;
+    if (rc == CTL_OK) {
+        rc = read_bound(feed, true, &ledger->last_seq);
+    }
     ledger->position.seq = ledger->start_seq;
     if (rc == CTL_OK && ledger->start_seq > ledger->last_seq) {
         return ctl_fail(CTL_USAGE, "--from is after --to");

@@ -166,7 +166,9 @@ static int prepare_schema(struct sink *s)
     if (rc == CTL_OK && PQgetisnull(s->result, 0, 1)) {
         rc = create_tables(s, !PQgetisnull(s->result, 0, 0));
     }
-    rc = rc == CTL_OK ? prepare_details(s, &(enum details){DETAILS_NONE}) : rc;
+    if (rc == CTL_OK) {
+        rc = prepare_details(s, &(enum details){DETAILS_NONE});
+    }
     return rc == CTL_OK ? execute(s, "COMMIT") : rc;
 }
 
@@ -369,10 +371,18 @@ static int store_page(struct sink *s, const json_t *entries)
         rc = execute(s, "ROLLBACK");
         return rc == CTL_OK ? load_position(s, s->feed->current) : rc;
     }
-    rc = rc == CTL_OK ? copy_entries(s, entries) : rc;
-    rc = rc == CTL_OK ? copy_postings(s, entries) : rc;
-    rc = rc == CTL_OK ? store_details(s, entries) : rc;
-    rc = rc == CTL_OK ? execute(s, "COMMIT") : rc;
+    if (rc == CTL_OK) {
+        rc = copy_entries(s, entries);
+    }
+    if (rc == CTL_OK) {
+        rc = copy_postings(s, entries);
+    }
+    if (rc == CTL_OK) {
+        rc = store_details(s, entries);
+    }
+    if (rc == CTL_OK) {
+        rc = execute(s, "COMMIT");
+    }
     if (rc == CTL_OK) {
         s->exported += json_array_size(entries);
         ctl_progress(&s->progress, "exported up to seq %" PRIu64, p->seq);
@@ -434,7 +444,9 @@ static int run_session(struct sink *s)
     int rc = PQstatus(s->db) == CONNECTION_OK ? prepare_schema(s) : failed(s);
     json_t *entries;
 
-    rc = rc == CTL_OK ? check_shards(s) : rc;
+    if (rc == CTL_OK) {
+        rc = check_shards(s);
+    }
     for (size_t i = 0; rc == CTL_OK && i < s->feed->n_ledgers; i++) {
         rc = load_position(s, &s->feed->ledgers[i]);
     }

@@ -149,7 +149,9 @@ static int read_file(const char *path, struct tail *tail, json_int_t *first)
         const json_int_t n = (json_int_t)json_array_size(tail->hashes);
         json_t *entry = json_loads(line, 0, NULL);
 
-        *first = n == 0 ? seq_of(entry) : *first;
+        if (n == 0) {
+            *first = seq_of(entry);
+        }
         rc = seq_of(entry) > n && seq_of(entry) - n == *first
                  ? add_entry(tail, entry)
                  : ctl_fail(CTL_USAGE, "line %zu of %s is not as `ledger save` wrote it", number,
@@ -261,8 +263,12 @@ static int compare(struct ctl *ctl, char **args, int n_args)
     int rc = read_file(args[0], &told, &first);
 
     (void)n_args;
-    rc = rc != CTL_OK ? rc : read_ledger(ctl, first, &booked);
-    rc = rc != CTL_OK ? rc : show_differences(ctl, &told, &booked, first);
+    if (rc == CTL_OK) {
+        rc = read_ledger(ctl, first, &booked);
+    }
+    if (rc == CTL_OK) {
+        rc = show_differences(ctl, &told, &booked, first);
+    }
     json_decref(told.hashes);
     json_decref(told.effects);
     json_decref(booked.hashes);

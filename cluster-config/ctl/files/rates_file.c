@@ -252,7 +252,9 @@ static int read_day(struct rates_file *f, int column, uint32_t *day, struct faul
     if (has(f, DATE) && csv_date(&f->table, f->columns[DATE], &date, fault) != 0) {
         return -1;
     }
-    column = has(f, DATE) ? f->columns[DATE] : column;
+    if (has(f, DATE)) {
+        column = f->columns[DATE];
+    }
     if (date.ms < 0 || (date.absolute && date.ms % ZONE_DAY_MS != 0)) {
         return csv_cell_error(&f->table, column, fault,
                               "has a time zone, which leaves the day in doubt; give only the date");
@@ -401,7 +403,9 @@ static int read_rate(struct rates_file *f, int column, struct fault *fault)
             "is not a currency's code; use --map currency=COLUMN or --map CODE=NAME");
     }
     if (code == NULL || has_foreign_base(f)) {
-        label = code == NULL ? label : csv_text(t, f->columns[BASE]);
+        if (code != NULL) {
+            label = csv_text(t, f->columns[BASE]);
+        }
         json_object_set_new(f->out->skipped, label.len > 0 ? label.base : "(unnamed)", json_true());
         return 0;
     }

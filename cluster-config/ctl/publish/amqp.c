@@ -213,7 +213,9 @@ static void take_confirm(struct broker *b, uint64_t tag, bool multiple, bool rej
         if (!batch->has_confirm[i]) {
             batch->has_confirm[i] = true;
             batch->n_confirms++;
-            batch->refusals[i] = rejects ? REJECTED : batch->refusals[i];
+            if (rejects) {
+                batch->refusals[i] = REJECTED;
+            }
         }
     }
 }

@@ -209,7 +209,9 @@ static int publish_page(struct publisher *p, bool *was_idle)
     if (rc == CTL_OK && p->saved_at_ms == 0) {
         rc = publish_state_save(&p->state);
     }
-    rc = rc == CTL_OK ? deliver(p, position, &done) : rc;
+    if (rc == CTL_OK) {
+        rc = deliver(p, position, &done);
+    }
     if (rc != CTL_OK && done > 0) {
         keep_progress(p, position, done);
     }
@@ -287,7 +289,9 @@ static int publish(struct ctl *ctl, char **args, int n_args)
     p.page_events = p.sink->page_events;
     int rc = publish_state_open(&p.state, args[0]);
 
-    rc = rc == CTL_OK ? export_feed_open(&p.feed, ctl) : rc;
+    if (rc == CTL_OK) {
+        rc = export_feed_open(&p.feed, ctl);
+    }
     if (rc == CTL_OK) {
         add_shards(&p);
         rc = p.feed.follow ? follow(&p) : catch_up(&p);

@@ -148,6 +148,8 @@ bool event_page_parse(struct slice text, struct event_page *page)
                  page->next[0] != '\0';
 
     yajl_free(p.yajl);
-    page->n = valid ? page->n : 0;
+    if (!valid) {
+        page->n = 0;
+    }
     return valid;
 }

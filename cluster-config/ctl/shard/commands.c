@@ -149,7 +149,9 @@ static int shard_repair(struct ctl *ctl, char **args, int n_args)
     rc = ctl_pager_end(&pager);
     ctl_progress_end(&progress);
     ctl->patient = false;
-    rc = rc == CTL_OK ? shard_list(ctl, args, n_args) : rc;
+    if (rc == CTL_OK) {
+        rc = shard_list(ctl, args, n_args);
+    }
     if (frozen > 0) {
         ctl_say(ctl,
                 "Players frozen as duplicates: %" JSON_INTEGER_FORMAT

@@ -304,7 +304,9 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     }
     int rc = ctl_pager_end(&pager);
 
-    rc = rc == CTL_OK ? show_merge(ctl, total, args[0]) : rc;
+    if (rc == CTL_OK) {
+        rc = show_merge(ctl, total, args[0]);
+    }
     json_decref(pager.fields);
     json_decref(total);
     return rc;

@@ -123,7 +123,9 @@ static int run_on_each(struct ctl *ctl, const json_t *shards, const struct ctl_c
         }
         int rc = command->run(&one, args, n_args);
         ctl->has_written = one.has_written;
-        worst = worst != CTL_OK ? worst : rc;
+        if (worst == CTL_OK) {
+            worst = rc;
+        }
         found = true;
     }
     return found ? worst : ctl_fail(CTL_REFUSED, "no such shard; see `florinctl shard list`");

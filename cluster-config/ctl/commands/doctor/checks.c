@@ -327,7 +327,9 @@ static void check_versions(struct exam *e, const json_t *first)
         json_int_t highest = ctl_number(member, "max_feature_level");
         const char *version = ctl_text(member, "version");
 
-        supported = highest < supported ? highest : supported;
+        if (highest < supported) {
+            supported = highest;
+        }
         if (highest == 0) {
             find(e, UNCHECKED, "version", "Start the node, or upgrade it from 0.1.0.",
                  "the version of node %lld", id);
@@ -434,7 +436,9 @@ static void check_nodes(struct exam *e)
         if (is_member(e, node)) {
             json_int_t age_s = check_node(e, node);
 
-            archive_s = age_s < archive_s ? age_s : archive_s;
+            if (age_s < archive_s) {
+                archive_s = age_s;
+            }
         } else if (doctor_in_shard(e->facts, node, e->shard)) {
             find(e, PROBLEM, "node", "Stop the node, or finish adding it." SEE("membership.md"),
                  "node %lld at %s is no member, or is left from before a restore",
@@ -544,7 +548,9 @@ json_t *doctor_check(const json_t *facts)
     {
         e.shard = item;
         e.witness = doctor_witness(facts, item);
-        first = first != NULL ? first : e.witness;
+        if (first == NULL) {
+            first = e.witness;
+        }
         check_shard(&e, first);
     }
     e.shard = e.witness = NULL;

@@ -300,7 +300,9 @@ static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
         return update(ctl, args[0], json_pack("{ss}", "same_person_as", other));
     }
     rc = ctl_look_at(ctl, "/v1/players", args[0], "player", &reply);
-    rc = rc == CTL_OK ? ctl_already_there(ctl, &reply) : rc;
+    if (rc == CTL_OK) {
+        rc = ctl_already_there(ctl, &reply);
+    }
     ctl_reply_release(&reply);
     return rc;
 }

@@ -55,7 +55,9 @@ int player_file_id(struct player_file *f, int field, struct slice *out, struct f
     const bool lowers = choice != NULL && strcmp(choice, "lower") == 0;
 
     f->other_case[field] = lowers ? *out : slice_of(lowered);
-    *out = lowers ? slice_of(lowered) : *out;
+    if (lowers) {
+        *out = slice_of(lowered);
+    }
     if (choice == NULL && doubt->text[0] == '\0') {
         csv_cell_error(&f->table, f->columns[field], doubt,
                        "has a UUID in capitals, which is another id than in lower case; set --%s "
@@ -88,7 +90,9 @@ int player_file_check_case(struct player_file *f, const char *role, struct slice
     const bool exists = reply.status == 200;
 
     ctl_reply_release(&reply);
-    f->case_look_ups = exists ? CASE_LOOK_UPS_MAX : f->case_look_ups;
+    if (exists) {
+        f->case_look_ups = CASE_LOOK_UPS_MAX;
+    }
     return exists ? csv_cell_error(&f->table, f->columns[field], fault,
                                    "is in the ledger in the other case, and would be there twice; "
                                    "change --%s, or start again with an empty cluster",
@@ -129,7 +133,9 @@ int player_file_currency(struct player_file *f, struct import_currency **out, st
     struct slice code = player_file_text(f, IMPORT_CURRENCY);
     char upper[SHORT_ID_MAX + 1] = "";
 
-    code = code.len > 0 ? code : slice_of(ctl_option(f->ctl, "currency"));
+    if (code.len == 0) {
+        code = slice_of(ctl_option(f->ctl, "currency"));
+    }
     if (id_valid(code) && (*out = look_up(f, code.base)) == NULL) {
         for (size_t i = 0; i < code.len; i++) {
             upper[i] = (char)toupper((unsigned char)code.base[i]);

@@ -155,7 +155,9 @@ static int check_unused(struct player_file *f, struct fault *fault)
         if (!t->ignored[i] && name.len > 0) {
             note_unused(f, name);
             f->has_unread = true;
-            rc = rc != 0 ? rc : check_outcome(f, name, fault);
+            if (rc == 0) {
+                rc = check_outcome(f, name, fault);
+            }
             if (sensitive.len == 0 && csv_header_matches(name, f->form->sensitive)) {
                 sensitive = name;
             }

@@ -53,7 +53,9 @@ static int read_until(struct player_file *f, int field, struct player_row *row, 
         date.has_time = false; /* a workbook stores a date as its midnight */
     }
     int64_t ms = csv_date_end_ms(date, f->zone);
-    ms = ms < last_ms ? ms : last_ms;
+    if (ms > last_ms) {
+        ms = last_ms;
+    }
     row->until_ms = ms > ZONE_DAY_MS ? ms : ZONE_DAY_MS; /* the epoch must not become "no end" */
     return 0;
 }
@@ -158,7 +160,9 @@ static int read_total(struct player_file *f, struct player_row *row, struct faul
     bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
                    !slice_is(player_file_text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
 
-    row->currency = has_sum ? row->currency : NULL;
+    if (!has_sum) {
+        row->currency = NULL;
+    }
     /* Without its unit, a sum of minor units cannot be checked. */
     if (f->mapped[IMPORT_UNIT] != NULL && player_file_text(f, IMPORT_UNIT).len == 0) {
         row->currency = NULL;

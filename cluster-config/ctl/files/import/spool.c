@@ -158,7 +158,9 @@ int import_send_rows(struct import *im)
             rc = ctl_fail(CTL_USAGE, "cannot use a temporary file; free space or set TMPDIR");
         }
     }
-    rc = rc == CTL_OK ? batch_send(im) : rc;
+    if (rc == CTL_OK) {
+        rc = batch_send(im);
+    }
     ctl_progress_end(&im->progress);
     if (rc != CTL_OK && im->sent > 0) {
         return ctl_fail(rc == CTL_UNAVAILABLE ? CTL_UNKNOWN : rc,

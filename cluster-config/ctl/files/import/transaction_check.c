@@ -88,7 +88,9 @@ static int check_use(struct id_uses *u, struct slice id, struct cursor rest, str
                          line, shown, id.base);
     }
     if (use != HAS) {
-        u->bar_line = is_known ? u->bar_line : line;
+        if (!is_known) {
+            u->bar_line = line;
+        }
         return 0;
     }
     if (undone.len > 0) { /* an undoing row may share an id with its original or its list */
