@@ -2,8 +2,8 @@
  *
  * The home shard's directory decides where a player lives. A new player is first entered there by a
  * put-if-absent, and then created on the shard that the directory returns. Two concurrent creations
- * thus reach the same shard. A placement does not change, so it can be cached. A lookup tries, in
- * order:
+ * thus reach the same shard. Only a repair changes a placement, so a placement can be cached until
+ * the map's next epoch. A lookup tries, in order:
  * 1. this node's cache, which never holds an absence;
  * 2. this node's own state, by a stale read;
  * 3. the home shard, by a linearizable read, which is the only step that can prove an absence;

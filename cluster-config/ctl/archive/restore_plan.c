@@ -29,7 +29,6 @@
 #include "statemachine/base/generation.h"
 #include "statemachine/base/split.h"
 
-/* Functions that return int give 0, or -1 with the planner's fault. */
 struct planner {
     struct ctl *ctl;
     const char *source;

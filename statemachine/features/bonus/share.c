@@ -5,7 +5,8 @@
  *   it corrects an earlier win that was no loss   as that win was split
  *   its `spins` is the reference of a bonus       all goes to that bonus
  *   it is a promotional win                       all cash
- *   it matches free spins without a reference     all goes to their bonus
+ *   it matches free spins without a reference,    all goes to their bonus
+ *     and its round has no stake
  *   its bet or round has a leg                    in the ratio of the leg's stakes
  *   any other win                                 all cash
  *

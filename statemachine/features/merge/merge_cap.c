@@ -3,7 +3,8 @@
  *
  * The cap follows the decided amounts. If the owner has a deposit of 100 and staff decide that it
  * was 120, then 120 can be refunded. The exception is the part of a decision that only pays back a
- * duplicate which staff had taken from the player (`repaid_minor`).
+ * duplicate which staff had taken from the player by a correction (`repaid_minor`). Paying back a
+ * refund does raise the cap, because the refund had lowered it.
  *
  * A platform's refunds of a duplicate deposit do not count against the payment that replaces that
  * deposit. Florin therefore does not know what is left of such a payment, and a refund of it must
@@ -82,7 +83,8 @@ static int64_t find_repaid(const struct adoptee *a, const struct entry_ref *depo
     const bool has_gateways_figure =
         slice_equal(own->principal, r->gateway) && !slice_equal(r->principal, r->gateway);
     /* Whatever the decision pays beyond the difference between the two reports pays back refunds or
-     * corrections. Not every refund or correction of the player concerns this deposit, however. */
+     * corrections. If only the owner's report is the gateway's, its amount stands, so that holds
+     * for the whole decision. Not every refund or correction concerns this deposit, however. */
     const wide_sum back_minor =
         has_gateways_figure ? minor : (wide_sum)minor - merge_reported_minor(a) + c.amount_minor;
     const wide_sum unexplained =

@@ -1,6 +1,7 @@
 /* Finds the choices that staff have when the owner has another report under the id of the stray's
  * record. The two reports are either one payment (MERGE_SAME, MERGE_SAME_WITH_AMOUNT) or two
- * (MERGE_OTHER). Where neither applies, staff give a plain amount (MERGE_AMOUNT).
+ * (MERGE_OTHER). A plain amount (MERGE_AMOUNT) is offered only where the merge cannot treat them as
+ * one, and may then be offered beside MERGE_OTHER.
  *
  * Each choice that is offered has exactly one meaning. If the merge cannot carry a choice out, or
  * would have to guess an amount, it does not offer that choice. For example, MERGE_SAME without an

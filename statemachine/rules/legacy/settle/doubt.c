@@ -2,8 +2,8 @@
  *
  * A win that cannot be matched with a settle may still be the win that the settle has paid, sent
  * under another round or bet. So whichever of the two comes second is held. For example, staff
- * settle round A for 100. A win of 100 for round B is then held, and a win of 70 for round B is
- * paid.
+ * settle round A for 100. A win of 100 for round B is then held. A win of 70 for round B is paid if
+ * that round has a bet, and is held if it has none.
  *
  * A settle is also held if it names no stake, and its split between cash and bonus funds depends on
  * which bet it is for. */
