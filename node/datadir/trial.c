@@ -10,6 +10,7 @@
 
 #include "consensus/replica/entry.h"
 #include "node/os/fatal.h"
+#include "statemachine/replay_caches.h"
 
 /* An entry that takes longer counts as hung: on a running node, the watchdog of florind.service
  * would end the process. */
@@ -68,39 +69,12 @@ static void note_shards(struct machine *m, struct trial_findings *found)
     bytes_release(&encoded);
 }
 
-struct players {
-    struct machine *machine;
-    struct bytes part;
-};
-
-static bool take_players(void *context)
-{
-    struct players *p = context;
-    const bool wants_more = machine_take_players(p->machine, &p->part);
-
-    bytes_clear(&p->part);
-    return wants_more;
-}
-
-/* Loads the filter of ids and the players, as a node's start does. Without these caches, each
- * command waits for the disk several times. But the time to load them grows with the store, so a
- * short log is quicker without them. Failures are ignored: the replay then reads the store, and
- * meets any damage itself. */
-static void load_caches(struct machine *m, struct log *log, uint64_t last_index)
+/* The time to load the caches grows with the store, so a short log is quicker without them. */
+static bool needs_caches(const struct machine *m, struct log *log, uint64_t last_index)
 {
     const uint64_t log_bytes = log_span(log, machine_applied_index(m) + 1, last_index);
-    const atomic_bool never = false;
-    struct players players = {.machine = m};
-    struct fault ignored;
 
-    if (log_bytes <= machine_copy_bytes(m) / STORE_BYTES_PER_LOG_BYTE) {
-        return;
-    }
-    if (machine_may_read_ids(m) && machine_read_ids(m, &never, &ignored) == 1) {
-        machine_end_read_ids(m);
-    }
-    (void)machine_read_players(m, &players.part, take_players, &players, &ignored);
-    bytes_release(&players.part);
+    return log_bytes > machine_copy_bytes(m) / STORE_BYTES_PER_LOG_BYTE;
 }
 
 static _Noreturn void run_child(const struct skips *skips, struct machine *m, struct log *log,
@@ -110,7 +84,9 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
     struct bytes data = {0};
 
     setrlimit(RLIMIT_CORE, &(struct rlimit){0});
-    load_caches(m, log, last_index);
+    if (needs_caches(m, log, last_index)) {
+        replay_caches_load(m);
+    }
     t->found.clock_ms = machine_clock_ms(m);
     for (t->at.index = machine_applied_index(m) + 1; t->at.index <= last_index; t->at.index++) {
         alarm(ENTRY_TIMEOUT_S);

@@ -130,12 +130,17 @@ static void begin_first(struct seen *s, const struct store *store, size_t bytes,
     }
 }
 
+void seen_begin(struct seen *s, const struct store *store, size_t bytes)
+{
+    begin_first(s, store, bytes == 0 ? BYTES_LEAST : bytes, MEMORY_SHARE);
+    seen_settle(s);
+}
+
 void seen_init(struct seen *s, const struct store *store, size_t bytes)
 {
     *s = (struct seen){.settled = false};
     if (store->commit != NULL) {
-        begin_first(s, store, bytes == 0 ? BYTES_LEAST : bytes, MEMORY_SHARE);
-        seen_settle(s);
+        seen_begin(s, store, bytes);
     }
 }
 

@@ -45,6 +45,9 @@ struct seen {
 void seen_init(struct seen *s, const struct store *store, size_t bytes);
 void seen_release(struct seen *s);
 
+/* Before anything is put: begins a filter for a store that is only read, and that has a list. */
+void seen_begin(struct seen *s, const struct store *store, size_t bytes);
+
 /* Before anything is put: gives the begun filter this size. False if there is no memory for it. */
 bool seen_resize(struct seen *s, uint64_t n_lines);
 

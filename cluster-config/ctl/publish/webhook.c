@@ -1,5 +1,6 @@
-/* Delivers events one at a time as signed POST requests. Only a 2xx status acknowledges one, and
- * no redirect is followed. */
+/* Delivers events as POST requests, one at a time so that the receiver gets them in order. Each is
+ * signed in the header `webhook-signature`, as Standard Webhooks specifies. Only a 2xx status
+ * acknowledges an event, and a 410 says that the receiver is gone. No redirect is followed. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <time.h>

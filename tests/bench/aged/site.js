@@ -91,6 +91,8 @@ export async function site(ledger, note) {
   const { dataDir, config } = node;
   for (const holds of [false, true]) {
     const standbys = [cluster.newNode(), cluster.newNode(), cluster.newNode()];
+    // A new standby would still be building its reports, on the cores that the failover needs.
+    for (const standby of standbys) standby.config.reports = 'no';
     rmSync(scratch, { recursive: true, force: true });
     await must('mkdir', scratch);
     for (const each of cluster.nodes) {

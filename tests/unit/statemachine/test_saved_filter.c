@@ -1,11 +1,13 @@
 /* The saved filter of ids is used with its own store, and never believed if it is torn, foreign or
  * ahead of the store. */
+#include <limits.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "statemachine/replay_caches.h"
 #include "tests/unit/support/filter_copy.h"
 #include "tests/unit/support/ledger_fixture.h"
 
@@ -168,6 +170,42 @@ static void a_filter_grows_until_memory_is_short(void **state)
     bytes_release(&copy);
 }
 
+/* A failover replays a stopped node's log on its store, which it opens only to read. */
+static void a_replay_on_a_file_has_the_filter_and_the_players(void **state)
+{
+    struct bytes copy = {0};
+    struct machine_options options = {.changes_bytes_hard = 16 << 20,
+                                      .read_filter = filter_copy_read,
+                                      .filter_context = &copy,
+                                      .resident_bytes = 1 << 20};
+    struct fixture f;
+    struct store store;
+    char path[sizeof f.folder + sizeof "/data.mdb"];
+
+    (void)state;
+    begin(&f, 1, &copy, FILTER_BYTES);
+    play(&f, 0, 500, 500);
+    save(&f, &copy);
+    play(&f, 500, 1000, 500);
+    machine_close(f.machine);
+    snprintf(path, sizeof path, "%s/data.mdb", f.folder);
+    assert_int_equal(store_lmdb_open_file(&store, path, &f.fault), 0);
+    assert_int_equal(machine_open(&f.machine, store, &options, &f.fault), 0);
+    assert_false(machine_knows_ids(f.machine));
+
+    replay_caches_load(f.machine);
+    assert_true(filter_knows_all(f.machine));
+    assert_true(f.machine->saved_filter.records > 0);
+    assert_non_null(f.machine->state.layers.resident);
+    const uint64_t seq = machine_sequence(f.machine);
+
+    play(&f, 400, 1010, UINT_MAX); /* only the last ten are new */
+    assert_int_equal(machine_sequence(f.machine), seq + 10);
+    assert_int_equal(machine_players_missed(f.machine), 0);
+    fixture_close(&f);
+    bytes_release(&copy);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -175,6 +213,7 @@ int main(void)
         cmocka_unit_test(a_torn_copy_is_not_used),
         cmocka_unit_test(another_stores_copy_is_not_used),
         cmocka_unit_test(a_filter_grows_until_memory_is_short),
+        cmocka_unit_test(a_replay_on_a_file_has_the_filter_and_the_players),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
