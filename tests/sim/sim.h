@@ -194,7 +194,8 @@ struct world {
     struct stories *stories;
     struct check *check;
     struct progress *progress;
-    struct node *aim; /* while an aimed fault happens: its victim */
+    struct node *aim;       /* while an aimed fault happens: its victim */
+    uint64_t lull_until_us; /* until then, no further fault strikes and no node restarts */
     uint64_t counts[SIM_COUNTS];
     bool calm; /* the second phase: no more misfortune */
 

@@ -134,6 +134,11 @@ static uint64_t sick_delay_us(struct world *w)
     return w->profile.election_timeout_ms * random_between(&w->random, 100, 2000);
 }
 
+static bool is_lull(const struct world *w)
+{
+    return w->now_us < w->lull_until_us;
+}
+
 /* ---- processes ---- */
 
 static void restart(struct world *w, const struct event *e)
@@ -148,9 +153,13 @@ static void restart(struct world *w, const struct event *e)
 void fault_restart_later(struct world *w, struct node *n)
 {
     uint64_t most = random_chance(&w->random, 300) ? 10000000 : 1000000;
+    uint64_t after_us = 50000;
 
-    world_schedule(w, w->calm ? 50000 : random_between(&w->random, 10000, most),
-                   (struct event){.run = restart, .a = n->id, .b = n->life});
+    if (!w->calm) {
+        after_us =
+            is_lull(w) ? w->lull_until_us - w->now_us : random_between(&w->random, 10000, most);
+    }
+    world_schedule(w, after_us, (struct event){.run = restart, .a = n->id, .b = n->life});
 }
 
 static void power_off(struct world *w, unsigned count)
@@ -447,7 +456,9 @@ static void inflict(struct world *w, unsigned kinds)
 static void strike(struct world *w, const struct event *e)
 {
     if (!w->calm) {
-        inflict(w, w->profile.faults);
+        if (!is_lull(w)) {
+            inflict(w, w->profile.faults);
+        }
         world_schedule(
             w, w->profile.fault_gap_us + random_below(&w->random, 2 * w->profile.fault_every_us),
             *e);
@@ -465,11 +476,28 @@ static void strike_aimed(struct world *w, const struct event *e)
     for (unsigned i = 0; i < w->n_nodes; i++) {
         sick += w->nodes[i].slow_until_us > w->now_us;
     }
-    if (!w->calm && sick < 2) { /* a third sick disk would leave no majority to check */
+    if (!w->calm && !is_lull(w) &&
+        sick < 2) { /* a third sick disk would leave no majority to check */
         world_say(w, "node %u is in transition", (unsigned)e->a);
         w->counts[COUNT_AIMED]++;
         w->aim = &w->nodes[e->a - 1];
         inflict(w, random_chance(&w->random, 600) ? 1u << FAULT_SICK_DISK : of_one_node);
+        w->aim = NULL;
+    }
+}
+
+/* Kills a copy's sender (a), and keeps it down through a lull. A receiver waits up to a minute for
+ * its sender. Whether commands wait too shows only if no other fault can take the blame. */
+static void lose_sender(struct world *w, const struct event *e)
+{
+    enum { LULL_US = 10000000 };
+
+    if (!w->calm && !is_lull(w)) {
+        world_say(w, "node %u is lost as a sender", (unsigned)e->a);
+        w->counts[COUNT_AIMED]++;
+        w->lull_until_us = w->now_us + LULL_US;
+        w->aim = &w->nodes[e->a - 1];
+        inflict(w, 1u << FAULT_KILL);
         w->aim = NULL;
     }
 }
@@ -522,6 +550,10 @@ void faults_aim(struct world *w, struct node *n)
     }
     if (now.fetching && !n->seen.fetching) {
         aim_at(w, random_chance(&w->random, 500) ? n->id : n->fetch_peer, seldom);
+        if (random_chance(&w->random, often / 2)) {
+            world_schedule(w, random_below(&w->random, w->profile.copy_max_us / 4),
+                           (struct event){.run = lose_sender, .a = n->fetch_peer});
+        }
     }
     n->seen = now;
 }
