@@ -1,3 +1,27 @@
+/* Serves the queries of the dialects. The header gives the format of each answer.
+ *
+ * QUERY_WALLET decides what a provider may learn about a player. A provider whose policy has
+ * require_session sees only the players who have had a session with that provider. Any other
+ * provider sees every player. A token is optional, but a token that is sent must be the current
+ * token of a live session of this player and this provider.
+ *
+ * The checks run in this order, and the first that fails gives the answer:
+ *   no such provider                               unknown_provider
+ *   no such player                                 unknown_player; with a token, unknown_session
+ *   the policy hides the player                    session_required
+ *   the token is not this player's and provider's  unknown_session
+ *   with WALLET_ACTIVE_PLAYER, the player is
+ *     frozen or has a status other than active     player_blocked
+ *   the token was rotated, or its session is over  session_expired
+ *
+ * A balance is in the currency that the request names, or else in the session's currency, or else
+ * in the default currency if there is only one candidate. The provider's policy, the player and the
+ * session must all allow that currency. The answer leaves out held money, which cannot be staked: a
+ * balance of 100 with a pending withdrawal of 30 is reported as 70.
+ *
+ * An unallocated payment that was handed over to another shard is not listed here, so that two
+ * shards do not both show the payment. A page of payments scans at most PAYMENTS_SCANNED_MAX rows,
+ * because queries run on the main loop. A short or empty page therefore need not be the last. */
 #include "statemachine/queries/queries_dialect.h"
 
 #include <sodium.h>

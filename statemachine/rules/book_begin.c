@@ -1,4 +1,16 @@
-/* Begins a money command: looks up what it names and starts its record. */
+/* Begins a money command: looks up what the command names, and starts its record.
+ *
+ * The command's id is looked up before the rule checks the currency, the player or anything else
+ * that can change. A retry therefore gets the first outcome: if a bet of 10 was applied and the
+ * player was blocked afterwards, the repeated bet is still a success, and takes no second 10. An id
+ * is unique within its principal, or within its principal and player if the policy says so.
+ *
+ * A command begins in one of two ways:
+ * - money_begin_new is for a command that brings its own id, such as a bet.
+ * - money_begin_derived is for a command that acts once on an earlier transaction, such as a void.
+ *   Its id is the original's id with a suffix, among the ids of the original's principal. If two
+ *   members of staff void the same bet, both commands thus have one id, and the money moves
+ *   once. */
 #include "statemachine/rules/book.h"
 
 /* Uses the store keys that were computed for this command ahead of time, if they still fit. They do

@@ -1,4 +1,13 @@
-/* Recomputes every bonus from the ledger, and compares its row, its purse and the expiry queue. */
+/* Verifies the stored bonuses against the ledger.
+ *
+ * The replay adds each record of a bonus to a tally for that bonus. Afterwards these must hold:
+ * - Each stored bonus has the terms and the expiry of its grant, and the state, value and wagering
+ *   of its tally.
+ * - The number of stored bonuses equals the number of tallies, so no bonus has lost its row.
+ * - Each active bonus is the one that its player's balance record names, with the same funds.
+ * - The numbers of active bonuses, of balance records with an active bonus, and of current items in
+ *   the expiry queue are equal. An active bonus that the queue lacked would be missed when bonuses
+ *   expire. */
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/verify/audit_private.h"

@@ -1,8 +1,14 @@
-/* Verifies the idempotency table: each record has one row, under its own id.
+/* Verifies the idempotency table: each record has exactly one row, under its own id. Without its
+ * row, a transaction's retry would move the money again. The Bloom filter of ids must know every
+ * row too, because a lookup skips an id that the filter lacks.
  *
- * Most rows say nothing but that, so they are compared with the ledger as a multiset hash of id and
- * seq. A row is checked against its record only if it links to another record, or if the replay has
- * marked its seq. */
+ * Reading the record of every row would cost a random read for each. Most rows hold only a seq, so
+ * the rows are compared with the ledger as a multiset hash of id and seq (audit_sum). A row is
+ * checked against its record only if the row links to another record, or if the replay has marked
+ * its seq.
+ *
+ * A hash that differs does not say which row is wrong. The audit is then repeated with by_lookup,
+ * which checks every row against its record. */
 #include "statemachine/verify/audit_private.h"
 
 static audit_sum hash_of_row(const struct audit *a, struct id_space ids, struct slice id,

@@ -1,7 +1,16 @@
-/* Verifies the secondary indexes and the bets' counts, as far as they are backfilled.
+/* Verifies the secondary indexes, and each bet's counts of wins and of repeated rollbacks. Records
+ * that the backfill has not reached yet are left out, because they have no index entries.
  *
- * Both are compared as multiset hashes. The currency index has a sum of its own, for the entries
- * that a player must have. The backfill can leave earlier ones too, which are looked up. */
+ * The indexes must have exactly the keys that the records, audit events and sessions imply. The
+ * hash of each stored key is added to a sum, the hash of each implied key is subtracted, and the
+ * sum must end at zero (audit_sum). That finds both missing and extra keys, without a lookup for
+ * each. The counts are compared in the same way: a bet whose row counts two wins adds the hash of
+ * its seq twice, and each of its wins that still stands subtracts that hash once.
+ *
+ * The currency index has a sum of its own, for the entries that must exist: those of a player with
+ * several currencies, after the position in that player's INDEX_ONE_CURRENCY entry. The backfill
+ * can leave earlier entries too. Each of those is looked up, and must point to a record of its
+ * player. */
 #include "statemachine/verify/audit_private.h"
 
 #include "statemachine/state/settlement.h"

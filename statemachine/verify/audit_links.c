@@ -1,4 +1,16 @@
-/* Verifies the links between transactions: reversals, held wins and chargebacks. */
+/* Verifies the links between transactions: reversals, held wins, chargebacks and settles.
+ *
+ * The rules read these links from the rows of the idempotency table. A wrong link could let money
+ * move twice although the books balance, so links are checked in both directions:
+ * - From the ledger to the rows: the original of a reversal, or of the release of a held win, must
+ *   name that record. A row names only one of each, so a second reversal or release is found.
+ * - From the rows to the ledger: a row's link to a deposit or to a release must lead to a record of
+ *   the right type and id. audit_ids.c does the same for a link to a reversal.
+ *
+ * The replay also recomputes the amounts that the rows keep. After a refund of 30 and a chargeback
+ * of 20, the row of a deposit of 100 must say that 50 were taken back. A settle must have as much
+ * of its provisional win left as the ledger leaves. The wins that are still held are summed by
+ * account, for the check of the stored balances. */
 #include "statemachine/verify/audit_private.h"
 
 #include "statemachine/features/settle/settle.h"

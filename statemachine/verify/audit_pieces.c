@@ -1,3 +1,13 @@
+/* Runs the pieces of an audit stage on a pool of threads. The header gives the guarantees.
+ *
+ * The audit's thread plans pieces into a ring of slots, and always waits for the oldest slot. Each
+ * piece counts into a struct audit of its own, which is added to the whole when the piece ends, so
+ * the counters need no lock. After a fault no further piece is planned, and the pieces in flight
+ * are awaited and discarded.
+ *
+ * Other threads see only the store, not the memtables. A pool is therefore used only if a
+ * checkpoint has written everything that was applied. Otherwise the audit's thread reads each piece
+ * itself. */
 #include "statemachine/verify/audit_pieces.h"
 
 #include <assert.h>

@@ -1,5 +1,7 @@
-/* Each saved reconciliation has its summary, the differences of its digest, and its count of
- * resolved ones. */
+/* Verifies the saved reconciliations. The ledger has no records from which to recompute them, so
+ * each reconciliation is checked against its own row: its differences must hash to the digest that
+ * was saved with them, the count of resolved differences must be right, and its summary must
+ * exist. */
 #include <sodium.h>
 
 #include "statemachine/features/reconciliation/reconciliation.h"

@@ -1,4 +1,8 @@
-/* Passes the rows of a table to a check: in order, or in pieces by ranges of keys. */
+/* Passes each row of a table to a check, exactly once: either in key order on one thread, or in
+ * pieces. The pieces are adjacent ranges of keys, which the store chooses by their number of pages.
+ *
+ * Before each call, a->unseen is set to whether the table's Bloom filter wrongly lacks the row.
+ * Rows are read ROWS_AHEAD at a time, so that the filter's cache misses overlap. */
 #include <sys/param.h>
 
 #include "statemachine/store/scan.h"

@@ -1,4 +1,15 @@
-/* Lists of ledger records that are found by id, by round or by what they hold. */
+/* Lists of ledger records that are found by id, by round or by what they hold.
+ *
+ * A record never changes, but staff also need to know what has become of the transaction since.
+ * Each list therefore finds its records through an index or the idempotency table, and adds the
+ * current state from the rows of the transaction, its hold or its round:
+ *   a withdrawal   pending, confirmed or cancelled; expired if it is still open at its expiry
+ *   a held win     held, released or voided
+ *   a round        open, closed or voided; rejected if the round has no row
+ *
+ * A filter by state applies to that current state. Expiry is judged by ledger time, so replicas at
+ * the same log index give the same answer. A detail that a later feature level introduced is left
+ * out below that level, because a released level must keep giving the same answers. */
 #include <sys/param.h>
 
 #include "statemachine/queries/lists/step.h"
