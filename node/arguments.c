@@ -1,3 +1,11 @@
+/* Parses the command line of florind, and prints its usage.
+ *
+ * One program runs a node, and also formats, restores and recovers its data directory. A mistyped
+ * command must not do something other than the operator meant, so the parser refuses these:
+ * - two modes at once, such as --restore and --recover;
+ * - an option that does not belong to the chosen mode, such as --drill without --restore;
+ * - an option in the place of a value. If the shell variable in `--history $NAME --drill` were
+ *   empty, a practice restore would otherwise lose its --drill. */
 #include "node/arguments.h"
 
 #include <getopt.h>

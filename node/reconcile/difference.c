@@ -1,4 +1,9 @@
-/* Renders one difference. JSON, MessagePack and CSV share one list of fields. */
+/* Renders one difference between a statement and the ledger. JSON, MessagePack and CSV share one
+ * list of fields, put_fields, which also writes the CSV header, so the formats cannot drift apart.
+ *
+ * The field `effect` is the statement's net movement to the player less the ledger's, within the
+ * period. A win of 12 in the statement that the ledger has as 10 has an effect of 2. A bet of 10
+ * that only the statement has gives -10. The field is empty if the two currencies differ. */
 #include "node/reconcile/run.h"
 
 #include <inttypes.h>

@@ -1,4 +1,12 @@
-/* Counts the findings, sums them by currency, and writes the differences in file order. */
+/* Counts a reconciliation's findings, sums them by currency, and writes the result.
+ *
+ * The differences pass through a sorter, and come out in the order of the statement's lines. Those
+ * that only the ledger has come last, by seq. The counts and totals always cover every finding. A
+ * CSV file lists every difference; other results list them up to a limit, and then say `truncated`.
+ *
+ * A result `agrees` only if every finding is a match, so even a transaction at the period's edge
+ * (cut_off) prevents agreement. A statement that lies wholly outside the period does not agree
+ * either, although no difference is found. */
 #include "node/reconcile/run.h"
 
 #include "api/codec/time.h"

@@ -1,3 +1,9 @@
+/* Reads and validates a reconciliation's options, and holds the defaults and the built-in profiles.
+ *
+ * Each option of the request replaces the profile's, except for `types`. The two lists of types are
+ * joined, with the request's first, so a user can add or override one type without repeating the
+ * profile's list. A column that the request names must exist in the statement, even if the
+ * comparison could do without that column. */
 #include "node/reconcile/settings.h"
 
 #include <inttypes.h>

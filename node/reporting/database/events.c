@@ -1,4 +1,13 @@
-/* Exceptions and open bets. Rows refer to the ledger by seq instead of repeating its ids. */
+/* The reports database's rows for exceptions and for open bets. Rows refer to the ledger by seq
+ * instead of repeating its ids.
+ *
+ * An exception is a ledger entry that staff may need to look at, such as a tombstone or an expired
+ * hold. Later entries can reduce, hide or remove an exception. An open bet is a bet that waits for
+ * its result; the stuck rounds are computed from the open bets when a report asks for them.
+ *
+ * Nearly every bet gets its result soon, so an insert and a delete for each bet would be wasted.
+ * open_bets_update therefore sorts a batch of events by round, applies them in memory, and writes
+ * only the bets that still wait. */
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/crc32c.h"
 
