@@ -1,4 +1,9 @@
-/* Reads the fields of a provider's request. */
+/* Finds the route of a provider's request, and reads the request's fields for a dialect's parser.
+ *
+ * The first error is kept as the request's problem, and every later read returns an empty value. A
+ * parser can therefore read all of its fields without checking each one, and the provider is told
+ * about the first wrong field. An amount is passed on as decimal text and never as a float, so no
+ * digit is lost. */
 #include "api/dialect/dialect.h"
 #include "api/request/exponent.h"
 #include "api/request/parameters.h"

@@ -1,3 +1,9 @@
+/* Builds a provider's list of games from data that Florin cannot trust, and serves its pages.
+ *
+ * One bad member does not cost the whole list. A text that is too long or not printable is left
+ * out, as is an image whose URL is not https. A game without a usable name gets its id as the name,
+ * and a game without a usable id is skipped. The finished list is sorted by id, so a page's cursor
+ * is an id, which stays valid when the list is refreshed. */
 #include "api/dialect/game_list.h"
 
 #include <inttypes.h>

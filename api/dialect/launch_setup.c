@@ -1,3 +1,11 @@
+/* Validates the settings for Florin's own calls to a provider.
+ *
+ * Those calls carry credentials, so the provider's URL must be https, except on loopback. URLs are
+ * stored and shown in the clear, so a URL with a password or a query is refused. A secret is
+ * refused if the node has no secret box key with which to encrypt it.
+ *
+ * A change names only some settings, but must leave a set with which games can be launched: the
+ * URL, and the id and secret if the provider has them. */
 #include "api/dialect/launch_setup.h"
 
 #include <stdio.h>

@@ -1,3 +1,11 @@
+/* Probes the other shards' endpoints, so that an operator learns of a broken link before a request
+ * needs that link.
+ *
+ * Each round probes one endpoint of every other shard. After a pass over all of a shard's
+ * endpoints, the shard counts as up if at least one endpoint served the probe. A node that has no
+ * leader, awaits a repair or hangs on its disk counts as failing, although it answers. A failure is
+ * logged with its cause and remedy, as a warning while the shard is up and as an error otherwise.
+ * The line is repeated at most once a minute while nothing changes. */
 #include "api/monitor/links.h"
 
 #include <stdio.h>

@@ -1,4 +1,18 @@
-/* Submits work to this node's shard or to another one. */
+/* Submits work to this node's shard or to another one, for the functions of shards.h.
+ *
+ * A caller must know whether a failed command may have been applied. A call to another shard can be
+ * sent more than once, and a response can be lost. After such a loss, a command's result counts
+ * only if it is a success or a rejection that the ledger has recorded. Suppose that a bet of 10
+ * gets no response, and its second copy is rejected without a record. The first copy could still
+ * take the 10, so the caller gets outcome_unknown, not the rejection.
+ *
+ * Work is refused before it is sent in these cases:
+ * - A drill calls no other shard.
+ * - A restored shard sends no write to another shard, except during its repair, because the
+ *   restored shard may be a second copy.
+ * - A cluster that another has replaced declines the tickets that fence.h names.
+ * - Too many calls already wait for that shard. Each call occupies an HTTP worker, so without this
+ *   limit one slow shard could stall the players of all other shards. */
 #include <stdio.h>
 #include <stdlib.h>
 

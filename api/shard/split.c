@@ -1,3 +1,11 @@
+/* Splits a batch by shard in three steps: find each command's shard, submit one part for each shard
+ * concurrently, and merge the outcomes back into the batch's order. A player lives on one shard, so
+ * the commands of one player keep their order.
+ *
+ * The outcome of a command in a failed part tells whether the command may have been applied.
+ * VERDICT_SHARD_UNAVAILABLE means that it was not: the part got a 503, or the player's shard could
+ * not be looked up. Any other failure gives VERDICT_SHARD_TIMEOUT, which leaves the outcome
+ * unknown. */
 #include "api/shard/split.h"
 
 #include <stdlib.h>

@@ -1,6 +1,17 @@
-/* The life cycle of struct shards, and its cache of the shard map. Each revision of the map is
- * decoded once, and kept until shards_free. Threads can therefore hold a struct topology without a
- * lock or a reference count. */
+/* The life cycle of struct shards, and its cache of the shard map.
+ *
+ * Each revision of the map is decoded once, and kept until shards_free. Threads can therefore hold
+ * a struct topology without a lock or a reference count.
+ *
+ * A map comes from this node's own state (shards_load), or from a shard that the caller names
+ * (shards_refresh), and either source may lag. So a newly seen map becomes current only if it is
+ * not older than the current map, by epoch and then by revision. The current map thus never goes
+ * back. shards_load gives a call the current map; shards_refresh gives a call the map that was
+ * read.
+ *
+ * A topology is marked as restored if its map gives this node's shard another cluster id than this
+ * node has. A call that is so marked keeps the mark when it reads another shard's map, but such a
+ * copy never becomes current. A drill ignores every map, and so acts as an unsharded cluster. */
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

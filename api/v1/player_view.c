@@ -1,3 +1,4 @@
+/* Writes the API's objects for a player, a player's limits and a rule set. */
 #include "api/v1/player_view.h"
 
 #include "api/v1/render.h"

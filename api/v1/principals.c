@@ -1,4 +1,11 @@
-/* Providers and gateways with their policies: create, read, update. */
+/* Creates, reads and updates providers and gateways, with their policies.
+ *
+ * An update changes only the policies that its body names. `"profile": "strict"` stands for a set
+ * of policies (select_strict), and a field in the same body overrides the profile's value. The
+ * profile does not weaken `settlement: once`.
+ *
+ * Every shard copies every principal. A policy or a dialect's option is therefore refused until all
+ * shards have the feature level that it needs. */
 #include <sys/param.h>
 
 #include "api/request/parameters.h"

@@ -1,4 +1,12 @@
-/* Beexar's wallet callbacks. See docs/integrating/dialects/beexar.md. */
+/* Beexar's wallet callbacks. See docs/integrating/dialects/beexar.md.
+ *
+ * A request is signed with an HMAC of its body, and names the player without a session token. Each
+ * list of bets and wins, or of rollbacks, becomes one play, which is applied all or none. If a list
+ * has a bet of 10 and then a win of 25, and the player has only 5, the win is not paid either. A
+ * repeated list reports the balance of its first response.
+ *
+ * An error is either final (400) or retryable (500). Beexar does not roll back after a final error,
+ * so a request that may have been applied must get the retryable one. See reject. */
 #include "api/adapters/beexar/launch.h"
 #include "api/codec/body.h"
 #include "api/dialect/dialect.h"

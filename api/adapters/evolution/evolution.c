@@ -1,4 +1,12 @@
-/* Evolution's One Wallet protocol. See docs/integrating/dialects/evolution.md. */
+/* Evolution's One Wallet protocol. See docs/integrating/dialects/evolution.md.
+ *
+ * A request is authenticated by the secret in its `authToken` parameter. A debit becomes a bet, a
+ * credit a win, and a cancel a rollback. A credit finds its debit by `refId`, and closes the round.
+ * Only a debit must carry a session token, so a player who has left is still paid or refunded.
+ *
+ * The outcome is in the response's `status`. A repeated debit, credit or cancel moves no money, and
+ * has a status of its own, such as BET_ALREADY_EXIST. A cancel that arrives before its debit gets
+ * BET_DOES_NOT_EXIST, and leaves a tombstone that rejects the late debit. */
 #include "api/adapters/evolution/launch.h"
 #include "api/codec/body.h"
 #include "api/codec/urlencoded.h"

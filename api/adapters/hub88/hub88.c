@@ -1,4 +1,12 @@
-/* Hub88's operator Wallet API, version 2. See docs/integrating/dialects/hub88.md. */
+/* Hub88's operator Wallet API, version 2. See docs/integrating/dialects/hub88.md.
+ *
+ * A request carries an RSA signature of its body. Each bet, win or rollback becomes a play under
+ * its `transaction_uuid`. Amounts are integers with HUB88_SCALE decimal places, whatever the
+ * currency. A plain win must name its bet. A prize from a supplier's promotion need not: Hub88
+ * announces the prize with a bet of zero, which is acknowledged but not recorded.
+ *
+ * Hub88 retries on any HTTP status but 200. A final rejection therefore has the status 200, with
+ * the error in the body, and an error that needs a retry keeps its own HTTP status. */
 #include "api/adapters/hub88/launch.h"
 #include "api/codec/body.h"
 #include "api/codec/time.h"

@@ -1,3 +1,5 @@
+/* Builds Florin's requests to QTech for an access token, a game's launch URL and the list of games,
+ * and reads QTech's responses. */
 #include "api/adapters/qtech/launch.h"
 
 #include <ctype.h>

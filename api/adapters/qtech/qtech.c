@@ -1,4 +1,12 @@
-/* QTech's Common Wallet, version 2.53. See docs/integrating/dialects/qtech.md. */
+/* QTech's Common Wallet, version 2.53. See docs/integrating/dialects/qtech.md.
+ *
+ * A request is authenticated by the secret in its Pass-Key header. A debit becomes a bet, a credit
+ * a win, and a reward a promotional win, each under its `txnId`. A rollback can reverse only a bet.
+ * Among the transactions only a debit needs a session token, so a player who has left is still paid
+ * or refunded. A repeated transaction reports the balance of its first response.
+ *
+ * A wrong Pass-Key gets LOGIN_FAILED. Any other error that needs a retry is sent as UNKNOWN_ERROR
+ * with the status 500. A final error gets one of the codes that QTech allows for that call. */
 #include <strings.h>
 
 #include "api/adapters/qtech/launch.h"

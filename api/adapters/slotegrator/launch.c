@@ -1,3 +1,6 @@
+/* Builds and signs Florin's requests to Slotegrator for a game's launch URL, the list of games and
+ * a game's tables, and reads the responses. The requests are signed with the same key as
+ * Slotegrator's wallet callbacks. */
 #include "api/adapters/slotegrator/launch.h"
 
 #include <limits.h>

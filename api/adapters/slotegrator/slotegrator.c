@@ -1,4 +1,13 @@
-/* Slotegrator's game aggregator callbacks. See docs/integrating/dialects/slotegrator.md. */
+/* Slotegrator's game aggregator callbacks. See docs/integrating/dialects/slotegrator.md.
+ *
+ * Every callback is a signed form (signature.c) that is posted to one URL, and its field `action`
+ * selects balance, bet, win, refund or rollback. A refund reverses one bet. A rollback reverses a
+ * list of bets, wins and refunds as one play, all or none. A win names no bet.
+ *
+ * The protocol has no code that asks for a retry: Slotegrator resends a request only after its own
+ * timeout. Where a retry or a refund is needed, the error is therefore delayed beyond that timeout.
+ * Otherwise a win of 25 that met a short outage would not be sent again. The option http_errors
+ * sends an HTTP error status at once instead. */
 #include <stdio.h>
 #include <strings.h>
 

@@ -1,4 +1,11 @@
-/* Text and ids in the cells of a table's current row. */
+/* Reads text and ids from the cells of a table's current row, and recognizes the labels of totals.
+ *
+ * Ids are compared as bytes, so an id that an export has altered would silently match nothing.
+ * csv_id therefore refuses an id whose encoding is in doubt, an id that a spreadsheet has rounded
+ * to 1.23E+17, and a failed formula such as #N/A. It removes the guards that keep an id as text in
+ * a spreadsheet, as in '007 and ="007". The texts NULL, \N and - count as an empty cell.
+ *
+ * With the option literal_ids, an id is taken as it stands, and only its encoding is checked. */
 #include "api/files/csv/table.h"
 
 #include <inttypes.h>

@@ -1,3 +1,10 @@
+/* Parses the dates and times in statements and import files. The header lists the forms.
+ *
+ * A wrong date would move a transaction into another period, so the parser does not guess. The
+ * caller chooses the order of day and month, which matters only if the text has neither a month's
+ * name nor a leading year of four digits. A date that does not exist, such as 31 April, is refused.
+ * So is an abbreviation that names several zones, such as CST. A time without an offset stays a
+ * local time until the caller supplies a zone. */
 #include "api/files/csv/date.h"
 
 #include <ctype.h>

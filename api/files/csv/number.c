@@ -1,3 +1,13 @@
+/* Parses and formats amounts with integers only, so that each amount is exact.
+ *
+ * The caller chooses the decimal mark, and a text that does not fit that choice is refused. With a
+ * decimal point, 1,234 is 1234, but 1,23 is an error and never 123, because the last group must
+ * have three digits. A currency sign must fit the expected currency: $5 is refused as an amount in
+ * EUR.
+ *
+ * Digits are dropped in only two cases. A number that was printed from a binary float, such as
+ * 0.30000000000000004, is rounded to 15 significant digits. The style `fine` cuts off the places
+ * after the eighteenth. */
 #include "api/files/csv/number.h"
 
 #include <ctype.h>

@@ -1,3 +1,13 @@
+/* Reads a CSV file block by block, and returns each row with its cells trimmed and in UTF-8.
+ *
+ * A byte order mark of UTF-16 or UTF-32 overrides the caller's encoding. If no encoding is given or
+ * detected, each cell is judged by itself: as UTF-8, or else as Windows-1252. The reader does not
+ * fail on a cell that fits neither, but marks it in `looks`, so an unused column cannot stop a
+ * file.
+ *
+ * A stray quotation mark is tolerated within a line. Once a quoted cell spans lines, the quoting
+ * must be exact, and a cell that is never closed is an error. Otherwise one stray mark could
+ * swallow the following rows unnoticed. */
 #include "api/files/csv/reader.h"
 
 #include <csv.h>

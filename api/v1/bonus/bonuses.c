@@ -1,4 +1,6 @@
-/* Grants, forfeits and reads bonuses. */
+/* The handlers that grant, forfeit and read bonuses. They check the form of a request and encode
+ * the bonus's terms. The state machine decides everything that depends on the player or on
+ * money. */
 #include "api/request/parameters.h"
 #include "api/v1/bonus/handlers.h"
 #include "api/v1/bonus/render_bonus.h"

@@ -1,3 +1,6 @@
+/* Validates a request to launch a game. launch_request_read checks what holds for every provider,
+ * and gives the language and country their standard form. launch_request_check then refuses what
+ * the provider's dialect cannot do, such as a demo, with an error that names the dialect. */
 #include "api/v1/launch/request.h"
 
 #include <ctype.h>

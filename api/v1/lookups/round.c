@@ -1,7 +1,12 @@
 /* GET /v1/rounds/{round}: one player's round at one provider, with its totals.
  *
  * The totals cover the whole round, so every request reads all of the round's transactions, and
- * writes only those of the requested page. */
+ * writes only those of the requested page. A round that is too long to read is an error, and never
+ * gets partial totals.
+ *
+ * A round's id is unique only for one provider and player. A request may omit those two if only one
+ * round has the id. A provider reads only its own rounds, without the fields `written_off` and
+ * `voids`. */
 #include <stdio.h>
 #include <sys/param.h>
 

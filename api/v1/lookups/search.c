@@ -1,4 +1,9 @@
-/* GET /v1/search and GET /v1/whoami: where a back-office client starts. */
+/* GET /v1/search and GET /v1/whoami: where a back-office client starts.
+ *
+ * Staff often have an id without knowing what it names. A search therefore tries its text as a
+ * player, a transaction, a round, a session and a refused request, and returns a list for each. An
+ * id is first mapped as a dialect would store it, so a provider's overlong id is found as the
+ * provider sent it. The lists have no further pages: `more` says that one of them was cut short. */
 #include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/lookups/player_search.h"

@@ -1,4 +1,14 @@
-/* GET /v1/transactions/{id}: a principal's own transaction or, for staff, anyone's. */
+/* GET /v1/transactions/{id}: a principal's own transaction or, for staff, anyone's.
+ *
+ * An id is unique only within its principal, or within its principal and player, so the caller's
+ * role decides where the id is looked up:
+ * - A provider or gateway reads only its own transactions. Naming another principal is forbidden.
+ * - A platform reads its own transactions, unless it names a provider or gateway.
+ * - Other staff may name a principal too. If they name none, all principals are searched, and an id
+ *   that several transactions share is an error instead of a guess.
+ *
+ * The response has the record and its current state. Only staff also get the related records, such
+ * as a bet's wins. The id of an atomic transaction gives that transaction's items. */
 #include <stdio.h>
 
 #include "api/v1/counterpart.h"

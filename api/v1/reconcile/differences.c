@@ -1,3 +1,6 @@
+/* Sends a reconciliation's differences as CSV or as a workbook. The differences are always written
+ * as CSV first, and a workbook is converted from that CSV, so both formats have the same rows. The
+ * file is complete before the response begins, so a failure gives an error and not a short file. */
 #include "api/v1/reconcile/differences.h"
 
 #include "api/files/csv/table.h"

@@ -1,3 +1,12 @@
+/* Lets a reconciliation read the running ledger through queries, as a struct ledger_source.
+ *
+ * A reconciliation can take long, and transactions keep arriving meanwhile. local_ledger_open
+ * therefore catches up with the leader, and notes the last seq of each shard that the route covers.
+ * Scans and lookups ignore every later record. The comparison thus sees one fixed ledger, which has
+ * every transaction that was acknowledged before the ledger was opened.
+ *
+ * A scan reads the shards one after another, a page at a time, so that the main loop can apply
+ * commands in between. */
 #include "api/v1/reconcile/reconcile.h"
 
 #include <time.h>

@@ -1,4 +1,10 @@
-/* Sends the commands that save a reconciliation and resolve its differences. */
+/* Sends the commands that save a reconciliation and resolve its differences.
+ *
+ * Reconciliations are saved on the home shard. The differences may not fit in one command, so they
+ * are staged in parts, and a last command publishes them with the summary. A save that fails
+ * halfway shows nothing, and can be repeated under the same id. Once the id is published, the same
+ * request is a replay, and another request is rejected. statemachine/types/staff/reconciliation.h
+ * describes the commands. */
 #include <sodium.h>
 
 #include "api/codec/body.h"

@@ -1,5 +1,12 @@
 /* A report across shards. Each other shard computes its rows from one snapshot and sends them as a
- * part (part_file.h), which this node keeps in a temporary file. */
+ * part (part_file.h), which this node keeps in a temporary file.
+ *
+ * If a shard sends no part, the report fails, because totals without that shard would look complete
+ * and be wrong. The shards take their snapshots independently; the report's as_of_seq is the sum of
+ * their positions.
+ *
+ * This node's own shard can send a part too, from a deputy: another member that serves the reports.
+ * If the deputy fails, this node falls back on its own reports database, if it has one. */
 #include "api/files/scratch.h"
 #include "api/request/relay.h"
 #include "api/v1/reports/output.h"

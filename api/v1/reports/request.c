@@ -1,3 +1,11 @@
+/* Turns a report's query string into a struct report_request.
+ *
+ * A report that silently ignored a parameter would give figures that mean something other than the
+ * reader thinks. So a filter, grouping or criterion that the report lacks is an error. A parameter
+ * that is accepted without its apparent effect, such as `from` in a trial balance, gives a warning.
+ *
+ * A period consists of whole days in the request's time zone. Rows are always grouped by currency
+ * too. Only JSON has pages: a download holds every row, and so refuses `limit` and `after`. */
 #include "api/v1/reports/request.h"
 
 #include <assert.h>

@@ -1,3 +1,13 @@
+/* Decides whether an ID token proves a sign-on. No claim is parsed before the signature is
+ * verified.
+ *
+ * The signature must be RSA or ECDSA, by a key in the identity provider's key set. An RSA key needs
+ * about 2,048 bits or more. The token's header only selects among those keys, and cannot supply
+ * one.
+ *
+ * The claims must then show that the token is meant for this sign-on: the configured issuer, Florin
+ * as an audience, and the nonce of this attempt. The token must be valid now, give or take
+ * SSO_CLOCK_SKEW_S, and must name a subject. A token without `exp` or `iat` is refused. */
 #include "api/v1/sso/id_token.h"
 
 #include <jose/b64.h>
