@@ -1,4 +1,11 @@
-/* florinctl archive: its options, and the checks that come before the first request. */
+/* florinctl archive: its options, and the checks that come before the archiver starts.
+ *
+ * An archiver runs unattended, so a mistake that no retry would mend stops the command at once: a
+ * recipient that cannot encrypt, a refused API key, or a node that does not serve its log. A
+ * cluster that is merely down is no such mistake.
+ *
+ * The directory is locked, so that a second archiver is refused. An encrypted archive is not
+ * continued without a recipient, so that a forgotten option cannot add unencrypted files. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>

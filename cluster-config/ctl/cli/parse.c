@@ -3,7 +3,16 @@
  *
  * The first pass finds the command. It knows the options of all commands, so that it can skip their
  * values. The second pass runs getopt_long with only the global options and those that the
- * command's usage text declares (command.h). */
+ * command's usage text declares (command.h). Another command's option is thus an error.
+ *
+ * Two rules protect the user:
+ * - The value of --key is copied, and then overwritten in argv, because other users of the host can
+ *   read a process's arguments.
+ * - A separate word that names one of the command's options is refused as a value. With an empty
+ *   shell variable, `--reason $TICKET --dry-run` would otherwise move money. The form
+ *   `--reason=--dry-run` is still accepted.
+ *
+ * A word such as -5 is a positional argument, so that an amount can be negative. */
 #include "cluster-config/ctl/cli/cli.h"
 
 #include <ctype.h>

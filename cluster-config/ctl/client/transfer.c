@@ -1,4 +1,14 @@
-/* One HTTP request to one node, over libcurl. Connections are kept between requests. */
+/* One HTTP request to one node, over libcurl. Connections are kept between requests.
+ *
+ * The caller decides about retries, and needs to know whether a failed request may have had an
+ * effect. So the result of an attempt is one of these:
+ *   TRY_UNREACHED  no connection was made, so the node cannot have seen the request
+ *   TRY_LOST       the request may have been sent, but no whole response came
+ *   TRY_ANSWERED   a response came; reply->was_resent says that curl may have sent two copies
+ *   TRY_NOT_KEPT   the local file for a download could not be written
+ *
+ * A download's file is emptied before each attempt, and receives only the body of a 2xx response.
+ * The file therefore never mixes two attempts, and never holds an error message. */
 #include "cluster-config/ctl/client/client.h"
 
 #include <errno.h>

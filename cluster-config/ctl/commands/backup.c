@@ -1,4 +1,12 @@
-/* Backup and recovery. florind runs `restore` and `recover` (ctl_offline.c). */
+/* The commands `backup` and `verify`, and the usage of the commands that restore and recover.
+ * florind runs `restore` and `recover` (ctl_offline.c).
+ *
+ * A backup is downloaded to a partial file, which gets its final name only when the download has
+ * succeeded. A failed backup therefore leaves no file under that name and keeps an earlier one. An
+ * existing file is replaced only with --force.
+ *
+ * `verify` checks a backup or an archive locally. Without either, it asks a node to verify its own
+ * state, or with --replicas compares the nodes. */
 #include <errno.h>
 #include <unistd.h>
 

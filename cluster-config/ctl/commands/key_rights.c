@@ -1,3 +1,8 @@
+/* Converts a key's scopes, allowance and expiry between florinctl's options and the API's JSON.
+ *
+ * An option that is absent adds no member, so `key set` leaves that right unchanged. The values
+ * `any` and `never` become null, which lifts the restriction. `--allowance none` is the opposite:
+ * an empty list, with which the person moves nothing without approval. */
 #include "cluster-config/ctl/commands/key_rights.h"
 
 #include <time.h>

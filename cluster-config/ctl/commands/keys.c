@@ -1,4 +1,11 @@
-/* API keys. */
+/* The commands that create, change, list and disable API keys.
+ *
+ * `key add --if-missing` can be repeated by a script. An existing key counts as a success only if
+ * it is the key that was asked for: enabled, and with the same principal, role, rights and secret.
+ *
+ * A person's key with scopes gets an allowance of none unless --allowance is given, so a forgotten
+ * option does not let the person move any amount. After restricting a person's key, `key add` and
+ * `key set` warn of that person's enabled keys that have no allowance. */
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/ctl_named.h"

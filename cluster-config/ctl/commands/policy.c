@@ -1,4 +1,6 @@
-/* The policies of providers and gateways. The server validates the values. */
+/* The commands that set the policies of providers and gateways. An option that is absent leaves its
+ * policy unchanged, and the server validates the values. ctl_find_risks names the lenient policies
+ * of an enabled principal, each with what it can cost and the option that tightens it. */
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/money.h"
 

@@ -1,4 +1,9 @@
-/* Returning a restored cluster to service. */
+/* The commands that return a restored cluster to service (docs/operating/reopening.md).
+ *
+ * `cluster open --resend` starts the phase in which providers and gateways resend the transactions
+ * that the restore has lost. `cluster rejected` and `cluster waived` list what could not be booked,
+ * and what was booked in spite of a check. `cluster open` then admits players. The cluster decides
+ * whether each step is allowed; these commands only ask, and print the result. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/client/ctl_view.h"

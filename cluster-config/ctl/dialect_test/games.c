@@ -1,4 +1,6 @@
-/* The checks of a game provider's dialect. */
+/* The checks of a game provider's dialect: ordinary rounds, and the repeats, reorderings and
+ * rejections that a provider's retries cause. A run books real transactions, so each check that
+ * passes leaves the player's balance as it found it. */
 #include "cluster-config/ctl/dialect_test/checklist.h"
 
 /* The possible calls of one round. They point into the struct, so it must not be copied. */

@@ -1,3 +1,8 @@
+/* Prepares the player for a dialect test, and cleans up afterwards.
+ *
+ * The test books real transactions. A temporary player gets test money by a correction, and at the
+ * end a second correction takes back whatever is left, and the account is closed. A player that
+ * --player names gets no correction and stays open. */
 #include "cluster-config/ctl/dialect_test/player.h"
 
 #include "cluster-config/ctl/cli/command.h"

@@ -1,3 +1,10 @@
+/* The steps from which the dialect test's checks are built. Each step sends a provider's request,
+ * and compares the response with the expected outcome.
+ *
+ * A correct response does not prove that the right money moved. So each step also reads the
+ * player's balance through /v1, and compares it with the balance that the trial expects: a bet of
+ * 10 that is sent as eight concurrent copies must lower the balance by exactly 10. After a trial's
+ * first failure, its later steps send nothing, so the report names that first failure. */
 #include "cluster-config/ctl/dialect_test/checklist.h"
 
 enum { CONCURRENT_COPIES = 8 };

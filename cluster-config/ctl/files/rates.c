@@ -1,4 +1,8 @@
-/* Imports and lists exchange rates. */
+/* The commands that import and list exchange rates.
+ *
+ * An import reads the whole file before it sends anything, so a file that cannot be parsed stores
+ * no rate. The rates then go out in batches, and a failed batch leaves the earlier batches stored.
+ * Repeating the import is safe, because a rate that is stored already counts as unchanged. */
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/input.h"

@@ -1,4 +1,8 @@
-/* florinctl report: options, and where the result goes. */
+/* florinctl report: turns the options into a request, and prints or saves the result.
+ *
+ * The report is downloaded whole before anything is printed or a file gets its name, so a broken
+ * download cannot pass for a short report. Warnings, and the note that a page has more rows, go to
+ * standard error, so that they do not end up in the data. */
 #include <errno.h>
 #include <strings.h>
 #include <unistd.h>

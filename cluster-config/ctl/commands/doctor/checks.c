@@ -1,4 +1,11 @@
-/* The doctor's checks. docs/reference/doctor.md lists them, with the limits below. */
+/* The doctor's checks. docs/reference/doctor.md lists them, with the limits below.
+ *
+ * The checks read only the facts that facts.c has gathered, and contact no node. Each finding has a
+ * remedy, and is a problem, a warning or unchecked. A check that lacks its facts, such as the disk
+ * of a node that did not answer, is reported as unchecked, so that it does not look like a pass.
+ *
+ * A shard's members, leader and feature level are taken from one node of that shard, the
+ * witness. */
 #include "cluster-config/ctl/commands/doctor/doctor.h"
 
 #include <stdlib.h>

@@ -1,4 +1,12 @@
-/* The columns and rows of a file of players. */
+/* The columns of a file of players, and the validation of one row.
+ *
+ * An import must neither lose a player's restriction nor invent one. A row is therefore refused if
+ * its status is unknown, if a self-exclusion has neither a date nor a word such as "permanent", or
+ * if a restriction ends on a date that may be an exporter's placeholder. A date without a time
+ * includes its whole day. A row may have a balance or a debt, but not both.
+ *
+ * A spreadsheet's row of totals must not become a player named "Total". Such a row is marked as a
+ * total, and only its currency and sum are read. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
 #define LIMIT(kind, period, adjective)                                                             \

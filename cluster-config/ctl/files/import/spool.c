@@ -1,5 +1,10 @@
 /* Keeps the validated rows of an import in a temporary file, and sends them in batches, one after
- * the other, so that the rows keep their order. */
+ * the other, so that the rows keep their order.
+ *
+ * The temporary file lets the whole input be checked before the first row is sent. A row that the
+ * ledger rejects is reported with its line, and does not stop the other rows. A failed request
+ * stops the import, and the earlier batches stay booked. The command can then be repeated: a row
+ * that is booked already is a replay, and is counted as already imported. */
 #include <assert.h>
 #include <inttypes.h>
 #include <time.h>

@@ -1,3 +1,12 @@
+/* Validates a row of the previous wallet's transactions, and converts the row for the API.
+ *
+ * An imported transaction moves no money. It lets Florin recognize a later retry, win or rollback
+ * from the provider or gateway. Two kinds of wrong row would therefore cost money, and are refused
+ * where the file shows a sign of them:
+ * - The id is not the one that was sent, or a spreadsheet has reformatted it. A retry of a win of
+ *   25 would not find the row, and would pay the 25 again.
+ * - A credit is still pending. The gateway's later report of a deposit of 100 would count as a
+ *   retry, and the 100 would never be paid. */
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
 #include <ctype.h>
