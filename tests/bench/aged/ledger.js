@@ -70,14 +70,17 @@ export async function openLedger(folder, entries, config = {}) {
   const identity = join(folder, 'identity.json');
 
   if (existsSync(identity)) {
-    Object.assign(cluster, JSON.parse(readFileSync(identity, 'utf8')));
+    const { id, keys, peerAddress } = JSON.parse(readFileSync(identity, 'utf8'));
+    Object.assign(cluster, { id, keys });
+    // A new member looks for this node at the address that the ledger has recorded.
+    ledger.node.peerAddress = peerAddress ?? ledger.node.peerAddress;
     await ledger.node.start().ready();
   } else {
     mkdirSync(folder, { recursive: true });
     await cluster.start();
     await cluster.seed();
     await importPlayers(cluster, PLAYERS);
-    writeFileSync(identity, JSON.stringify({ id: cluster.id, keys: cluster.keys }), { mode: 0o600 });
+    writeFileSync(identity, JSON.stringify({ id: cluster.id, keys: cluster.keys, peerAddress: ledger.node.peerAddress }), { mode: 0o600 });
   }
   await ledger.grow(entries);
   await ledger.node.stop();
