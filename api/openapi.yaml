@@ -4637,7 +4637,7 @@ components:
         results: {type: array, items: {$ref: "#/components/schemas/BatchResult"}}
     BatchResult:
       type: object
-      description: With the status 200, it has every field of the single operation's response. Otherwise it is a problem.
+      description: With the status 200, it has the fields of the single operation's response, which `Transaction` explains. Otherwise it has those of a `Problem`.
       required: [status, code]
       properties:
         status: {type: integer, format: int32}
@@ -4653,6 +4653,50 @@ components:
         title: {type: string}
         detail: {type: string}
         item: {type: integer, format: int64, description: "Of a rejected atomic transaction: the zero-based index of the item that was rejected."}
+        type: {type: string, x-extensible-enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
+        player: {type: string}
+        currency: {$ref: "#/components/schemas/Id"}
+        at: {$ref: "#/components/schemas/Time"}
+        balance_now: {$ref: "#/components/schemas/Amount"}
+        dry_run: {type: boolean}
+        round: {$ref: "#/components/schemas/LongId"}
+        game: {$ref: "#/components/schemas/LongId"}
+        session: {$ref: "#/components/schemas/Id"}
+        bet: {$ref: "#/components/schemas/LongId"}
+        original: {$ref: "#/components/schemas/LongId"}
+        gateway: {$ref: "#/components/schemas/Id"}
+        kind: {type: string, x-extensible-enum: [win, jackpot, promo, freespin]}
+        spins: {$ref: "#/components/schemas/Spins"}
+        hash: {type: string}
+        requested: {$ref: "#/components/schemas/Amount"}
+        available_now: {$ref: "#/components/schemas/Amount"}
+        bonus_balance: {$ref: "#/components/schemas/Amount"}
+        playable_now: {$ref: "#/components/schemas/Amount"}
+        debt: {$ref: "#/components/schemas/Amount"}
+        held: {type: boolean}
+        reinstates: {type: boolean}
+        adopted: {type: boolean}
+        imported: {type: boolean}
+        category: {$ref: "#/components/schemas/Category"}
+        replaces: {$ref: "#/components/schemas/Provisional"}
+        restores: {$ref: "#/components/schemas/Provisional"}
+        bonus: {$ref: "#/components/schemas/LongId"}
+        bonus_state: {$ref: "#/components/schemas/BonusState"}
+        bonus_amount: {$ref: "#/components/schemas/Amount"}
+        bonus_wagered: {$ref: "#/components/schemas/SignedAmount"}
+        bonus_converted: {$ref: "#/components/schemas/SignedAmount"}
+        bonus_forfeited: {$ref: "#/components/schemas/Amount"}
+        actor: {$ref: "#/components/schemas/Id"}
+        key: {$ref: "#/components/schemas/Id"}
+        approver: {$ref: "#/components/schemas/Id"}
+        approval: {$ref: "#/components/schemas/Id"}
+        reason: {$ref: "#/components/schemas/Reason"}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+        effects: {type: array, items: {$ref: "#/components/schemas/Effect"}}
+        needs_approval: {type: boolean}
+        fields: {type: array, items: {type: string}}
+        rolled_back_by: {type: string}
+        limit: {$ref: "#/components/schemas/ReachedLimit"}
       x-florin-one-of:
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transaction"}]
         - allOf: [{$ref: "#/components/schemas/BatchSuccess"}, {$ref: "#/components/schemas/Transactions"}]

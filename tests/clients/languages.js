@@ -73,6 +73,7 @@ async function java(dir) {
 
 async function go(dir) {
   // Age: `go-experimental` became the generator `go` in version 5.
+  // Age: without the prefix, it declares two enums' equal values under one name.
   await openapiGenerator(dir, 4, 'go-experimental', 'src/openapi', '-p', 'enumClassPrefix=true');
   // Debian's libraries are found through GOPATH, so that no module is downloaded.
   const env = { GO111MODULE: 'off', GOPATH: `${dir}:/usr/share/gocode`, GOCACHE: join(BUILD, 'clients/go-cache') };

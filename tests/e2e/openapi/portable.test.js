@@ -91,3 +91,9 @@ test('each type of batch item has the fields of its single operation, and the fl
   assert.deepEqual(new Set(Object.keys(schemas.BatchItem.properties)), ofForms);
   assert.deepEqual(schemas.BatchItem.properties.type.enum, forms.flatMap(({ properties }) => properties.type.enum));
 });
+
+test("a batch's result has every field of a transaction and a problem, or clients drop the others", () => {
+  const neverInABatch = ['progress', 'retry'];
+  const fields = ['Transaction', 'Transactions', 'Problem'].flatMap((name) => Object.keys(schemas[name].properties));
+  assert.deepEqual(fields.filter((name) => !schemas.BatchResult.properties[name]), neverInABatch);
+});
