@@ -41,18 +41,19 @@ struct feed_ahead {
     struct page pages[];
 };
 
-/* Sleeps while bets are slow. One background thread can yield by working only a share of the time,
- * but eight threads with a share each would still keep the cores busy. So these stop altogether.
+/* Sleeps while the node takes bets. A low priority is not enough: the threads share the allocator's
+ * locks with those that serve bets, and one that loses its core inside the allocator delays a bet
+ * until it gets the core back. That took up to 100 ms on two cores.
  *
  * A thread holds a view of the store while it reads, and LMDB cannot reuse the pages of an open
  * view. So a page that has rested for most of its time is given up, which ends its view. The owner
  * then reads on by itself. */
-static void rest_under_pressure(struct page *page)
+static void rest_during_bets(struct page *page)
 {
     const struct feed_ahead_options *options = &page->ahead->options;
     uint64_t now_us = monotonic_us();
 
-    while (pressure_is_on(options->pressure, now_us) && !page->is_given_up &&
+    while (pressure_is_busy(options->pressure, now_us) && !page->is_given_up &&
            !options->source->detaching) {
         const uint64_t before_us = now_us;
 
@@ -70,7 +71,7 @@ static bool proceed(void *context)
     const struct feed_ahead *ahead = page->ahead;
 
     if (++page->n_steps % STEPS_PER_LOOK == 0) {
-        rest_under_pressure(page);
+        rest_during_bets(page);
     }
     if (ahead->is_discarded || *ahead->options.stopping || ahead->options.source->detaching) {
         page->is_given_up = true;

@@ -1,10 +1,10 @@
 /* Reads the feed of the last checkpoint ahead of a rebuild, on several threads.
  *
  * Each thread encodes one page of entries, and the owner visits the pages in order. The threads
- * have a low priority, and rest while the node is under pressure (consensus/os/pace.h).
+ * have a low priority, and rest while the node takes bets (pressure_is_busy).
  *
  * The first page that is not complete ends the reading. That happens at the end of the checkpoint,
- * when the source detaches, under lasting pressure, and after an error. The owner then reads on by
+ * when the source detaches, if the bets go on, and after an error. The owner then reads on by
  * itself, and meets such an error again.
  *
  * All functions belong to the owner's thread. */

@@ -212,9 +212,10 @@ static bool wants_readers(const struct follower *f)
     const uint64_t now_us = time_steady_us();
     const bool begins_rebuild =
         database_position(f->db)->seq == 0 && applied_seq(f) >= READERS_LEDGER_MIN;
+    /* A node's start writes to the log too, so a rebuild's first threads start in any case. */
+    const bool is_idle = !pressure_is_busy(f->model->pressure, monotonic_us());
 
-    return (f->far_behind || begins_rebuild) && now_us >= f->readers_due_us &&
-           !pressure_is_on(f->model->pressure, monotonic_us());
+    return (begins_rebuild || (f->far_behind && is_idle)) && now_us >= f->readers_due_us;
 }
 
 static void start_readers(struct follower *f, uint64_t first_seq)

@@ -25,7 +25,7 @@ const MEMORY = { name: 'in memory', readUs: 0 };
 const LOCAL = { name: 'reads of 0.1 ms', readUs: 100 };
 const CLOUD = { name: 'reads of 0.6 ms', readUs: 600 };
 const SLOW_REBUILD_ENTRIES = 512_000; // one thread would need many minutes for all
-const BETS = { players: PLAYERS, connections: 16, seconds: 3, rate: 1000 };
+const BETS = { players: PLAYERS, connections: 16, seconds: 6, rate: 1000 }; // outlasts the 2 s in which the threads end
 const SIZES = { 'a year (730 million entries)': 730e6, 'a terabyte (4 billion entries)': 4e9 };
 const POLL_MS = 25;
 

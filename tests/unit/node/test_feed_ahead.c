@@ -154,29 +154,30 @@ static void it_ends_when_the_node_stops(void **state)
     finish_and_compare(&r, *state);
 }
 
-static void it_gives_up_under_lasting_pressure(void **state)
+static void it_gives_up_if_bets_go_on(void **state)
 {
     struct reading r;
 
     begin(&r, *state);
-    r.pressure.until_us = UINT64_MAX;
+    r.pressure.busy_until_us = UINT64_MAX;
     start_threads(&r, THREADS);
     read_until_it_ends(&r);
     assert_true(r.next_seq < PAGE_ENTRIES);
-    r.pressure.until_us = 0;
+    r.pressure.busy_until_us = 0;
     start_threads(&r, THREADS);
     finish_and_compare(&r, *state);
 }
 
-static void it_rests_through_brief_pressure(void **state)
+static void it_rests_after_a_fast_bet(void **state)
 {
     struct reading r;
 
     begin(&r, *state);
-    r.pressure.until_us = monotonic_us() + 50000;
+    pressure_note(&r.pressure, LATENCY_LOG_WRITE, 100, monotonic_us());
+    assert_false(pressure_is_on(&r.pressure, monotonic_us()));
     start_threads(&r, THREADS);
     assert_true(step(&r));
-    assert_false(pressure_is_on(&r.pressure, monotonic_us()));
+    assert_false(pressure_is_busy(&r.pressure, monotonic_us()));
     finish_and_compare(&r, *state);
 }
 
@@ -187,8 +188,8 @@ int main(void)
         cmocka_unit_test(a_refused_entry_comes_again),
         cmocka_unit_test(it_ends_when_the_source_detaches),
         cmocka_unit_test(it_ends_when_the_node_stops),
-        cmocka_unit_test(it_gives_up_under_lasting_pressure),
-        cmocka_unit_test(it_rests_through_brief_pressure),
+        cmocka_unit_test(it_gives_up_if_bets_go_on),
+        cmocka_unit_test(it_rests_after_a_fast_bet),
     };
 
     return cmocka_run_group_tests(tests, setup_ledger, teardown);
