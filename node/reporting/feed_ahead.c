@@ -43,7 +43,7 @@ struct feed_ahead {
 
 /* Sleeps while the node takes bets. A low priority is not enough: the threads share the allocator's
  * locks with those that serve bets, and one that loses its core inside the allocator delays a bet
- * until it gets the core back. That took up to 100 ms on two cores.
+ * until it gets the core back.
  *
  * A thread holds a view of the store while it reads, and LMDB cannot reuse the pages of an open
  * view. So a page that has rested for most of its time is given up, which ends its view. The owner
