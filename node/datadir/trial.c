@@ -78,13 +78,13 @@ static bool needs_caches(const struct machine *m, struct log *log, uint64_t last
 }
 
 static _Noreturn void run_child(const struct skips *skips, struct machine *m, struct log *log,
-                                uint64_t last_index, struct trial *t)
+                                uint64_t last_index, bool with_caches, struct trial *t)
 {
     struct log_entry entry;
     struct bytes data = {0};
 
     setrlimit(RLIMIT_CORE, &(struct rlimit){0});
-    if (needs_caches(m, log, last_index)) {
+    if (with_caches) {
         replay_caches_load(m);
     }
     t->found.clock_ms = machine_clock_ms(m);
@@ -105,8 +105,8 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
     _exit(0);
 }
 
-static int run(const struct skips *skips, struct machine *m, struct log *log, uint64_t last_index,
-               struct trial *t, struct fault *fault)
+static int run_once(const struct skips *skips, struct machine *m, struct log *log,
+                    uint64_t last_index, bool with_caches, struct trial *t, struct fault *fault)
 {
     struct trial *shared =
         mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -120,7 +120,7 @@ static int run(const struct skips *skips, struct machine *m, struct log *log, ui
     pid_t child = fork();
 
     if (child == 0) {
-        run_child(skips, m, log, last_index, shared);
+        run_child(skips, m, log, last_index, with_caches, shared);
     }
     if (child < 0 || waitpid(child, &status, 0) < 0) {
         rc = fault_set(fault, "cannot start a process to try the log: %s", strerror(errno));
@@ -142,6 +142,21 @@ static int run(const struct skips *skips, struct machine *m, struct log *log, ui
             t->at.index, t->fault.text);
     }
     return rc;
+}
+
+/* A child that ends before its first entry has failed to load the caches, most likely for lack of
+ * memory. That says nothing about the log, so the trial is repeated without the caches. */
+static int run(const struct skips *skips, struct machine *m, struct log *log, uint64_t last_index,
+               struct trial *t, struct fault *fault)
+{
+    if (needs_caches(m, log, last_index)) {
+        const int rc = run_once(skips, m, log, last_index, true, t, fault);
+
+        if (t->at.index != 0) {
+            return rc;
+        }
+    }
+    return run_once(skips, m, log, last_index, false, t, fault);
 }
 
 /* Finds the last seq at which this chain agreed with the leader's, if the trial saw no agreement.
@@ -177,6 +192,13 @@ int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
 
     if (run(NULL, machine, log, last_index, &t, fault) != 0) {
         return -1;
+    }
+    /* SIGKILL comes from outside, so the rest of the log may still differ from the leader's. */
+    if (WIFSIGNALED(t.status) && WTERMSIG(t.status) == SIGKILL) {
+        return fault_set(fault,
+                         "the replay of the log was killed at entry %" PRIu64
+                         ", perhaps for lack of memory; free some, and repeat the command",
+                         t.at.index);
     }
     *found = t.found;
     return d->index != 0 && d->agreed_seq == 0 ? find_agreement(machine, log, d, fault) : 0;

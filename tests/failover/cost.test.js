@@ -93,6 +93,18 @@ test('--facts replays a log unless it ends where --replayed says', async (t) => 
   }
 });
 
+test('--facts does without the caches if they do not fit into memory', async (t) => {
+  const sites = await startSites(t, { standbys: 0, release: null });
+  const [voter] = sites.old;
+  await betTenAndDie(sites);
+  const whole = await succeeds(florind(voter, '--facts'));
+  voter.config.players_bytes = '16GiB';
+  const { stdout, stderr } = await run('prlimit', [`--as=${2 ** 31}`, join(BUILD, 'florind'), '--config', voter.writeConfig(), '--facts']);
+
+  assert.match(stderr, /out of memory/);
+  assert.deepEqual(JSON.parse(stdout), JSON.parse(whole));
+});
+
 test('--facts and recover raise the limit of open files', async (t) => {
   const prepare = ({ founders }) => Object.assign(founders[0].config, { segment_bytes: '512KiB', checkpoint_interval: '1h' });
   const { cluster, old: [voter] } = await startSites(t, { standbys: 0, prepare, release: null });
