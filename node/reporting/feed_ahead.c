@@ -14,7 +14,7 @@ enum {
     SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
     STEPS_PER_LOOK = 16,
     REST_US = 5000,
-    PATIENCE_US = 1000000,
+    PATIENCE_US = 2000000,
 };
 
 struct page {
@@ -24,7 +24,6 @@ struct page {
     uint32_t n_entries;
     struct bytes entries; /* from feed_append */
     unsigned n_steps;
-    uint64_t began_us, rested_us;
     bool is_given_up;
 };
 
@@ -32,6 +31,7 @@ struct feed_ahead {
     struct feed_ahead_options options;
     struct pool *pool;
     pthread_t owner; /* reads the pages itself if the pool got no thread */
+    uint64_t began_us;
     atomic_bool is_discarded;
     uint64_t next_seq;        /* the owner's next entry */
     uint64_t unplanned_seq;   /* the first that no page is for */
@@ -41,39 +41,35 @@ struct feed_ahead {
     struct page pages[];
 };
 
-/* Sleeps while the node takes bets. A low priority is not enough: the threads share the allocator's
- * locks with those that serve bets, and one that loses its core inside the allocator delays a bet
- * until it gets the core back.
- *
- * A thread holds a view of the store while it reads, and LMDB cannot reuse the pages of an open
- * view. So a page that has rested for most of its time is given up, which ends its view. The owner
- * then reads on by itself. */
-static void rest_during_bets(struct page *page)
+static bool is_unwanted(const struct feed_ahead *ahead)
 {
-    const struct feed_ahead_options *options = &page->ahead->options;
-    uint64_t now_us = monotonic_us();
+    return ahead->is_discarded || *ahead->options.stopping || ahead->options.source->detaching;
+}
 
-    while (pressure_is_busy(options->pressure, now_us) && !page->is_given_up &&
-           !options->source->detaching) {
-        const uint64_t before_us = now_us;
-
+/* The threads end when the node takes bets. A low priority is not enough: the threads share the
+ * allocator's locks with those that serve bets, and one that loses its core inside the allocator
+ * delays a bet until it gets the core back.
+ *
+ * A rebuild begins when the node starts, and the start writes to the log too. So the threads wait
+ * out the writes of their first PATIENCE_US. */
+static bool meets_bets(const struct feed_ahead *ahead)
+{
+    for (uint64_t now_us = monotonic_us(); pressure_is_busy(ahead->options.pressure, now_us);
+         now_us = monotonic_us()) {
+        if (now_us > ahead->began_us + PATIENCE_US || is_unwanted(ahead)) {
+            return true;
+        }
         usleep(REST_US);
-        now_us = monotonic_us();
-        page->rested_us += now_us - before_us;
-        page->is_given_up = page->rested_us > PATIENCE_US + (now_us - page->began_us) / 2 ||
-                            page->ahead->is_discarded || *options->stopping;
     }
+    return false;
 }
 
 static bool proceed(void *context)
 {
     struct page *page = context;
-    const struct feed_ahead *ahead = page->ahead;
+    const bool looks = ++page->n_steps % STEPS_PER_LOOK == 0;
 
-    if (++page->n_steps % STEPS_PER_LOOK == 0) {
-        rest_during_bets(page);
-    }
-    if (ahead->is_discarded || *ahead->options.stopping || ahead->options.source->detaching) {
+    if (is_unwanted(page->ahead) || (looks && meets_bets(page->ahead))) {
         page->is_given_up = true;
     }
     return !page->is_given_up;
@@ -99,7 +95,6 @@ static void read_page(void *context)
         pthread_setname_np(pthread_self(), "reports-ahead");
         background_begin(BACKGROUND_NICE);
     }
-    page->began_us = monotonic_us();
     if (proceed(page)) {
         (void)feed_source_scan_checkpoint(options->source, &scan, &ignored);
     }
@@ -124,6 +119,7 @@ struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options)
     assert(options->threads > 0 && options->page_entries > 0 && options->first_seq > 0);
     ahead->options = *options;
     ahead->owner = pthread_self();
+    ahead->began_us = monotonic_us();
     ahead->pool = pool_start(options->threads);
     ahead->next_seq = ahead->unplanned_seq = options->first_seq;
     ahead->n_pages = n_pages;

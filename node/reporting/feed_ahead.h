@@ -1,11 +1,11 @@
 /* Reads the feed of the last checkpoint ahead of a rebuild, on several threads.
  *
  * Each thread encodes one page of entries, and the owner visits the pages in order. The threads
- * have a low priority, and rest while the node takes bets (pressure_is_busy).
+ * have a low priority.
  *
  * The first page that is not complete ends the reading. That happens at the end of the checkpoint,
- * when the source detaches, if the bets go on, and after an error. The owner then reads on by
- * itself, and meets such an error again.
+ * when the source detaches, when the node takes bets (pressure_is_busy), and after an error. The
+ * owner then reads on by itself, and meets such an error again.
  *
  * All functions belong to the owner's thread. */
 #ifndef FLORIN_FEED_AHEAD_H

@@ -212,10 +212,8 @@ static bool wants_readers(const struct follower *f)
     const uint64_t now_us = time_steady_us();
     const bool begins_rebuild =
         database_position(f->db)->seq == 0 && applied_seq(f) >= READERS_LEDGER_MIN;
-    /* A node's start writes to the log too, so a rebuild's first threads start in any case. */
-    const bool is_idle = !pressure_is_busy(f->model->pressure, monotonic_us());
 
-    return (begins_rebuild || (f->far_behind && is_idle)) && now_us >= f->readers_due_us;
+    return (f->far_behind || begins_rebuild) && now_us >= f->readers_due_us;
 }
 
 static void start_readers(struct follower *f, uint64_t first_seq)
@@ -243,6 +241,10 @@ static void stop_readers(struct follower *f)
 /* False if this thread must read the entries by itself. */
 static bool scan_with_readers(struct follower *f, const struct feed_scan *scan)
 {
+    /* A rebuild's first threads start in any case. Later ones need a node that has been idle. */
+    if (database_position(f->db)->seq > 0 && pressure_is_busy(f->model->pressure, monotonic_us())) {
+        f->readers_due_us = in_ms(READERS_RETRY_MS);
+    }
     if (f->readers == NULL && wants_readers(f)) {
         start_readers(f, scan->seq);
     }

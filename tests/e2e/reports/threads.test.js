@@ -52,7 +52,7 @@ async function reportsOf(member) {
   return reports;
 }
 
-/** Resolves once the threads have started. A node whose first writes are slow starts none. */
+/** Resolves once the threads have started. */
 async function beginRebuild(member) {
   for (let hasThreads = false; !hasThreads; ) {
     await member.stop();
