@@ -73,7 +73,8 @@ export async function openLedger(folder, entries, config = {}) {
     const { id, keys, peerAddress } = JSON.parse(readFileSync(identity, 'utf8'));
     Object.assign(cluster, { id, keys });
     // A new member looks for this node at the address that the ledger has recorded.
-    ledger.node.peerAddress = peerAddress ?? ledger.node.peerAddress;
+    assert.ok(peerAddress, `an earlier version made this ledger: remove ${folder}`);
+    ledger.node.peerAddress = peerAddress;
     await ledger.node.start().ready();
   } else {
     mkdirSync(folder, { recursive: true });
