@@ -10,8 +10,8 @@ import { assertExtends, assertSameDigest, NEW, oldCtl, restartAs, startLoad, V8 
 
 test('three nodes go from 0.8.0 to this build and back, under bets', async (t) => {
   const cluster = await startCluster({ binary: V8, config: { request_timeout: '30s', checkpoint_interval: '500ms' } });
-  let stopLoad;
-  t.after(() => Promise.resolve(stopLoad?.()).finally(() => cluster.stop()));
+  const loads = [];
+  t.after(() => Promise.all(loads.map((stop) => stop())).finally(() => cluster.stop()));
   const traffic = new Traffic(cluster, seededRandom(2));
   await traffic.setUp();
   await traffic.useLevel2(Date.now);
@@ -31,7 +31,8 @@ test('three nodes go from 0.8.0 to this build and back, under bets', async (t) =
     }
   }
 
-  stopLoad = startLoad(cluster);
+  const stopLoad = startLoad(cluster);
+  loads.push(stopLoad);
   await restartEach(NEW);
   const booked = await cluster.ledger();
   await restartEach(V8);
