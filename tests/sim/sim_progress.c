@@ -252,24 +252,6 @@ static const struct node *newest_leader(const struct world *w)
     return leader;
 }
 
-/* A partial partition of five voters can leave two majorities that share a node. A leader keeps its
- * term while it hears its own majority, even if that majority needs a node that is still copying.
- * The shared node then refuses its vote to the other majority (docs/reference/failures.md). */
-static bool awaits_own_majority(struct world *w, const struct node *leader, unsigned healthy)
-{
-    unsigned cut_off = 0;
-
-    if (leader == NULL || healthy == 0 || has(healthy, leader->id)) {
-        return false;
-    }
-    for (unsigned i = 0; i < w->n_nodes; i++) {
-        cut_off |= (unsigned)!connected(w, 1u << i | 1u << (leader->id - 1)) << i;
-    }
-    const unsigned own = healthy_majority(w, cut_off);
-
-    return has(own, leader->id) && (own & w->progress->recovering) != 0;
-}
-
 static void check_commits(struct world *w)
 {
     struct progress *p = w->progress;
@@ -279,8 +261,7 @@ static void check_commits(struct world *w)
     const bool commits_slowly =
         leader != NULL && net_is_slow(w, leader->id) && w->check->n_indexes > p->n_indexes;
 
-    if (healthy == 0 || healthy != p->healthy || commits_slowly ||
-        awaits_own_majority(w, leader, healthy)) {
+    if (healthy == 0 || healthy != p->healthy || commits_slowly) {
         p->waits_since_us = w->now_us;
     }
     p->first_term = healthy == p->healthy ? p->first_term : 0;
