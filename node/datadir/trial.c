@@ -144,15 +144,16 @@ static int run_once(const struct skips *skips, struct machine *m, struct log *lo
     return rc;
 }
 
-/* A child that ends before its first entry has failed to load the caches, most likely for lack of
- * memory. That says nothing about the log, so the trial is repeated without the caches. */
+/* A child that ends before its first entry, or that crashes, may only have lacked the memory that
+ * the caches took. That must not count against the log, so the trial is repeated without the
+ * caches. A command that crashes does so again. */
 static int run(const struct skips *skips, struct machine *m, struct log *log, uint64_t last_index,
                struct trial *t, struct fault *fault)
 {
     if (needs_caches(m, log, last_index)) {
         const int rc = run_once(skips, m, log, last_index, true, t, fault);
 
-        if (t->at.index != 0) {
+        if (t->at.index != 0 && (!WIFSIGNALED(t->status) || WTERMSIG(t->status) == SIGALRM)) {
             return rc;
         }
     }
