@@ -1,3 +1,13 @@
+/* The monitor's jobs wait for the ledger or for other shards, so they cannot run on the main
+ * loop. They share one thread, and each job's calls have a deadline of 2 s, so that a shard that
+ * hangs delays the other jobs but does not stop them.
+ *
+ * The gauges of secrets, approvals and kept events show the last reading that succeeded. A
+ * scrape therefore does not wait for the ledger on their account, but those gauges stand still
+ * while the reads fail. A lasting fault is logged once a minute, so that it stays visible
+ * without flooding the log.
+ *
+ * monitor_start never returns NULL: it aborts the node if the thread cannot start. */
 #define _GNU_SOURCE 1 /* pthread_setname_np */
 #include "api/monitor/monitor.h"
 

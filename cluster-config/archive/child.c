@@ -1,3 +1,9 @@
+/* A child's standard error goes to a file in memory instead of a pipe. So the child never blocks
+ * on its messages while the caller is busy with its input or output.
+ *
+ * The child gets the default action for SIGPIPE, even if the caller ignores that signal, so that
+ * a shell pipeline ends when its reader does. Nothing here limits a child's time: a caller that
+ * needs a limit uses child_ends_within, and kills the child itself. */
 #define _GNU_SOURCE /* memfd_create, environ */
 #include "cluster-config/archive/child.h"
 

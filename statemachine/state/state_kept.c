@@ -1,3 +1,14 @@
+/* Stores kept events: events of a gateway that the ledger has rejected but acknowledged, and
+ * that Florin must therefore retry itself. types/dialect/kept.h says when an event is kept.
+ *
+ * - An event waits until it is applied or staff dismiss it. A full queue refuses a new event,
+ *   and never drops a waiting one, because the gateway will not send that one again.
+ * - Numbers only rise, and an ended event leaves a byte that says how it ended. So a repeated
+ *   dismissal succeeds again, and cannot end another event.
+ * - The queue has a hash of each event's payment, so that a search for one payment's events
+ *   skips the others without reading them.
+ *
+ * A dispute's row serves the later events that name only the dispute, and not its payment. */
 #include "statemachine/state/state_kept.h"
 
 #include "statemachine/base/crc64.h"

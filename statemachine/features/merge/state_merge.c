@@ -1,3 +1,17 @@
+/* Stores what a merge must remember between its commands. A merge gives one copy of a duplicate
+ * player, the owner, the transactions of another copy, the stray. It can be interrupted and run
+ * again, and the rows make sure that no money is then booked twice or forgotten:
+ *
+ * - The seal fixes where the stray's history ends, so that the corrections which empty the stray
+ *   are not given to the owner.
+ * - An item's progress lets a later pass skip what an earlier pass has adopted or decided.
+ * - A counted item shows which of the stray's postings the owner relies on. If a restore takes
+ *   that record from the stray, the owner books those postings itself.
+ * - A decision of staff is booked as a correction, which the ordinary rules do not connect with
+ *   a bet or a deposit. The rows of decisions make that connection. For example, if staff have
+ *   given the player 30 for a win, a later rollback of the win finds and reverses that decision.
+ *
+ * The functions here only read and write rows. The other files of this directory have the rules. */
 #include "statemachine/features/merge/state_merge.h"
 
 #include "statemachine/state/state_private.h"
