@@ -1,3 +1,10 @@
+/* A request is checked in this order: whether its principal is disabled, its address, and then
+ * its rate. So requests from a foreign address cannot use up the rate of the real sender. The
+ * allow-list fails closed: if it has any entry, an address that is unknown or unreadable is
+ * refused.
+ *
+ * Each node counts only the requests that it admits, so that the limit needs no call to another
+ * node. With a limit of 100 a second, three nodes can together admit 300. */
 #include "api/auth/access.h"
 
 enum { SECOND_NS = 1000000000 };

@@ -1,3 +1,9 @@
+/* Merges the shards' lists of players, so that a client pages through a deployment as it does
+ * through one cluster. The cursor is only a player's id, so any node can continue the list.
+ *
+ * No player is skipped. If one shard has examined the ids up to "m" and another those up to "t",
+ * the step ends at "m", because the first shard may still have ids between the two. For the same
+ * reason, the step fails if any shard does not answer. */
 #include "api/v1/sharded_list.h"
 
 struct source_list {

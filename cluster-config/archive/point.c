@@ -1,3 +1,8 @@
+/* Lets a caller inspect a backup and a point of an archive in the same way. A backup is opened
+ * where it lies. A point of an archive must first be replayed from a base backup.
+ *
+ * If any download from a remote has failed, opening the point fails too. The replay could
+ * otherwise end early, and pass an older state off as the latest one. */
 #include "cluster-config/archive/point.h"
 
 #include <stdio.h>

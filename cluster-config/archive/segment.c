@@ -1,3 +1,9 @@
+/* A restore chooses segments by their paths, but a file can be renamed, or copied into another
+ * history. So a segment also states its history and its entries inside, and segment_open
+ * compares those with the path.
+ *
+ * segment_open checks every page before the first entry is read. A replay therefore never
+ * applies a part of a truncated segment, and segment_next needs no error result. */
 #include "cluster-config/archive/segment.h"
 
 #include <inttypes.h>

@@ -1,3 +1,10 @@
+/* `verify` and `restore` read their options here, so that the point which an operator has
+ * verified is the point that the same options restore. Without a seq or a time, the target is
+ * the latest point.
+ *
+ * A wrong point loses transactions, so an unclear target is refused instead of guessed: a date
+ * without a time of day, both a seq and a time, or several shards without --shard. A time
+ * without an offset is in UTC, so that it means the same on every machine. */
 #include "cluster-config/archive/target.h"
 
 #include <errno.h>

@@ -1,3 +1,10 @@
+/* The decision of a failover works on sets of nodes, and knows nothing of hosts or JSON, so that
+ * it can be tested without hosts.
+ *
+ * A cluster's group has every member that a surveyed node lists, and not only the hosts that the
+ * operator has named. A voter that the operator has forgotten thus still counts in the decision.
+ * A host that reports another node does not count as having answered for the member, because the
+ * member may still run elsewhere. */
 #include "cluster-config/site/survey.h"
 
 #include "cluster-config/site/fetch.h"

@@ -1,3 +1,9 @@
+/* A file may give 35.50 EUR as 3550. Read in the wrong unit, that amount is a hundred times too
+ * large, so an amount is converted only by a unit that the user has named. A header such as
+ * amount_cents never chooses the unit; it only refuses the amounts until the user does.
+ *
+ * The conversion never rounds. An amount such as 35.50 in a column of cents is refused, because
+ * its fraction suggests that the unit is wrong. */
 #include "api/files/csv/units.h"
 
 #include "api/files/csv/headers.h"

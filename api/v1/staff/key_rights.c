@@ -1,3 +1,10 @@
+/* An update must be able to change one right and leave the others alone, so a request can say
+ * three things about each right. An absent member leaves the right as it is, null lifts the
+ * restriction, and a value sets it.
+ *
+ * An empty list is a restriction, and so the opposite of null: it grants no scope, or allows no
+ * amount without an approval. An unknown scope fails the request, so that a typing error cannot
+ * give a key other rights than were meant. */
 #include "api/v1/staff/key_rights.h"
 
 #include "api/request/fields.h"

@@ -1,3 +1,10 @@
+/* Shows staff what an operation would do before they confirm it, because the result can differ
+ * from the amount that they ask for. The void of a win of 500 takes only 50 in cash from a
+ * player who has spent the rest.
+ *
+ * For each currency, the response has the funds before the operation, the change of each, and
+ * what would be written off. The figures come from the ledger's dry run of the real rule. This
+ * file corrects only one of them; see add_cash_due_to_debt. */
 #include "api/v1/staff/preview.h"
 
 #include "api/v1/render.h"

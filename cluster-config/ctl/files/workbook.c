@@ -1,3 +1,9 @@
+/* A workbook's sheet is converted to CSV, so that it passes the same checks as any other table.
+ * A library in a child process does the parsing, so a workbook that crashes the parser ends only
+ * that process. The script is embedded in florinctl, so the two always have the same version.
+ *
+ * A cell can display 000123 and store 123, and the two would be different players. The
+ * conversion therefore lists such cells separately, for the caller to judge. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/ctl/files/workbook.h"
 

@@ -1,3 +1,10 @@
+/* The directory lets a publisher continue where it stopped. Three rules keep it from skipping
+ * events:
+ * - The directory is locked, so that two publishers cannot advance one position.
+ * - position.json is replaced whole, so that a crash leaves either the old or the new position.
+ *   After the old one, some events are delivered again.
+ * - A damaged position.json is an error, and never a fresh start. Only the operator knows which
+ *   event arrived last. */
 #include "cluster-config/ctl/publish/state.h"
 
 #include <errno.h>

@@ -1,3 +1,9 @@
+/* Node ids repeat between shards, so a command such as `cluster remove 2` could reach the wrong
+ * cluster. A command that changes a shard's nodes therefore never guesses its shard: it needs
+ * --shard, and does not use the endpoints that are known to belong to other shards.
+ *
+ * A command that runs for each shard continues after a failure, so that one shard that is down
+ * does not hide the state of the others. */
 #include "cluster-config/ctl/shard/select.h"
 
 #include "cluster-config/ctl/shard/duplicates.h"

@@ -1,3 +1,10 @@
+/* Stores saved reconciliations (types/staff/reconciliation.h).
+ *
+ * A save can take several commands, and must not show until it is whole. So its differences are
+ * staged first, and only state_publish_reconciliation writes the summary and the number by which
+ * lists find it. Each difference has its own row, so that resolving one difference rewrites no
+ * other. The count of bytes stored today reads as zero on any other UTC day, so no command has
+ * to reset it. */
 #include "statemachine/features/reconciliation/state_reconciliation.h"
 
 #include "statemachine/state/state_private.h"
