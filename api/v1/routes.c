@@ -1,3 +1,11 @@
+/* Each row says who may call a route and where it is served, so that the access rules of the whole
+ * API can be read in one place. The router applies a row before the handler runs: the roles, the
+ * scopes that a restricted key needs, the kind of body, and the shard. api/request/route.h explains
+ * the columns.
+ *
+ * A role implies no other role: an operator's key cannot post a bet or a correction. A route for
+ * ANYBODY needs no key, so its handler must make any check itself. The public description cannot
+ * drift from this table, because the tests compare the two. */
 #include "api/v1/routes.h"
 
 #include "api/v1/bonus/handlers.h"

@@ -1,3 +1,9 @@
+/* Events are derived from several sources: the ledger, the audit log, approvals and expired
+ * withdrawals. One seq cannot mark a place in all of them, so a cursor has a position in each. It
+ * holds the reader's whole state, so any node of the shard can continue from it.
+ *
+ * Parsing checks only the form. The cursor is not signed, and its last number is a check value of
+ * the history, by which the query detects a cursor from another shard or from before a restore. */
 #include "api/v1/events/cursor.h"
 
 #include <inttypes.h>

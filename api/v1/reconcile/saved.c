@@ -1,4 +1,11 @@
-/* Reads saved reconciliations. Their maps are opaque to the ledger, so they are filtered here. */
+/* Reads saved reconciliations. The ledger stores a summary and its differences as maps that only
+ * the API reads, so the filters run here. A page of differences is short only at the end, but a
+ * page of the list may be short and still have a `next`.
+ *
+ * A status is derived on each read. It is `open` while a difference is unresolved, and `agrees` if
+ * the comparison agreed. It is `resolved` only if there were differences and all of them were
+ * saved. Anything else is `incomplete`, so that a truncated result never looks settled. For the
+ * same reason, a truncated file ends with a row that says so. */
 #include "api/v1/reconcile/saved.h"
 
 #include "api/codec/body.h"

@@ -1,6 +1,9 @@
 /* Each restore leaves an audit event with the time of the restored state. That state may itself
  * have been still closed after an earlier restore, whose lost tail is then missing too. The lost
- * tail therefore begins at the earliest restore since the last opening. */
+ * tail therefore begins at the earliest restore since the last opening.
+ *
+ * The time is derived from the audit log on each request. If that log cannot be read, the member is
+ * left out and the request still succeeds, so that the cluster's status stays available. */
 #include "api/v1/reopening/lost_tail.h"
 
 #include <sys/param.h>

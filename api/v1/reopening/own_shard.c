@@ -1,3 +1,9 @@
+/* Each shard is reopened by itself, and the others may still be down or restored at that time.
+ * These reads therefore bypass the routing between shards. A caller that needs current data from
+ * stale reads must first wait until this node has caught up, as locks.c does.
+ *
+ * own_shard_each_event reads one page, and does not report that older events were left out. It
+ * suits only questions about the latest events, such as a player's last lock. */
 #include "api/v1/reopening/own_shard.h"
 
 #include <assert.h>

@@ -1,3 +1,14 @@
+/* JSON, CSV and workbooks all take their columns and cell texts from here, so the three formats
+ * show the same figures. The columns depend only on the report and its query, and never on the
+ * rows.
+ *
+ * Figures such as GGR and RTP are derived from a row's sums only now, after the rows of all shards
+ * have been added, because a ratio cannot be added. The arithmetic uses integers, and only a
+ * percentage is rounded.
+ *
+ * An empty cell means that the figure is not known, and differs from zero. RTP is empty without
+ * bets. A figure is also empty if a shard of an older release could not supply its share, because
+ * the rest would look like the whole. */
 #include "api/v1/reports/columns.h"
 
 static bool derive_ggr(const wide_sum *sums, wide_sum *value)

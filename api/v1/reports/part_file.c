@@ -1,3 +1,11 @@
+/* A download has every row of a report, which need not fit in memory. So each shard writes its rows
+ * to a file and closes its database snapshot, and the response merges the sorted files as slowly as
+ * the client reads.
+ *
+ * Shards may run different releases, so sums have fixed positions, to which a release may only
+ * append. A sum that the sender lacks reads as zero, and rows in the old format are marked by
+ * SUM_ROWS_OF_0_2, so that such a zero is not shown as a figure. A malformed or partial row is an
+ * error. A part has no end mark, so its transfer must detect a cut between two rows. */
 #include "api/v1/reports/part_file.h"
 
 #include <assert.h>

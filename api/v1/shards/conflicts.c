@@ -1,4 +1,12 @@
-/* The walk of conflicts.h, and GET /v1/shards/conflicts. */
+/* The walk of conflicts.h, and GET /v1/shards/conflicts.
+ *
+ * Each shard's books balance even if a deposit of 100 was credited on two shards, so only a
+ * comparison of the shards reveals it. The walk itself changes nothing, and fails if any shard does
+ * not answer. Two copies of one player are no conflict, because a merge counts their transactions
+ * once.
+ *
+ * A response ends after the first page of ids that has a conflict, or when half of its time is
+ * used. It can thus be empty and still have a `next`. Only a null `next` ends the search. */
 #define _GNU_SOURCE 1 /* memmem */
 #include "api/v1/shards/conflicts.h"
 

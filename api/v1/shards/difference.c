@@ -1,3 +1,11 @@
+/* A duplicate player has two copies: the owner, which stays, and the stray. If the two have
+ * different outcomes under one id, no rule can tell which one the provider or gateway acted on, so
+ * the merge leaves that item to staff. Each difference is written with the choices that it allows.
+ *
+ * A decision is an amount, which may be negative or zero, or says whether two reports are the same
+ * payment. An amount is never rounded: it must be exact at the record's scale, and zero for an item
+ * that takes none. A request has at most 100 decisions. If two name the same entry, the first
+ * counts. */
 #include "api/v1/shards/difference.h"
 
 #include <sodium.h>

@@ -1,3 +1,11 @@
+/* Each shard has its own feature level, but some steps concern all of them, such as an upgrade or a
+ * new kind of catalogue row. A shard that got a row above its level could not apply it, and would
+ * stop following the catalogue.
+ *
+ * The checks therefore fail closed. A member that is not connected counts as supporting level 0,
+ * and a shard that does not answer fails the request. Every shard has at least level 2, so
+ * requiring that level asks nobody. A result is one node's view and may lag, which can only make an
+ * active level look too low. */
 #define _GNU_SOURCE 1 /* memmem */
 #include "api/v1/shards/levels.h"
 

@@ -1,3 +1,10 @@
+/* Gives every request of a sign-on the same limits: those of api/http/outbound.h, the deadline, and
+ * a response of at most 256 KiB. Each request has a new connection, so nothing is shared between
+ * sign-ons. Unlike a call to a game provider, it uses the environment's proxy, except on loopback.
+ *
+ * The caller must have checked the URL, and judges the status. A request without a response gives a
+ * problem that names the endpoint and quotes no credential. It adds that API keys still work, so
+ * that staff know a way in while the identity provider is down. */
 #include "api/v1/sso/fetch.h"
 
 int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem)

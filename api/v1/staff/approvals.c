@@ -1,3 +1,11 @@
+/* Approvals exist so that one person cannot move more than their allowance alone. A decision names
+ * only the approval, and the ledger applies the operation that it has stored. So the approver
+ * cannot change the operation, and it runs against the state at the time of the approval, where it
+ * can still fail. `dry_run` shows the effect first, and changes nothing.
+ *
+ * An approval's id has the number of its shard, so any node can find it. The list reads one shard
+ * after another, and shows only pending approvals by default. Approved free rounds are issued at
+ * their provider only after the decision is committed. */
 #include "api/v1/staff/approvals.h"
 
 #include <inttypes.h>

@@ -1,3 +1,11 @@
+/* Lets an auditor ask what one person did, or what was done to one player, without reading the
+ * whole audit log. The events come newest first from one shard, and must match all filters. `next`
+ * is an event's number, as without filters, so events that are added meanwhile do not shift the
+ * pages.
+ *
+ * A search shares the main loop with bets, so a page examines only a bounded number of events
+ * (listing.h). It can thus be short or empty and still have a `next`. The CSV file has all matches
+ * from the page's start on, or fails at the limits of download.h. */
 #include "api/v1/staff/audit_search.h"
 
 #include <inttypes.h>

@@ -1,3 +1,10 @@
+/* Staff take these files as complete, so a list that exceeds a limit is refused instead of being
+ * cut. The limits bound the memory and the time that one request takes from a worker. They are
+ * checked between pages, so a file can exceed them by one page.
+ *
+ * The pages are separate reads, so the file is no snapshot. Every cell is guarded against being run
+ * as a formula (api/files/csv_cell.h), because it may hold a player's text. That also gives a
+ * negative number a leading apostrophe. */
 #include "api/v1/staff/download.h"
 
 #include <stdio.h>

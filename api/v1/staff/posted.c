@@ -1,3 +1,10 @@
+/* An approval stores only the seq of its last entry, so the figures are summed from the ledger on
+ * each read. They are the net changes of the player's cash, bonus funds and debt, and the amount
+ * written off, for each currency. They cover only the entries that the approval booked, and so do
+ * not change if those entries are reversed later.
+ *
+ * A bonus that had expired is booked with the player's next entry, which may be this request's. It
+ * is left out, because the request did not end it. */
 #include "api/v1/staff/posted.h"
 
 #include <stdio.h>

@@ -1,3 +1,7 @@
+/* The search is bounded, so an empty list proves nothing. It matches only the exact amount and
+ * currency, and shows at most five matches. `duplicates_incomplete` says that the player had too
+ * many entries in the week to read them all. Rejected requests, reversed wins and voided settles
+ * are left out, because they have paid nothing. */
 #include "api/v1/staff/repeats.h"
 
 #include "api/v1/listing.h"

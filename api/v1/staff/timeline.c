@@ -1,7 +1,14 @@
 /* GET /v1/players/{player}/timeline: the applied changes of an account, from the audit log.
  *
  * An event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
- * reason can contain spaces, and it comes last. */
+ * reason can contain spaces, and it comes last.
+ *
+ * The timeline tells staff who blocked a player or changed a limit, when and why. It has no storage
+ * of its own, so it cannot differ from the audit log. Only known words get a member, so a new word
+ * in an event is not shown by accident. The events of /v1/events use the same functions.
+ *
+ * Changes come newest first. Rejected ones are left out after the page is read, so a page can be
+ * short or empty and still have a `next`. */
 #include "api/v1/staff/timeline.h"
 
 #include "api/request/shard_choice.h"
