@@ -1,3 +1,7 @@
+/* Expands the list of dialects in statemachine/types/dialect/registry.h. florinctl expands the same
+ * list, so the two programs of one build know the same dialects, and a listed dialect without a
+ * definition fails to link. The code in api/dialect/ gets this array as an argument, and so names
+ * no provider. The array is constant, and any thread may read it. */
 #include "api/adapters/registry.h"
 
 #include "statemachine/types/dialect/registry.h"

@@ -1,4 +1,13 @@
-/* Builds the command or query of a dialect's request, and renders its result. */
+/* Builds the command or query of a dialect's request, and renders its result. All dialects share
+ * these functions, so that a dialect only maps fields and holds no money rule.
+ *
+ * A parser does not read the ledger, because the state could change before its command is applied.
+ * The command carries the token's hash, the currency and the references instead, and the state
+ * machine resolves them in the step that moves the money.
+ *
+ * A provider's id that is no valid ledger id is replaced by one that is derived from it, so a retry
+ * gets the same id. A balance is rounded down to the protocol's decimals, so a game never shows
+ * more than the player can stake. */
 #include <assert.h>
 #include <inttypes.h>
 #include <sodium.h>

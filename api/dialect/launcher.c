@@ -1,3 +1,10 @@
+/* Providers differ only in what their requests and responses look like. Timeouts, size limits,
+ * decryption, logins and caching are the same for all, so they stay in api/launch/, and no launcher
+ * can omit them.
+ *
+ * These functions build the parts of a request. Only the arguments `escaped` and `segment` are
+ * percent-encoded, so any text from a request or a setting must go there. A header's value is
+ * appended as it is, and the caller must know that it has no line break. */
 #include "api/dialect/launcher.h"
 
 #include <ctype.h>

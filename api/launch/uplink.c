@@ -1,3 +1,11 @@
+/* uplink_send repeats a request only after the provider has refused its credentials, which shows
+ * that the request had no effect. After a 401, it takes a newer access token or logs in again.
+ * During a rotation of the wallet's secret, it tries the previous secret after a 401 or 403. A
+ * timeout or a lost response is never retried here, and a request that issues free rounds uses a
+ * new connection, so that libcurl cannot resend it either.
+ *
+ * An access token is used only with the URL and credentials that obtained it. Each kind of call has
+ * a limit on the size of its response, from 64 KiB for a launch to 32 MiB for a page of games. */
 #include "api/launch/uplink.h"
 
 #include <sodium.h>

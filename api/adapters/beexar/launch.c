@@ -1,5 +1,9 @@
 /* Launches and the game list at Beexar. A launch does not send the session's token, because
- * Beexar's callbacks have no field in which to return it. */
+ * Beexar's callbacks have no field in which to return it.
+ *
+ * A launch is signed with the secret of the wallet callbacks, so Beexar needs no credential of its
+ * own here besides casino_id. A demo sends neither the player nor the deposit URL. The game list
+ * comes in one response to an unsigned request, and has only the active games. */
 #include "api/adapters/beexar/launch.h"
 
 void beexar_begin(struct provider_request *r, const char *call)

@@ -1,5 +1,12 @@
 /* Launches and the game list at Evolution. Nothing is signed: a launch has its secret in the URL's
- * path, and the game list uses Basic authentication. */
+ * path, and the game list uses Basic authentication.
+ *
+ * A launch's URL is therefore as secret as the token. An error's code is passed on only if it has
+ * at most five characters, because a longer text might quote the token.
+ *
+ * The session's token goes to Evolution as the session's id. Each launch overwrites the player's
+ * names there, and a name that the request lacks becomes the player's id. A game is a table's id or
+ * "lobby:CATEGORY", and no game has a demo. */
 #include "api/adapters/evolution/launch.h"
 
 #include "statemachine/base/split.h"

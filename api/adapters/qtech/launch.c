@@ -1,5 +1,13 @@
-/* Builds Florin's requests to QTech for an access token, a game's launch URL and the list of games,
- * and reads QTech's responses. */
+/* Launches and the game list at QTech. Nothing is signed: a node logs in with a user and password,
+ * and its other requests carry the access token that it got.
+ *
+ * A launch is adapted to what QTech accepts. QTech needs an ISO currency, so a player with a wallet
+ * in a cryptocurrency plays in USD. A language gets a country, as in ja_JP, and a nickname of more
+ * than 50 characters is left out. The player's address is never sent, because QTech would refuse a
+ * player whose address changes.
+ *
+ * The game list has linked pages. Only a link's query is followed, so that a response cannot direct
+ * the access token to another host. */
 #include "api/adapters/qtech/launch.h"
 
 #include <ctype.h>

@@ -1,6 +1,13 @@
 /* Builds and signs Florin's requests to Slotegrator for a game's launch URL, the list of games and
  * a game's tables, and reads the responses. The requests are signed with the same key as
- * Slotegrator's wallet callbacks. */
+ * Slotegrator's wallet callbacks.
+ *
+ * The signature covers the form's fields, a new nonce and the time, so each request is signed just
+ * before it is sent. An empty field is neither sent nor signed. A real launch sends the session's
+ * token as session_id, and a demo sends no player, currency or table.
+ *
+ * Slotegrator limits the rate of requests for the game list, so the pages are fetched a second
+ * apart. At 50 games a page, 10,000 games take over three minutes. */
 #include "api/adapters/slotegrator/launch.h"
 
 #include <limits.h>

@@ -1,5 +1,12 @@
 /* The signed text is not the body. It is rebuilt as PHP would: the form's fields and three headers,
- * sorted by top-level name (ksort) and encoded again (http_build_query). */
+ * sorted by top-level name (ksort) and encoded again (http_build_query).
+ *
+ * A callback passes only if it names this provider's merchant id, its timestamp is within 30 s of
+ * this node's clock, and its signature matches. The signature covers every field, also those that
+ * Florin does not read, and is compared in constant time.
+ *
+ * Nonces are not remembered. A callback that is replayed within the 30 s thus passes, and acts like
+ * a retry, because the ledger applies each transaction id only once. */
 #include "api/adapters/slotegrator/signature.h"
 
 #include <stdlib.h>

@@ -7,7 +7,11 @@
  * Partial captures need care. If 60 of an authorization of 100 are captured, the deposit is 60.
  * Stripe may then report the release of the other 40 as a refund, which must not take money from
  * the player. So a payment and a refund carry a hint that names the API call behind the event, by
- * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h). */
+ * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h).
+ *
+ * An event's signature must be at most five minutes old. A replay within that time books nothing
+ * twice, because a ledger id comes from the payment, refund or dispute, and not from the
+ * delivery. */
 #include "api/adapters/stripe/stripe.h"
 
 #include <stdio.h>
