@@ -1,3 +1,9 @@
+/* The keys come from the node's own files and never enter the ledger, so a backup alone reveals no
+ * stored secret.
+ *
+ * During a rotation, operators must know which node has which key. A key's id serves for that: it
+ * is derived one way from the key alone, so it is the same on every node, and may appear in the
+ * roster, in logs and in responses. */
 #include "api/backend/keyring.h"
 
 #include <assert.h>

@@ -1,3 +1,10 @@
+/* A restored cluster stays closed until its lost transactions can be resent. Every request of a
+ * provider must check that, so the node keeps the phase in atomics, and reading it needs no query
+ * and no quorum. A node that is closed locally counts as closed whatever phase it has applied.
+ *
+ * A generation is tentative until this node knows that it has committed an entry. Until then the
+ * node does not name its generation to other shards, because a shard that learns of a later
+ * generation may fence itself. */
 #include "api/backend/phase_view.h"
 
 #include "api/metrics/metrics_private.h"

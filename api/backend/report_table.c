@@ -1,3 +1,11 @@
+/* A report's rows come from many series and shards in no useful order, and one row's sums may
+ * arrive in several pieces. The table lets each source add its pieces as they come, without holding
+ * the whole report in memory.
+ *
+ * A row that the finished table shows has all of its pieces, although the table drops rows whenever
+ * it is full. It drops only keys that already have `limit` smaller keys before them, and those can
+ * never return to the page. A cursor is the last row's keys, so the next page needs no state from
+ * this one. */
 #include "api/backend/report_table.h"
 
 #include <stdlib.h>

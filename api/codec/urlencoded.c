@@ -1,3 +1,9 @@
+/* Some providers post forms, and sign a text that PHP builds from the fields. Florin must build the
+ * same text byte for byte, so the fields keep their order, and the encoding is PHP's: a space
+ * becomes +, hex digits are capitals, and only letters, digits, -, _ and . stay as they are.
+ *
+ * The decoder does not guess. A repeated name, or a percent sign without two hex digits, fails the
+ * whole form. Empty fields between two & are skipped, and a field without = has an empty value. */
 #include "api/codec/urlencoded.h"
 
 #include <ctype.h>

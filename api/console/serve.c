@@ -1,3 +1,10 @@
+/* The files are part of the binary, so the console always matches its node's API, and no request
+ * can name a path on disk. A browser must revalidate each file, so an upgrade takes effect at the
+ * next page load.
+ *
+ * The console holds a staff member's key and shows text that players have written. Each file is
+ * therefore sent with a Content-Security-Policy that allows scripts and requests only from the same
+ * origin, forbids framing, and makes every assignment of text as HTML fail. */
 #include "api/console/serve.h"
 
 #include <stdio.h>

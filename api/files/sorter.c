@@ -1,3 +1,10 @@
+/* Statements, imports and report downloads can have more rows than fit in memory, and must be put
+ * in order. SQLite is already a dependency and has an external merge sort, so Florin has none of
+ * its own. A caller puts the sort key at the start of each string.
+ *
+ * Equal strings are all kept. The first sorter_next does the sorting, and so can take long. The
+ * temporary files have no name and are never synced, so nothing is left after a crash. sorter_add
+ * fails before the files can fill a disk that the ledger may share (scratch_account). */
 #include "api/files/sorter.h"
 
 #include <sqlite3.h>

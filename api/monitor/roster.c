@@ -4,7 +4,12 @@
  * Each node changes only its own entry, and writes only if that entry is out of date. The whole
  * roster is stored by compare-and-set, so a node that has read a stale roster fails instead of
  * undoing another node's change. When a node's URLs change, its entry also keeps the previous URLs.
- * The entry of a former member stays until the roster is full. */
+ * The entry of a former member stays until the roster is full.
+ *
+ * The roster exists because the peer protocol carries neither API addresses nor keys. With the
+ * roster, a leader keeps its shard's endpoints current (follow.h), and an operator sees whether
+ * every node has a new key. Former URLs and members are kept so that the leader can tell an
+ * outdated endpoint from one that an operator chose. */
 #include "api/monitor/roster.h"
 
 #include <stdio.h>

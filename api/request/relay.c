@@ -1,3 +1,14 @@
+/* Most requests forward only an encoded command or query. A backup, a stream or a change of
+ * membership cannot be expressed that way, so its whole request is relayed, and the client may
+ * still send it to any node.
+ *
+ * The client's credential does not travel. The other node trusts the caller, role and rights that
+ * this node has authenticated, because the call is encrypted with the secret box key. Of the
+ * client's headers, only Accept, Content-Type and Last-Event-ID arrive.
+ *
+ * Once the other node has accepted the request, it may outlast the deadline. If the call breaks
+ * after the response has begun, the client gets a response that is cut short, because its status
+ * has already been sent. */
 #include "api/request/relay.h"
 
 #include <stdio.h>

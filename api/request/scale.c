@@ -1,3 +1,10 @@
+/* The API parses an amount without knowing its currency's scale, and the ledger's `bad_amount` does
+ * not say what was wrong. This file looks the scale up, so that a client learns that 10.505 is not
+ * exact at scale 2, and must send a multiple of 0.01.
+ *
+ * Neither function changes an amount's value or a verdict. A scale never changes, so it is read
+ * from this node's own state, and from the leader only for a currency that this node does not know
+ * yet. If the scale cannot be read, scale_trim_limits removes every trailing zero. */
 #include "api/request/scale.h"
 
 #include <stdio.h>

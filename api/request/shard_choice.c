@@ -1,3 +1,10 @@
+/* This node's shard map may lag, and the choices here must not depend on that. So a shard's name or
+ * number that the map lacks makes the node fetch the home shard's map before it gives up. A node
+ * without any map may also just be behind, and confirms that with its leader (must_check_map). A
+ * route that states no scope fails in a sharded cluster, instead of answering from one shard.
+ *
+ * The time of each look-up is deducted from the request's timeout. A catalogue change that some
+ * shards have not received still succeeds, and the response names those shards. */
 #include "api/request/shard_choice.h"
 
 #include "api/codec/time.h"

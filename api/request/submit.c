@@ -1,3 +1,12 @@
+/* Handlers submit through this file, so that none can forget what a command must carry: its origin,
+ * by which the ledger tells a node's resend from a client's retry; its sender, if the audit log
+ * records it; and a staff member's key, by which the ledger finds the allowance. A command of staff
+ * that would not record its sender gets an audit event first, and is not sent if that event fails.
+ *
+ * A failure does not always mean that nothing happened: after a 504, the command may still be
+ * applied. An operator's requests are not refused for overload, so that an operator can act on an
+ * overloaded node. Nor are the reads of a request that has already changed something, so that the
+ * client gets its result. */
 #include "api/request/submit.h"
 
 #include "api/request/closed.h"

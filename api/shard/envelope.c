@@ -1,3 +1,11 @@
+/* Every node of a deployment already has the secret box key, so a key that is derived from it
+ * authenticates both ends. Shards thus need not trust each other's certificates, and may call each
+ * other over plain HTTP. A first frame is tried with each key of the ring, so calls go on working
+ * during a rotation.
+ *
+ * The envelope gives no forward secrecy, and does not stop a whole call from being replayed; the
+ * time in the call's header limits that (rpc.h). A reader notices missing frames at the end only
+ * because a response ends with an empty frame. */
 #include "api/shard/envelope.h"
 
 #include <sodium.h>

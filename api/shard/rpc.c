@@ -1,3 +1,11 @@
+/* Shards are upgraded one at a time, so these messages pass between different releases. A decoder
+ * rejects a header with an unknown method or with bytes left over. The layout therefore cannot
+ * change, and a new field may be sent only under a flag, to a shard that is known to read it.
+ *
+ * A call carries a ticket, which is an encoded command or query, so the callee repeats neither
+ * parsing nor authentication. The header names the deployment and the shard, so that a wrong
+ * address cannot apply a command to another ledger. The header expires after a minute, and a replay
+ * within that time acts like a retry. */
 #include "api/shard/rpc.h"
 
 #include "statemachine/types/texts.h"

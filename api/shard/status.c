@@ -1,3 +1,11 @@
+/* Repairs, the fence and the catalogue's replication must know whether a shard was restored, and
+ * how far its catalogue goes. A restore gives the shard's cluster another cluster_id, but leaves
+ * the old one in the restored map. Comparing the two thus reveals a restore until a repair stores
+ * the new id.
+ *
+ * The cluster_id is not in the replicated state, so reading another shard's status takes two calls,
+ * which are not atomic and may reach different nodes. With a stale `kind`, the status may be that
+ * of a node that lags. It is valid only after 0. */
 #include "api/shard/status.h"
 
 #include <stdio.h>

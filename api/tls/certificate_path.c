@@ -1,3 +1,10 @@
+/* The expiry of the leaf alone would overlook an intermediate certificate that expires earlier and
+ * that clients need. The earliest expiry of all served certificates would raise a false alarm for
+ * one that no client uses. So the node's metric and florinctl build the path as a client does, and
+ * take its earliest expiry.
+ *
+ * This is no verification: an untrusted or expired chain still gets a time, which is never later
+ * than the leaf's. A date that cannot be read gives 0, and so counts as expired. */
 #include "api/tls/certificate_path.h"
 
 #include <openssl/err.h>

@@ -1,4 +1,12 @@
-/* Finds a table's layout and iterates over its rows. */
+/* Finds a table's layout and iterates over its rows.
+ *
+ * Exports often begin with a title or a preamble, so the header need not be the first line. Each
+ * separator is tried on the first 50 rows, and the row that looks most like the expected column
+ * names wins. The options `separator` and `header_line` override that guess.
+ *
+ * Only rows that a program has added are skipped: repeated headers, rules of dashes and counts such
+ * as "(2 rows)". A row with more cells than the header is an error, because an unquoted separator
+ * has probably moved its values into the wrong columns. */
 #include "api/files/csv/table.h"
 
 #include <ctype.h>
