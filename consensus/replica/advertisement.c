@@ -1,3 +1,11 @@
+/* Raft's own messages say nothing about a peer's release or health. A node needs those to raise the
+ * feature level only when every member supports it, to choose a healthy successor, and to show the
+ * cluster's status.
+ *
+ * Nodes of different releases exchange this frame during an upgrade, so it grows only at its end. A
+ * missing or malformed optional group never fails the frame: that group and the later ones read as
+ * unknown or zero, and the peer's level still arrives. The groups have no tags, so the encoder
+ * writes an empty group if a later one follows. */
 #include "consensus/replica/advertisement.h"
 
 #include "consensus/transport.h"

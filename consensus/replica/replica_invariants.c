@@ -1,3 +1,10 @@
+/* A replica keeps counts beside its lists of work, and a wrong count may do its harm only much
+ * later. The simulator therefore checks the replica as it runs, so that a seed fails near the
+ * cause. A check walks every list, which is why a real node makes none.
+ *
+ * The invariants are: no entry is applied unless it is committed and stored, or came with a
+ * checkpoint; each piece of work is on the list that it names; the counts agree with the lists; and
+ * a group of commands is open only in the term that this node leads. */
 #include "consensus/replica/replica_invariants.h"
 
 #include "consensus/replica/replica_private.h"
