@@ -1,3 +1,10 @@
+/* A failover cannot ask a cluster that is down, and may be interrupted and repeated. So each step
+ * is decided from what the data directories say now.
+ *
+ * A running node has its log locked, so its facts have its generation, but nothing of its log's end
+ * or its members. A stopped node's log is replayed in a trial, which shows whether the node could
+ * start. Its store and books are not verified. The log's end leaves out the entry of a pending
+ * recovery, so that it can be compared with the logs of nodes that have not taken part. */
 #include "node/datadir/facts.h"
 
 #include <errno.h>

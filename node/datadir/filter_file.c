@@ -1,5 +1,11 @@
-/* renameat2 */
-#define _GNU_SOURCE
+/* The saved filter only shortens a start, which would otherwise read every id in the store. So a
+ * read that fails is no error: the node then builds the filter anew. These functions only move
+ * bytes, and saved_filter.h decides whether a copy is whole and belongs to the store.
+ *
+ * A save writes and syncs the spare file, and then exchanges the two names. A crash or a stop at
+ * any point thus leaves the previous copy or the new one in place. The price is disk space for two
+ * copies. */
+#define _GNU_SOURCE /* renameat2 */
 
 #include "node/datadir/filter_file.h"
 

@@ -1,3 +1,10 @@
+/* The check only opens TCP connections, to the voters in the survivor's log. A minority may still
+ * run, because it cannot commit anything.
+ *
+ * This guards against a mistake, and proves nothing. A voter that this host cannot reach counts as
+ * stopped, although it may serve clients on its side of a partition. Only the first address of a
+ * name is tried. Another program at a peer address counts as a running voter, which is why --force
+ * skips the check. */
 #include "node/datadir/old_voters.h"
 
 #include <errno.h>

@@ -1,3 +1,10 @@
+/* A restore takes the keys back to its point too, so the operator's present key may not exist
+ * there, or may have had another secret. The restored cluster starts closed, and only an operator's
+ * key can open it. Finding that out afterwards would leave the old data moved aside and the new
+ * cluster unusable.
+ *
+ * The key's expiry is judged by the present time, and not by the time of the point. An HMAC key
+ * never passes. The check changes nothing, and its fault names the key but never the secret. */
 #include "node/datadir/operator_key.h"
 
 #include <sodium.h>

@@ -1,3 +1,11 @@
+/* An archive has base backups and the log after them, so it can give a later point than any backup,
+ * or the point just before a mistake. The log is replayed on a base, and the result is then
+ * restored like a backup. No node's data is made before the replay has succeeded.
+ *
+ * The cluster starts closed whatever the options say, so that the lost transactions can be resent
+ * before players return. A point in an earlier restore that had not been opened yet is refused
+ * unless the target names its history, because the operator may be trying to correct that restore
+ * (choice_check_opened). */
 #include "node/datadir/restore_archive.h"
 
 #include <inttypes.h>

@@ -1,3 +1,9 @@
+/* The file has what the replicated state cannot always say: the cluster and point that the node
+ * came from, whether it is a drill copy, and whether it is closed below feature level 3. It belongs
+ * to this node alone, so a node that joins later does not get it.
+ *
+ * The file has a checksum, and a damaged one is an error. Taking it for a missing file could open a
+ * closed node, or let a drill copy call production. */
 #include "node/datadir/restored.h"
 
 #include "consensus/log/sealed.h"

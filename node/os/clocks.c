@@ -1,3 +1,9 @@
+/* Modules such as the submission queue take their clock as a callback, so that tests can supply the
+ * time. These are the real clocks for those callbacks, in milliseconds.
+ *
+ * Use node_now_ms for timeouts and intervals. It never goes back, but its values mean nothing after
+ * a reboot or on another host. node_wall_ms is the system's clock, unguarded, and can step either
+ * way. Neither is ledger time, which the leader puts into each log entry. */
 #include "node/os/clocks.h"
 
 #include <uv.h>

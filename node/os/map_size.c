@@ -1,3 +1,10 @@
+/* The store cannot outgrow its map, and a larger map needs a restart. All nodes hold the same data,
+ * so they would reach that limit together and stop taking writes. A map takes only address space,
+ * and neither memory nor disk, so the automatic size is generous.
+ *
+ * The size is halved until three such maps fit the address space, because two stores are mapped
+ * while a snapshot is installed. The floor of 64 GiB is returned even if it does not fit. If the
+ * file system's size cannot be read, the choice starts from 1 TiB. */
 #include "node/os/map_size.h"
 
 #include <stdbool.h>

@@ -1,3 +1,9 @@
+/* A node remembers in this way when the last backup began, and how far the archive has come.
+ * Without the file, every restart would report "never". A modification time needs no format, and
+ * cannot be half written.
+ *
+ * After a restart, the time may be older than the last one that was set: by up to the tolerance, or
+ * by more after a power loss or a failed write. A missing file reads as 0. */
 #include "node/os/time_mark.h"
 
 #include <fcntl.h>

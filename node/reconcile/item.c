@@ -1,3 +1,11 @@
+/* Rows and records become the same kind of item, so that one sort brings both sides of each id
+ * together, and the comparison needs only one id's items in memory. Currencies are put in upper
+ * case, so "eur" in a file matches EUR. Ids and players must match exactly.
+ *
+ * A type's name depends on the counterparty. In a provider's statement, a "payout" is a win and a
+ * "refund" a rollback; in a gateway's, they are a withdrawal and a refund. A name that is not
+ * listed is never guessed. item_decode checks nothing, and must get only the output of
+ * item_encode. */
 #include "node/reconcile/item.h"
 
 #include <ctype.h>

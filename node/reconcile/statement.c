@@ -1,3 +1,10 @@
+/* A misread statement would give false differences, or hide real ones. So the file is refused if
+ * two columns could be the same field and differ, or if an unread column contradicts the assumed
+ * currency or unit. A row that cannot be read fails the whole statement, with its line.
+ *
+ * There are two exceptions. A row that is not compared, such as a fee, needs no readable amount.
+ * And under a gateway's built-in profile, a row of an unknown type is no error, because gateways
+ * add types. It becomes a difference if it has an id and an amount. */
 #define _GNU_SOURCE /* strcasestr */
 #include "node/reconcile/statement.h"
 

@@ -1,4 +1,12 @@
-/* The read model's life cycle, and snapshots for HTTP workers. */
+/* The read model's life cycle, and snapshots for HTTP workers.
+ *
+ * Reports must not take the memory and the workers that bets need. So at most four snapshots are
+ * open at a time, and at most 32 requests wait; a further request is told at once that the model is
+ * busy or behind. A reader that meets an error reports it to the follower, and no snapshot opens
+ * until the follower has dealt with it.
+ *
+ * A search of players does not fail if the database lags, but says that its result is
+ * incomplete. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>

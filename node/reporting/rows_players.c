@@ -1,3 +1,12 @@
+/* Staff use these lists to find the players who need a check, such as those who have deposited
+ * 2,000, or who have long been idle. Each series is rewound to the end of the period, so a row has
+ * the balance of that time. Without a conversion, a player has a row for each currency that meets
+ * the condition.
+ *
+ * Series come in the order of the rows, so a page begins at its cursor's player and stops one row
+ * after its limit. A page can still read every player if few are listed. A player who is listed
+ * without a conversion, for lack of a rate, counts as unchecked, because no check can be known to
+ * follow an unknown time. */
 #include "node/reporting/rows_players.h"
 
 #include "api/codec/time.h"

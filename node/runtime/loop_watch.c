@@ -1,3 +1,9 @@
+/* Raft, apply and queries share the main loop, so one slow turn delays every request and can cost
+ * the node its leadership. Clients see only latency. This watch names the node that caused it.
+ *
+ * Every turn of LOOP_BLOCKED_MS or more is counted, but at most one in ten seconds is logged. A
+ * turn is measured only once it has ended, so a loop that hangs for good is not reported here.
+ * Nothing is reported before the API has started. */
 #include "node/runtime/loop_watch.h"
 
 #include "api/metrics/metrics.h"

@@ -1,3 +1,11 @@
+/* Some facts are in one node's memory and not in the ledger, such as its refused requests and the
+ * state of its report database. The peer links already connect the members, so a question needs no
+ * API address, no leader and no log entry. Only the main loop may use those links, hence the
+ * hand-over.
+ *
+ * A worker waits until every member has replied, or its time is up. It does not wait for a member
+ * to which the question could not be sent. A late reply is dropped, and so is one that exceeds a
+ * frame. The callback `reply` runs on the main loop, and so must be brief. */
 #include "node/tasks/inquiries.h"
 
 #include <pthread.h>
