@@ -1,3 +1,9 @@
+/* The names are the archive's only index, so any tool that copies files can copy an archive, and no
+ * catalogue can disagree with the files. A history's name begins with a time in UTC, so that the
+ * order of the names is the order in which the histories began.
+ *
+ * A listing opens no file. It therefore says only what the names claim, and the reader of a file
+ * must check the content against the name. */
 #define _GNU_SOURCE /* versionsort, nftw, strptime, timegm */
 #include "cluster-config/archive/layout.h"
 

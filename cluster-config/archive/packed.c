@@ -1,3 +1,9 @@
+/* Standard formats keep an archive readable without Florin. Encryption needs only public keys, so
+ * the archiver's host need not be able to read what it has archived.
+ *
+ * A read succeeds only if the zstd frame is whole and its checksum holds, so a truncated or damaged
+ * file never passes for a shorter one. The checksum comes last, so a caller must not use the
+ * content before the read has succeeded. Nothing here proves who wrote a file. */
 #define _GNU_SOURCE /* pipe2 */
 #include "cluster-config/archive/packed.h"
 

@@ -1,3 +1,9 @@
+/* Each node is restored by itself. If each chose "the latest point" from its own copy of the
+ * archive, the nodes could begin one generation with different states. The plan fixes that choice
+ * once, and has the digest of each point, so that a node can check the state that it has reached.
+ *
+ * A plan is accepted whole or not at all. Its generation must be later than that of every point, so
+ * a restored cluster never takes the name of the cluster that it replaces. */
 #include "cluster-config/archive/plan.h"
 
 #include <errno.h>

@@ -1,3 +1,9 @@
+/* rclone does all access to a remote, so Florin needs no client or credentials of its own for any
+ * kind of storage. Nothing here writes to the remote, retries, or limits the time; rclone's own
+ * settings decide the last two.
+ *
+ * rclone_copy also succeeds if the remote has no file of that name. A caller that needs the file
+ * must check that it has arrived. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/archive/rclone.h"
 

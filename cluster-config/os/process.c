@@ -1,3 +1,10 @@
+/* A helper program can run for as long as its data needs, so its caller cannot set a fixed time
+ * limit. The caller instead watches the I/O of the program and its descendants, and kills them all
+ * if they stall. Killing only the child would leave the commands of a shell running.
+ *
+ * The walk is not atomic, and follows only the children of each process's main thread. It misses a
+ * process that starts during the walk, or whose parent has ended. The counters of a process that
+ * the caller may not inspect count as zero. */
 #include "cluster-config/os/process.h"
 
 #include <fcntl.h>

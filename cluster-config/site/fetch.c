@@ -1,3 +1,9 @@
+/* florin-site asks nodes about themselves while their cluster may be down, so a request must
+ * neither hang nor need a leader. It is one attempt, to that URL alone, and ends after at most ten
+ * seconds. A node without a leader answers from its own data after two seconds, so an answer may be
+ * behind the cluster. A body of over 1 MiB is an error.
+ *
+ * NULL says only that there was no usable answer. It does not prove that the node is stopped. */
 #include "cluster-config/site/fetch.h"
 
 #include "cluster-config/os/http.h"

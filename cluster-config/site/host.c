@@ -1,3 +1,9 @@
+/* A step survives the loss of its ssh connection, so that the lock is held until the step's
+ * programs have ended. The programs that touch the data directory run as the user florin, so that
+ * they leave no files which the node cannot use.
+ *
+ * A stop also disables the service, because a reboot must not bring an old voter back. The facts
+ * call a node stopped only if a failover has stopped it, and it is still disabled and inactive. */
 #define _GNU_SOURCE /* memfd_create */
 #include "cluster-config/site/host.h"
 

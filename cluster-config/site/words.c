@@ -1,3 +1,9 @@
+/* florin-site builds each command as a list of words, and starts it without a local shell, so no
+ * word is split or expanded here. ssh does give the words to a shell on the host, so a text from
+ * the operator or from a host must first pass remote_is_word (remote.h).
+ *
+ * A command with more than WORDS_MAX words aborts the program, because a command that was cut short
+ * could run without one of its options. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/site/words.h"
 

@@ -3,7 +3,12 @@
  * Without --follow, the calling thread completes the jobs for one shard after another. With
  * --follow, each job of each shard has a thread and connections of its own, so a slow backup or
  * upload does not hold up the copying of the log. The calling thread then only looks for new
- * shards. */
+ * shards.
+ *
+ * A failed job of --follow is reported at most once a minute, and never stops the other jobs. The
+ * log is copied about every two seconds, so a disaster can lose that much, plus the time of an
+ * upload. While uploads lag, that interval grows to ten seconds, because fewer files let the
+ * uploads catch up. */
 #include "cluster-config/ctl/archive/run.h"
 
 #include <inttypes.h>

@@ -3,7 +3,12 @@
  * With --to-seq or --to-time, only the files that this point needs are read. Otherwise every base
  * backup is unpacked and the log is replayed. The check then goes on after a damaged file, so that
  * it finds each range that can still be restored. In both cases the books are verified at the final
- * point. Each shard is checked by itself. */
+ * point. Each shard is checked by itself.
+ *
+ * A checksum cannot show that a log entry is missing, or that the entries lead to other books than
+ * the cluster had. Only a replay can, so a verification takes at least as long as the replay of a
+ * restore. The archive is only read. A check of the whole archive fails for any damaged file that
+ * it reads, even if a later range can be restored. */
 #include "cluster-config/ctl/archive/verify.h"
 
 #include <stdlib.h>

@@ -1,3 +1,9 @@
+/* Reports, exports, reconciliations and rates share these options, so that a month means the same
+ * days in each. --month 2028-02 stands for --from 2028-02-01 --to 2028-02-29. It cannot be combined
+ * with either option, because one of the two periods would have to be ignored.
+ *
+ * --from and --to are passed on unchecked, because the commands accept different forms, such as a
+ * date or a seq. The caller also decides the time zone of the days. */
 #include "cluster-config/ctl/cli/period.h"
 
 #include <time.h>

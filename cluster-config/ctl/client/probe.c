@@ -1,3 +1,9 @@
+/* `florinctl doctor` uses these probes to see what a provider would see. A node can call itself
+ * healthy while its proxy serves nothing, or while an intermediate certificate is about to expire.
+ *
+ * Each probe is one attempt with a time limit, and tries no other endpoint, because a retry would
+ * hide the failure that the doctor looks for. A certificate's expiry is read without verifying the
+ * certificate, so that an expired one can be reported too. */
 #include "cluster-config/ctl/client/probe.h"
 
 #include <openssl/pem.h>

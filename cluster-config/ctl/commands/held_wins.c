@@ -1,3 +1,9 @@
+/* The list of held wins does not say which rounds have a settle, so each settle is looked up where
+ * a release would look: in the round of the win's bet, and then in the win's own round. Only a
+ * settle in the win's currency counts.
+ *
+ * The column only warns, and staff decide whether the two are the same money. If a node refuses a
+ * lookup, the list is still printed, with a message that the settle is unknown. */
 #include "cluster-config/ctl/commands/held_wins.h"
 
 #include "cluster-config/ctl/client/path.h"

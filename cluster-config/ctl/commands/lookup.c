@@ -1,5 +1,11 @@
-/* The back office's reads: balances, history, lookups, lists and search. Each is one GET whose
- * parameters are the command's options. */
+/* The back office's reads: balances, history, lookups, lists and search. They change nothing. A
+ * command's options become the parameters of a GET, so the node does the filtering, and florinctl
+ * shows what the API would.
+ *
+ * A list prints one page, of 100 rows unless --limit is given. A node examines only so many rows
+ * for one request, so a filter can give an empty response although matches follow. The command
+ * therefore asks again until its page is full or the list ends. The option that gives the next page
+ * goes to stderr, so that stdout has only the table. */
 #include "cluster-config/ctl/commands/lookup.h"
 
 #include "cluster-config/ctl/client/path.h"

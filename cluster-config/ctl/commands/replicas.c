@@ -7,7 +7,10 @@
  *
  * A member computes the digests from its last checkpoint and the log, so it cannot answer once a
  * checkpoint has passed the index. All members are therefore asked at once, each from its own
- * thread, and the comparison starts again after a 503. */
+ * thread, and the comparison starts again after a 503.
+ *
+ * The comparison changes nothing. It fails unless every member answers, because a member that is
+ * left out could be the one that differs. */
 #include "cluster-config/ctl/commands/replicas.h"
 
 #include <pthread.h>

@@ -11,7 +11,12 @@
  *    otherwise                                         refuse
  *
  * A newcomer is a node that a playbook has formatted and has not finished with. Its host has the
- * note /etc/florin/newcomer.json, by which a repeated playbook continues with the same node id. */
+ * note /etc/florin/newcomer.json, by which a repeated playbook continues with the same node id.
+ *
+ * Raft trusts a node to remember its votes and its log. An empty disk under a used node id breaks
+ * that trust, and a second founding would begin a second ledger. So an empty disk or a silent shard
+ * leads to a refusal wherever it could be taken for a new one. The playbooks only gather facts and
+ * carry out the plan, so that these decisions can be tested without hosts. */
 #include "cluster-config/ctl/deployment/plan.h"
 
 #include <string.h>

@@ -1,4 +1,10 @@
-/* florinctl export: the command, and its CSV and JSON Lines output. */
+/* `florinctl export` gives auditors and data warehouses a copy of the ledger. This file has the
+ * command, and its CSV and JSON Lines output.
+ *
+ * Each shard's entries are written in order and without a gap, and only after their hash chain has
+ * been verified (feed.c). The entries of different shards have no common order. A file appears only
+ * when it is complete, so that a failed export cannot pass for a shorter ledger. Standard output is
+ * written page by page, so its reader must check the exit code. */
 #include "cluster-config/ctl/export/export.h"
 
 #include <errno.h>

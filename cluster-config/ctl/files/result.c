@@ -1,3 +1,11 @@
+/* A new reconciliation and a saved one are printed here, so that both read alike. A list of
+ * differences may be incomplete, and must not pass for the whole, so the output then says how to
+ * get the rest. The exit code of result_show says only whether printing worked, and not whether the
+ * statement agrees with the ledger.
+ *
+ * A file for --output appears only when it is complete, and replaces another file only with
+ * --force. result_choose_format checks that early, so that a long comparison is not made in
+ * vain. */
 #include "cluster-config/ctl/files/result.h"
 
 #include <strings.h>

@@ -1,3 +1,12 @@
+/* A set of weights cannot be changed once it is created, so the reader refuses a file that it could
+ * misread:
+ * - The weight 1 may mean 1% or 100%. If the weights without a percent sign are only 0 and 1, the
+ *   file needs --unit.
+ * - The columns provider, game and percent must all exist. An empty game means all of the
+ *   provider's games, so a missing column would turn each game's rule into its provider's.
+ * - A weight such as 12.5% is an error, and is not rounded.
+ *
+ * After an error, `rules` may have some of the file's rules, and must not be sent. */
 #include "cluster-config/ctl/files/weights_file.h"
 
 #include "cluster-config/ctl/files/input.h"

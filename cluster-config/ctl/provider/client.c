@@ -1,4 +1,10 @@
-/* Concurrent transfers and retries, over libcurl's multi interface. */
+/* Sends a provider's calls as the provider would, over libcurl's multi interface. The calls of one
+ * provider_send are in flight together, so that a check can race copies of one transaction.
+ *
+ * No response, a 429 and a 5xx all leave the outcome unknown. Such a call is repeated under the
+ * same id, so a correct wallet books it once. Each attempt is signed anew, so that a long wait does
+ * not outlast the signature's time. A result that is still PROVIDER_UNKNOWN at the timeout may have
+ * been booked. */
 #include "cluster-config/ctl/provider/client.h"
 
 #include <assert.h>

@@ -1,3 +1,9 @@
+/* Signs the calls of a dialect test. The server's adapters verify with code of their own, so that
+ * one mistake cannot be on both sides and pass the test.
+ *
+ * signer_open refuses a credential of the wrong form, so that the operator learns of it before any
+ * call is sent. A corrupt signature keeps its length and alphabet. A test with such a signature
+ * thus shows that the wallet compares signatures, and not only that it can parse them. */
 #include "cluster-config/ctl/provider/signer.h"
 
 #include <openssl/hmac.h>

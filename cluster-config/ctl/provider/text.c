@@ -1,3 +1,9 @@
+/* A dialect test checks the server's amounts, so it converts them with code of its own, and never
+ * through floating point. provider_decimal is exact. provider_decimal_parse drops the digits beyond
+ * the fifth decimal place, and accepts no sign or exponent, so it cannot read back a negative
+ * amount.
+ *
+ * Ids are random, so that a run is never taken for the retry of an earlier run's transactions. */
 #include "cluster-config/ctl/provider/text.h"
 
 #include <inttypes.h>

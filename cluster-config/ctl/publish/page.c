@@ -1,3 +1,10 @@
+/* A streaming parser finds where each event begins and ends, and copies only the fields that the
+ * publisher itself needs. The id and the type go into HTTP headers and AMQP properties, so a value
+ * that is too long, or is not visible ASCII, counts as missing.
+ *
+ * A page is accepted whole or not at all. If one event lacks its id or type, the whole page is
+ * refused, because the publisher would otherwise save a cursor beyond an event that it never
+ * delivered. */
 #include "cluster-config/ctl/publish/page.h"
 
 #include <yajl/yajl_parse.h>

@@ -1,3 +1,11 @@
+/* A signature lets the receiver check that an event is from this publisher. Florin follows the
+ * standard so that the receiver can use an existing library. The HMAC-SHA256 covers the event's id
+ * and the time of sending as well as the body, so an old request cannot be sent again under a new
+ * id or time.
+ *
+ * With two secrets, each request has both signatures, so the receiver can switch at any moment
+ * without losing an event. One malformed line makes the whole text invalid, so that a mistyped new
+ * secret is noticed at once. */
 #include "cluster-config/ctl/publish/webhook_secret.h"
 
 #include <sodium.h>
