@@ -1,3 +1,10 @@
+/* Raft gives all replicas the same commands, but a bug or damage can still make them decide
+ * differently. A replica that went on would serve wrong balances, and could become the leader.
+ *
+ * A record's hash covers all earlier records, so one equal hash shows that both ledgers are equal
+ * up to that seq. A difference is found only when a later entry brings a head that includes it. The
+ * check covers only the ledger. A difference in another table, such as a limit, shows only once it
+ * changes a record, or in `florinctl verify --replicas`. */
 #include "statemachine/divergence.h"
 
 #include <inttypes.h>

@@ -1,3 +1,9 @@
+/* Syncing a file makes its content durable, but not its name, which belongs to the directory.
+ * Without a sync of the directory, a power failure can lose a new file, or bring back the file that
+ * a rename has replaced.
+ *
+ * Sync the file first, then rename it, and then sync the directory. Only that one directory is
+ * synced, so a directory that is itself new needs a sync of its parent too. */
 #include "statemachine/base/directory.h"
 
 #include <fcntl.h>

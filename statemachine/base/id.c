@@ -1,3 +1,9 @@
+/* The names that an operator gives are short ASCII. Other systems choose the ids of transactions,
+ * players, rounds and games, so those may be nearly any text.
+ *
+ * Replicas check ids when they decode a command, and must all accept the same ones. The checks
+ * therefore use no locale and no Unicode tables, which can differ between hosts. The price is that
+ * two ids which look alike, such as "é" as one character and as two, are different ids. */
 #include "statemachine/base/id.h"
 
 #include "statemachine/base/utf8.h"

@@ -1,3 +1,9 @@
+/* The filter of known ids (store/seen.h) takes at most a share of this limit. The host's memory
+ * alone would mislead in a container, where the kernel kills or throttles the process much earlier.
+ *
+ * The result is a limit, and not the memory that is free. A cgroup file that cannot be read counts
+ * as no limit, so the call never fails. Under cgroup v1, only the limit at the root of the mounted
+ * hierarchy is seen. */
 #include "statemachine/base/memory_limit.h"
 
 #include <stdio.h>

@@ -1,3 +1,11 @@
+/* Text from clients is stored for good, and comes back in JSON, logs and exports. Invalid UTF-8
+ * would make such a response unreadable, and a control character could forge a line of a log.
+ * Replicas also run these checks when they decode a command, so the result must not depend on a
+ * host's locale or Unicode tables.
+ *
+ * "Printable" therefore excludes only the control characters. Unassigned code points and invisible
+ * characters, such as a zero-width space, pass. Empty text passes both checks, and utf8_valid
+ * accepts NUL. */
 #include "statemachine/base/utf8.h"
 
 size_t utf8_length(const unsigned char *at, size_t left)

@@ -1,3 +1,9 @@
+/* Lists every stored secret as ciphertext, so that a node can check that it has the keys to decrypt
+ * them, and can find those that need encrypting anew. Nothing is decrypted here.
+ *
+ * A page covers at most 256 owners, because queries run on the main loop, and has all secrets of
+ * each of them. An owner without a secret still gets an item, with an empty value. So a page is
+ * empty only at the end, and its last item always names the owner to continue after. */
 #include "statemachine/queries/queries_secret.h"
 
 #include "statemachine/state/state_dialect.h"

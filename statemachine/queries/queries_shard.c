@@ -3,7 +3,11 @@
  * QUERY_OWNER needs more. A request that names only an id, such as a gateway's refund, must go to
  * the shard that has that id, and several shards may know the id: by a tombstone, another sender's
  * report, a handover or a restore. Each shard therefore answers with how well it matches (enum
- * owner_match), and the caller chooses the best. */
+ * owner_match), and the caller chooses the best.
+ *
+ * An answer describes this shard alone, and changes nothing. The catalogue and the directory are
+ * answered in bounded pages, because queries run on the main loop. The directory reports a stray
+ * copy of a player as absent, so that no request is routed to the stray. */
 #include "statemachine/queries/queries_shard.h"
 
 #include <sys/param.h>

@@ -1,3 +1,9 @@
+/* A round's row has only a summary. Some commands, such as the void of a round, need the round's
+ * records themselves, and find them here without reading the player's whole history.
+ *
+ * The index has only hashes, and all providers share it. related_next checks each record's
+ * provider, player and name, so a collision never yields a foreign record. The result is complete
+ * only once the backfill is (state/index.h), which the caller must check. */
 #include "statemachine/rules/related.h"
 
 static bool is_players(const void *start, struct slice key)

@@ -1,3 +1,10 @@
+/* Every bet reads the player's row. What only some commands need is kept in these rows instead, and
+ * a missing row means the default. Metadata is outside the hash chains so that it can be erased.
+ *
+ * A self-exclusion must end all of a player's sessions, however many there are, so that is done by
+ * an epoch and rewrites no session. A session's stored row may therefore look open although it has
+ * ended, and must be read through state_session. The visits remember at most 32 live sessions for
+ * one player and provider. A bet in an older session must name that session. */
 #include "statemachine/state/profile.h"
 
 #include <stdio.h>

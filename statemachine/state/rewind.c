@@ -1,3 +1,10 @@
+/* Ledger time otherwise never goes back. After a jump a year ahead, it would stand still for that
+ * year: nothing would expire, and no period of a limit would end.
+ *
+ * The deadlines must move with the clock, or else an expired hold or session would come back to
+ * life, and a pending increase would wait for a year. Records cannot change, because their times
+ * are in the hash chain. The state instead remembers the last CLOCK_RESETS_MAX resets, by which
+ * readers cap the times of earlier records. */
 #include "statemachine/state/rewind.h"
 
 #include "statemachine/state/hooks.h"

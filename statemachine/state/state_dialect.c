@@ -1,3 +1,11 @@
+/* Stores what a dialect must remember beyond the ledger, because a provider's or gateway's later
+ * message leaves it out. A payout of free spins names only a grant, a win may name its bet only by
+ * a reference, and a refund names only its payment. These rows are replicated, so the later message
+ * gets the same outcome whichever node receives it.
+ *
+ * Each key includes the principal, so the ids of two providers or gateways never collide. No row is
+ * ever removed. A put checks nothing and replaces any earlier row, so it is the rules that keep a
+ * reference from being bound twice. */
 #include "statemachine/state/state_dialect.h"
 
 #include "statemachine/state/state_private.h"

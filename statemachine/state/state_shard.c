@@ -1,3 +1,10 @@
+/* Stores the shard map, the directory and the catalogue log (types/shard/shard.h). A bet reads only
+ * its own shard's copy of the catalogue, so it needs no call to the home shard. That copy may be
+ * behind.
+ *
+ * A catalogue entry has the whole row and not the change, so applying an entry twice does no harm,
+ * and a shard needs no rule to apply it. Only the home shard has the directory. On any other shard,
+ * SHARD_NONE therefore means "not here", and does not prove that a player or id is new. */
 #include "statemachine/state/state_shard.h"
 
 #include "statemachine/state/state_dialect.h"

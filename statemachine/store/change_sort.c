@@ -2,7 +2,11 @@
  *
  * 1. If all items of a range cache the same bytes, load the next eight.
  * 2. Distribute the range by the first byte that differs, and sort each bucket likewise.
- * 3. Finish short ranges by insertion. */
+ * 3. Finish short ranges by insertion.
+ *
+ * A checkpoint writes each table in key order, and a memtable is not kept in that order. The
+ * entries of TABLE_LEDGER are the exception: they are passed on unsorted, so the caller must give
+ * them in the order of their seqs. */
 #include "statemachine/store/change_sort.h"
 
 #include <stdlib.h>

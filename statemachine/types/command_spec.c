@@ -1,5 +1,12 @@
 /* The table of command types. command_spec.h explains the columns, and
- * docs/internals/adding-a-command.md says how to add a row. */
+ * docs/internals/adding-a-command.md says how to add a row.
+ *
+ * Validation, feature levels, allowances and the phases of a reopening all read this table, so that
+ * a property of a command is stated once, and no list elsewhere can miss a new type.
+ *
+ * Replicas of different releases must accept the same commands, and old logs must still replay. So
+ * a released row keeps its fields and its level. A new optional field goes under `since`, at a new
+ * level, and a command needs that level only if it has the field. */
 #include "statemachine/types/command_spec.h"
 
 #include "statemachine/types/bonus/free_rounds.h"

@@ -1,3 +1,10 @@
+/* A gateway may pay a withdrawal out, and only then find its confirmation rejected, for example
+ * because the player was frozen meanwhile. If that hold of 100 simply ended, the player would have
+ * the payout and the 100 in the wallet too. The remembered attempt tells staff who may have paid,
+ * when, and why the ledger refused.
+ *
+ * An attempt is a doubt, and no proof of a payout. hold_may_be_paid in state/rows.h says when the
+ * doubt still stands. */
 #include "statemachine/types/confirmation.h"
 
 #include "statemachine/types/texts.h"

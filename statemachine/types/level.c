@@ -1,3 +1,10 @@
+/* During an upgrade, nodes of two releases apply the same log. A command that only the newer
+ * release understands would stop the older nodes, or make them decide differently. So a request is
+ * refused until the cluster has activated the level that the request needs.
+ *
+ * The level depends on the request's content, so an old kind of command with a new field needs the
+ * new level. The upgrade command is the exception: it needs no level, and instead reports the level
+ * that it `activates`. */
 #include "statemachine/types/level.h"
 
 static void raise_to(unsigned *level, unsigned least)

@@ -1,3 +1,9 @@
+/* A transaction's metadata is part of its record, and so of the hash chain. With only one encoding,
+ * the record does not depend on the order in which a client wrote the pairs. metadata_valid accepts
+ * exactly the bytes that the builder can make, and the limits bound the size of a record.
+ *
+ * Keys are compared as bytes, so "Ref" and "ref" are two keys. A value may be empty, and
+ * metadata_get cannot tell such a value from a missing key. */
 #include "statemachine/types/metadata.h"
 
 #include "statemachine/base/utf8.h"

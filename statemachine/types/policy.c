@@ -1,3 +1,11 @@
+/* Providers and gateways differ in what they expect, for example when a rollback finds too little
+ * money. A policy holds those choices, so that one set of rules serves them all. It is replicated
+ * state, so a change takes effect between two commands, and decides no earlier transaction again.
+ * The API enforces rate_per_s and ip_allow, before a command is made.
+ *
+ * A policy that selects no later rule is encoded as at level 1, so that older nodes can read it
+ * during an upgrade. An unknown flag is an error, because a node that ignored a rule would decide
+ * differently from the others. */
 #include "statemachine/types/policy.h"
 
 #include "statemachine/types/texts.h"

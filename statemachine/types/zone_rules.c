@@ -1,3 +1,9 @@
+/* The periods of a player's limits begin at local midnight, so the local date can decide whether a
+ * bet is accepted. The compiled rules are a copy of tzdata as it was at the time of the request. A
+ * later update of tzdata does not reach them until the zone is compiled into another command.
+ *
+ * The rules begin in 2020, and their number is limited so that they fit in a command. Offsets are
+ * in whole minutes. */
 #include "statemachine/types/zone_rules.h"
 
 #include <stdio.h>

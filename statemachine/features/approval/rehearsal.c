@@ -1,3 +1,10 @@
+/* The charge cannot be read from the command. A void, for example, names no amount, and what it
+ * moves depends on the state. Running the real rule means that the charge cannot drift from what
+ * the rule does.
+ *
+ * A rehearsal leaves no record, uses up no id and writes no audit event. Its result holds only for
+ * the present state. A record counts with the larger of its requested and its booked amount, so the
+ * void of a win of 500 counts 500 even if the player has only 50 left. */
 #include "statemachine/features/approval/rehearsal.h"
 
 #include <stdio.h>

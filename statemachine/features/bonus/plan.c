@@ -1,3 +1,11 @@
+/* Every command derives its bonus postings here from the bonus's value, so a win or rollback that
+ * arrives after the bonus has ended needs no rule of its own. Planning writes nothing, so a command
+ * that is rejected later leaves the bonus as it was. An amount that would overflow rejects the
+ * command.
+ *
+ * The reversal of a stake splits at most the newest 256 wins of its leg again, which bounds the
+ * time of one rollback. If the player must return cash and lacks it, the rest becomes debt, or for
+ * a rollback follows the shortfall policy. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/plan.h"

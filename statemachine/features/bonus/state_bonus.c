@@ -1,3 +1,13 @@
+/* Stores bonuses, and the links by which a later command finds its bonus. A win or rollback can
+ * arrive long after a bonus has ended, and must still be charged to that bonus, and not to the
+ * player's current one. So an ended bonus keeps its row, and two kinds of row lead to it
+ * (rules/hooks_bonus.h):
+ * - A leg has the stakes of a round that belong to one bonus. Each of its bets points to it.
+ * - A share says how one win was split between cash and bonus funds, so that the win's rollback
+ *   takes each part from where it went.
+ *
+ * The queue lets every replica find the due bonuses in the same order without a scan. Its reader
+ * must check that a due bonus is still active. */
 #include "statemachine/features/bonus/state_bonus.h"
 
 #include "statemachine/state/state_private.h"

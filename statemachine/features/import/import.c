@@ -1,3 +1,11 @@
+/* An import trusts that the opening balance includes the transaction, and is rejected where the
+ * ledger shows that it cannot. The win of a bet that was placed in Florin is an example: imported,
+ * that win would never be paid. So is the rollback or refund of a transaction that Florin has
+ * booked.
+ *
+ * A wallet with an active bonus or an earlier settle takes no imported transaction, because those
+ * were decided on a history without it. An import that succeeds cannot be removed, and the ledger
+ * cannot check its amount. */
 #include "statemachine/features/import/import.h"
 
 #include <sys/param.h>

@@ -1,3 +1,9 @@
+/* Stores the notes of staff about players (types/staff/note.h). A note's text is in exactly one
+ * row, so replacing that row erases the text from the state. The note keeps its number and its id,
+ * so a retry of the request finds the erased note, and does not bring the text back.
+ *
+ * A player's notes are numbered without gaps, so a page of them needs no scan. The notebook has the
+ * time of the latest check, so that finding that time reads no note. */
 #include "statemachine/features/notes/state_notes.h"
 
 #include "statemachine/state/state_private.h"

@@ -1,3 +1,9 @@
+/* A person who has excluded themselves must not be able to play on through another account. Florin
+ * does not find such accounts itself: a link exists only because a caller has named it.
+ *
+ * Linking two accounts joins their persons, up to PERSON_ACCOUNTS_MAX accounts in all. Unlinking
+ * takes out one account, and leaves every copied exclusion in force, so it cannot be used to end
+ * one. A block or a freeze is not copied. */
 #include "statemachine/features/protection/person.h"
 
 #include <assert.h>

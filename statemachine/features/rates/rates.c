@@ -1,3 +1,9 @@
+/* Rates are replicated state, so that every node converts a report with the same figures. A later
+ * command may correct the rate of any day, which changes the reports of that day but no balance.
+ * The audit event is then the only trace of the former rate.
+ *
+ * A command sets all of its rates, or none if one of its currencies is unknown. Setting the same
+ * rates again changes nothing, so an interrupted import can be repeated. */
 #include "statemachine/features/rates/rates.h"
 
 #include <assert.h>

@@ -1,3 +1,10 @@
+/* The phase and the list of rejections are replicated, so that a restart or a new leader cannot
+ * open the cluster, or forget a transaction that still awaits its resend.
+ *
+ * All retries of a transaction share one entry, which keeps its number and shows the latest
+ * attempt. Numbers only rise within a closing, so a waiver can cover "all up to this number"
+ * without covering a later rejection. Once REJECTIONS_MAX entries are unresolved, a further
+ * rejection is not listed, and only sets `overflowed`. Each closing begins with an empty list. */
 #include "statemachine/features/reopening/state_reopening.h"
 
 #include <endian.h>

@@ -1,3 +1,11 @@
+/* Stores what the rules must know about a settle beyond its round's row. Some rules must know of
+ * settles outside a win's own round: the policy review_settles, a merge, and the matching of level
+ * 3. The settles of one provider, player and currency are therefore also counted, and linked from
+ * newest to oldest. A rule can thus ask without a scan whether any settle is open, or any settle of
+ * a given amount.
+ *
+ * The counts are not derived on reading. Whoever changes whether a settle stands or is open must
+ * call state_recount_settle. */
 #include "statemachine/features/settle/provisional.h"
 
 #include <inttypes.h>

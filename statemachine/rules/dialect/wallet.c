@@ -1,3 +1,9 @@
+/* Providers' protocols often leave out the session or the currency. A play and a balance query fill
+ * those in here, so that the balance which a provider is shown is the one that its bet would use.
+ *
+ * A token of another player or provider is reported like a token that was never issued, so a
+ * provider learns nothing about the sessions of others. A default currency may be one of several
+ * candidates, so a caller that must not guess has to check `unique`. */
 #include "statemachine/rules/dialect/wallet.h"
 
 #include <assert.h>

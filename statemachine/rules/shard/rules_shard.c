@@ -1,3 +1,12 @@
+/* No transaction spans shards, so each rule is safe to repeat, and to run for a sender whose view
+ * is out of date:
+ * - A shard map is accepted only as the next revision, and never with fewer shards. Of two
+ *   concurrent changes, one is rejected.
+ * - The first placement of a player stands, and every later sender is told that shard. So two nodes
+ *   that create one player at once create that player on the same shard.
+ * - Catalogue entries apply in order. An entry that would leave a gap is rejected, but the entries
+ *   before it in the command stay applied.
+ * - Only an empty cluster can join, because its own rows could clash with the catalogue. */
 #include "statemachine/rules/shard/rules_shard.h"
 
 #include "statemachine/state/state_shard.h"

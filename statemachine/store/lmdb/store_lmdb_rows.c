@@ -1,3 +1,10 @@
+/* Blocks shrink the tables that grow with the ledger, and this file hides them, so that the rest of
+ * the store deals only in rows. Both kinds of record are always read, so a store from before blocks
+ * needs no conversion. A row that is too long for a block is written as a record of its own.
+ *
+ * No row is returned before its record's checksum has been verified. A block that cannot be
+ * expanded, or whose last row lacks the record's key, is reported as damage. Each write first
+ * checks the pages that it will copy (store_lmdb_proof.h). */
 #include "statemachine/store/lmdb/store_lmdb_rows.h"
 
 #include <stdlib.h>

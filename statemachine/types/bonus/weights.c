@@ -1,3 +1,9 @@
+/* Games with little risk would let a player complete a bonus's wagering almost without loss, so a
+ * casino counts their stakes only in part. At a weight of 10%, a stake of 5 adds 0.50. A set never
+ * changes, so a bonus keeps the weights under which it was granted.
+ *
+ * A lookup reads the rules one by one during a bet, which WEIGHT_RULES_MAX bounds. The API refuses
+ * two rules for the same provider and game; weights_valid does not look for those. */
 #include "statemachine/types/bonus/weights.h"
 
 #include "statemachine/types/texts.h"

@@ -1,3 +1,10 @@
+/* Each player lives on one shard, and no transaction involves two players, so shards need no
+ * distributed transaction. They must agree only on the data that is defined here, and the home
+ * shard alone changes that data. Another shard's copy of the map or the catalogue can be behind, so
+ * the rules check again that a command has reached the right shard (rules/shard/rules_shard.h).
+ *
+ * The directory stores a shard's number, so a map never loses a shard. A catalogue entry's row is
+ * passed on as bytes, and only a shard map inside an entry is validated here. */
 #include "statemachine/types/shard/shard.h"
 
 #include <sodium.h>

@@ -1,3 +1,10 @@
+/* The result of a staff command can differ from the amount that it names, so staff are shown the
+ * result before they confirm. The void of a win of 500 may take 50 from the player and write off
+ * 450. An effect has the funds before and after, and the write-off separately, because the house's
+ * loss does not show in the player's funds.
+ *
+ * An effect is measured by a dry run of the real rule (statemachine/preview.h). It reserves
+ * nothing, so the real command may do otherwise if the player's funds change first. */
 #include "statemachine/types/staff/effects.h"
 
 #include "statemachine/types/texts.h"

@@ -1,3 +1,10 @@
+/* After a restore, the shards can have different rows of one key, and the older row may have rights
+ * that were taken away since. A repair must not give those rights back. So the merged row has only
+ * the scopes that both rows grant, the lower allowance, and the earlier expiry. The price is that a
+ * right which was added on only one side must be granted again.
+ *
+ * All other bytes of *row stay as they are, including its secret and whether the key is
+ * disabled. */
 #include "statemachine/types/staff/key_row.h"
 
 #include "statemachine/types/staff/rights.h"
