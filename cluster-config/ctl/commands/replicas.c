@@ -21,7 +21,6 @@
 #include "statemachine/base/alloc.h"
 #include "statemachine/divergence.h"
 
-/* A digest shows no progress, so it gets a day, and a further second for each MiB of the store. */
 /* A node shows no progress while it computes digests, so the request gets a day, and a further
  * second for each MiB of the store. */
 enum { DIGEST_MS = 24 * 3600 * 1000, ATTEMPTS = 3 };
