@@ -49,6 +49,7 @@ struct copy_sender {
     uint8_t *chunk;
     uint8_t *window;    /* a ring of the last COPY_RING bytes; NULL: the stream does not resume */
     uint64_t repeat_ms; /* when to repeat the window, unless the copy moves before */
+    bool is_relinked;   /* frames may have been lost, so the window is repeated in any case */
     bool finished;      /* END was sent, with this sum: */
     uint8_t total_sum[COPY_SUM_BYTES];
 };

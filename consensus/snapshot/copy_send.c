@@ -116,6 +116,7 @@ static void post_end(struct copy_sender *s)
 
 static void repeat_window(struct copy_sender *s)
 {
+    s->is_relinked = false;
     s->repeat_ms = copy_now_ms() + s->copy->options.quiet_ms;
     for (uint64_t at = s->acknowledged, len; at < s->sent; at += len) {
         len = MIN(s->sent - at, COPY_CHUNK - at % COPY_CHUNK);
@@ -361,7 +362,7 @@ void copy_send_link(struct copy *c, uint64_t peer, bool up)
             continue;
         }
         if (up) {
-            s->repeat_ms = 0;
+            s->is_relinked = true;
         } else if (!can_resume(s)) {
             copy_sender_stop(s);
         }
@@ -381,7 +382,7 @@ void copy_send_look(struct copy *c)
         }
         if (copy_quiet(c, s->moved_ms, can_resume(s))) {
             give_up(s, "the receiver timed out");
-        } else if (can_resume(s) && copy_now_ms() >= s->repeat_ms) {
+        } else if (can_resume(s) && (s->is_relinked || copy_now_ms() >= s->repeat_ms)) {
             repeat_window(s);
         }
     }

@@ -177,6 +177,23 @@ static void long_outage(struct pair *p)
     stay_down(p, COPY_RESUME_QUIETS);
 }
 
+/* The link returns, and an ACK that shows progress reaches the sender before the sender looks. */
+static void outage_before_an_ack(struct pair *p)
+{
+    struct copy_sender *sender = &p->ends[SENDER].copy->senders[0];
+    struct copy *receiver = p->ends[RECEIVER].copy;
+
+    short_outage(p);
+    set_link(p, true);
+    sender->acknowledged--;
+    copy_send_acknowledged(sender->copy, PEER, sender->number, sender->acknowledged + 1);
+    bytes_clear(&p->ends[SENDER].sent);
+    copy_look(sender->copy);
+    assert_true(receiver->fetch.received < sender->sent);
+    deliver(p, SENDER);
+    assert_int_equal(receiver->fetch.received, sender->sent);
+}
+
 static void lose_stream(struct pair *p)
 {
     copy_sender_stop(&p->ends[SENDER].copy->senders[0]);
@@ -188,6 +205,13 @@ static void a_copy_resumes_whatever_was_lost(void **state)
     assert_true(arrives((struct pair){.breaks_at = COPY_PIECE, .breaks_left = 2}, short_outage));
     assert_true(arrives((struct pair){.breaks_at = COPY_ACK, .breaks_left = 2}, short_outage));
     assert_true(arrives((struct pair){.breaks_at = COPY_END, .breaks_left = 1}, short_outage));
+}
+
+static void progress_does_not_delay_what_an_outage_lost(void **state)
+{
+    (void)state;
+    assert_true(
+        arrives((struct pair){.breaks_at = COPY_PIECE, .breaks_left = 1}, outage_before_an_ack));
 }
 
 static void a_copy_ends_after_a_long_outage_or_with_its_stream(void **state)
@@ -209,6 +233,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_copy_resumes_whatever_was_lost),
+        cmocka_unit_test(progress_does_not_delay_what_an_outage_lost),
         cmocka_unit_test(a_copy_ends_after_a_long_outage_or_with_its_stream),
         cmocka_unit_test(an_older_peer_copies_but_does_not_resume),
     };
