@@ -1,5 +1,5 @@
-/* Leadership transfers: the choice of a successor, and the leader that hands over because its own
- * disk is slow.
+/* Leadership transfers: the choice of a successor, the leader that hands over because its own disk
+ * is slow, and the follower that takes over from a leader which cannot commit.
  *
  * The successor is the voter with the mildest troubles and, among equals, the longest log. The bits
  * of the troubles rise with their severity, so two sets of troubles compare as numbers.
@@ -29,6 +29,7 @@ enum {
      * more, because the commit may have waited for an absent node. */
     LATE_MAX_ELECTION_TIMEOUTS = 4,
     PAUSE_ELECTION_TIMEOUTS = 10, /* between two handovers by this node */
+    STUCK_ELECTION_TIMEOUTS = 4,  /* without a commit, before a follower may take over */
 };
 
 /* Whether the peer's time in `times_ms` is at most half an election timeout old. `times_ms` is one
@@ -282,4 +283,52 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
                (unsigned long long)disk->commit_took_ms);
     }
     return 0;
+}
+
+/* Whether this voter has stored its leader's whole log, and the leader still cannot commit it. A
+ * release before 0.8.0 does not say where its log ends, and so never counts as stuck. */
+static bool follows_stuck_leader(struct driver *d)
+{
+    const uint64_t leader = driver_leader(d);
+
+    return leader != 0 && leader != d->options.id && driver_is_voter(d) &&
+           d->install == INSTALL_NONE && d->raft.last_stored == cache_last(d->cache) &&
+           d->raft.last_stored > d->leader_commit &&
+           d->raft.last_stored >= driver_hold_stored(d, leader) &&
+           driver_leader_waited_ms(d) >=
+               (uint64_t)STUCK_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
+}
+
+/* A partial partition of five voters can leave two majorities that share this node. The leader
+ * keeps its term while it hears its own majority, even if one voter of that majority is copying and
+ * stores nothing. The other majority cannot elect anybody: this node hears a leader, and its log is
+ * longer than theirs. So this node starts an election, as if the leader had handed over to it.
+ *
+ * The pre-vote request proves that a voter runs and lacks a leader. Without that proof, the missing
+ * voters may be dead, and an election would only end the reads that the leader can still serve. */
+int driver_replace_stuck_leader(struct driver *d, uint64_t candidate, struct fault *fault)
+{
+    const uint64_t last_index = cache_last(d->cache);
+    struct log_entry last = {.term = d->snapshot.term};
+
+    if (!follows_stuck_leader(d) || !driver_votes(&d->raft.configuration, candidate) ||
+        MUTANT(&d->options, MUTANT_FOLLOW_STUCK)) {
+        return 0;
+    }
+    if (last_index > d->snapshot.index && driver_entry(d, last_index, &last, fault) != 0) {
+        return -1;
+    }
+    struct raft_message go = {.type = RAFT_TIMEOUT_NOW,
+                              .server_id = driver_leader(d),
+                              .server_address = "",
+                              .timeout_now = {.term = driver_term(d),
+                                              .last_log_index = last_index,
+                                              .last_log_term = last.term}};
+
+    report(d->options.reporter, LEVEL_WARN, "consensus",
+           "the leader cannot commit, and another voter cannot hear it: starting an election",
+           "leader=%llu peer=%llu remedy=\"check the links between the voters\"",
+           (unsigned long long)driver_leader(d), (unsigned long long)candidate);
+    return driver_step(d, &(struct raft_event){.type = RAFT_RECEIVE, .receive.message = &go},
+                       fault);
 }

@@ -2,8 +2,9 @@
  *
  * A follower notes the commit index in each AppendEntries of the current leader, and when the
  * message arrived. replica_standing.c uses that to judge whether the node is behind. The follower
- * also notes how long the leader has had an uncommitted entry, so that it can give up a broken
- * snapshot transfer when the cluster may need it for a majority. */
+ * also notes how long the leader has had an uncommitted entry. It can then give up a broken
+ * snapshot transfer when the cluster may need it for a majority (driver_snapshot.c), or replace a
+ * leader that a partition has left with too few followers (driver_lead.c). */
 #include "consensus/raft/driver_private.h"
 
 #include <sys/param.h>
@@ -48,10 +49,12 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     d->leader_commit = m->leader_commit;
 }
 
-bool driver_leader_cannot_commit(const struct driver *d)
+uint64_t driver_leader_waited_ms(const struct driver *d)
 {
-    return d->leader_heard_term == driver_term(d) && d->leader_waits_since_ms != 0 &&
-           d->leader_heard_ms - d->leader_waits_since_ms >= d->options.election_timeout_ms / 2;
+    if (d->leader_heard_term != driver_term(d) || d->leader_waits_since_ms == 0) {
+        return 0;
+    }
+    return d->leader_heard_ms - d->leader_waits_since_ms;
 }
 
 uint64_t driver_leader_commit(const struct driver *d)

@@ -143,12 +143,14 @@ void driver_note_answer(struct driver *d, uint64_t peer,
 bool driver_advances(const struct driver *d, uint64_t peer);
 int driver_retry_transfer(struct driver *d, struct fault *fault); /* after a leader's timeout */
 int driver_judge_own_disk(struct driver *d, struct fault *fault);
+/* After the core has answered a pre-vote request of `candidate`. */
+int driver_replace_stuck_leader(struct driver *d, uint64_t candidate, struct fault *fault);
 
 /* driver_news.c: after the core has taken a message from the leader. */
 void driver_note_append(struct driver *d, const struct raft_append_entries *m);
-/* On a follower: the leader has had an uncommitted entry, and has sent the same commit index,
- * for half an election timeout. */
-bool driver_leader_cannot_commit(const struct driver *d);
+/* On a follower: for how long the leader has had an uncommitted entry, and has sent the same commit
+ * index. */
+uint64_t driver_leader_waited_ms(const struct driver *d);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);

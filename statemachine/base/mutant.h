@@ -102,6 +102,7 @@ enum mutant {
     MUTANT_COPY_PER_TERM, /* forget a copy that was offered in an earlier term */
     MUTANT_STALE_OFFER,   /* take a copy from a leader whose log would do */
     MUTANT_AWAIT_SENDER,  /* wait for a lost sender although commands wait for this node */
+    MUTANT_FOLLOW_STUCK,  /* follow a leader that cannot commit, although other voters want one */
     MUTANT_DROP_COPY,     /* give up a copy that stands still although the cluster commits */
     MUTANT_HOLD_UNHEARD,  /* hold the log for ever for a member that has never spoken */
     MUTANT_LINK_IS_WORD,  /* take a member that was connected and silent for one without a log */

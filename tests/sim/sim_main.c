@@ -92,6 +92,7 @@ static const struct {
     {"copy-per-term", MUTANT_COPY_PER_TERM},
     {"stale-offer", MUTANT_STALE_OFFER},
     {"await-sender", MUTANT_AWAIT_SENDER},
+    {"follow-stuck", MUTANT_FOLLOW_STUCK},
     {"drop-copy", MUTANT_DROP_COPY},
     {"hold-unheard", MUTANT_HOLD_UNHEARD},
     {"link-is-word", MUTANT_LINK_IS_WORD},
