@@ -11,12 +11,17 @@
 enum { PLACE_BYTES = 48 };
 
 /* Another node's hash chain, compared with this node's. */
-enum chain { CHAIN_SAME, CHAIN_OTHER, CHAIN_UNKNOWN };
+enum chain { CHAIN_SAME, CHAIN_OTHER, CHAIN_UNKNOWN, CHAIN_UNREAD };
 
 static enum chain chain_of(const struct survivor *s, const struct recover_other *other)
 {
     const struct divergence *ours = &s->tried.divergence, *theirs = &other->divergence;
 
+    /* Only a replay can show that a node differs from its leader. A node whose log was not replayed
+     * must therefore never count as a witness for this one. */
+    if (other->log_only && ours->index == 0) {
+        return CHAIN_UNREAD;
+    }
     if ((theirs->index == 0 && other->index < ours->index) ||
         (ours->index == 0 && s->last_index < theirs->index)) {
         return CHAIN_UNKNOWN; /* one log ends before the entry that tells them apart */
@@ -199,9 +204,11 @@ static void print_chains(const struct survivor *s, const struct recover_options 
         [CHAIN_SAME] = "agrees with this node",
         [CHAIN_OTHER] = "has another chain",
         [CHAIN_UNKNOWN] = "cannot be compared: one of the two logs is too short",
+        [CHAIN_UNREAD] = "cannot be compared: its log was not replayed",
     };
 
-    if (s->tried.divergence.index == 0 && count_chains(s, o, CHAIN_SAME) == o->n_others) {
+    if (s->tried.divergence.index == 0 &&
+        count_chains(s, o, CHAIN_SAME) + count_chains(s, o, CHAIN_UNREAD) == o->n_others) {
         return;
     }
     puts("\nthe replicas differ; see " DIVERGENCE_RUNBOOK ":");

@@ -209,6 +209,23 @@ static void a_log_is_enough(void **state)
     }
 }
 
+/* Two nodes contradict this one, and the log of the third could not be replayed. */
+static void an_unread_log_is_no_witness(void **state)
+{
+    struct world *w = *state;
+    struct recover_options o = {
+        .config = &w->config, .cluster_id = "new", .yes = true, .n_others = 3};
+
+    must(w, recover_parse_other("1:3/90", &o.others[0], &w->fault));
+    o.others[1] = o.others[2] = o.others[0];
+    o.others[0].divergence.index = o.others[1].divergence.index = 50;
+    o.others[2].log_only = true;
+    assert_int_equal(node_recover(&o, &w->fault), -1);
+    assert_non_null(strstr(w->fault.text, "more nodes contradict"));
+    o.others[2].log_only = false;
+    must(w, node_recover(&o, &w->fault));
+}
+
 static void verifying_later_copies_nothing(void **state)
 {
     struct world *w = *state;
@@ -246,6 +263,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_term_is_not_guessed, open_world, close_world),
         cmocka_unit_test_setup_teardown(stale_entries_do_not_count, open_world, close_world),
         cmocka_unit_test_setup_teardown(a_log_is_enough, open_world, close_world),
+        cmocka_unit_test_setup_teardown(an_unread_log_is_no_witness, open_world, close_world),
         cmocka_unit_test_setup_teardown(verifying_later_copies_nothing, open_world, close_world),
         cmocka_unit_test_setup_teardown(others_are_read, open_world, close_world),
     };
