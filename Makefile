@@ -202,6 +202,7 @@ $(UNIT_TESTS):
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -lcmocka -o $@
 
 $(BUILD)/tests/unit/api/test_api_openapi: LIBS += -lyaml
+$(BUILD)/tests/unit/node/test_trial: LIBS += -Wl,--wrap=replay_caches_load,--wrap=machine_end_entry
 $(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield,--wrap=feed_source_head,--wrap=read_model_download
 
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
