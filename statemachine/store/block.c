@@ -398,8 +398,26 @@ bool block_add(struct block_writer *w, struct slice key, struct slice value)
 
 /* ---- expanding ---- */
 
+/* Expands four bytes into eight hex digits, as store_le64 takes them. */
+static inline uint64_t expand_8_digits(const uint8_t *from)
+{
+    const uint64_t ones = 0x0101010101010101U;
+    uint64_t v = load_le32(from);
+
+    v = (v | v << 16) & 0x0000ffff0000ffffU;
+    v = (v | v << 8) & 0x00ff00ff00ff00ffU;
+    v = (v >> 4 | v << 8) & 15 * ones; /* one digit's value in each byte */
+    const uint64_t letters = (v + 6 * ones) >> 4 & ones;
+
+    return v + '0' * ones + ('a' - '9' - 1) * letters;
+}
+
+/* Reads nothing beyond the bytes, because a packed block has no slack. */
 static uint8_t *expand_hex(uint8_t *out, const uint8_t *from, size_t bytes)
 {
+    for (; bytes >= 4; bytes -= 4, from += 4, out += 8) {
+        store_le64(out, expand_8_digits(from));
+    }
     for (size_t i = 0; i < bytes; i++) {
         *out++ = (uint8_t) "0123456789abcdef"[from[i] >> 4];
         *out++ = (uint8_t) "0123456789abcdef"[from[i] & 15];
@@ -409,9 +427,12 @@ static uint8_t *expand_hex(uint8_t *out, const uint8_t *from, size_t bytes)
 
 static uint8_t *expand_uuid_tail(uint8_t *out, const uint8_t *from)
 {
-    for (int i = 0; i < TAIL_DASHES; i++, from += 2) {
-        *out = '-';
-        out = expand_hex(out + 1, from, 2);
+    for (int i = 0; i < TAIL_DASHES; i += 2, from += 4, out += 2 * GROUP_CHARS) {
+        const uint64_t digits = expand_8_digits(from);
+
+        out[0] = out[GROUP_CHARS] = '-';
+        store_le32(out + 1, (uint32_t)digits);
+        store_le32(out + GROUP_CHARS + 1, (uint32_t)(digits >> 32));
     }
     return expand_hex(out, from, 4);
 }
