@@ -11,10 +11,10 @@
 #include "statemachine/base/pool.h"
 
 enum {
-    SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
+    SPARE_PAGES = 10, /* keep the threads busy while the owner commits a batch */
     STEPS_PER_LOOK = 16,
     REST_US = 5000,
-    PATIENCE_US = 2000000,
+    IDLE_US = 10000000,
 };
 
 struct page {
@@ -51,12 +51,12 @@ static bool is_unwanted(const struct feed_ahead *ahead)
  * delays a bet until it gets the core back.
  *
  * A rebuild begins when the node starts, and the start writes to the log too. So the threads wait
- * out the writes of their first PATIENCE_US. */
+ * out the writes of their first `patience_us`. */
 static bool meets_bets(const struct feed_ahead *ahead)
 {
     for (uint64_t now_us = monotonic_us(); pressure_is_busy(ahead->options.pressure, now_us);
          now_us = monotonic_us()) {
-        if (now_us > ahead->began_us + PATIENCE_US || is_unwanted(ahead)) {
+        if (now_us > ahead->began_us + ahead->options.patience_us || is_unwanted(ahead)) {
             return true;
         }
         usleep(REST_US);
@@ -109,6 +109,11 @@ static void plan_page(struct feed_ahead *ahead, struct page *page)
                           .entries = page->entries};
     ahead->unplanned_seq += ahead->options.page_entries;
     pool_submit(ahead->pool, &page->job);
+}
+
+bool feed_ahead_is_worth_starting(const struct pressure *pressure, uint64_t now_us)
+{
+    return now_us >= IDLE_US && !pressure_is_busy(pressure, now_us - IDLE_US);
 }
 
 struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options)

@@ -24,7 +24,13 @@ struct feed_ahead_options {
     uint64_t first_seq;
     uint32_t page_entries;
     unsigned threads; /* at least 1 */
+    /* For so long after their start, the threads wait out writes to the log instead of ending. */
+    uint64_t patience_us;
 };
+
+/* Whether the node has not written to its log for 10 s. Threads that start on a busier node would
+ * soon end, and the pages that they have begun would be wasted. `now_us` is of monotonic_us. */
+bool feed_ahead_is_worth_starting(const struct pressure *pressure, uint64_t now_us);
 
 struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options);
 /* Discards what has been read ahead, and waits for the threads. NULL is fine. */

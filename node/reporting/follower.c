@@ -39,6 +39,7 @@ enum {
     READERS = 8, /* more than the cores, because each waits for one disk read at a time */
     READERS_LEDGER_MIN = 50000, /* entries; a shorter ledger is rebuilt within a second or two */
     READERS_RETRY_MS = 10000,
+    READERS_PATIENCE_US = 2000000, /* for the writes of the node's start */
     LOGGED_LAG_ENTRIES = 400000,
     STEPS_PER_YIELD = 16, /* a step is as short as a comparison, or as long as a disk read */
     BATCH_EVERY_MS = 30000,
@@ -209,11 +210,14 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
 
 static bool wants_readers(const struct follower *f)
 {
-    const uint64_t now_us = time_steady_us();
-    const bool begins_rebuild =
-        database_position(f->db)->seq == 0 && applied_seq(f) >= READERS_LEDGER_MIN;
-
-    return (f->far_behind || begins_rebuild) && now_us >= f->readers_due_us;
+    if (time_steady_us() < f->readers_due_us) {
+        return false;
+    }
+    /* A rebuild's first threads start in any case, because the node's own start writes too. */
+    if (database_position(f->db)->seq == 0) {
+        return applied_seq(f) >= READERS_LEDGER_MIN;
+    }
+    return f->far_behind && feed_ahead_is_worth_starting(f->model->pressure, monotonic_us());
 }
 
 static void start_readers(struct follower *f, uint64_t first_seq)
@@ -225,6 +229,7 @@ static void start_readers(struct follower *f, uint64_t first_seq)
         .first_seq = first_seq,
         .page_entries = PAGE_ENTRIES,
         .threads = READERS,
+        .patience_us = database_position(f->db)->seq == 0 ? READERS_PATIENCE_US : 0,
     };
 
     f->readers = feed_ahead_start(&options);
@@ -241,10 +246,6 @@ static void stop_readers(struct follower *f)
 /* False if this thread must read the entries by itself. */
 static bool scan_with_readers(struct follower *f, const struct feed_scan *scan)
 {
-    /* A rebuild's first threads start in any case. Later ones need a node that has been idle. */
-    if (database_position(f->db)->seq > 0 && pressure_is_busy(f->model->pressure, monotonic_us())) {
-        f->readers_due_us = in_ms(READERS_RETRY_MS);
-    }
     if (f->readers == NULL && wants_readers(f)) {
         start_readers(f, scan->seq);
     }
