@@ -1,3 +1,14 @@
+/* The holder commits before the old shard, because only a handover that is still reserved is
+ * resumed. In the other order, a crash between the two commits would leave the money on neither
+ * shard. In this order, a payment of 50 is for a while in the house:unallocated of both shards, but
+ * the old shard's 50 is frozen and cannot be assigned.
+ *
+ * A reservation cannot be undone, so handover_run first checks that the new shard answers and has
+ * the feature level for handovers.
+ *
+ * A payment from below level 3 can be reserved only once its records are indexed
+ * (state/state_handover.h). Until then the reservation is rejected with VERDICT_INDEXING, and
+ * nothing is frozen. handovers_resume also continues that indexing, so that a retry succeeds. */
 #include "api/shard/handovers.h"
 
 #include "api/shard/directory.h"

@@ -1,11 +1,10 @@
-/* An operator reads these messages during an outage, and must be able to act on them without the
- * manual. So a plan says what will be lost and which hosts count as cut off, before it is
- * confirmed. A refusal names the hosts that cause it, and gives either a remedy or the hosts to
- * name instead.
+/* An operator reads these messages during an outage. So a plan says what will be lost and which
+ * hosts count as cut off, before it is confirmed. A refusal names the hosts or shards that cause
+ * it. It then gives a remedy, the hosts to name instead, or the page on disaster recovery.
  *
  * Nothing is decided here. The texts only describe the survey and the plan, so the rules stay in
- * decide.c, where they are tested. If there are several refusals, only the plan's first is
- * explained. */
+ * decide.c, where they are tested. If there are several refusals, only the one that comes first in
+ * enum site_refusal is explained. */
 #include "cluster-config/site/explain.h"
 
 #include <inttypes.h>

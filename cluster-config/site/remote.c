@@ -1,8 +1,8 @@
 /* A host that is wrongly taken for silent could go on taking bets beside the new site. So over ssh
- * only a time-out, a missing route or an unknown name counts as silence, and any other message
- * counts as an answer. With --via, Florin cannot interpret the messages, and every failure counts
- * as silence. Silence shows only that the workstation cannot reach the host; that the host is cut
- * off remains the operator's statement.
+ * only a time-out, a missing route, "Host is down" or an unknown name counts as silence, and any
+ * other message counts as an answer. With --via, any failure counts as silence, unless ssh's
+ * messages show that a jump host or proxy has failed. Silence shows only that the workstation
+ * cannot reach the host; that the host is cut off remains the operator's statement.
  *
  * A command that runs out of time is killed on the workstation, but may go on at its host
  * (host.h). */

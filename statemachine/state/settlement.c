@@ -1,3 +1,10 @@
+/* A bet's count includes the wins of level 1 only as far as the backfill has reached them
+ * (state/index.h). A count that is too low would let a bet be paid twice. So a switch to
+ * `settlement: once` is rejected with VERDICT_INDEXING until the backfill is complete
+ * (rules/rules_admin.c).
+ *
+ * The reversal of a win that the backfill has not reached leaves the count alone. The backfill
+ * skips reversed wins, so such a win is never counted. */
 #include "statemachine/state/settlement.h"
 
 #include "statemachine/state/index.h"

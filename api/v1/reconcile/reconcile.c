@@ -6,7 +6,11 @@
  *
  * The result is a summary, a file of the differences or, with `save`, a saved reconciliation
  * (saved.h). A save is idempotent: the same id with the same file, options and counterparty returns
- * the saved result without comparing again, and the same id with any other is rejected. */
+ * the saved result without comparing again, and the same id with any other is rejected.
+ *
+ * A preview lets the user check the options before comparing. It shows how the statement's columns
+ * are read, reads no ledger and saves nothing. It tries only the first rows, so a statement that
+ * passes the preview can still fail at a later row. */
 #include "api/v1/reconcile/reconcile.h"
 
 #include <inttypes.h>

@@ -3,10 +3,11 @@
  * The nodes' keys come from each shard's roster, and the stored secrets are counted on each shard.
  * A key is `needed` if a node encrypts with the key, or a stored secret is encrypted with it. In
  * doubt, a key counts as needed too: while any node has not reported its keys, or if this node
- * lacks the key and has met a secret that it cannot decrypt.
+ * lacks the key and has met a required secret that it cannot decrypt.
  *
  * The deployment is `consistent` if every needed key is on every node, and this node can decrypt
- * every stored secret. */
+ * every required secret. The secret of a disabled API key and a dialect's previous secret are not
+ * required. Such a secret makes its key needed only if this node can decrypt it. */
 #include "api/v1/secret_box/survey.h"
 
 #include <stdio.h>

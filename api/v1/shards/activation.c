@@ -1,5 +1,5 @@
-/* From level 4 on, a repair no longer contains a duplicate player for staff to merge, but fails. A
- * duplicate from before the upgrade must therefore be merged first.
+/* From level 4 on, a repair fails if it finds a duplicate player that is not merged. A duplicate
+ * from before the upgrade must therefore be merged first.
  *
  * The check fails if a shard does not answer, and stops at the first obstacle. It locks nothing and
  * takes no snapshot, so it describes each shard as of the request that read it. A restored shard is

@@ -1,7 +1,12 @@
 /* The search is bounded, so an empty list proves nothing. It matches only the exact amount and
  * currency, and shows at most five matches. `duplicates_incomplete` says that the player had too
  * many entries in the week to read them all. Rejected requests, reversed wins and voided settles
- * are left out, because they have paid nothing. */
+ * are left out, because they have paid nothing.
+ *
+ * Nothing is searched for an operation that the ledger can apply only once to its transaction or
+ * round, because a second request for it does no harm. For a settle, `voids` lists the wins and
+ * settles of the round that staff have taken back, so that the approver does not pay one of them
+ * again unawares. */
 #include "api/v1/staff/repeats.h"
 
 #include "api/v1/listing.h"
