@@ -400,7 +400,7 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
         raft_free(message.append_entries.entries); /* the batch is the core's or gone */
     }
     if (rv == 0 && message.type == RAFT_REQUEST_VOTE && message.request_vote.pre_vote) {
-        return driver_replace_stuck_leader(d, peer, fault);
+        return driver_replace_stuck_leader(d, &message.request_vote, fault);
     }
     return rv;
 }

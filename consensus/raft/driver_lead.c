@@ -285,18 +285,20 @@ int driver_judge_own_disk(struct driver *d, struct fault *fault)
     return 0;
 }
 
-/* Whether this voter has stored its leader's whole log, and the leader still cannot commit it. A
- * release before 0.8.0 does not say where its log ends, and so never counts as stuck. */
-static bool follows_stuck_leader(struct driver *d)
+/* The core takes over only as a voter whose whole log is stored. */
+static bool follows_stuck_leader(const struct driver *d)
 {
-    const uint64_t leader = driver_leader(d);
-
-    return leader != 0 && leader != d->options.id && driver_is_voter(d) &&
-           d->install == INSTALL_NONE && d->raft.last_stored == cache_last(d->cache) &&
-           d->raft.last_stored > d->leader_commit &&
-           d->raft.last_stored >= driver_hold_stored(d, leader) &&
-           driver_leader_waited_ms(d) >=
+    return driver_leader(d) != 0 && driver_is_voter(d) && d->install == INSTALL_NONE &&
+           d->raft.last_stored == cache_last(d->cache) &&
+           driver_stored_ahead_ms(d) >=
                (uint64_t)STUCK_ELECTION_TIMEOUTS * d->options.election_timeout_ms;
+}
+
+/* Whether the candidate would help this node to commit. One that needs a copy would not. */
+static bool could_follow(const struct driver *d, const struct raft_request_vote *asked)
+{
+    return driver_votes(&d->raft.configuration, asked->candidate_id) &&
+           asked->last_log_index + 1 >= d->first_index;
 }
 
 /* A partial partition of five voters can leave two majorities that share this node. The leader
@@ -306,12 +308,13 @@ static bool follows_stuck_leader(struct driver *d)
  *
  * The pre-vote request proves that a voter runs and lacks a leader. Without that proof, the missing
  * voters may be dead, and an election would only end the reads that the leader can still serve. */
-int driver_replace_stuck_leader(struct driver *d, uint64_t candidate, struct fault *fault)
+int driver_replace_stuck_leader(struct driver *d, const struct raft_request_vote *asked,
+                                struct fault *fault)
 {
     const uint64_t last_index = cache_last(d->cache);
     struct log_entry last = {.term = d->snapshot.term};
 
-    if (!follows_stuck_leader(d) || !driver_votes(&d->raft.configuration, candidate) ||
+    if (!follows_stuck_leader(d) || !could_follow(d, asked) ||
         MUTANT(&d->options, MUTANT_FOLLOW_STUCK)) {
         return 0;
     }
@@ -328,7 +331,7 @@ int driver_replace_stuck_leader(struct driver *d, uint64_t candidate, struct fau
     report(d->options.reporter, LEVEL_WARN, "consensus",
            "the leader cannot commit, and another voter cannot hear it: starting an election",
            "leader=%llu peer=%llu remedy=\"check the links between the voters\"",
-           (unsigned long long)driver_leader(d), (unsigned long long)candidate);
+           (unsigned long long)driver_leader(d), (unsigned long long)asked->candidate_id);
     return driver_step(d, &(struct raft_event){.type = RAFT_RECEIVE, .receive.message = &go},
                        fault);
 }

@@ -24,6 +24,20 @@ static uint64_t inherited_bound(const struct driver *d, const struct raft_append
                : UINT64_MAX;
 }
 
+/* A new leader's commit index may be far too low, and a follower that is still catching up would
+ * seem to be ahead of it. So the follower's log must also reach the entries of the leader's term.
+ */
+static void note_stored_ahead(struct driver *d)
+{
+    const uint64_t stored = d->raft.last_stored;
+
+    if (stored <= d->leader_commit || stored < d->leader_inherited) {
+        d->stored_ahead_since_ms = 0;
+    } else if (d->stored_ahead_since_ms == 0) {
+        d->stored_ahead_since_ms = d->now_ms;
+    }
+}
+
 void driver_note_append(struct driver *d, const struct raft_append_entries *m)
 {
     if (m->term != driver_term(d)) {
@@ -32,10 +46,10 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     if (m->term != d->leader_heard_term) {
         d->leader_heard_term = m->term;
         d->leader_inherited = UINT64_MAX;
-        d->leader_waits_since_ms = 0;
+        d->leader_waits_since_ms = d->stored_ahead_since_ms = 0;
     }
     if (m->leader_commit > d->leader_commit) {
-        d->leader_waits_since_ms = 0;
+        d->leader_waits_since_ms = d->stored_ahead_since_ms = 0;
     }
     /* Notes when the leader began to wait for a commit. While this node receives a snapshot, its
      * heartbeats name the snapshot and not the end of the leader's log. So the end is taken from
@@ -47,14 +61,21 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
     d->leader_heard_ms = d->now_ms;
     d->leader_commit = m->leader_commit;
+    note_stored_ahead(d);
 }
 
-uint64_t driver_leader_waited_ms(const struct driver *d)
+bool driver_leader_cannot_commit(const struct driver *d)
 {
-    if (d->leader_heard_term != driver_term(d) || d->leader_waits_since_ms == 0) {
+    return d->leader_heard_term == driver_term(d) && d->leader_waits_since_ms != 0 &&
+           d->leader_heard_ms - d->leader_waits_since_ms >= d->options.election_timeout_ms / 2;
+}
+
+uint64_t driver_stored_ahead_ms(const struct driver *d)
+{
+    if (d->leader_heard_term != driver_term(d) || d->stored_ahead_since_ms == 0) {
         return 0;
     }
-    return d->leader_heard_ms - d->leader_waits_since_ms;
+    return d->leader_heard_ms - d->stored_ahead_since_ms;
 }
 
 uint64_t driver_leader_commit(const struct driver *d)

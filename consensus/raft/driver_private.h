@@ -115,6 +115,8 @@ struct driver {
     uint64_t leader_heard_term;
     /* Since when the leader has shown an uncommitted entry and no new commit; 0: it has not. */
     uint64_t leader_waits_since_ms;
+    /* Since when this follower has stored such an entry of the leader's term; 0: it has not. */
+    uint64_t stored_ahead_since_ms;
     /* No entry of an earlier term that is committed lies beyond this; UINT64_MAX: not known yet. */
     uint64_t leader_inherited;
     uint64_t leader_changes, elections_won;
@@ -143,14 +145,18 @@ void driver_note_answer(struct driver *d, uint64_t peer,
 bool driver_advances(const struct driver *d, uint64_t peer);
 int driver_retry_transfer(struct driver *d, struct fault *fault); /* after a leader's timeout */
 int driver_judge_own_disk(struct driver *d, struct fault *fault);
-/* After the core has answered a pre-vote request of `candidate`. */
-int driver_replace_stuck_leader(struct driver *d, uint64_t candidate, struct fault *fault);
+/* After the core has answered this pre-vote request. */
+int driver_replace_stuck_leader(struct driver *d, const struct raft_request_vote *asked,
+                                struct fault *fault);
 
 /* driver_news.c: after the core has taken a message from the leader. */
 void driver_note_append(struct driver *d, const struct raft_append_entries *m);
-/* On a follower: for how long the leader has had an uncommitted entry, and has sent the same commit
- * index. */
-uint64_t driver_leader_waited_ms(const struct driver *d);
+/* On a follower: the leader has had an uncommitted entry, and has sent the same commit index,
+ * for half an election timeout. */
+bool driver_leader_cannot_commit(const struct driver *d);
+/* On a follower: for how long the leader has failed to commit an entry that this node has stored.
+ */
+uint64_t driver_stored_ahead_ms(const struct driver *d);
 
 /* driver_guard.c: false when the message must not reach the core; says why in the report. */
 bool driver_guard(struct driver *d, uint64_t peer, const struct raft_message *m);

@@ -261,8 +261,7 @@ bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t i
         MUTANT(&d->options, MUTANT_AWAIT_SENDER)) {
         return false;
     }
-    return driver_leader_waited_ms(d) >= d->options.election_timeout_ms / 2 ||
-           MUTANT(&d->options, MUTANT_DROP_COPY);
+    return driver_leader_cannot_commit(d) || MUTANT(&d->options, MUTANT_DROP_COPY);
 }
 
 /* The state is in place (or not): only now does the core hear of it. A delayed message is always

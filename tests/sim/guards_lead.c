@@ -261,34 +261,33 @@ static const char *a_lengthened_election_counts_its_votes(enum mutant mutant)
     return close_scene(&s);
 }
 
-/* Node 2 leads for so long, with the log of this node and `unsent` entries more. Its commit index
- * stays at 1. */
-static void hear_stuck_leader(struct scene *s, unsigned ms, unsigned unsent)
+/* Node 2 leads `term` for so long. Its heartbeats name the end of this node's log, which has only
+ * entries of term 1. */
+static void hear_leader(struct scene *s, uint64_t term, uint64_t commit, unsigned ms)
 {
     for (unsigned passed_ms = 0; passed_ms < ms; passed_ms += 100) {
         rig_forget_sent(&s->rig);
-        driver_take_position(s->rig.driver, s->rig.now_ms, 2,
-                             &(struct member_position){true, .stored = last_index(s) + unsent});
-        must(rig_append(&s->rig, 2, 1, last_index(s), 1, 0, 0, 1));
+        must(rig_append(&s->rig, 2, term, last_index(s), 1, 0, 0, commit));
         rig_write_all(&s->rig);
         must(rig_pass(&s->rig, 100));
     }
 }
 
-/* Whether this node leaves term 1 when `peer` asks it for a pre-vote. */
-static bool takes_over_for(struct scene *s, uint64_t peer)
+/* Whether this node begins a term when `peer`, whose log ends at `last`, asks for a pre-vote. */
+static bool takes_over_for(struct scene *s, uint64_t peer, uint64_t last)
 {
+    const uint64_t term = driver_term(s->rig.driver);
     const struct raft_message m = {.type = RAFT_REQUEST_VOTE,
                                    .request_vote = {.version = 2,
-                                                    .term = 2,
+                                                    .term = term + 1,
                                                     .candidate_id = peer,
-                                                    .last_log_index = 1,
+                                                    .last_log_index = last,
                                                     .last_log_term = 1,
                                                     .pre_vote = true}};
 
     must(rig_receive(&s->rig, peer, &m));
     rig_write_all(&s->rig);
-    return driver_term(s->rig.driver) > 1;
+    return driver_term(s->rig.driver) > term;
 }
 
 static const char *a_stuck_leader_is_replaced_for_a_candidate(enum mutant mutant)
@@ -297,18 +296,38 @@ static const char *a_stuck_leader_is_replaced_for_a_candidate(enum mutant mutant
     struct raft_message m;
 
     open_follower(&s, mutant);
-    hear_stuck_leader(&s, 5000, 0);
-    expect(&s, !takes_over_for(&s, 3), "an idle leader is replaced");
-    must(rig_append(&s.rig, 2, 1, 1, 1, 2, 1, 1));
-    hear_stuck_leader(&s, 3000, 0);
-    expect(&s, !takes_over_for(&s, 3), "a leader is replaced after a short wait");
-    hear_stuck_leader(&s, 2000, 1);
-    expect(&s, !takes_over_for(&s, 3), "a follower that lacks entries takes over");
-    hear_stuck_leader(&s, 2000, 0);
-    expect(&s, !takes_over_for(&s, 4), "a leader is replaced although no voter asks for one");
-    expect(&s, takes_over_for(&s, 3), "a voter follows a leader that cannot commit");
+    must(rig_append(&s.rig, 2, 1, 1, 1, 29, 1, 1));
+    hear_leader(&s, 1, 30, 5000);
+    must(driver_checkpointed(s.rig.driver, 30, slice_of("state"), &s.rig.fault));
+    rig_write_all(&s.rig);
+    expect(&s, !takes_over_for(&s, 3, 30), "an idle leader is replaced");
+    must(rig_append(&s.rig, 2, 1, 30, 1, 2, 1, 30));
+    hear_leader(&s, 1, 30, 3000);
+    expect(&s, !takes_over_for(&s, 3, 30), "a leader is replaced after a short wait");
+    hear_leader(&s, 1, 31, 3000);
+    expect(&s, !takes_over_for(&s, 3, 30), "a leader that commits slowly is replaced");
+    hear_leader(&s, 1, 31, 2000);
+    expect(&s, !takes_over_for(&s, 4, 30), "a leader is replaced for a standby");
+    expect(&s, !takes_over_for(&s, 3, 1), "a leader is replaced for a voter that needs a copy");
+    expect(&s, takes_over_for(&s, 3, 30), "a voter follows a leader that cannot commit");
     expect(&s, rig_last(&s.rig, RAFT_REQUEST_VOTE, &m) && m.request_vote.disrupt_leader,
            "the leader's other followers would refuse their votes");
+    return close_scene(&s);
+}
+
+/* The leader of term 2 can commit nothing until this node has an entry of that term. */
+static const char *a_leader_that_waits_for_this_node_stays(enum mutant mutant)
+{
+    struct scene s;
+
+    open_follower(&s, mutant);
+    must(rig_append(&s.rig, 2, 2, 1, 1, 5, 1, 0));
+    hear_leader(&s, 2, 0, 5000);
+    expect(&s, !takes_over_for(&s, 3, 6), "a follower that is catching up takes over");
+    must(rig_append(&s.rig, 2, 2, 6, 1, 1, 2, 0));
+    rig_write_all(&s.rig);
+    must(rig_append(&s.rig, 2, 2, 7, 2, 0, 0, 0));
+    expect(&s, !takes_over_for(&s, 3, 6), "a follower takes over as soon as it has caught up");
     return close_scene(&s);
 }
 
@@ -455,6 +474,7 @@ const struct guard guards_lead[] = {
     {"lost_elections_return_to_the_pre_vote", lost_elections_return_to_the_pre_vote},
     {"a_lengthened_election_counts_its_votes", a_lengthened_election_counts_its_votes},
     {"a_stuck_leader_is_replaced_for_a_candidate", a_stuck_leader_is_replaced_for_a_candidate},
+    {"a_leader_that_waits_for_this_node_stays", a_leader_that_waits_for_this_node_stays},
     {"entries_on_their_way_are_bounded_in_bytes", entries_on_their_way_are_bounded_in_bytes},
     {"a_hung_follower_gets_few_entries", a_hung_follower_gets_few_entries},
     {"a_distant_standby_has_caught_up", a_distant_standby_has_caught_up},
