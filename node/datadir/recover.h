@@ -21,7 +21,8 @@ struct recover_other {
     char name[64];
     uint64_t term, index;         /* of the last entry in its log; term 0: not known */
     struct divergence divergence; /* its index and hash */
-    bool log_only;                /* its state can't be opened: */
+    bool stopped_early;           /* its replay failed at an entry, and showed no divergence */
+    bool log_only;                /* its state can't be opened, or its replay was killed: */
     struct fault why;
 };
 

@@ -18,8 +18,8 @@ static enum chain chain_of(const struct survivor *s, const struct recover_other 
     const struct divergence *ours = &s->tried.divergence, *theirs = &other->divergence;
 
     /* Only a replay can show that a node differs from its leader. A node whose log was not replayed
-     * must therefore never count as a witness for this one. */
-    if (other->log_only && ours->index == 0) {
+     * to its end must therefore never count as a witness for this one. */
+    if ((other->log_only || other->stopped_early) && ours->index == 0) {
         return CHAIN_UNREAD;
     }
     if ((theirs->index == 0 && other->index < ours->index) ||
@@ -204,7 +204,7 @@ static void print_chains(const struct survivor *s, const struct recover_options 
         [CHAIN_SAME] = "agrees with this node",
         [CHAIN_OTHER] = "has another chain",
         [CHAIN_UNKNOWN] = "cannot be compared: one of the two logs is too short",
-        [CHAIN_UNREAD] = "cannot be compared: its log was not replayed",
+        [CHAIN_UNREAD] = "cannot be compared: its log was not replayed to its end",
     };
 
     if (s->tried.divergence.index == 0 &&
@@ -266,7 +266,7 @@ void choice_print(const struct survivor *s, const struct recover_options *o)
     }
     for (i = 0; i < o->n_others; i++) {
         if (o->others[i].log_only) {
-            printf("Of node %s only the log was looked at, for its state can't be opened:\n%s\n",
+            printf("The log of node %s was only read, because it cannot be replayed:\n%s\n",
                    o->others[i].name, o->others[i].why.text);
         }
     }

@@ -304,6 +304,7 @@ int recover_read_other(const struct florin_config *config, bool verify_later,
     if (rv == 0 && !other->log_only) {
         other->log_only = trial_examine(s.machine, s.log, s.last_index, &s.tried, &other->why) != 0;
         other->divergence = s.tried.divergence;
+        other->stopped_early = !s.tried.applies && s.tried.divergence.index == 0;
     }
     snprintf(other->name, sizeof other->name, "%" PRIu64, config->node_id);
     other->term = s.last_term;

@@ -198,7 +198,7 @@ static void a_log_is_enough(void **state)
     write_stale_log(w);
     node_folder(&w->config, "state/data.mdb", path, sizeof path);
     must(w, recover_read_other(&w->config, false, &found, &w->fault));
-    assert_false(found.log_only);
+    assert_false(found.log_only || found.stopped_early);
     for (i = 0; i < sizeof lengths / sizeof *lengths; i++) {
         assert_int_equal(truncate(path, (off_t)lengths[i]), 0);
         must(w, recover_read_other(&w->config, false, &found, &w->fault));
@@ -207,6 +207,25 @@ static void a_log_is_enough(void **state)
         assert_int_equal(found.term, STATE_TERM - 1);
         assert_int_equal(found.index, STATE_INDEX + 10);
     }
+}
+
+static void a_replay_that_fails_is_noted(void **state)
+{
+    static const uint8_t nothing[8] = {0};
+    struct world *w = *state;
+    struct recover_other found;
+    struct disk disk;
+    struct log *log = open_log(w, &disk);
+    struct log_entry e = {0, STATE_TERM, LOG_COMMAND, nothing, sizeof nothing};
+
+    for (e.index = 1; e.index <= STATE_INDEX + 1; e.index++) {
+        must(w, log_append(log, &e, 1, &w->fault));
+    }
+    must(w, log_sync(log, &w->fault));
+    log_close(log);
+    disk.release(disk.impl);
+    must(w, recover_read_other(&w->config, false, &found, &w->fault));
+    assert_true(found.stopped_early && !found.log_only);
 }
 
 /* Two nodes contradict this one, and the log of the third could not be replayed. */
@@ -223,6 +242,9 @@ static void an_unread_log_is_no_witness(void **state)
     assert_int_equal(node_recover(&o, &w->fault), -1);
     assert_non_null(strstr(w->fault.text, "more nodes contradict"));
     o.others[2].log_only = false;
+    o.others[2].stopped_early = true;
+    assert_int_equal(node_recover(&o, &w->fault), -1);
+    o.others[2].stopped_early = false;
     must(w, node_recover(&o, &w->fault));
 }
 
@@ -263,6 +285,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_term_is_not_guessed, open_world, close_world),
         cmocka_unit_test_setup_teardown(stale_entries_do_not_count, open_world, close_world),
         cmocka_unit_test_setup_teardown(a_log_is_enough, open_world, close_world),
+        cmocka_unit_test_setup_teardown(a_replay_that_fails_is_noted, open_world, close_world),
         cmocka_unit_test_setup_teardown(an_unread_log_is_no_witness, open_world, close_world),
         cmocka_unit_test_setup_teardown(verifying_later_copies_nothing, open_world, close_world),
         cmocka_unit_test_setup_teardown(others_are_read, open_world, close_world),
