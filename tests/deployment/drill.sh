@@ -4,6 +4,7 @@
 : "${work:?}" "${home:?}"
 
 DRILL_DIRECTORY=/var/lib/florin-drill
+drill_options=() # for the drills that must pass
 
 set_up_drill() {
     [ -n "$drill_host" ] || bare_hosts 10.0.0.50
@@ -49,7 +50,7 @@ drill_passes() {
     cp "$bets/acknowledged" "$work/expected"
     await_archive
     untouched_by_drill >"$work/untouched"
-    play drill -e florin_drill_keep=true
+    play drill -e florin_drill_keep=true "${drill_options[@]}"
     for ((shard = 0; shard < n_shards; shard++)); do
         grep -q "shard ${shard_names[shard]}: seq [0-9]* at .* from the history" "$work/last.log" || fail "the drill has not shown its point"
         grep -q "staging the shard ${shard_names[shard]}: [0-9.]* s" "$work/last.log" || fail "the drill has not shown its times"
@@ -57,7 +58,7 @@ drill_passes() {
     export_kept_copies >"$work/exported"
     each_bet_once "$work/expected" "$work/exported"
     on "$drill_host" "! find $DRILL_DIRECTORY | grep -e archive-identity -e rclone.conf" || fail "the drill has kept the remote's secrets"
-    play drill
+    play drill "${drill_options[@]}"
     drill_left_nothing
     untouched_by_drill | diff "$work/untouched" - || fail "the drill changed these"
 }

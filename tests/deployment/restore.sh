@@ -3,9 +3,9 @@
 # shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
-# For ONLY=restore and ONLY=recover, which skip the site's past under release 0.6.0.
-set_up_by_playbook() {
-    florin_package=../florin.deb remote=offsite:florin
+# For the parts that skip the site's past under release 0.6.0.
+set_up_by_playbook() { # PACKAGE
+    florin_package=$1 remote=offsite:florin
     bare_hosts $(all_hosts)
     create_secrets_with_remote
     write_inventory

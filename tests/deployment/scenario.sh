@@ -13,6 +13,7 @@ set -euo pipefail
 . tests/deployment/recover.sh
 . tests/deployment/drill.sh
 . tests/deployment/mishaps.sh
+. tests/deployment/old_site.sh
 
 finish() {
     local code=$?
@@ -35,11 +36,13 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|old_secrets|old_hosts)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
 [ "${ONLY:-}" != recover ] || : "${STEPS:=recover shard recover}"
 [ "${ONLY:-}" != drill ] || : "${STEPS:=drill shard drill}"
 [ "${ONLY:-}" != mishaps ] || : "${STEPS:=mishaps}"
+[ "${ONLY:-}" != old_secrets ] || : "${STEPS:=upgrade_and_drill restore_on_bare_hosts}"
+[ "${ONLY:-}" != old_hosts ] || : "${STEPS:=restore_on_old_hosts}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -58,9 +61,10 @@ playbooks)
     ;;
 restore | recover | drill | mishaps)
     [ "$ONLY" != mishaps ] || old_addresses_must_be_silent
-    set_up_by_playbook
+    set_up_by_playbook ../florin.deb
     start_bets
     ;;
+old_secrets | old_hosts) set_up_by_0_8_0 ;;
 *) say passed && exit ;;
 esac
 for step in "${steps[@]}"; do run_step "$step"; done

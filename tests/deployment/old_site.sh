@@ -1,0 +1,132 @@
+# shellcheck shell=bash
+# A site that release 0.8.0 installed, with its own package and playbooks, is drilled and restored
+# with this version's playbooks. Each drill and restore gets the secrets as 0.8.0 wrote them.
+# shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
+: "${work:?}" "${home:?}"
+
+# Leaves the site under bets with its archiver stopped, and a copy of the secrets in `safe`.
+set_up_by_0_8_0() {
+    local earlier
+    say "release 0.8.0, installed by its playbook"
+    cp "${PACKAGE_0_8_0:?}" "$home/florin-0.8.0.deb"
+    on "$WORKSTATION" 'dpkg -i /home/admin/florin-0.8.0.deb' &>>"$work/apt.log"
+    set_up_by_playbook ../florin-0.8.0.deb
+    start_bets
+    add_encrypted_secret
+    fill_remote
+    [ "$(versions)" = 0.8.0 ] || fail "the members began with $(versions)"
+    operator 'cp -a secrets safe'
+    [ ! -e "$home/$site/safe/node-hosts" ] || fail "a later playbook than that of 0.8.0 wrote the secrets"
+    drill_options=(-e florin_dir=safe)
+}
+
+# The package brings the new playbooks. The site's hosts and the secrets stay as they are.
+upgrade_workstation() {
+    on "$WORKSTATION" 'dpkg -i /home/admin/florin.deb' &>>"$work/apt.log"
+    bare_hosts 10.0.0.50
+    florin_package=../florin.deb drill_host=10.0.0.50
+    write_inventory
+}
+
+# As docs/operating/upgrading.md says, except that the operator does not copy the secrets again.
+upgrade_hosts() {
+    local host version
+    version=$(dpkg-deb -f "$home/florin.deb" Version)
+    play upgrade
+    play install
+    [ "$(versions)" = "$version" ] || fail "the members run $(versions)"
+    for host in $(all_hosts); do
+        [ "$(on "$host" 'florind --version')" = "florind $version" ] || fail "$host has its old package"
+    done
+}
+
+# The remote's server is the workstation's only transient service.
+signal_remote() { on "$WORKSTATION" "systemctl kill --signal=$1 'run-*.service'"; }
+drill_has_secrets() { [ -e "$(root_of "$drill_host")$DRILL_DIRECTORY/keys/operator.key" ]; }
+
+# The remote hangs, so the operator kills the drill and starts it again. The first drill's job is
+# then still at work on the drill's host.
+give_up_a_drill_and_repeat_it() {
+    local repeated
+    say "  a drill is given up and repeated"
+    await_archive
+    signal_remote STOP
+    kill_playbook "drill ${drill_options[*]}" drill_has_secrets 0 || fail "the drill was not interrupted"
+    play drill "${drill_options[@]}" &
+    repeated=$!
+    await 120 grep -q 'waiting for an earlier playbook' "$work/last.log"
+    signal_remote CONT
+    wait "$repeated"
+    must_say 'The drill has passed'
+    drill_left_nothing
+}
+
+# The player deposited 1000.00 EUR, and each bet took 0.01 EUR.
+check_balance() {
+    local cents expected balance
+    stop_bets
+    check_bets
+    cents=$((100000 - $(wc -l <"$work/booked")))
+    printf -v expected '%d.%02d' $((cents / 100)) $((cents % 100))
+    balance=$(operator 'florinctl --key-file secrets/backoffice.key balance ann')
+    grep -qwF "$expected" <<<"$balance" || fail "the bets leave $expected EUR, but the balance is: $balance"
+    say "  $(wc -l <"$work/booked") bets leave $expected EUR"
+    start_bets
+}
+
+restore_and_reopen() {
+    [ ! -e "$home/$site/secrets/node-hosts" ] || fail "the secrets are no longer those of 0.8.0"
+    play restore "${options[@]}"
+    last_output | grep -o 'The shard [a-z]* goes back to seq [0-9]*' >"$work/points"
+    reopen
+    check_balance
+}
+
+# --- ONLY=old_secrets: the site is upgraded, and is then lost with its workstation ---
+
+step_upgrade_and_drill() {
+    on "$archiver" 'systemctl start florin-archive'
+    operator 'florinctl backup ../before-upgrade.bak' &>>"$work/guide.log"
+    upgrade_workstation
+    upgrade_hosts
+    give_up_a_drill_and_repeat_it
+    drill_passes
+}
+
+step_restore_on_bare_hosts() {
+    local host options=(-e 'florin_fenced=10.0.0.1,10.0.0.2,10.0.0.3')
+    await_archive
+    on "$archiver" 'systemctl stop florin-archive'
+    bets_flow
+    lose_everything
+    operator 'rm -r secrets; mv safe secrets'
+    # Only env and prometheus.yml still name the lost hosts.
+    restore_refuses '10.0.0.1 does not answer' -e florin_fenced=10.0.0.2,10.0.0.3
+    restore_and_reopen
+}
+
+# --- ONLY=old_hosts: only the workstation is upgraded, and the hosts still run 0.8.0 ---
+
+step_restore_on_old_hosts() {
+    local host options=()
+    upgrade_workstation
+    drill_fails 'is stale. It ends at seq' -e florin_drill_max_age=1s
+    on "$archiver" 'systemctl start florin-archive'
+    drill_passes
+    restore_refuses '10.0.0.1 runs a node'
+
+    on "$archiver" 'systemctl stop florin-archive'
+    bets_flow
+    stop_bets
+    for host in $(node_hosts); do on "$host" 'systemctl stop florind'; done
+    restore_refuses 'later transactions than the remote'
+    options=(-e "$(grep -om 1 'florin_restore_time=[0-9T:.-]*Z' "$work/last.log" | sed -n 1p)")
+    restore_and_reopen
+
+    # The archiver's host has no node, so the restore has left its package alone.
+    await_archive
+    play install
+    must_say "$archiver: florin_package has [^ ]*, which does not run. Run the playbook upgrade"
+    upgrade_hosts
+    drill_passes
+}
