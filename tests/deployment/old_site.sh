@@ -43,21 +43,26 @@ upgrade_hosts() {
 # The remote's server is the workstation's only transient service.
 signal_remote() { on "$WORKSTATION" "systemctl kill --signal=$1 'run-*.service'"; }
 drill_has_secrets() { [ -e "$(root_of "$drill_host")$DRILL_DIRECTORY/keys/operator.key" ]; }
+drill_calls() { on "$drill_host" 'journalctl | grep -c "florin.cluster.drill.*Invoked"'; }
+has_drill_calls() { (($(drill_calls) >= $1)); }
 
 # The remote hangs, so the operator kills the drill and starts it again. The first drill's job is
 # then still at work on the drill's host.
 give_up_a_drill_and_repeat_it() {
-    local repeated
+    local calls repeated
     say "  a drill is given up and repeated"
     await_archive
     signal_remote STOP
     kill_playbook "drill ${drill_options[*]}" drill_has_secrets 0 || fail "the drill was not interrupted"
+    calls=$(drill_calls)
     play drill "${drill_options[@]}" &
     repeated=$!
-    await 120 grep -q 'waiting for an earlier playbook' "$work/last.log"
+    # Bookworm's Ansible buffers the progress when it writes to a file, so only the host shows that
+    # the second drill has waited once and asks again.
+    await 120 has_drill_calls $((calls + 2))
     signal_remote CONT
     wait "$repeated"
-    must_say 'The drill has passed'
+    must_say 'waiting for an earlier playbook.*The drill has passed'
     drill_left_nothing
 }
 
