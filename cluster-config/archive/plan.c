@@ -3,7 +3,12 @@
  * once, and has the digest of each point, so that a node can check the state that it has reached.
  *
  * A plan is accepted whole or not at all. Its generation must be later than that of every point, so
- * a restored cluster never takes the name of the cluster that it replaces. */
+ * a restored cluster never takes the name of the cluster that it replaces.
+ *
+ * Parsing checks only the form, and a plan is not signed. A node that starts from the backup that
+ * `verified` names skips its own audit of the books, so the file must come from a trusted source.
+ * Each point is that of one shard; the plan does not make the shards agree, which is left to a
+ * repair. */
 #include "cluster-config/archive/plan.h"
 
 #include <errno.h>

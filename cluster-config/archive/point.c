@@ -2,7 +2,10 @@
  * where it lies. A point of an archive must first be replayed from a base backup.
  *
  * If any download from a remote has failed, opening the point fails too. The replay could
- * otherwise end early, and pass an older state off as the latest one. */
+ * otherwise end early, and pass an older state off as the latest one.
+ *
+ * A point of an archive can open with a warning in p->replay.warning, for example that newer
+ * transactions are lost. The caller must show that warning. */
 #include "cluster-config/archive/point.h"
 
 #include <stdio.h>

@@ -3,7 +3,8 @@
  * settings decide the last two.
  *
  * rclone_copy also succeeds if the remote has no file of that name. A caller that needs the file
- * must check that it has arrived. */
+ * must check that it has arrived. Of a directory, rclone_copy takes only the files that lie
+ * directly in it, and it never deletes a local file. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/archive/rclone.h"
 

@@ -1,3 +1,11 @@
+/* The remote is listed once, by archive_remote_open, so a history, base backup or bucket that is
+ * uploaded later is not seen. A bucket is brought up to date on every fetch, because the archiver
+ * may have added segments to it.
+ *
+ * A fetch fails if rclone fails, but not if the remote no longer has the file, as after an expiry.
+ * A base backup then stays empty, and cannot be opened. A bucket is removed, so the reader finds a
+ * gap in the log or, if no bucket follows, an earlier end. Nothing here checks a file's content;
+ * the replay does that. */
 #include "cluster-config/archive/remote.h"
 
 #include <errno.h>

@@ -63,7 +63,8 @@ int replay_try_identity(const struct archive_target *target, const struct archiv
                         struct fault *fault);
 
 /* Applies the log up to the target and writes the state out. It is an error if the history ends
- * before the target; the fault then names the last point that can be restored. */
+ * before the target's seq or, unless idle_until_target is set, before its time. The fault then
+ * names the last point that can be restored. */
 int replay_run(struct replay *r, struct fault *fault);
 
 /* Adds to the fault how to try an earlier base backup, in case this one came from a faulty node.
