@@ -5,7 +5,8 @@
  * A call carries a ticket, which is an encoded command or query, so the callee repeats neither
  * parsing nor authentication. The header names the deployment and the shard, so that a wrong
  * address cannot apply a command to another ledger. The header expires after a minute, and a replay
- * within that time acts like a retry. */
+ * within that time acts like a retry. RPC_GAMES is exempt from the checks of name and time, because
+ * a game list belongs to no shard: any node with the secret box key may ask for one. */
 #include "api/shard/rpc.h"
 
 #include "statemachine/types/texts.h"

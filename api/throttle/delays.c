@@ -1,3 +1,11 @@
+/* The delay is not guaranteed. If the queue has no room, the worker responds at once, and the
+ * provider may then not retry. A response is trusted if its request was correctly signed and was
+ * not denied. Untrusted responses can fill only half of the queue, so a flood of unsigned requests
+ * leaves room for a provider's wins.
+ *
+ * The queue is not sorted by time, so a response also waits for every response that was added
+ * before it. Each response is sent by one attempt that does not block, and a failure is not
+ * reported. */
 #define _GNU_SOURCE 1 /* dup3 */
 #include "api/throttle/delays.h"
 

@@ -1,3 +1,14 @@
+/* The relay's listener, connection limit, shutdown and certificate. https_link.c copies the bytes
+ * of one connection, and https_queue.c schedules the handshakes.
+ *
+ * The limit counts all connections together, and not those of each address. To make room, the relay
+ * evicts the client for which it has waited longest, but only after 100 ms of waiting. It never
+ * evicts a connection that is waiting for the web server's response, nor one whose handshake is
+ * waiting for the relay itself.
+ *
+ * A reload changes only new connections; open connections keep the old certificate. Every failed
+ * handshake is counted in the metrics, but the log gets at most one line in 10 s, which names only
+ * the latest client. At shutdown, output that a client has not read within 2 s is dropped. */
 #define _GNU_SOURCE 1 /* accept4, pthread_setname_np */
 #include "api/tls/https.h"
 

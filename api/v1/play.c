@@ -1,7 +1,9 @@
 /* A provider that sends from queues may deliver a win before its bet. /v1/wins can record that
- * rejection for good, but a play records none, so the same play succeeds once the bet has arrived.
- * Each step is idempotent by its own id. An error's `retry` says whether the provider must send the
- * play again, so a sidecar needs no table of Florin's errors.
+ * rejection for good, but a play records no rejection of a win or rollback, so the same play
+ * succeeds once the bet has arrived. Each step is idempotent by its own id. An error's `retry` says
+ * whether the provider must send the play again, so a sidecar needs no table of Florin's errors.
+ * `retry` does not promise success: a win whose bet was rejected or rolled back gets it every time,
+ * so the sender must limit its retries.
  *
  * A play has at most 64 steps, each with a different id. A provider with a dialect may not use this
  * route, because its dialect decides what a rollback may undo. */

@@ -1,3 +1,9 @@
+/* Each ledger entry and audit event has a hash that covers all earlier ones, so one matching hash
+ * shows that the reader has followed this history up to that point.
+ *
+ * Without a hash, resume_check_ledger shows only that the seq exists. Once a restored cluster has
+ * booked new entries past that seq, such a reader is accepted and continues in another history
+ * unawares. A reader that must notice a restore has to send the hash. */
 #include "api/v1/resume.h"
 
 #include "api/request/submit.h"

@@ -1,11 +1,17 @@
-/* Each row says who may call a route and where it is served, so that the access rules of the whole
- * API can be read in one place. The router applies a row before the handler runs: the roles, the
+/* Each row says who may call a route and where it is served, so that those rules can be read in one
+ * place for the native API. Dialects, the console, /metrics and calls between shards have their own
+ * tables (api/router/mounts.c). The router applies a row before the handler runs: the roles, the
  * scopes that a restricted key needs, the kind of body, and the shard. api/request/route.h explains
  * the columns.
  *
  * A role implies no other role: an operator's key cannot post a bet or a correction. A route for
  * ANYBODY needs no key, so its handler must make any check itself. The public description cannot
- * drift from this table, because the tests compare the two. */
+ * drift from this table, because the tests compare the two.
+ *
+ * A key with scopes needs any one of a row's `needs`. A row without `needs` asks a GET for the
+ * scope read, and is closed to such a key for any other method. A row is only the first check, and
+ * a handler or the ledger may refuse more. For example, any reader may post a reconciliation, but
+ * only a platform key may save one. */
 #include "api/v1/routes.h"
 
 #include "api/v1/bonus/handlers.h"

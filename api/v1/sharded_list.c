@@ -3,7 +3,10 @@
  *
  * No player is skipped. If one shard has examined the ids up to "m" and another those up to "t",
  * the step ends at "m", because the first shard may still have ids between the two. For the same
- * reason, the step fails if any shard does not answer. */
+ * reason, the step fails if any shard does not answer.
+ *
+ * The shards are read at slightly different moments, so a step is no snapshot. Equal ids are not
+ * merged, so a duplicate player (shards/duplicates.h) can be listed once for each copy. */
 #include "api/v1/sharded_list.h"
 
 struct source_list {

@@ -1,3 +1,13 @@
+/* Every ledger entry gives an event, including a rejected or imported transaction. A reader must
+ * therefore check the entry's outcome before counting its money.
+ *
+ * A player's event shows what an applied request asked for, which can be looser than what now binds
+ * the player. For example, the event of a higher limit comes with the request, although the old
+ * limit holds until the cooling-off period has passed. The event names the principal, but never the
+ * request's reason, key, address or metadata.
+ *
+ * There is no event for a refused change of a player, for a block or self-exclusion that reaches
+ * its end, or for an approval that expires or is superseded without a decision. */
 #include "api/v1/events/event.h"
 
 #include <sodium.h>

@@ -3,7 +3,14 @@
  * Both read the feed in bounded steps, and advance a cursor past each event that they write. A
  * client that resumes at its last cursor therefore misses no event and gets none twice. The cursor
  * has a check value of the history, so a cursor whose events a restore has lost gets
- * history_changed. docs/integrating/events.md describes the events. */
+ * history_changed. docs/integrating/events.md describes the events.
+ *
+ * A page does a bounded amount of work, so it can be empty and still have `more`. A stream ends if
+ * its key changes or expires, or if the node falls behind or loses its cluster. The client then
+ * resumes at its last cursor. A drill copy serves no events.
+ *
+ * Reading can submit a log entry, because a withdrawal expires only when an entry moves ledger time
+ * past its expiry. While the cluster refuses writes, that event waits. */
 #include "api/v1/events/handlers.h"
 
 #include <stdlib.h>

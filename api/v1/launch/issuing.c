@@ -1,3 +1,14 @@
+/* issuing.h has the statuses and the rules for a retry. Nothing here runs in the background: rounds
+ * stay pending or unconfirmed until a request retries or cancels them.
+ *
+ * An attempt counts as under way for twice the provider's launch_timeout_ms plus one second after
+ * the rounds last changed, by this node's clock. REPEAT_IF_ABSENT and a forced cancellation rely on
+ * the provider having finished by then. A refusal makes the rounds pending again only if they were
+ * pending before that attempt, because it says nothing about an earlier request.
+ *
+ * If the provider reports that it has failed to issue the rounds, they are cancelled for good, and
+ * their bonus is ended if it is unused. A used bonus is left alone and gives another error, because
+ * a new grant would pay its funds a second time. */
 #include "api/v1/launch/issuing.h"
 
 #include <stdio.h>

@@ -66,7 +66,8 @@ int issuing_finish(struct issuing *job);
 /* Cancels the rounds at the provider, and then in the ledger. With `forced`, staff vouch that the
  * player cannot play the rounds, so the provider's confirmation is not needed. Even then, the call
  * fails if the provider shows that the player has begun the rounds or will be offered them again,
- * or if a request may still be under way. */
+ * or if a request may still be under way. Neither is checked if issuing_connect finds no provider
+ * to call, such as a disabled one: a forced cancellation is then recorded at once. */
 int issuing_cancel(struct issuing *job, bool forced);
 
 #endif

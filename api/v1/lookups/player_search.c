@@ -1,3 +1,11 @@
+/* The players whose id begins with the text come first. At most 100 other matches follow, because
+ * each costs a read of the ledger. Those are taken from each shard in turn, so that one shard's
+ * partial matches do not crowd out another shard's exact matches. There is no cursor: a caller who
+ * gets `more` must narrow the text.
+ *
+ * A read model is given up to 2 s to index its shard's latest audit event. If it is still behind,
+ * the search may miss a player or find one by old metadata, and is marked as incomplete. A shard
+ * that does not answer at all fails the search. */
 #define _GNU_SOURCE /* memmem */
 
 #include "api/v1/lookups/player_search.h"

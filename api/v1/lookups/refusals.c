@@ -1,3 +1,13 @@
+/* The list helps staff to see why a transaction has not arrived, but is no record: an empty list
+ * does not prove that no request came. A node forgets its refusals when it restarts, and drops old
+ * ones when its bounded lists are full. The response's `since` accounts only for the restarts.
+ *
+ * The newest refusals come first, by each node's own clock. There is no cursor. Each node applies
+ * the limit before the replies are merged, so `attempts` can be too low if the limit has left some
+ * out.
+ *
+ * A node gets 1 s to answer, and another shard 2 s, because a node that hangs delays every search
+ * by that long. A member whose release is too old to be asked is listed in `unanswered` too. */
 #include "api/v1/lookups/refusals.h"
 
 #include <stdlib.h>

@@ -2,11 +2,15 @@
  *
  * A reconciliation compares a provider's or gateway's statement with the ledger. A statement can be
  * too large for memory, so this file receives it into a temporary file, and then hands it to the
- * node's reconciler. At most RUNNING_MAX statements are handled at a time.
+ * node's reconciler. A node handles at most two statements at a time, previews included, and
+ * refuses a further one as overloaded. A reconciliation only reports: it moves no money and
+ * corrects nothing.
  *
  * The result is a summary, a file of the differences or, with `save`, a saved reconciliation
  * (saved.h). A save is idempotent: the same id with the same file, options and counterparty returns
- * the saved result without comparing again, and the same id with any other is rejected.
+ * the saved result without comparing again, and the same id with any other is rejected. Any reader
+ * may compare, but saving needs a platform key, with the scope payments or corrections if the key
+ * has scopes.
  *
  * A preview lets the user check the options before comparing. It shows how the statement's columns
  * are read, reads no ledger and saves nothing. It tries only the first rows, so a statement that

@@ -5,7 +5,12 @@
  * A status is derived on each read. It is `open` while a difference is unresolved, and `agrees` if
  * the comparison agreed. It is `resolved` only if there were differences and all of them were
  * saved. Anything else is `incomplete`, so that a truncated result never looks settled. For the
- * same reason, a truncated file ends with a row that says so. */
+ * same reason, a truncated file ends with a row that says so.
+ *
+ * A saved result describes the ledger as of its comparison, and holds at most the first 10,000
+ * differences. Nothing is compared again on a read. A difference thus stays open after its missing
+ * transaction has been booked, and `resolved` means only that staff have marked every
+ * difference. */
 #include "api/v1/reconcile/saved.h"
 
 #include "api/codec/body.h"

@@ -1,3 +1,14 @@
+/* An opening (open.c) repeats passes until one finds no lock missing, and only then opens the
+ * cluster, so that those players cannot withdraw in between. One more pass after the opening covers
+ * any transaction that was listed meanwhile.
+ *
+ * The passes store nothing but the locks. A pass recognizes an earlier opening's lock by its reason
+ * in the audit log, so an interrupted opening can be repeated on any node. A player whom staff have
+ * unlocked since counts as lacking the lock. Only the player's latest page of updates is read
+ * (own_shard.h), so a lock from before that page is set again.
+ *
+ * Nothing here lifts a lock, or checks whether the player's cash is in fact wrong. Staff do
+ * both. */
 #include "api/v1/reopening/locks.h"
 
 #include <glib.h>

@@ -5,8 +5,8 @@
 
 #include "api/request/exchange.h"
 
-/* Writes the member `lost_tail_from`, if this node's state has a restore that was not followed by
- * an opening. Reads only this node's state, and so needs no quorum. */
+/* Writes the member `lost_tail_from`, if this node's state has a restore that closed the cluster
+ * and was not followed by an opening. Reads only this node's state, and so needs no quorum. */
 void lost_tail_put(struct exchange *x);
 
 #endif

@@ -6,9 +6,14 @@
  * have been added, because a ratio cannot be added. The arithmetic uses integers, and only a
  * percentage is rounded.
  *
- * An empty cell means that the figure is not known, and differs from zero. RTP is empty without
- * bets. A figure is also empty if a shard of an older release could not supply its share, because
- * the rest would look like the whole. */
+ * An empty cell means that the figure is not known or does not apply, and differs from zero. RTP is
+ * empty without bets, and a threshold's sum is empty if it could not be converted. A figure is also
+ * empty if a shard of an older release could not supply its share, because the rest would look like
+ * the whole.
+ *
+ * GGR is bets minus wins, and leaves out promotional wins. NGR also deducts those and the cost of
+ * bonuses. Neither deducts what was written off. A bonus belongs to no provider, so a report that
+ * is grouped or filtered by provider or game has no columns for NGR and bonus cost. */
 #include "api/v1/reports/columns.h"
 
 static bool derive_ggr(const wide_sum *sums, wide_sum *value)

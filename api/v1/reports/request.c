@@ -4,8 +4,12 @@
  * reader thinks. So a filter, grouping or criterion that the report lacks is an error. A parameter
  * that is accepted without its apparent effect, such as `from` in a trial balance, gives a warning.
  *
- * A period consists of whole days in the request's time zone. Rows are always grouped by currency
- * too. Only JSON has pages: a download holds every row, and so refuses `limit` and `after`. */
+ * A period consists of whole days in the request's time zone. Without `from` it begins with the
+ * ledger, and without `to` it ends today. Rows are always grouped by currency too. Only JSON has
+ * pages: a download holds every row, and so refuses `limit` and `after`.
+ *
+ * A page's cursor has the keys of its last row, and no ledger position. The pages of one report are
+ * thus no snapshot, and the figures may change between them. */
 #include "api/v1/reports/request.h"
 
 #include <assert.h>

@@ -7,7 +7,10 @@
  *
  * The deployment is `consistent` if every needed key is on every node, and this node can decrypt
  * every required secret. The secret of a disabled API key and a dialect's previous secret are not
- * required. Such a secret makes its key needed only if this node can decrypt it. */
+ * required. Such a secret makes its key needed only if this node can decrypt it.
+ *
+ * The survey covers only the running deployment. A key that is not `needed` must still be kept for
+ * as long as any backup or archive from before the re-encryption is kept. */
 #include "api/v1/secret_box/survey.h"
 
 #include <stdio.h>

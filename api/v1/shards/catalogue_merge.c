@@ -1,3 +1,11 @@
+/* Rows are merged whole, and not field by field. If two shards have changed different policies of
+ * one provider, only the later row survives, and the other change is lost without a warning. The
+ * exceptions are the flag that disables a key or principal, and a key's rights, so that a restore
+ * does not give back access that was taken away.
+ *
+ * A scale or role cannot be merged, because each shard has booked its ledger with its own value.
+ * All rows are merged before any is written, so the merge then writes nothing. The merge writes
+ * only to the home shard, and the caller then copies the catalogue to the others. */
 #include "api/v1/shards/catalogue_merge.h"
 
 #include <stdlib.h>

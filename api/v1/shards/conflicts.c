@@ -6,7 +6,12 @@
  * once.
  *
  * A response ends after the first page of ids that has a conflict, or when half of its time is
- * used. It can thus be empty and still have a `next`. Only a null `next` ends the search. */
+ * used. It can thus be empty and still have a `next`. Only a null `next` ends the search.
+ *
+ * The walk covers grants, unallocated payments, deposits that staff have entered, and the deposits
+ * of gateways with shared_ids. The other payment ids of a gateway are unique only within a shard,
+ * and are not compared. A payment that was rejected or retracted is no conflict, and neither is a
+ * cancelled grant. */
 #define _GNU_SOURCE 1 /* memmem */
 #include "api/v1/shards/conflicts.h"
 

@@ -1,3 +1,15 @@
+/* Containment is a series of commands to several shards, and is not atomic. Each step can be
+ * repeated, and the marks come last, so an interrupted attempt does not count as contained and the
+ * next repair finishes it. At feature level 2 nothing is suspended, and the frozen owner still
+ * takes wins and rollbacks. From level 4 on, a repair contains no duplicate, and fails instead
+ * (overlap.h).
+ *
+ * The owner's restrictions only get stricter. A closed stray gives the owner a block and not a
+ * closure, because the owner may hold money. An owner that has to be created gets a stray's
+ * profile, but no password.
+ *
+ * A player counts as merged only while the set of strays and each stray's last record are as the
+ * merge left them. If a restore changes a stray, the player must be merged again. */
 #include "api/v1/shards/duplicates.h"
 
 #include <sodium.h>

@@ -1,3 +1,11 @@
+/* A commit takes effect at the home shard, and the push to the other shards is only an attempt. A
+ * shard that does not answer does not fail the commit, and gets the map later. A commit can also
+ * return -1 after the map has been stored, because it then reads the map back. A rejected commit is
+ * not retried here.
+ *
+ * An edit needs a secret box key, which protects the calls between shards, and is refused on a
+ * drill copy. The first map gets a random secret, by which the shards recognize their
+ * deployment. */
 #include "api/v1/shards/map_edit.h"
 
 #include <sodium.h>

@@ -14,7 +14,12 @@
  *
  * Every repair runs all stages, because no shard can tell what another has lost. Each request does
  * a bounded part of one stage and returns a cursor. The cursor has a fingerprint of the cluster
- * ids, so the repair starts over if a shard is restored in the middle. */
+ * ids, so the repair starts over if a shard is restored in the middle.
+ *
+ * Every shard must answer, and nothing runs between requests: a repair advances only while its
+ * client sends the cursor back. A repair does not bring back lost transactions. The search for
+ * conflicts can read every ledger, so the shards are admitted before it. A player with a conflict
+ * can therefore move money until that last stage has frozen the player. */
 #include "api/v1/shards/repair.h"
 
 #include <sodium.h>

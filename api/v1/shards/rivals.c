@@ -3,8 +3,10 @@
  * have the same id, and are told apart only once one of them has been repaired.
  *
  * Silence counts as no rival, because a lost cluster never answers, and a repair must be possible
- * without it. So this check misses a rival that is cut off or takes more than 3 s. The fence
- * (api/shard/fence.h) stops such a cluster once it reaches another shard. */
+ * without it. So this check misses a rival that is cut off, is at none of the given endpoints, or
+ * declines the call, for example because of its clock. It also misses a slow rival: the endpoints
+ * share half of the call's time, and none gets more than 3 s. The fence (api/shard/fence.h) stops
+ * such a cluster once it reaches another shard. */
 #include "api/v1/shards/rivals.h"
 
 #include <sys/param.h>

@@ -7,7 +7,11 @@
  *
  * The claims must then show that the token is meant for this sign-on: the configured issuer, Florin
  * as an audience, and the nonce of this attempt. The token must be valid now, give or take
- * SSO_CLOCK_SKEW_S, and must name a subject. A token without `exp` or `iat` is refused. */
+ * SSO_CLOCK_SKEW_S, and must name a subject. A token without `exp` or `iat` is refused.
+ *
+ * Any other audience must be in trusted_audiences, and `azp` must then name Florin. Only the first
+ * 64 keys of the key set are tried. This file remembers no token, so it does not detect a replay;
+ * the ledger does (handlers.c). */
 #include "api/v1/sso/id_token.h"
 
 #include <jose/b64.h>

@@ -1,3 +1,14 @@
+/* The verifier is not signed, so a caller can make one up, with any time. That gains nothing
+ * without a code that was issued for this verifier, because the ID token must have the verifier's
+ * nonce. This file does not bar a second use of a verifier; the ledger does (handlers.c).
+ *
+ * Florin passes redirect_uri on unchecked, and relies on the identity provider to accept only the
+ * URIs that are registered there.
+ *
+ * The discovery document must name exactly the configured issuer. An endpoint may be on loopback
+ * only if the issuer is, so a remote provider cannot name a loopback URL for the node to call. Any
+ * other endpoint must use https. A UserInfo response must have the subject of the ID token. No
+ * token is kept after the sign-on. */
 #include "api/v1/sso/oidc.h"
 
 #include <inttypes.h>

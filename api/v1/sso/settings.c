@@ -1,9 +1,11 @@
 /* Reads the settings of single sign-on, and turns a person's groups into a role and rights.
  *
- * Every group is validated when the file is read, so a mistake shows then and not at someone's
- * sign-on. A group grants either the role platform with scopes, or the role operator or auditor. A
- * platform group always limits what its members may move: without an allowance, the limit is zero.
- * Allowances do not add up. Groups that allow 500 and 200 EUR together allow 500 EUR.
+ * The form of every group is checked whenever the file is read, so one malformed group stops all
+ * sign-ons at this node. Only the ledger knows the currencies, so an allowance with an unknown
+ * currency or too many decimals shows only when a member of its group signs on. A group grants
+ * either the role platform with scopes, or the role operator or auditor. A platform group always
+ * limits what its members may move: without an allowance, the limit is zero. Allowances do not add
+ * up. Groups that allow 500 and 200 EUR together allow 500 EUR.
  *
  * The file holds the client secret. It must therefore pass private_file_check, and its text is
  * wiped from memory on release. */

@@ -1,11 +1,18 @@
 /* Approvals exist so that one person cannot move more than their allowance alone. A decision names
  * only the approval, and the ledger applies the operation that it has stored. So the approver
  * cannot change the operation, and it runs against the state at the time of the approval, where it
- * can still fail. `dry_run` shows the effect first, and changes nothing.
+ * can still fail. `dry_run` shows the effect first, and changes nothing, but only some operations
+ * have such a preview.
  *
  * An approval's id has the number of its shard, so any node can find it. The list reads one shard
  * after another, and shows only pending approvals by default. Approved free rounds are issued at
- * their provider only after the decision is committed. */
+ * their provider only after the decision is committed. If that call fails, the approval still
+ * succeeds, and the rounds' status shows that they need a retry.
+ *
+ * The requester cannot decide their own request. A pending approval reserves no id, and is
+ * superseded if its operation's id gets an outcome by another way. It expires after its term, and
+ * at any restore, because it may have been decided in the entries that were lost.
+ * statemachine/features/approval/approve.c lists the results of a decision. */
 #include "api/v1/staff/approvals.h"
 
 #include <inttypes.h>

@@ -4,7 +4,11 @@
  *
  * An empty list is a restriction, and so the opposite of null: it grants no scope, or allows no
  * amount without an approval. An unknown scope fails the request, so that a typing error cannot
- * give a key other rights than were meant. */
+ * give a key other rights than were meant.
+ *
+ * A list replaces the whole right, and is not added to it. An allowance that lists only 500 EUR
+ * allows nothing in any other currency without an approval. This file checks only the form; whether
+ * a currency exists, and whether the key's role may have these rights, is decided later. */
 #include "api/v1/staff/key_rights.h"
 
 #include "api/request/fields.h"

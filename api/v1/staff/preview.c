@@ -4,7 +4,11 @@
  *
  * For each currency, the response has the funds before the operation, the change of each, and
  * what would be written off. The figures come from the ledger's dry run of the real rule. This
- * file corrects only one of them; see add_cash_due_to_debt. */
+ * file corrects only one of them; see add_cash_due_to_debt.
+ *
+ * A preview books and reserves nothing, and holds only for the state of its moment. If the player
+ * bets before staff confirm, the real operation can have other figures. Staff can bound the amount
+ * that is written off by sending max_write_off with the real request. */
 #include "api/v1/staff/preview.h"
 
 #include "api/v1/render.h"

@@ -6,7 +6,11 @@
  * Nothing is searched for an operation that the ledger can apply only once to its transaction or
  * round, because a second request for it does no harm. For a settle, `voids` lists the wins and
  * settles of the round that staff have taken back, so that the approver does not pay one of them
- * again unawares. */
+ * again unawares.
+ *
+ * Only the request's own player is searched, and not a linked account. A request without a player
+ * gets no search. `duplicates_incomplete` is not set for more than five matches, nor if the search
+ * of other requests or of 90 days of settles was cut short. */
 #include "api/v1/staff/repeats.h"
 
 #include "api/v1/listing.h"

@@ -8,7 +8,12 @@
  * in an event is not shown by accident. The events of /v1/events use the same functions.
  *
  * Changes come newest first. Rejected ones are left out after the page is read, so a page can be
- * short or empty and still have a `next`. */
+ * short or empty and still have a `next`.
+ *
+ * The timeline has only a player's creation, updates and new passwords. An entry shows what a
+ * request asked for, and not what was in force afterwards: a higher limit appears when it is
+ * requested, before its cooling-off period. A block or self-exclusion that reaches its end leaves
+ * no entry. */
 #include "api/v1/staff/timeline.h"
 
 #include "api/request/shard_choice.h"
