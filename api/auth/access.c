@@ -4,7 +4,9 @@
  * refused.
  *
  * Each node counts only the requests that it admits, so that the limit needs no call to another
- * node. With a limit of 100 a second, three nodes can together admit 300. */
+ * node. With a limit of 100 a second, three nodes can together admit 300. Each of a principal's
+ * keys has a count of its own, and so has its dialect. A second's worth of requests may come at
+ * once. */
 #include "api/auth/access.h"
 
 enum { SECOND_NS = 1000000000 };

@@ -4,7 +4,8 @@
  *
  * A generation is tentative until this node knows that it has committed an entry. Until then the
  * node does not name its generation to other shards, because a shard that learns of a later
- * generation may fence itself. */
+ * generation may fence itself. Nor does the node serve its log, because an archiver that saw the
+ * new generation would leave the old one. */
 #include "api/backend/phase_view.h"
 
 #include "api/metrics/metrics_private.h"

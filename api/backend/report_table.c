@@ -5,7 +5,10 @@
  * A row that the finished table shows has all of its pieces, although the table drops rows whenever
  * it is full. It drops only keys that already have `limit` smaller keys before them, and those can
  * never return to the page. A cursor is the last row's keys, so the next page needs no state from
- * this one. */
+ * this one. Two pages may therefore show different states of the ledger.
+ *
+ * Only the sums of two rows with equal keys are added. The result keeps the scale and the details
+ * of either row, so the sources must agree on those. */
 #include "api/backend/report_table.h"
 
 #include <stdlib.h>

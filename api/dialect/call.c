@@ -3,11 +3,13 @@
  *
  * A parser does not read the ledger, because the state could change before its command is applied.
  * The command carries the token's hash, the currency and the references instead, and the state
- * machine resolves them in the step that moves the money.
+ * machine resolves them in the step that moves the money. The one read before a command is that of
+ * call_assume_unknown, and serve.c explains why that read is safe.
  *
- * A provider's id that is no valid ledger id is replaced by one that is derived from it, so a retry
- * gets the same id. A balance is rounded down to the protocol's decimals, so a game never shows
- * more than the player can stake. */
+ * A provider's id of a transaction, round or game that is no valid ledger id is replaced by one
+ * that is derived from it, so a retry gets the same id. A wallet's player and currency are never
+ * replaced: an invalid one is reported as unknown. A balance is rounded down to the protocol's
+ * decimals, so a game never shows more than the player can stake. */
 #include <assert.h>
 #include <inttypes.h>
 #include <sodium.h>

@@ -1,5 +1,14 @@
-/* A key holds an initialised OpenSSL context, which each request duplicates. That avoids OpenSSL's
- * algorithm look-up, which takes a global lock and costs more than the MAC of a bet. */
+/* A key for HMAC or RSA holds an initialised OpenSSL context, which each request duplicates. That
+ * avoids OpenSSL's algorithm look-up, which takes a global lock and costs more than the MAC of a
+ * bet.
+ *
+ * Verification fails closed. If OpenSSL fails, the expected signature is empty, and an empty
+ * signature equals nothing. These functions prove only who signed the given bytes. Each dialect
+ * decides which bytes are signed, and whether a request's age is checked.
+ *
+ * An RSA key must have 2048 to 8192 bits. Public keys are stored unencrypted, so a PEM text that
+ * also has a private key is refused as a public key. A plain secret is kept and compared only as
+ * its SHA-256, so that the comparison does not depend on the secret's length. */
 #define _GNU_SOURCE /* memmem */
 #include "api/dialect/crypto.h"
 

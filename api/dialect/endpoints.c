@@ -1,3 +1,11 @@
+/* The cache is filled from this node's own state, so that authenticating a bet needs no call to the
+ * leader. A node that lags therefore still accepts a replaced key, or a provider that has just been
+ * disabled, until that node applies the change. The version is read before the settings, so a
+ * change between the two reads only causes another load.
+ *
+ * A secret that this node cannot decrypt does not fail the look-up: the endpoint then has no key,
+ * and serve.c answers 503 in the dialect's own format. A dialect that this build lacks fails the
+ * look-up with 503. Decrypted keys stay in memory for as long as their endpoint does. */
 #include "api/dialect/endpoints.h"
 
 #include <pthread.h>

@@ -3,7 +3,14 @@
  * One bad member does not cost the whole list. A text that is too long or not printable is left
  * out, as is an image whose URL is not https. A game without a usable name gets its id as the name,
  * and a game without a usable id is skipped. The finished list is sorted by id, so a page's cursor
- * is an id, which stays valid when the list is refreshed. */
+ * is an id, which stays valid when the list is refreshed.
+ *
+ * A missing member thus means only that Florin does not know the value. For example, a list of more
+ * than 300 blocked countries is left out whole, so a game without `blocked_countries` may still be
+ * blocked somewhere.
+ *
+ * game_list_import checks only the framing and the number of games. It trusts the rest, because
+ * another node has rendered those games with this code. */
 #include "api/dialect/game_list.h"
 
 #include <inttypes.h>

@@ -1,3 +1,13 @@
+/* The parts that all issuers share: the list of a game's stakes, and the name of a set of rounds.
+ *
+ * A stake is never rounded, because the player would then get other rounds than the operator has
+ * ordered. In a currency of scale 2, a stake of 0.100 is offered as 0.10, but 0.005 is left out.
+ * One unusable stake does not fail the list. It is counted instead, so that an error can say that
+ * the provider's list has more stakes than Florin shows.
+ *
+ * A set's name is computed and not drawn at random, so every node and every retry uses the same
+ * name at the provider. is_rounds_reference checks only the form of a name, and does not show that
+ * such a set exists. */
 #include "api/dialect/issuer.h"
 
 #include <sodium.h>

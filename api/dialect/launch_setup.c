@@ -1,11 +1,16 @@
 /* Validates the settings for Florin's own calls to a provider.
  *
- * Those calls carry credentials, so the provider's URL must be https, except on loopback. URLs are
- * stored and shown in the clear, so a URL with a password or a query is refused. A secret is
- * refused if the node has no secret box key with which to encrypt it.
+ * Those calls carry credentials, so the provider's URL must be https, except on loopback. A proxy
+ * may use plain http on any host, because it only relays a tunnel. URLs are stored and shown in the
+ * clear, so a URL with a password or a query is refused. A secret is refused if the node has no
+ * secret box key with which to encrypt it.
  *
  * A change names only some settings, but must leave a set with which games can be launched: the
- * URL, and the id and secret if the provider has them. */
+ * URL, and the id and secret if the provider has them.
+ *
+ * Nothing is checked with the provider, so a wrong credential shows only at the first call. A
+ * change of the URL keeps the stored credentials, which then go to the new address. The secret of
+ * the game list is optional, because launches work without it. */
 #include "api/dialect/launch_setup.h"
 
 #include <stdio.h>

@@ -14,7 +14,18 @@
  * - All submissions of one request share one deadline, the endpoint's deadline_ms, so that the
  *   response arrives before the provider gives up.
  * - Once the endpoint is known, every error has the protocol's format. An earlier error is a
- *   problem document. */
+ *   problem document.
+ *
+ * An error does not always mean that nothing was applied. After a timeout the command may still be
+ * applied, and the earlier parts of a request stay when a later part fails. Some providers retry
+ * only after their own timeout, so a dialect may deliberately delay an error beyond the deadline
+ * (delay_ms). A refusal that left no ledger entry goes to the refusal log once the endpoint is
+ * known.
+ *
+ * Anyone can cause the second read of step 2, so all such reads on a node share one rate limit.
+ * Beyond that limit, a mismatch stands without the read. If the read gets 503, so does the request,
+ * because the key may have changed. Where the request carries the secret itself, wrong attempts are
+ * throttled too, so that the secret cannot be guessed. */
 #include "api/dialect/serve.h"
 
 #include <stdio.h>

@@ -6,7 +6,14 @@
  * keep their ledger ids.
  *
  * A new key starts a rotation: the old key becomes the previous key, and works for `overlap_s` more
- * seconds. */
+ * seconds, by default a day and at most 30 days. There is only one previous key, so a second
+ * rotation ends the first key at once. Sending the current key again starts no rotation, so a retry
+ * is safe. `overlap_s` alone changes a running overlap, and 0 ends it, but no change revives a key
+ * that has expired.
+ *
+ * A secret is encrypted before it enters the command, so neither the log nor the audit summary has
+ * it in the clear. A node without a secret box key refuses the secret. A public key is stored as it
+ * is. */
 #include "api/dialect/setup.h"
 
 #include <sodium.h>

@@ -1,3 +1,10 @@
+/* Reports and exports contain text that players and providers have chosen, and staff open those
+ * files in a spreadsheet. A spreadsheet may run a cell that starts with =, +, - or @ as a formula,
+ * even if the cell is quoted, so such text gets an apostrophe. That includes the text -5, which is
+ * why an amount must not pass through here.
+ *
+ * The apostrophe is part of the file, so a program that reads the file must remove it. Nothing else
+ * is protected: a spreadsheet may still turn an id such as 007 into a number. */
 #include "api/files/csv_cell.h"
 
 static bool is_one_of(char c, const char *set)

@@ -1,4 +1,4 @@
-/* Reads `from`, `to` and `tz`, so that the same parameters select the same entries in a history, a
+/* Reads `from`, `to` and `tz`, so that the same dates select the same entries in a history, a
  * report, a reconciliation and an export. Any thread; never used by apply. */
 #ifndef FLORIN_FILES_PERIOD_H
 #define FLORIN_FILES_PERIOD_H

@@ -1,3 +1,10 @@
+/* A large download or import must not fill a disk that the ledger needs, so a job fails while there
+ * is still room. The check reserves nothing: each job counts only its own bytes, and other writers
+ * can take the space between two checks. A job below 16 MiB is never checked, and a check passes if
+ * the free space cannot be read.
+ *
+ * The files hold ledger data unencrypted, and only their owner may read them. Writes are buffered,
+ * so a full disk may show only when the caller flushes or rewinds the file. */
 #include "api/files/scratch.h"
 
 #include <errno.h>

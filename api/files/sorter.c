@@ -3,8 +3,10 @@
  * its own. A caller puts the sort key at the start of each string.
  *
  * Equal strings are all kept. The first sorter_next does the sorting, and so can take long. The
- * temporary files have no name and are never synced, so nothing is left after a crash. sorter_add
- * fails before the files can fill a disk that the ledger may share (scratch_account). */
+ * temporary files have no name and are never synced, so nothing is left after a crash. The ledger
+ * may share the disk, so sorter_add fails when free space runs low (scratch_account). That check
+ * leaves room for the second copy that sorting makes, but reserves nothing, and sorter_next does
+ * not repeat it. */
 #include "api/files/sorter.h"
 
 #include <sqlite3.h>

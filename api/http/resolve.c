@@ -1,3 +1,11 @@
+/* The resolver keeps a name's last good addresses, so a failing name server does not cut off a
+ * provider or shard that was reachable before. In return, a host that has moved is called at its
+ * old address until a later look-up succeeds. The URL keeps its name, so a certificate is still
+ * checked against that name.
+ *
+ * Numeric addresses, localhost and international names are left to libcurl, and so have no such
+ * fallback. They count as found, as does a URL that cannot be parsed, which the transfer then
+ * reports. RESOLVER_FOUND thus means only that the transfer may begin. */
 #include "api/http/resolve.h"
 
 #include <arpa/inet.h>

@@ -4,7 +4,10 @@
  * the other nodes first, and waits for one that has an earlier turn and is still fetching. Only
  * then does the node ask the provider, page by page, with growing pauses after each 429. A page
  * that still fails makes the whole fetch fail, so that half a list never replaces the earlier
- * one. */
+ * one.
+ *
+ * Only a 429 is retried here, for about four minutes a page. A fetch runs on a thread of its own
+ * and takes no slot of the uplink, so launch_concurrency does not count it. */
 #include "api/launch/game_fetch.h"
 
 #include <sodium.h>

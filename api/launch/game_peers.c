@@ -1,3 +1,14 @@
+/* The nodes are asked one after another, and each silent node costs up to 2 s. A copy may take 20
+ * s. The first fresh list is taken, even if a later node has a newer one. A copy keeps the time at
+ * which it came from the provider, so passing a list on does not make it younger.
+ *
+ * Turns and ages come from the nodes' own clocks, and nothing is locked. Two nodes can therefore
+ * both call the provider, as when their clocks differ, when they cannot reach each other, or when
+ * one runs a release without this call. The members of this cluster are found in the roster, so a
+ * member that has not entered its address there is not asked.
+ *
+ * A question has only a digest, and no credential. Any node that has the secret box key may ask,
+ * and its answer is trusted. */
 #include "api/launch/game_peers.h"
 
 #include <sodium.h>

@@ -1,10 +1,11 @@
 /* What a provider sends ends up in a player's browser, in Florin's next request or in the log, so
  * each value is checked for that use. A game's URL must be a web URL, and has its unsafe characters
- * percent-encoded. An error code is quoted only if it is plain text of at most 40 characters, which
- * is too short for a session's token. A redirect is an error.
+ * percent-encoded, but may name any host. An error code is quoted only if it is plain text of at
+ * most 40 characters, which is too short for a session's token. A redirect is an error.
  *
  * A game list that exceeds a limit fails instead of being cut short. So does a list whose games all
- * lack a usable id, because an empty list would otherwise replace a good one. */
+ * lack a usable id, because an empty list would otherwise replace a good one. A list that the
+ * provider itself sends empty is accepted. */
 #include "api/launch/response.h"
 
 #include <ctype.h>

@@ -2,7 +2,9 @@
  * that the request had no effect. After a 401, it takes a newer access token or logs in again.
  * During a rotation of the wallet's secret, it tries the previous secret after a 401 or 403. A
  * timeout or a lost response is never retried here, and a request that issues free rounds uses a
- * new connection, so that libcurl cannot resend it either.
+ * new connection, so that libcurl cannot resend it either. libcurl may resend any other request if
+ * a reused connection breaks. After a failure without a status, the provider may have acted on the
+ * request.
  *
  * An access token is used only with the URL and credentials that obtained it. Each kind of call has
  * a limit on the size of its response, from 64 KiB for a launch to 32 MiB for a page of games. */

@@ -1,3 +1,13 @@
+/* A request's result comes from the status that /v1 would give it, so it means the same in every
+ * dialect: `rejected` is 404, 409 or 422, `denied` is 401 or 403, `throttled` is 429, `failed` is
+ * any 5xx, and `invalid` is any other error. A `failed` request may still have been applied.
+ *
+ * These are counts of attempts, and not of transactions. Each retry counts again, and a batch
+ * counts once. A dialect's path names its provider, so a stranger's bad signature counts as
+ * `denied` for that provider. A request to /v1 with a wrong key counts for nobody.
+ *
+ * The counts are this node's alone, and restart with the process. A principal appears with its
+ * first request, and is never removed. */
 #include "api/metrics/principals.h"
 
 #include <pthread.h>

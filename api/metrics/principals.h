@@ -1,8 +1,8 @@
 /* Counts the requests of each provider and gateway by result. A dialect may report an error with
  * HTTP 200, so the HTTP metrics cannot give error rates.
  *
- * Memory is fixed: principals beyond PRINCIPAL_METRICS_MAX are not counted. Only a principal's
- * first request takes a lock. Any thread. */
+ * Memory is fixed: principals beyond PRINCIPAL_METRICS_MAX are not counted. A request takes a lock
+ * only if its principal is not counted yet. Any thread. */
 #ifndef FLORIN_METRICS_PRINCIPALS_H
 #define FLORIN_METRICS_PRINCIPALS_H
 

@@ -1,3 +1,14 @@
+/* The log is an aid, and no record. A restart empties it, and old entries are dropped, so a missing
+ * entry proves nothing. Nor does an entry prove that a win is unpaid, because a later success does
+ * not remove the entry. Staff must look the id up in the ledger before they pay.
+ *
+ * For each principal, the log keeps 200 owed requests, 50 owed requests that were denied, 70 bets,
+ * 20 routine requests and 10 unauthenticated ones. A value is cut to 200 bytes, and a request's
+ * fields to 2 KiB, so a search finds only what was kept.
+ *
+ * Two attempts share an entry if everything that is kept of them is equal, apart from the time, the
+ * request id and the address. The entry has the request id and the address of the latest attempt
+ * only. */
 #include "api/metrics/refusal_log.h"
 
 #include <pthread.h>

@@ -1,3 +1,16 @@
+/* A wrong list would cut the other shards off from this one, so each change needs evidence from a
+ * probe. A probe recognizes this cluster by its roster, because a copy may have the same
+ * cluster_id. One probe without an answer in half a second is enough to drop a removed member's
+ * URL. The list is never emptied. If it is full, a voter takes the place of a member that does not
+ * vote.
+ *
+ * The leader also changes nothing if a listed node has moved and no listed endpoint answers,
+ * because a copy on other hosts would look just like that. An operator must then set the endpoints.
+ *
+ * The new list is stored at the home shard by compare-and-set, so it waits while the home shard is
+ * down, and cannot undo an operator's concurrent change. The home shard's leader also pushes each
+ * new map, because a shard that knows only former endpoints of the home shard cannot poll for the
+ * new ones. */
 #include "api/monitor/follow.h"
 
 #include <stdio.h>

@@ -5,7 +5,11 @@
  * endpoints, the shard counts as up if at least one endpoint served the probe. A node that has no
  * leader, awaits a repair or hangs on its disk counts as failing, although it answers. A failure is
  * logged with its cause and remedy, as a warning while the shard is up and as an error otherwise.
- * The line is repeated at most once a minute while nothing changes. */
+ * The line is repeated at most once a minute while nothing changes.
+ *
+ * A probe reads the other shard's map, and so also raises the fence if that map shows that this
+ * cluster was replaced (api/shard/fence.h). The metrics show this node's last complete pass, so
+ * they trail a failure, and a shard has none until its first pass has ended. */
 #include "api/monitor/links.h"
 
 #include <stdio.h>

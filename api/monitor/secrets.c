@@ -4,7 +4,11 @@
  *
  * A secret's plain text is wiped as soon as its visit returns. A dialect's RSA public key is stored
  * unencrypted, and is skipped. The secrets are read in pages, so a walk is no snapshot, and may
- * miss a secret that is stored while it runs. */
+ * miss a secret that is stored while it runs.
+ *
+ * Not every secret is required. The secret of a disabled key and a dialect's previous secret are
+ * visited too, and count for the key that decrypts them. But if no key does, they neither count as
+ * undecryptable nor stop a restore. */
 #include "api/monitor/secrets.h"
 
 #include <sodium.h>

@@ -1,3 +1,14 @@
+/* Ordinary calls avoid an endpoint that seems hung, so only a probe can show that the endpoint
+ * works again. The thread looks ten times a second, and runs at most one probe for each endpoint.
+ * Each probe has a thread of its own, so that a hung endpoint delays no other probe. A probe waits
+ * 5 s, a request's default timeout, because a shard that answers within that time is not hung.
+ *
+ * A waiting call normally needs evidence that the shard works elsewhere before it leaves its
+ * endpoint. A call without that evidence asks for probes of all the shard's endpoints, including
+ * those that owe no answer.
+ *
+ * A probe's result goes only into the endpoint's health. A shard that no call waits for is not
+ * watched here; links.h probes every endpoint, and reports failures to the operator. */
 #define _GNU_SOURCE 1 /* pthread_setname_np, pthread_tryjoin_np */
 #include "api/monitor/watch.h"
 

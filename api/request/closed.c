@@ -1,10 +1,12 @@
 /* A restore loses the last transactions, so the restored balances may be wrong until providers and
- * gateways have resent them. A closed cluster therefore serves only staff. A provider may not even
- * read a balance, because its game would show or act on money that the player may not have.
+ * gateways have resent them. A closed cluster therefore opens no session, and moves only the money
+ * that staff book. Administration that moves no money goes on, as do the reads of other roles than
+ * provider and gateway. A provider may not even read a balance, because its game would show or act
+ * on money that the player may not have.
  *
  * An open cluster pays nothing for these checks: they make no query unless this node's view says
- * closed. A node that has not applied the opening yet asks the leader, and so does not refuse a
- * request that the cluster would take. */
+ * closed. From feature level 3 on, a node that has not applied the opening yet asks the leader, and
+ * so does not refuse a request that the cluster would take. */
 #include "api/request/closed.h"
 
 #include "api/request/route.h"

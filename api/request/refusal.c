@@ -1,10 +1,11 @@
-/* Besides logging, this file decides for every protocol which errors ask the sender to retry. A
- * provider that gives up on a win of 25 leaves the player unpaid, so an error is not final if the
- * outcome is unknown, or if the operator can remove its cause.
+/* Besides logging, this file says which errors are worth a retry, and each dialect translates that
+ * into its protocol. A provider that gives up on a win of 25 leaves the player unpaid, so an error
+ * is not final if the outcome is unknown, or if the operator can remove its cause.
  *
  * The log keeps less than the request had. Nothing of an unauthenticated body is kept, and at most
- * eight elements of a list. An error's detail loses any value that it quotes, because that may be a
- * token in the wrong field. Logging never changes the response. */
+ * eight elements of a list. An error's detail loses its subject and the value that it quotes after
+ * "got", because either may be a token in the wrong field. The rest of the detail is kept as it is,
+ * so no other part of a detail may quote a secret. Logging never changes the response. */
 #include "api/request/refusal.h"
 
 #include <inttypes.h>

@@ -8,7 +8,11 @@
  *
  * Once the other node has accepted the request, it may outlast the deadline. If the call breaks
  * after the response has begun, the client gets a response that is cut short, because its status
- * has already been sent. */
+ * has already been sent.
+ *
+ * A node that would answer 503 declines instead, and the request goes to the shard's next endpoint.
+ * The request may also be sent again after a lost response, so it can run more than once. The other
+ * node still checks that the caller's role and rights allow the route. */
 #include "api/request/relay.h"
 
 #include <stdio.h>

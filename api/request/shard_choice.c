@@ -4,7 +4,12 @@
  * route that states no scope fails in a sharded cluster, instead of answering from one shard.
  *
  * The time of each look-up is deducted from the request's timeout. A catalogue change that some
- * shards have not received still succeeds, and the response names those shards. */
+ * shards have not received still succeeds, and the response names those shards.
+ *
+ * A stale read is exempt from that confirmation. A stale read of the home shard's data is answered
+ * from this node's own copy, so it works while the home shard is down, but may lag. With several
+ * shards, a route that is about one shard is refused unless the request names that shard or a
+ * player of it, or the route defaults to this node. */
 #include "api/request/shard_choice.h"
 
 #include "api/codec/time.h"

@@ -1,12 +1,18 @@
-/* Handlers submit through this file, so that none can forget what a command must carry: its origin,
- * by which the ledger tells a node's resend from a client's retry; its sender, if the audit log
- * records it; and a staff member's key, by which the ledger finds the allowance. A command of staff
- * that would not record its sender gets an audit event first, and is not sent if that event fails.
+/* Handlers submit single commands through this file, so that they cannot forget what a command must
+ * carry: its origin, by which the ledger tells a node's resend from a client's retry; its sender,
+ * if the audit log records it; and a staff member's key, by which the ledger finds the allowance.
+ * Batches, imports and other tickets of many commands are built elsewhere, and get none of this
+ * from here.
  *
  * A failure does not always mean that nothing happened: after a 504, the command may still be
  * applied. An operator's requests are not refused for overload, so that an operator can act on an
  * overloaded node. Nor are the reads of a request that has already changed something, so that the
- * client gets its result. */
+ * client gets its result.
+ *
+ * In commands_run, a command of staff that would not record its sender gets an audit event first,
+ * and is not sent if that event fails. The event thus shows an attempt, and stays if the command is
+ * rejected. commands_run also pushes a change of the catalogue to the other shards. A caller of
+ * commands_ask gets neither step. */
 #include "api/request/submit.h"
 
 #include "api/request/closed.h"

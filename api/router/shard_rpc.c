@@ -2,11 +2,22 @@
  *
  * A request is two encrypted frames, a header and a body. Decrypting them proves that the caller
  * has a secret box key of this node. check_call then makes sure that the call is recent, and is
- * meant for this shard of this deployment.
+ * meant for this shard of this deployment. There are three exceptions. A call for a game list skips
+ * check_call. A member's call to its deputy carries the deputy's secret instead of a shard's name.
+ * And an unsharded cluster takes the calls that make it a shard, though their tickets only while it
+ * is empty.
  *
  * The response starts with a status frame and ends with an empty frame, so that the caller can tell
  * when it was cut off. RPC_DECLINED and RPC_NO_LEADER carry a reason in words, in which "it" means
- * this node or its cluster. */
+ * this node or its cluster.
+ *
+ * A call that passes is fully trusted: no API key or role is checked for a ticket, because the
+ * calling node has done that. A recorded call can be replayed for as long as its time is within 60
+ * s of this node's clock, and a command then acts as a retry.
+ *
+ * A ticket for players may still be declined because this shard is closed, replaced or awaits a
+ * repair. A command that this release cannot decode is refused before it reaches the log, where it
+ * would stop every node of the cluster. */
 #include "api/router/shard_rpc.h"
 
 #include <sodium.h>

@@ -1,3 +1,16 @@
+/* Claims exist from feature level 3 on, and cover only the ids of grants, the payment ids of a
+ * gateway with shared_ids, and the ids of deposits by staff. Bets and wins need no claim, so they
+ * do not depend on the home shard, and their ids are not checked across shards.
+ *
+ * A new id that needs a claim gets 503 while the home shard is down, or while a shard that has not
+ * been swept does not answer. A claim alone books nothing, so the error is a 503 even if the
+ * claim's outcome is unknown, and a retry finds the claim. claims_submit_many gives 504 instead,
+ * because some of its commands may already have been applied. It claims nothing until every shard
+ * has been swept.
+ *
+ * A claim's evidence and a sweep's position hold only in their own epoch. A shard that answers with
+ * another epoch than the home shard's makes the claim fail, because that shard might still accept
+ * the id afterwards. */
 #include "api/shard/claims.h"
 
 #include <stdio.h>

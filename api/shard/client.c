@@ -1,3 +1,15 @@
+/* Certificates are not verified, and no proxy is used: the envelope authenticates both ends
+ * (envelope.h), so shards need not trust each other's authorities. A call tries each of this node's
+ * keys in turn, so it works during a rotation if the two nodes share any key.
+ *
+ * RPC_POOL_FULL and RPC_STUCK come at once, and mean that nothing was sent. The limit of a pool is
+ * soft. A principal with less than a quarter of the limit in flight may exceed the limit by half,
+ * so that one busy provider cannot shut out the others.
+ *
+ * A definite failure is worth more to a client than an unknown outcome. So the callee is told to
+ * give up slightly before the deadline, which lets its refusal arrive, and no new round of attempts
+ * begins in the last 250 ms. An HTTP error counts as definite only if it comes from florind,
+ * because a proxy may send one after the node has acted. */
 #include "api/shard/client.h"
 
 #include <curl/curl.h>

@@ -1,3 +1,18 @@
+/* A placement comes before the player's creation, and stays if that creation fails, so a retry
+ * reaches the same shard. The draw prefers shards that answer, and falls back on the home shard if
+ * no shard has a weight. A change of weights moves no player. No player can be placed while the
+ * home shard is down, and a player whom no shard is known to have then gets an error instead of
+ * unknown_player.
+ *
+ * While the home shard is reopening, a player who seems new may be one that the restore has lost.
+ * An open shard would reject that player's resent transactions for good if they came out of order,
+ * which is why such a shard gets no new player. A placement on another shard also fails if that
+ * shard shows that the home shard has been replaced.
+ *
+ * Shards that have failed lately are asked last, so that they do not use up the call's time. That
+ * includes the home shard, so step 4 of a lookup may come before step 3. A linearizable search by
+ * id reports "not found" only once the home shard has confirmed that no shard was added
+ * meanwhile. */
 #include "api/shard/directory.h"
 
 #include <sodium.h>

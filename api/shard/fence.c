@@ -1,3 +1,15 @@
+/* The fence limits the damage of two clusters, and undoes nothing: bets that the old cluster took
+ * before it learned of its successor stay in its ledger. The reads of staff still pass, as does
+ * administration that concerns no player or grant. The node that learns of the successor stops at
+ * once, even if it cannot store the mark. The cluster's other nodes stop when they read the mark or
+ * probe for themselves.
+ *
+ * Two more cases raise the fence. A home shard sees a later epoch that it has not begun, which a
+ * rival from the same backup must have begun. Or the home shard answers as an unsharded cluster of
+ * a later generation, because it was restored to a point before this shard was added.
+ *
+ * An epoch from release 0.2.0 fences nobody. That release's repair also succeeded on a test copy,
+ * so its epoch does not prove that the original cluster has been given up. */
 #include "api/shard/fence.h"
 
 #include <sodium.h>

@@ -1,3 +1,11 @@
+/* Health decides only where a call goes and how long it waits, and never a command's outcome. Each
+ * node learns it anew after a start, and shares it with no other node.
+ *
+ * A call normally needs evidence before it leaves its endpoint, because all endpoints are silent
+ * during an election, and moving on would not help. An endpoint that owes answers only for the log
+ * is not hung for stale reads, though they try it last. The time that a long-running call takes
+ * says nothing about an endpoint, so such a call is not measured, and may try a hung endpoint
+ * last. */
 #include "api/shard/health.h"
 
 #include <assert.h>

@@ -10,7 +10,7 @@
  * - HEALTH_DOUBT_US, new calls try it last, and it is probed (api/monitor/watch.h);
  * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has served a call in
  *   the meantime;
- * - HEALTH_HUNG_US, which is longer than an election, it counts as hung and gets only probes.
+ * - HEALTH_HUNG_US, which is longer than an election, it counts as hung, and short calls skip it.
  *
  * Any thread. No function waits for I/O or reads a clock; times are time_steady_us. */
 #ifndef FLORIN_SHARD_HEALTH_H

@@ -1,3 +1,11 @@
+/* The cache is only a shortcut, and a miss costs a lookup in the directory. An entry does not
+ * expire, but is pushed out by the fourth later insertion into its set, however often it is read.
+ * If the memory cannot be allocated, every lookup misses.
+ *
+ * A hit is trusted without comparing the player's id, which is not stored. The fingerprint's key is
+ * random for each process, so nobody can choose two ids that collide. The cache knows only the
+ * epoch that its caller passes, so a node keeps using the old placements until it has the new
+ * map. */
 #include "api/shard/placement_cache.h"
 
 #include <pthread.h>

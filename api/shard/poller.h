@@ -3,8 +3,8 @@
  * resumes handovers (handovers.h) and retries kept events (kept.h).
  *
  * Every node runs the thread, but only a leader does the jobs. Each job is safe to repeat, so a
- * change of leader needs no coordination. A job that fails is logged when its error first appears
- * or changes, and again when it recovers. */
+ * change of leader needs no coordination. A job that fails is logged when it first fails or its
+ * error's HTTP status changes, and again when it recovers. */
 #ifndef FLORIN_SHARD_POLLER_H
 #define FLORIN_SHARD_POLLER_H
 

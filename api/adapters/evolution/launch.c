@@ -5,8 +5,8 @@
  * at most five characters, because a longer text might quote the token.
  *
  * The session's token goes to Evolution as the session's id. Each launch overwrites the player's
- * names there, and a name that the request lacks becomes the player's id. A game is a table's id or
- * "lobby:CATEGORY", and no game has a demo. */
+ * names there, and a first or last name that the request lacks becomes the player's id. A game is a
+ * table's id or "lobby:CATEGORY", and no game has a demo. */
 #include "api/adapters/evolution/launch.h"
 
 #include "statemachine/base/split.h"

@@ -1,10 +1,12 @@
 /* Launches and the game list at QTech. Nothing is signed: a node logs in with a user and password,
- * and its other requests carry the access token that it got.
+ * and its other requests carry the access token that it got. The login has the password in its
+ * query, so that URL is as secret as the password.
  *
  * A launch is adapted to what QTech accepts. QTech needs an ISO currency, so a player with a wallet
- * in a cryptocurrency plays in USD. A language gets a country, as in ja_JP, and a nickname of more
- * than 50 characters is left out. The player's address is never sent, because QTech would refuse a
- * player whose address changes.
+ * in one of QTech's cryptocurrencies plays in USD. Any other currency is sent as it is. A language
+ * gets a country, as in ja_JP, and a nickname of more than 50 characters is left out. The player's
+ * IP address is never sent, because QTech would refuse a player whose address changes. A player
+ * whose id has more than 34 characters cannot launch a real game.
  *
  * The game list has linked pages. Only a link's query is followed, so that a response cannot direct
  * the access token to another host. */

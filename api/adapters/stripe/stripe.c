@@ -1,17 +1,24 @@
 /* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md.
  *
  * Payments and refunds are translated here, and disputes in dispute.c. Any other event is
- * acknowledged and ignored. Stripe resends an event after any error, so an event that arrives
- * before its payment simply fails until the payment has come.
+ * acknowledged and ignored. So are test events, unless the option `livemode` is off, and refunds
+ * and disputes without a payment intent, whose charge Florin has never booked. A thin event about a
+ * payment, refund or dispute is refused, because it has no amounts.
  *
  * Partial captures need care. If 60 of an authorization of 100 are captured, the deposit is 60.
  * Stripe may then report the release of the other 40 as a refund, which must not take money from
  * the player. So a payment and a refund carry a hint that names the API call behind the event, by
- * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h).
+ * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h). Below
+ * feature level 3, the event is booked without that hint.
  *
  * An event's signature must be at most five minutes old. A replay within that time books nothing
  * twice, because a ledger id comes from the payment, refund or dispute, and not from the
- * delivery. */
+ * delivery.
+ *
+ * Stripe resends an event after any error, for up to three days, so an event that arrives before
+ * its payment simply fails until the payment has come. The exception is the refund by which API
+ * versions before Basil report a cancelled authorization. Its payment will never come, so that
+ * refund is acknowledged and ignored if the payment is unknown. */
 #include "api/adapters/stripe/stripe.h"
 
 #include <stdio.h>

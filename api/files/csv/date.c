@@ -4,7 +4,12 @@
  * caller chooses the order of day and month, which matters only if the text has neither a month's
  * name nor a leading year of four digits. A date that does not exist, such as 31 April, is refused.
  * So is an abbreviation that names several zones, such as CST. A time without an offset stays a
- * local time until the caller supplies a zone. */
+ * local time until the caller supplies a zone.
+ *
+ * A few readings are fixed. A year of two digits is 20YY. A single number is judged by its digits:
+ * five are a spreadsheet's serial day, ten are Unix seconds, and thirteen are Unix milliseconds. A
+ * local time that occurs twice is taken as its first occurrence, and one that the clocks skipped as
+ * the end of the gap. */
 #include "api/files/csv/date.h"
 
 #include <ctype.h>

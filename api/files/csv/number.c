@@ -6,8 +6,9 @@
  * EUR.
  *
  * Digits are dropped in only two cases. A number that was printed from a binary float, such as
- * 0.30000000000000004, is rounded to 15 significant digits. The style `fine` cuts off the places
- * after the eighteenth. */
+ * 0.30000000000000004, is rounded to 15 significant digits. A number with a fraction counts as such
+ * a float under the style `binary`, and also if it has 16 or 17 significant digits and too many
+ * decimal places. The style `fine` cuts off the places after the eighteenth. */
 #include "api/files/csv/number.h"
 
 #include <ctype.h>

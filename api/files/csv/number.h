@@ -21,8 +21,9 @@ struct csv_number_style {
 };
 
 /* Accepts exponents, full-width characters, negatives written as -1, 1- or (1), and zero written as
- * a dash beside a currency. Returns 0, or -1 if the text is not a
- * number in this style, is too large or has more than nine decimal places. */
+ * a dash beside a currency. Returns 0, or -1 if the text is not a number in this style, is too
+ * large, or still needs more than nine decimal places after the rounding that number.c
+ * describes. */
 int csv_number_parse(const char *text, struct csv_number_style style, nanos *out);
 
 /* The value of one minor unit at `scale`. */

@@ -2,12 +2,16 @@
  *
  * A byte order mark of UTF-16 or UTF-32 overrides the caller's encoding. If no encoding is given or
  * detected, each cell is judged by itself: as UTF-8, or else as Windows-1252. The reader does not
- * fail on a cell that fits neither, but marks it in `looks`, so an unused column cannot stop a
- * file.
+ * fail on a cell that fits neither, but marks it in `looks`, so an unused column cannot stop such a
+ * file. If the encoding is known, an invalid byte in any column is an error.
  *
  * A stray quotation mark is tolerated within a line. Once a quoted cell spans lines, the quoting
  * must be exact, and a cell that is never closed is an error. Otherwise one stray mark could
- * swallow the following rows unnoticed. */
+ * swallow the following rows unnoticed.
+ *
+ * Trimming also applies inside quotation marks, and removes tabs and invisible characters such as
+ * the no-break space. So two ids that differ only in such padding are read as the same id. A row
+ * with too many columns or bytes ends the reading, and is never cut short. */
 #include "api/files/csv/reader.h"
 
 #include <csv.h>

@@ -3,7 +3,10 @@
  * amount_cents never chooses the unit; it only refuses the amounts until the user does.
  *
  * The conversion never rounds. An amount such as 35.50 in a column of cents is refused, because
- * its fraction suggests that the unit is wrong. */
+ * its fraction suggests that the unit is wrong.
+ *
+ * These checks cannot catch every wrong unit. Without a named unit, 3550 under the header `amount`
+ * is read as 3550.00. In a column of cents, 35.00 has no fraction, and is read as 0.35. */
 #include "api/files/csv/units.h"
 
 #include "api/files/csv/headers.h"
