@@ -1,6 +1,23 @@
-/* The actions, checked from the ground up: their chain, and how it is woven into the ledger. */
-#include "statemachine/verify/audit_private.h"
-#include "statemachine/store/scan.h"
+/* The actions, checked from the ground up: their chain, and how it is woven into the ledger.
+ *
+ * The actions are read in pieces. Each piece takes the action before its first one on trust. The
+ * previous piece checks that action, and its fault would come first. */
+#include <sys/param.h>
+
+#include "statemachine/verify/audit_pieces.h"
+
+enum { PIECES_WANTED = 256, PIECE_ACTIONS_MIN = 16, PIECE_ACTIONS_MAX = 4096 };
+
+struct piece {
+    uint64_t first, last;    /* numbers of actions */
+    struct action_head head; /* of the last action that was checked */
+    uint64_t n_woven;        /* actions that the next ledger record holds */
+};
+
+struct progress {
+    uint64_t n_planned, n_woven;
+    struct action_head head;
+};
 
 static int wrong(struct fault *fault, uint64_t number, const char *what)
 {
@@ -80,50 +97,94 @@ static int audit_action(struct audit *audit, uint64_t number, struct action_head
     return audit_weave(s, &a, last, fault);
 }
 
-int audit_actions(struct audit *a, struct fault *fault)
+static bool plan(struct audit *a, void *context, void *memory)
 {
-    const struct state *s = a->state;
-    struct audit_watch *watch = &a->watch;
-    uint64_t woven = a->n_woven;
-    struct action_head head = {.number = 0};
-    struct scan scan;
-    struct slice key, value;
-    uint64_t found = 0, number;
-    int rc;
+    const uint64_t n_actions = a->state->actions.number;
+    const uint64_t size = MIN(n_actions / PIECES_WANTED + PIECE_ACTIONS_MIN, PIECE_ACTIONS_MAX);
+    struct progress *progress = context;
+    struct piece *piece = memory;
 
-    for (number = 1; number <= s->actions.number; number++) {
-        layers_release(&s->layers);
-        if (audit_action(a, number, &head, &found, fault) != 0 || audit_go_on(watch, fault) != 0) {
+    if (progress->n_planned == n_actions) {
+        return false;
+    }
+    *piece =
+        (struct piece){.first = progress->n_planned + 1,
+                       .last = progress->n_planned + MIN(size, n_actions - progress->n_planned)};
+    progress->n_planned = piece->last;
+    return true;
+}
+
+static int read_actions(struct audit *a, void *memory, struct fault *fault)
+{
+    struct piece *piece = memory;
+    struct action before;
+
+    if (piece->first > 1) {
+        if (state_action(a->state, piece->first - 1, &before, fault) != 0) {
+            return -1;
+        }
+        piece->head.seq = before.seq;
+        memcpy(piece->head.hash, before.hash, HASH_BYTES);
+    }
+    for (uint64_t number = piece->first; number <= piece->last; number++) {
+        layers_release(&a->state->layers);
+        if (audit_action(a, number, &piece->head, &piece->n_woven, fault) != 0 ||
+            audit_go_on(&a->watch, fault) != 0) {
             return -1;
         }
     }
-    if (memcmp(head.hash, s->actions.hash, HASH_BYTES) != 0 || head.seq != s->actions.seq) {
+    return 0;
+}
+
+static int count_actions(struct audit *a, void *context, const void *memory, struct fault *fault)
+{
+    struct progress *progress = context;
+    const struct piece *piece = memory;
+
+    (void)a;
+    (void)fault;
+    progress->n_woven += piece->n_woven;
+    progress->head = piece->head;
+    return 0;
+}
+
+static int audit_origin(struct audit *a, struct slice key, struct slice value, struct fault *fault)
+{
+    struct cursor in = cursor_of(value.base, value.len);
+    uint64_t of = cursor_u64(&in);
+
+    (void)key;
+    if (in.failed || of == 0 || of > a->state->actions.number) {
+        return fault_set(fault, "audit: an origin belongs to action %llu, which is not there",
+                         (unsigned long long)of);
+    }
+    return 0;
+}
+
+int audit_actions(struct audit *a, struct fault *fault)
+{
+    const struct state *s = a->state;
+    struct progress progress = {0};
+    const struct audit_stage stage = {sizeof(struct piece), &progress, plan, read_actions,
+                                      count_actions};
+    uint64_t n_origins;
+
+    if (audit_in_pieces(a, &stage, fault) != 0) {
+        return -1;
+    }
+    if (memcmp(progress.head.hash, s->actions.hash, HASH_BYTES) != 0 ||
+        progress.head.seq != s->actions.seq) {
         return fault_set(fault, "audit: the actions' head is not the last one");
     }
-    if (found != woven) {
+    if (progress.n_woven != a->n_woven) {
         return fault_set(fault, "audit: the ledger holds %llu actions, and should hold %llu",
-                         (unsigned long long)woven, (unsigned long long)found);
+                         (unsigned long long)a->n_woven, (unsigned long long)progress.n_woven);
     }
-    number = 0;
-    scan_open(&scan, &s->layers, TABLE_ORIGIN);
-    while ((rc = scan_next(&scan, &key, &value, fault)) == 1) {
-        struct cursor in = cursor_of(value.base, value.len);
-        uint64_t of = cursor_u64(&in);
-
-        if (in.failed || of == 0 || of > s->actions.number) {
-            rc = fault_set(fault, "audit: an origin belongs to action %llu, which is not there",
-                           (unsigned long long)of);
-            break;
-        }
-        number++;
-        if (audit_go_on(watch, fault) != 0) {
-            rc = -1;
-            break;
-        }
+    if (audit_each(a, TABLE_ORIGIN, audit_origin, &n_origins, fault) != 0) {
+        return -1;
     }
-    scan_close(&scan);
-    return rc == 0 && number != s->actions.number
+    return n_origins != s->actions.number
                ? fault_set(fault, "audit: %llu commands left %llu actions",
-                           (unsigned long long)number, (unsigned long long)s->actions.number)
-               : rc;
+                           (unsigned long long)n_origins, (unsigned long long)s->actions.number)
+               : 0;
 }

@@ -35,7 +35,11 @@ static void add_players(struct fixture *f)
     for (unsigned i = 0; i < N_PLAYERS; i++) {
         snprintf(name, sizeof name, "p%u", i);
         snprintf(id, sizeof id, "sek-%u", i);
-        apply(f, create(COMMAND_PLAYER_CREATE, name));
+        c = create(COMMAND_PLAYER_CREATE, name);
+        c.origin = i + 1; /* so that it leaves an action */
+        c.by[0].principal = slice_of("staff");
+        c.n_by = 1;
+        apply(f, c);
         pay(f, money(COMMAND_DEPOSIT, "bank", name, name, "EUR", 100));
         if (i % 5 == 0) {
             pay(f, money(COMMAND_DEPOSIT, "bank", id, name, "SEK", 100));
@@ -173,6 +177,44 @@ static void wrong_rows_give_the_same_first_fault(void **state)
     assert_true(n_found > ROW_TRIALS / 2);
 }
 
+/* Changes the hash of the previous action, as the stored action `number` has it. */
+static void break_chain(struct fixture *f, uint64_t number)
+{
+    struct layers *l = &f->machine->state.layers;
+    struct bytes key = {0}, value = {0};
+    size_t n;
+    struct change *const *rows = changes_of(l->active, TABLE_ACTION, &n);
+
+    assert_int_equal(n, N_PLAYERS);
+    bytes_append(&key, rows[number - 1]->key, rows[number - 1]->key_len);
+    bytes_append(&value, rows[number - 1]->value, rows[number - 1]->value_len);
+    value.base[value.len - 2 * HASH_BYTES] ^= 1;
+    layers_put(l, TABLE_ACTION, slice_of_bytes(&key), slice_of_bytes(&value));
+    bytes_release(&key);
+    bytes_release(&value);
+}
+
+/* A piece has 16 actions here, so these are the last of one piece and the first of the next. */
+static void the_chain_of_actions_is_checked_across_pieces(void **state)
+{
+    char expected[64];
+
+    for (unsigned number = 16; number <= 17; number++) {
+        assert_int_equal(setup(state), 0);
+        struct fixture *f = *state;
+
+        add_players(f);
+        break_chain(f, number);
+        break_chain(f, 100);
+        assert_int_equal(fixture_checkpoint(f), 0);
+        snprintf(expected, sizeof expected, "action %u: the hash chain is broken", number);
+        const struct fault verdict = audit_agreed_verdict(f->machine);
+
+        assert_non_null(strstr(verdict.text, expected));
+        drop_ledger(f);
+    }
+}
+
 static void flip_bits(int fd, unsigned seed)
 {
     const size_t size = (size_t)lseek(fd, 0, SEEK_END);
@@ -245,6 +287,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_sound_ledger_is_split_and_passes),
         cmocka_unit_test(wrong_rows_give_the_same_first_fault),
+        cmocka_unit_test(the_chain_of_actions_is_checked_across_pieces),
         cmocka_unit_test(flipped_bits_give_the_same_first_fault),
         cmocka_unit_test(the_watcher_can_stop_the_threads),
     };
