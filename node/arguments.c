@@ -5,7 +5,11 @@
  * - two modes at once, such as --restore and --recover;
  * - an option that does not belong to the chosen mode, such as --drill without --restore;
  * - an option in the place of a value. If the shell variable in `--history $NAME --drill` were
- *   empty, a practice restore would otherwise lose its --drill. */
+ *   empty, a practice restore would otherwise lose its --drill.
+ *
+ * A repeated option is not refused. --config, --other, --other-config and --skip add to a list, and
+ * for any other option the last value counts. So a recovery reads only one --tail. A long option
+ * may be abbreviated as long as it stays unambiguous. */
 #include "node/arguments.h"
 
 #include <getopt.h>

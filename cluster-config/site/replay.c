@@ -1,3 +1,8 @@
+/* A run remembers one replay for each host: the feature level, the ledger's clock, the shard map,
+ * and the error if the replay failed. So a host whose replay has failed stays unreadable for as
+ * long as its log ends at the same entry. The next run replays that log again.
+ *
+ * The run forgets the replay when the host gives no facts, or when its node runs. */
 #include "cluster-config/site/replay.h"
 
 #include <inttypes.h>

@@ -4,7 +4,12 @@
  * seen its name.
  *
  * A failed run takes nothing back by itself. An undo asks for no confirmation, and claims the hosts
- * even if it finds nothing to undo, because a step of the failover may still be on its way. */
+ * even if it finds nothing to undo, because a step of the failover may still be on its way.
+ *
+ * A dry run ends after phase 1, and so claims no host. The step that admits the shards is the only
+ * one that runs on this machine: it calls florinctl, with the addresses of the new nodes. A run
+ * gives up after ROUNDS_MAX steps, because steps that succeed can repeat for ever if something else
+ * starts or stops florind. */
 #define _GNU_SOURCE /* memfd_create */
 #include "cluster-config/site/run.h"
 

@@ -1,3 +1,12 @@
+/* Good addresses never expire. They stay in use through every failed look-up, even if the name
+ * server says that the name no longer exists. Only a successful look-up replaces them. The
+ * exception is a full table: of more than NAMES_MAX names, the one looked up longest ago is
+ * forgotten.
+ *
+ * Only resolver_get starts a look-up, and the TTL of a DNS record plays no part. For a name in
+ * steady use, the call that starts a refresh still gets the old addresses. A name without an
+ * address is tried at most once a second. A look-up that hangs is not replaced, so its name gets no
+ * new addresses until getaddrinfo returns. */
 #define _GNU_SOURCE /* pthread_attr_setsigmask_np */
 #include "consensus/os/resolver.h"
 

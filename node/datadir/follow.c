@@ -1,3 +1,16 @@
+/* A node can lead only if its whole log applies. The lead refuses a survivor that is no member, is
+ * known to be damaged or to have another chain, or is further behind than the lead's log reaches.
+ * Such a node must be left out, and replaced later.
+ *
+ * A follower refuses if its log ends later than the lead's did, by term and then by index, because
+ * its entries may have been acknowledged. Otherwise the lead's entries replace the follower's from
+ * the point where the two logs meet. A follower also refuses a lead log that is incomplete, is of
+ * another cluster, does not name the follower, or is older than a generation that has replaced the
+ * follower.
+ *
+ * The chain head covers the ledger's records, and not the balances that are stored beside them.
+ * Those are checked when each survivor is opened (survivor.h), or after its start with
+ * --verify-later. */
 #include "node/datadir/follow.h"
 
 #include <inttypes.h>

@@ -1,3 +1,10 @@
+/* Both files have a checksum, and a damaged one is an error. Taking it for a missing file would put
+ * the node in generation 0, and forget that the node was replaced. The file `committed` names its
+ * generation, so it stops counting when the generation changes.
+ *
+ * A node learns of its successor from a peer (node/runtime/succession.h), or from an operator's
+ * `recover --replaced-by`. That command takes the operator's word that the generation has
+ * committed. A node that learns of its successor in neither way still starts. */
 #include "node/datadir/lineage.h"
 
 #include "consensus/log/sealed.h"

@@ -1,5 +1,6 @@
-/* The check only opens TCP connections, to the voters in the survivor's log. A minority may still
- * run, because it cannot commit anything.
+/* Only `recover --lead` makes this check; the recovery of a single node does not. The check only
+ * opens TCP connections, to the voters in the survivor's log. A minority may still run, because it
+ * cannot commit anything.
  *
  * This guards against a mistake, and proves nothing. A voter that this host cannot reach counts as
  * stopped, although it may serve clients on its side of a partition. Only the first address of a

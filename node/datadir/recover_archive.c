@@ -1,3 +1,12 @@
+/* An entry that replaces one of the survivor's also drops all the survivor's later entries. That is
+ * safe for an archive, which has only committed entries. It is safe for a tail because a tail is
+ * used only if it ends later than the log, by term and then by index. The tail's uncommitted
+ * entries are taken too, because each may have been acknowledged (recover.h). A tail that is
+ * damaged, or of another generation, fails the recovery.
+ *
+ * Only the archive's histories of the survivor's own generation are read. A change of members is
+ * appended as an empty entry, so neither source changes the members. A survivor whose state is
+ * ahead of its log (`log_lags`) cannot be extended. */
 #include "node/datadir/recover_archive.h"
 
 #include <inttypes.h>

@@ -1,3 +1,15 @@
+/* The comparison contacts no node. It knows only the survivors in --other and --other-config, so a
+ * better survivor that the operator has left out goes unnoticed, and what only that node has is
+ * lost.
+ *
+ * Chains are compared by the entry at which each node first differs from its leader. An --other
+ * that names no such entry is taken to agree with the leader. A node whose log is too short to tell
+ * counts for neither side. A node whose log was not replayed to its end never counts as agreeing.
+ * This node counts for its own chain, so a single node that contradicts it does not stop the
+ * recovery.
+ *
+ * A node that differs from its leader is recovered only with --overrule-leader, because it would
+ * otherwise stop at the same entry again. That option is refused for any other node. */
 #include "node/datadir/recover_choice.h"
 
 #include <inttypes.h>

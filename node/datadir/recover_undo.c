@@ -1,3 +1,11 @@
+/* A recovery never writes the state, and a pending one has applied nothing. So putting the old log
+ * back is enough, and the old generation comes back with it. Entries that the recovery took from an
+ * archive or a tail are dropped again. A mark from --verify-later (unverified.h) stays.
+ *
+ * The exchange of the two logs is the step that counts, so a crash leaves the node either recovered
+ * or as it was. The rest of before-recovery is then deleted, including the copy of the state and
+ * the lead log. A log that cannot be read, or whose kept predecessor is missing, does not count as
+ * pending, and the undo is refused. */
 #define _GNU_SOURCE /* renameat2 */
 #include "node/datadir/recover_undo.h"
 

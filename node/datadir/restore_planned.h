@@ -7,7 +7,8 @@
  * - Its old data is moved to a folder before-restore.* in the data directory, and only once the
  *   point has been staged and checked.
  * - A node that runs, or that has seen a later plan, is not touched. Nor is a node that has a
- *   transaction from after the plan was made, unless the restore is forced. */
+ *   transaction from after the plan was made, unless the restore is forced or the node is a
+ *   drill copy. */
 #ifndef FLORIN_RESTORE_PLANNED_H
 #define FLORIN_RESTORE_PLANNED_H
 

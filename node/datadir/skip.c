@@ -1,3 +1,9 @@
+/* A skipped command is neither applied nor rejected, so its id stays unused. The audit event
+ * describes the command, but does not contain it. The command itself remains in the old log, which
+ * the recovery keeps in before-recovery.
+ *
+ * The rewriting is deterministic, so a trial sees the same entries as the recovered node will. A
+ * cluster that was recovered with a skip or an overrule starts closed. */
 #include "node/datadir/skip.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
  *   commands are skipped.
  * - `--overrule-leader` removes the chain heads that a faulty leader put into its entries, so that
  *   this node no longer stops at them (statemachine/divergence.h). An audit event is appended to
- *   the first entry that loses its head.
+ *   the first entry that loses its head, unless that entry has ENTRY_COMMANDS_MAX commands.
  *
  * Both events are ordinary commands of feature level 1. Functions that return int return 0, or -1
  * with the fault. Any thread. */

@@ -5,7 +5,11 @@
  *
  * The store is only read, and the log after it is applied only in a trial. A state that came as a
  * snapshot can be ahead of the log. The state's last entry then counts as the survivor's end, and
- * the log's entries are not used. */
+ * the log's entries are not used.
+ *
+ * Opening the log may repair its end, as a start of the node would. survivor_open_log looks at no
+ * state. Another survivor that is read for a comparison (recover_read_other) is replayed, but its
+ * books are not recomputed. If its state cannot be opened, the end of its log still counts. */
 #include "node/datadir/survivor.h"
 
 #include <errno.h>

@@ -1,3 +1,13 @@
+/* A trial runs this release's rules, so it says nothing about what another release would do. It
+ * replays uncommitted entries too. An entry that takes over 30 s counts as hung.
+ *
+ * A command must not be blamed for a fault of the machine, because skipping that command could lose
+ * an acknowledged transaction. So a damaged store fails the trial, and so does SIGKILL, which may
+ * come from a lack of memory. A child that crashes with its caches loaded is run again without
+ * them.
+ *
+ * A skip is refused if a later entry shows that the leader got past the command. The proof replays
+ * the log once for each skipped command, and once more at the end. */
 #include "node/datadir/trial.h"
 
 #include <errno.h>

@@ -1,3 +1,9 @@
+/* The mark does not keep a node from serving. It makes the node verify its books in the background
+ * (node/tasks/verifier.h), and a verification that passes removes the mark. Installing a snapshot
+ * without a mark does not remove it.
+ *
+ * A snapshot carries the mark but not the cause of a failure, so the receiver begins as unverified,
+ * and finds the cause itself. A release that knows no mark takes such a snapshot for verified. */
 #include "node/datadir/unverified.h"
 
 #include <errno.h>

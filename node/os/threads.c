@@ -1,3 +1,10 @@
+/* The measurement reserves nothing. If other processes later use up a shared limit, the node can
+ * still fail to start a thread. The numbers of threads that a node needs are constants in this
+ * file, so a new thread elsewhere must be counted here.
+ *
+ * Only `http_threads = auto` is reduced. It then gets three quarters of the workers that would fit,
+ * which leaves the rest to calls between shards and to other processes. A number that the operator
+ * has set must fit, or the node refuses to start. */
 #define _GNU_SOURCE /* gettid, tgkill */
 #include "node/os/threads.h"
 

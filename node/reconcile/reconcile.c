@@ -1,3 +1,17 @@
+/* Without `from` and `to`, the period is the whole days, in the zone `tz`, from the statement's
+ * first time to its last. So days that are missing at either end of the file go unnoticed. A
+ * statement whose rows have no times is compared with the whole ledger. A statement that has no
+ * transactions to take the days from needs a period, because every record would otherwise count as
+ * missing.
+ *
+ * An id is matched together with its player if the statement has a player column, and either the
+ * comparison is by round or the provider's ids are unique only per player. The whole statement is
+ * read before the ledger is scanned, so a bad row fails the run early, and without a partial
+ * result.
+ *
+ * A preview compares nothing, and validates only the first 20 rows, so a file that passes can still
+ * fail a run. Once the header has been found, an error in the columns or rows is part of the
+ * preview's result, so that the user can correct the mapping. */
 #include "node/reconcile/reconcile.h"
 
 #include <stdlib.h>

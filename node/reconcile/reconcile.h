@@ -1,5 +1,6 @@
-/* Compares a provider's or gateway's statement with the ledger, and lists every difference. It
- * moves no money. The method is an external sort-merge join:
+/* Compares a provider's or gateway's statement with the ledger, and counts every difference. A CSV
+ * result lists them all, and other results list them up to a limit. It moves no money. The method
+ * is an external sort-merge join:
  *
  * 1. statement.c turns the file's rows into items.
  * 2. ledger.c does the same for the counterparty's records in the period and a margin around it.

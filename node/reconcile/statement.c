@@ -2,9 +2,14 @@
  * two columns could be the same field and differ, or if an unread column contradicts the assumed
  * currency or unit. A row that cannot be read fails the whole statement, with its line.
  *
- * There are two exceptions. A row that is not compared, such as a fee, needs no readable amount.
- * And under a gateway's built-in profile, a row of an unknown type is no error, because gateways
- * add types. It becomes a difference if it has an id and an amount. */
+ * There are three exceptions. A row that is not compared, such as a fee, needs no readable amount.
+ * A row that has the shape of a total or of a trailer, such as "(12 rows)", is skipped, and its
+ * figures are not checked. And under a gateway's built-in profile, a row of an unknown type is no
+ * error, because gateways add types. It becomes a difference if it has an id and an amount.
+ *
+ * If the request names no profile, a built-in one is recognized by its columns. The majority's sign
+ * (statement_orient) does not apply with `signed_amounts`, nor to rollbacks, adjustments and rows
+ * without a type, which can go either way. Those amounts keep the file's sign. */
 #define _GNU_SOURCE /* strcasestr */
 #include "node/reconcile/statement.h"
 

@@ -1,3 +1,11 @@
+/* Most functions read this node's own state, and so need no leader, but may lag behind the cluster.
+ * Only feed_source_head, feed_source_has_action and feed_source_silent_providers can ask the
+ * leader. A question to the main loop waits at most 2 s.
+ *
+ * An entry's record is final, but its context comes from the state that answers: the last
+ * checkpoint, or the main loop's. So two reads of one entry can differ in what they say about its
+ * round or hold. After a reset of the ledger's clock, the checkpoint has outdated times. It is then
+ * ignored until the next one is written, and the main loop answers for all entries. */
 #include "node/reporting/feed_source.h"
 
 #include <sys/param.h>

@@ -2,10 +2,10 @@
  * stakes.
  *
  * Amounts come from an entry's postings, never from its `amount`, which omits shortfalls and debts.
- * Each side of a posting, other than the player's own, counts under one measure. So an entry's
- * measures always add up to the change of the player's balance. For example, the rollback of a win
- * of 100, of which the house covers 30, lowers wins by 100, raises shortfalls by 30, and lowers the
- * balance by 70.
+ * Each side of a posting, other than the player's own and those of bonus accounts, counts under one
+ * measure. So the measures of a player's entry without bonus funds add up to the change of the
+ * player's balance. For example, the rollback of a win of 100, of which the house covers 30, lowers
+ * wins by 100, raises shortfalls by 30, and lowers the balance by 70.
  *
  * One thread. */
 #ifndef FLORIN_INDEXER_H

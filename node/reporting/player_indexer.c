@@ -1,3 +1,9 @@
+/* The indexer stores a player's current metadata, and never its history. So erased metadata leaves
+ * the search once the update has been indexed and committed.
+ *
+ * The metadata comes from the last checkpoint if that has the action, and from the main loop
+ * otherwise. It may thus be newer than the action, which is harmless, because the later action
+ * writes the text again. Only applied actions that create or update a player count. */
 #include "node/reporting/player_indexer.h"
 
 #include <sys/param.h>

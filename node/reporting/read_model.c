@@ -6,7 +6,15 @@
  * until the follower has dealt with it.
  *
  * A search of players does not fail if the database lags, but says that its result is
- * incomplete. */
+ * incomplete.
+ *
+ * A report is not made from its snapshot alone. Some facts come from the state as it is while the
+ * report runs, such as which providers have `silent_losses`, and when a player was last checked.
+ *
+ * A backup, or another member that is far behind, takes a copy of the database (open_copy). The
+ * copy counts as one of the four snapshots. It first waits up to 5 s for the latest changes of
+ * players, so that it lacks metadata that has just been erased, and then goes ahead in any case.
+ * There is no copy if the database is not readable, or cannot be frozen within about 30 s. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>

@@ -1,3 +1,9 @@
+/* The effects of an entry get their lines from its postings and bonus flows, and the transaction's
+ * own line is whatever those leave of the entry. That is why the lines always add up, even for a
+ * type that has no description here, which reads "Adjustment".
+ *
+ * Every description is a fixed English text. None contains a reason or note that staff have
+ * written, because those are not meant for the player. */
 #include "node/reporting/statement_lines.h"
 
 #include <assert.h>

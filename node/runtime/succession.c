@@ -1,3 +1,10 @@
+/* This works only between nodes that meet. An old majority that cannot reach the new cluster goes
+ * on taking bets, so the operator must still stop the old nodes. A restore or recovery under
+ * another `cluster_id` stops no old node.
+ *
+ * A replaced node keeps its data, so that a restore can be given up
+ * (docs/operating/giving-up-a-restore.md). If the node cannot record its successor, it logs that
+ * and exits anyway, but could serve again after a restart. */
 #include "node/runtime/succession.h"
 
 #include <inttypes.h>

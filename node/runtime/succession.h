@@ -1,6 +1,6 @@
 /* Keeps a node from before a restore or recovery from serving beside the cluster that has replaced
- * it. Each restore or recovery begins a new generation (statemachine/base/generation.h), and nodes
- * show their generation in the peer handshake.
+ * it. Each restore or recovery that keeps the `cluster_id` begins a new generation
+ * (statemachine/base/generation.h), and nodes show their generation in the peer handshake.
  *
  * Nodes of different generations exchange no frame. When a node meets a later generation:
  *  - A node with data records its successor (node/datadir/lineage.h) and exits with EXIT_REMOVED.

@@ -1,3 +1,10 @@
+/* The node takes the archiver's word, and never looks at the archive. It keeps one position, so of
+ * two archivers the last report counts.
+ *
+ * A node that is cut off or behind cannot know what the archive lacks. So the time follows the
+ * clock only while the node is current (log_server.c). The time also stands still if the first
+ * missing entry can no longer be read. It survives a restart, but may then be up to 10 s older, or
+ * more after a power loss. The index does not survive. */
 #include "node/tasks/archive_progress.h"
 
 #include <sys/param.h>

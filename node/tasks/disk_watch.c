@@ -1,5 +1,11 @@
-/* pthread_setname_np, sem_clockwait */
-#define _GNU_SOURCE
+/* The watch sees only the writes of the Raft log. A hung read, or a hung write of the store or the
+ * reports, does not end the node. Nor does a disk that is slow but finishes each write within the
+ * timeout.
+ *
+ * The first warning comes after 2 s, and is repeated every 10 s. Time in which the whole process
+ * was frozen does not count, because the disk has not hung then. The exit waits at most 5 s for its
+ * log line, and flushes nothing, because an orderly stop would wait for the same disk. */
+#define _GNU_SOURCE /* pthread_setname_np, sem_clockwait */
 
 #include "node/tasks/disk_watch.h"
 

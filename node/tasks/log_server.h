@@ -2,8 +2,9 @@
  *
  * An archiver gets only entries that are committed and durable on this node. HTTP workers read the
  * segment files themselves, and the main loop only publishes how far they may read, so an archiver
- * does not delay the loop. Each request also renews the hold on the entries that the archiver still
- * needs (log_retention.h), and reports how far its uploads have come (archive_progress.h). */
+ * does not delay the loop. A request also renews the hold on the entries that the archiver still
+ * needs, if this node has them (log_retention.h), and can report how far its uploads have come
+ * (archive_progress.h). */
 #ifndef FLORIN_LOG_SERVER_H
 #define FLORIN_LOG_SERVER_H
 

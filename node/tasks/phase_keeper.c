@@ -1,3 +1,10 @@
+/* A local closure belongs to one node, so below feature level 3 each restored node must be opened
+ * by itself. A node opens locally only once the file is written, so a restart cannot close it
+ * again. If the write fails, the node stays closed.
+ *
+ * A phase that came with the backup does not end the local closure, because it names the old
+ * cluster. Once the state names this cluster, the replicated phase alone counts. A failure to
+ * update the file is then only logged, because the next start reaches the same result. */
 #include "node/tasks/phase_keeper.h"
 
 #include <inttypes.h>

@@ -1,3 +1,10 @@
+/* A scrub checks that the store's records are undamaged. It does not recompute the books, and reads
+ * neither the Raft log nor the report database. It repairs nothing: the remedy for damage is to
+ * replace the node.
+ *
+ * The parts yield to bets, so a scrub of a busy node can take longer than its interval. The status
+ * calls a scrub late after two intervals. The finding of damage is not saved, so after a restart
+ * the status shows it only once the scrub has met that damage again. */
 #include "node/tasks/scrubber.h"
 
 #include <fcntl.h>

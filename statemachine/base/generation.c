@@ -1,3 +1,10 @@
+/* The order of generations depends on the clock of whoever plans the restore or runs the recovery.
+ * A new number always exceeds the generations that the caller knows. It exceeds the unknown ones
+ * only if that clock is not behind theirs.
+ *
+ * A name is read by its form alone: whatever ends in ".gen-" and 13 digits has a generation. A
+ * `cluster_id` of over 46 characters is shortened in such names, so compare names with
+ * generation_same_cluster, and not by their prefixes. */
 #include "statemachine/base/generation.h"
 
 #include <inttypes.h>

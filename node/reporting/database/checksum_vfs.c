@@ -1,3 +1,13 @@
+/* Only the pages of the main file have this checksum. A page that is read from the WAL is not
+ * checked, which is why database_commit moves the WAL's pages to the main file as soon as it can.
+ * Temporary files are not checked either, and damage shows only when its page is read.
+ *
+ * The page's number is part of the checksum, so a page in the wrong place fails too. An older
+ * version of the same page passes. The database must have pages of CHECKSUM_PAGE_BYTES, and reserve
+ * CHECKSUM_RESERVED_BYTES of each.
+ *
+ * The VFS is built on unix-excl, which maps no file, so a truncated file or a full disk cannot kill
+ * the node with SIGBUS. No other process can use the database while the node has it open. */
 #include "node/reporting/database/checksum_vfs.h"
 
 #include <stdio.h>

@@ -1,4 +1,16 @@
-/* Connections, the schema and transactions. */
+/* Connections, the schema and transactions.
+ *
+ * A power loss may undo the last commits. That loses nothing, because the position goes back with
+ * the rows, and those entries are indexed again. Closing a connection discards what it has not
+ * committed.
+ *
+ * Only some errors make the file invalid: damage, another SCHEMA_VERSION, a failed constraint or
+ * SQL statement, and database_invalidate. A full disk or a failed write does not, so it causes no
+ * rebuild.
+ *
+ * A commit empties the WAL unless a reader is in the way, and does not wait for readers. While a
+ * long report or copy runs, the WAL therefore grows, and the erased text of a player stays on
+ * disk. */
 #define _GNU_SOURCE /* qsort_r */
 
 #include <assert.h>
