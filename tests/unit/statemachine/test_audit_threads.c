@@ -37,7 +37,8 @@ static void add_players(struct fixture *f)
         snprintf(id, sizeof id, "sek-%u", i);
         c = create(COMMAND_PLAYER_CREATE, name);
         c.origin = i + 1; /* so that it leaves an action */
-        c.by[0].principal = slice_of("staff");
+        c.by[0] = (struct actor){slice_of("staff"), slice_of("key"), slice_of("::1"),
+                                 slice_of("r"),     ROLE_OPERATOR,   1};
         c.n_by = 1;
         apply(f, c);
         pay(f, money(COMMAND_DEPOSIT, "bank", name, name, "EUR", 100));
