@@ -8,7 +8,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Waits for about `ms`. If it returns true, the child is reaped, and *status is waitpid's. */
+/* Waits for about `ms`. If it returns true, the child is reaped, and *status is waitpid's. It also
+ * returns true if waitpid fails, and then leaves *status unchanged. */
 bool process_ends_within(pid_t child, unsigned ms, int *status);
 
 /* Sends `signal`, unless that is 0, to the process and its descendants. Returns the sum of their

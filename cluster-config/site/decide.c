@@ -5,7 +5,17 @@
  *   undo     take the recoveries back, and start the old members again
  *
  * Each is a list of refusals and steps in order of priority, joined by ||. `refuse` and `take`
- * return false for an empty set of nodes, so the first that applies to some node is the move. */
+ * return false for an empty set of nodes, so the first that applies to some node is the move.
+ *
+ * The guarantee has two limits. A fence is the operator's statement, and is not tested: a fenced
+ * voter that still runs can go on taking bets. And a failover can lose acknowledged transactions,
+ * because a standby may lag. The new generation has the lead's log, plus the tail of one old member
+ * that answers, is not fenced and has a log that reaches back to the lead's end. The decision never
+ * refuses because of a lost tail.
+ *
+ * A failover needs at least two named standbys of each shard that it moves, at feature level 4 or
+ * above. An undo needs all standbys but one to be readable, as proof that no new generation has
+ * committed. A refusal for one shard or archiver stops the steps of all. */
 #include "cluster-config/site/decide.h"
 
 #include <sys/param.h>

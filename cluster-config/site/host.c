@@ -3,7 +3,13 @@
  * they leave no files which the node cannot use.
  *
  * A stop also disables the service, because a reboot must not bring an old voter back. The facts
- * call a node stopped only if a failover has stopped it, and it is still disabled and inactive. */
+ * call a node stopped only if a failover has stopped it, and it is still disabled and inactive.
+ *
+ * The steps recover with --verify-later, so a failover does not wait for the books to be verified.
+ * The lead is recovered with --closed, so the new cluster must be reopened. A follower keeps its
+ * copy of the lead log, so that the other standbys can follow it if the lead is lost. The step
+ * `clean` deletes that copy and the files from before the recovery, after which the recovery cannot
+ * be taken back. */
 #define _GNU_SOURCE /* memfd_create */
 #include "cluster-config/site/host.h"
 

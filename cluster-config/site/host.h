@@ -3,8 +3,9 @@
  * A step that has timed out on the workstation may still reach its host later, and must not disturb
  * a later run. So each run has a random name, and first claims the host by writing that name to the
  * file CONFIG.failover. A step holds that file's lock, and does nothing unless the file names the
- * step's own run. A claim therefore waits for a step that is running, and cancels any step of
- * another run that has not begun.
+ * step's own run. Only `peek` and `can-read`, which change nothing, need no claim. A claim
+ * therefore waits for a step that is running, and cancels any step of another run that has not
+ * begun.
  *
  * The same file records which services a failover has stopped. One thread. */
 #ifndef FLORIN_SITE_HOST_H

@@ -10,7 +10,7 @@ enum { WRITE_BEHIND_BYTES = 256 << 10 }; /* a good distance between `from` and `
 /* Starts the write-back of the bytes from offset `from` to `to`, and waits for the write-back of
  * the bytes before `from`. The caller must still sync the file to make it durable. Returns 0 or an
  * errno, which the caller must not drop: a later fsync does not report that error again. Does
- * nothing for a pipe or a device. Any thread. */
+ * nothing for a pipe or a character device, or if the kernel lacks sync_file_range. Any thread. */
 int write_behind(int fd, uint64_t from, uint64_t to);
 
 #endif

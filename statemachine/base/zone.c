@@ -1,3 +1,11 @@
+/* A zone's name may come from a client, and GLib would also take any path or POSIX rule for a zone.
+ * So a name is accepted only if it leads to a file below /usr/share/zoneinfo, through entries that
+ * begin with a capital. That excludes "localtime" and "..". An offset such as "+02:00" is no zone.
+ * "UTC" works even without tzdata.
+ *
+ * The rules are fixed when the zone is opened, so an open zone does not see an update of tzdata. A
+ * day need not have 24 hours, so callers take its bounds from zone_day_start_ms, and do not add
+ * ZONE_DAY_MS to a time. */
 #include "statemachine/base/zone.h"
 
 #include <glib.h>

@@ -8,8 +8,17 @@
  *      --abandon, because its players and their money are lost.
  *   3. Choose a generation later than any that the source has, and write the plan.
  *
- * Functions that return int give 0, or -1 with the planner's fault. The exceptions are write_plan,
- * conclude and the command itself, which return an exit code. */
+ * Step 2 is skipped if the plan has no home shard, as with `--shard eu`. Each shard's point is
+ * found separately, so restored shards may disagree until `florinctl shard repair` admits them. A
+ * point below feature level 4 is refused.
+ *
+ * The plan is also refused if a default history may be the wrong one: that of a restore which was
+ * never opened (choice.h), or of a generation that --history passes over for another shard. In a
+ * directory of backups, a file that is no whole backup is skipped with a warning, and two backups
+ * of one shard are refused.
+ *
+ * Most functions that return int give 0, or -1 with the planner's fault. write_plan, conclude and
+ * the command itself return an exit code. */
 #include "cluster-config/ctl/archive/restore_plan.h"
 
 #include <errno.h>

@@ -5,10 +5,15 @@
  * upload does not hold up the copying of the log. The calling thread then only looks for new
  * shards.
  *
- * A failed job of --follow is reported at most once a minute, and never stops the other jobs. The
- * log is copied about every two seconds, so a disaster can lose that much, plus the time of an
+ * A job of --follow that keeps failing is reported once a minute, and never stops the other jobs.
+ * The log is copied about every two seconds, so a disaster can lose that much, plus the time of an
  * upload. While uploads lag, that interval grows to ten seconds, because fewer files let the
- * uploads catch up. */
+ * uploads catch up.
+ *
+ * If the cluster does not answer, --follow still starts the jobs of the shards that the directory
+ * has, because those shards may have uploads to finish. Without --follow, a failing job is retried
+ * for --timeout at most. The remaining shards are still archived, and the first failure gives the
+ * exit code. */
 #include "cluster-config/ctl/archive/run.h"
 
 #include <inttypes.h>

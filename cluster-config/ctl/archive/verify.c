@@ -8,7 +8,13 @@
  * A checksum cannot show that a log entry is missing, or that the entries lead to other books than
  * the cluster had. Only a replay can, so a verification takes at least as long as the replay of a
  * restore. The archive is only read. A check of the whole archive fails for any damaged file that
- * it reads, even if a later range can be restored. */
+ * it reads, even if a later range can be restored.
+ *
+ * The books are not verified at earlier points. A base backup that a replay has already passed is
+ * only unpacked, and is not compared with the replayed state. Shards are not compared with each
+ * other either, but a check of the whole archive fails if a shard of the deployment has no
+ * directory. In a partial download, the check fails at the first needed file that was not fetched,
+ * which says nothing about the archive itself. */
 #include "cluster-config/ctl/archive/verify.h"
 
 #include <stdlib.h>

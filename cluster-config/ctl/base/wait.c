@@ -1,3 +1,10 @@
+/* --wait alone lifts the default limit on idle time, so even a stalled job gets the whole time that
+ * the operator has given. With --max-idle as well, the limit that is reached first ends the wait.
+ *
+ * Only a rise of `done` within one stage counts as progress. A new stage does not, and neither does
+ * a sample of stage 0, so a wait for a job that reports nothing is a plain timeout. The estimate of
+ * the time left is only for display. Nothing here sleeps or stops the job: the caller polls, and
+ * decides what giving up means. */
 #include "cluster-config/ctl/base/wait.h"
 
 enum { RESTARTS_MAX = 3 };

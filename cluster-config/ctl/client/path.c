@@ -1,6 +1,6 @@
 /* An id may contain characters such as "/", "?" and "&". Unencoded, the player "a/balances" would
- * select another route, and the value "a&limit=1" would add a parameter. Every text from a user is
- * therefore percent-encoded.
+ * select another route, and the value "a&limit=1" would add a parameter. These functions therefore
+ * percent-encode each id, key and value. `before` and `after` are copied as they are.
  *
  * ctl_path_of checks an id before it builds the path, so that an overlong id is an error, and is
  * not cut to another id. The functions that append make no such check, and silently drop what does

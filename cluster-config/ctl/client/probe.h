@@ -18,7 +18,8 @@ int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char
 
 enum ctl_probe { PROBE_READY, PROBE_UNTRUSTED, PROBE_FAILED };
 
-/* The node that answered a probe. A field is 0 if the response did not give it. */
+/* The node that answered a probe. A field is 0 unless the result is PROBE_READY and the response
+ * gave that field. */
 struct ctl_responder {
     json_int_t node, generation;
 };

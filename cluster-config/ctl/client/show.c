@@ -1,7 +1,7 @@
-/* Commands end through these functions, so that a script can treat them alike. A failed call prints
- * nothing here, and keeps its exit code. A list is printed only after its last page has arrived, so
- * a failure cannot leave a part of a list that looks complete. The price is that the whole list is
- * held in memory.
+/* Simple commands end through these functions, so that a script can treat them alike. A failed call
+ * prints nothing here, and keeps its exit code. ctl_show_pages prints a list only after its last
+ * page has arrived, so a failure cannot leave a part of a list that looks complete. The price is
+ * that the whole list is held in memory.
  *
  * --json prints the whole response, whereas a table has only the chosen columns. */
 #include "cluster-config/ctl/client/show.h"

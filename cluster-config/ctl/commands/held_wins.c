@@ -3,7 +3,11 @@
  * settle in the win's currency counts.
  *
  * The column only warns, and staff decide whether the two are the same money. If a node refuses a
- * lookup, the list is still printed, with a message that the settle is unknown. */
+ * lookup, the list is still printed, with a message that the settle is unknown. If no node answers
+ * a lookup, the command fails and prints no list.
+ *
+ * Nothing is looked up for a row that is itself a settle, or for a win that has already replaced a
+ * settle. `held-win list --json` prints the API's response, and so shows no settles. */
 #include "cluster-config/ctl/commands/held_wins.h"
 
 #include "cluster-config/ctl/client/path.h"

@@ -5,7 +5,12 @@
  * A list prints one page, of 100 rows unless --limit is given. A node examines only so many rows
  * for one request, so a filter can give an empty response although matches follow. The command
  * therefore asks again until its page is full or the list ends. The option that gives the next page
- * goes to stderr, so that stdout has only the table. */
+ * goes to stderr, so that stdout has only the table.
+ *
+ * `search`, `round show` and `transaction show` send only one request. --format csv, where a
+ * command has it, prints all rows and not one page. A page that took several requests is no
+ * snapshot of one moment. With --stale a node answers from its own state, even without a majority,
+ * so recent transactions may be missing. */
 #include "cluster-config/ctl/commands/lookup.h"
 
 #include "cluster-config/ctl/client/path.h"

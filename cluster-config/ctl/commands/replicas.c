@@ -7,10 +7,13 @@
  *
  * A member computes the digests from its last checkpoint and the log, so it cannot answer once a
  * checkpoint has passed the index. All members are therefore asked at once, each from its own
- * thread, and the comparison starts again after a 503.
+ * thread, and the comparison starts again after a 503, for three attempts in all.
  *
  * The comparison changes nothing. It fails unless every member answers, because a member that is
- * left out could be the one that differs. */
+ * left out could be the one that differs.
+ *
+ * A digest shows which table differs, but not which row. Nor does agreement show that the members
+ * are right: a fault that all of them share goes unnoticed. */
 #include "cluster-config/ctl/commands/replicas.h"
 
 #include <pthread.h>

@@ -8,7 +8,10 @@
  *   clients would be cut off.
  * - A host in an unfinished restore may still have the old ledger, or only a part of the new
  *   one.
- * - A restore of only some of the archive's shards would leave the other shards' players out. */
+ * - A restore of only some of the archive's shards would leave the other shards' players out.
+ *
+ * A host that did not answer has no facts, and so passes these checks. The caller decides whether
+ * its playbook may go on without that host. */
 #include "cluster-config/ctl/deployment/host.h"
 
 #include <string.h>

@@ -16,7 +16,16 @@
  * Raft trusts a node to remember its votes and its log. An empty disk under a used node id breaks
  * that trust, and a second founding would begin a second ledger. So an empty disk or a silent shard
  * leads to a refusal wherever it could be taken for a new one. The playbooks only gather facts and
- * carry out the plan, so that these decisions can be tested without hosts. */
+ * carry out the plan, so that these decisions can be tested without hosts.
+ *
+ * A refusal for one shard empties the plan of every shard. Install and upgrade refuse while a
+ * member is down or damaged, except that upgrade skips a standby that is down. Replace refuses
+ * while the lost node is still connected. Renew needs no leader, because an expired certificate may
+ * be why there is none.
+ *
+ * A new shard needs all its hosts to answer, and three or five of them at the voting site. Its
+ * other hosts join as standbys, as does any host that install adds later. An archiver that is
+ * configured but disabled stays disabled, because a failover disables it on purpose. */
 #include "cluster-config/ctl/deployment/plan.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 /* Decides what a playbook of the collection florin.cluster may do.
  *
- * Guarantees: a node id is formatted at most once; a cluster is founded only while none of its
- * nodes has ever run; a node is started only if a playbook formatted it and has not finished with
- * it; only `replace` changes a role. A plan with a refusal has no steps.
+ * Guarantees: a node id that may have run is never formatted again; a cluster is founded only while
+ * none of its nodes has ever run; a node is started only if a playbook formatted it and has not
+ * finished with it; only `replace` changes a role. A plan with a refusal has no steps.
  *
  * The facts, which the collection's modules gather:
  *

@@ -1,3 +1,22 @@
+/* A restore must not leave two ledgers running, and must not drop transactions that the operator
+ * has not given up. restore.h has the guarantees. These are their conditions:
+ *
+ * A fence is the operator's word, and is not tested. A host that is fenced and unread is taken to
+ * be stopped, and any later transactions on its disk go unnoticed.
+ *
+ * Without florin_restore_time, the restore is refused if a host's stopped node or its local archive
+ * may be ahead of the remote. A node whose ledger time cannot be read counts as ahead. With
+ * florin_restore_time, the operator gives up what the old nodes had when the restore began, but not
+ * what they have booked since.
+ *
+ * If the hosts know a generation from an earlier restore or failover, a new restore needs that
+ * generation in florin_restore_over. A repeat with the same options needs none, and a repeat of a
+ * finished restore restores nothing. A repeat that plans another point gets a new generation,
+ * because one generation must never name two ledgers.
+ *
+ * Each shard's voters are the first five hosts that answer at the chosen site, or else the first
+ * three. Hosts for reports do not count. The voters get ids above any that the hosts and the
+ * workstation know. */
 #include "cluster-config/ctl/deployment/restore.h"
 
 #include <string.h>

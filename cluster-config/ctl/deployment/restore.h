@@ -2,8 +2,9 @@
  * steps. The playbook reads every host, and asks here, before each step that takes long.
  *
  * Guarantees:
- * - Nothing is planned while an old node runs, or an old host is unread and not fenced. The secrets
- *   remember every old host until the restore has finished.
+ * - Nothing is planned while an old node runs, or an old host is unread and not fenced. An old
+ *   address that does not answer needs no fence of its own. The secrets remember every old host
+ *   until the restore has finished.
  * - No old data is set aside until every voter has staged the same point, and the remote has stayed
  *   as it was when that point was planned.
  * - A record on the hosts never replaces a check. It only keeps a repeat from needing

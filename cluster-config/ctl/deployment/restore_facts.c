@@ -1,3 +1,10 @@
+/* Reading never fails and validates nothing: a fact that is missing or has another type becomes
+ * false, 0 or "". restore.c decides what such a gap means. An empty point, listing or set of voters
+ * becomes NULL, because the playbook passes an empty object for what it has not found out yet.
+ *
+ * Two facts lean to the safe side. A host runs a node if any of three sources says so: its service,
+ * its data directory or its ports. A host has a log unless its facts deny that, so a node that
+ * cannot be inspected is not taken for an empty one. */
 #include "cluster-config/ctl/deployment/restore_facts.h"
 
 #include <stdlib.h>

@@ -2,11 +2,13 @@
  *
  * The test books real transactions. A temporary player gets test money by a correction, and at the
  * end a second correction takes back whatever is left, and the account is closed. A player that
- * --player names gets no correction and stays open.
+ * --player names gets no correction and stays open, and needs 5 units of the currency, such as 5
+ * EUR, for a provider's test.
  *
  * The ledger deletes nothing, so the test's entries and the closed account remain. A temporary
  * player keeps those entries out of real players' histories. If the clean-up fails, the error names
- * the account that is still open. */
+ * the account that is still open. A run that is killed does not clean up, and leaves its temporary
+ * player open, with the test money. */
 #include "cluster-config/ctl/dialect_test/player.h"
 
 #include "cluster-config/ctl/cli/command.h"

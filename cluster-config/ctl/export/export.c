@@ -4,7 +4,12 @@
  * Each shard's entries are written in order and without a gap, and only after their hash chain has
  * been verified (feed.c). The entries of different shards have no common order. A file appears only
  * when it is complete, so that a failed export cannot pass for a shorter ledger. Standard output is
- * written page by page, so its reader must check the exit code. */
+ * written page by page, so its reader must check the exit code.
+ *
+ * The chain shows that the entries belong together. It does not show that the balances are right,
+ * which is the job of `florinctl verify`. In CSV, text that a spreadsheet would take for a formula
+ * gets a leading apostrophe (csv_cell.h), whereas JSON Lines has the text as stored. The columns of
+ * --details are opt-in, because programs load the other columns by position. */
 #include "cluster-config/ctl/export/export.h"
 
 #include <errno.h>

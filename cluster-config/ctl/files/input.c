@@ -4,7 +4,11 @@
  *
  * A workbook is recognized by its first bytes, so a wrong extension or a pipe makes no difference.
  * Its conversion fixes the encoding and the separator, so --encoding and --separator are ignored
- * for a workbook. */
+ * for a workbook.
+ *
+ * A pipe's copy and a workbook's sheet are unnamed temporary files (scratch.h), so they need disk
+ * space, and disappear with the process. A regular CSV file is read in place, and must not change
+ * between the passes. */
 #include "cluster-config/ctl/files/input.h"
 
 #include <errno.h>

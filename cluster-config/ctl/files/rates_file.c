@@ -8,7 +8,13 @@
  *
  * An inverted or misscaled rate is still a plausible number, and would falsify every report that
  * converts with it. That is why a doubt is an error. The reader sends nothing, so the caller can
- * refuse the whole file before any rate is stored. */
+ * refuse the whole file before any rate is stored.
+ *
+ * The base is EUR unless the file or --base names another. Rates are rounded half up. If that would
+ * leave fewer than five digits, the pair is swapped: 0.0000012345 BTC for a krona is kept as about
+ * 810,044.55 kronor for a bitcoin. A cell that is empty, or has ".", NA, ND or NaN, gives no rate
+ * and no error. The reader never compares a rate with the stored rates, so a file that is inverted
+ * throughout, and shows no sign of that, passes. */
 #include "cluster-config/ctl/files/rates_file.h"
 
 #include <strings.h>

@@ -1,12 +1,14 @@
 /* A set of weights cannot be changed once it is created, so the reader refuses a file that it could
  * misread:
- * - The weight 1 may mean 1% or 100%. If the weights without a percent sign are only 0 and 1, the
- *   file needs --unit.
+ * - The weight 1 may mean 1% or 100%. If the weights without a percent sign include a 1 and nothing
+ *   higher, the file needs --unit.
  * - The columns provider, game and percent must all exist. An empty game means all of the
  *   provider's games, so a missing column would turn each game's rule into its provider's.
  * - A weight such as 12.5% is an error, and is not rounded.
  *
- * After an error, `rules` may have some of the file's rules, and must not be sent. */
+ * The reader checks only the form of the ids. It does not ask whether a provider or game exists,
+ * and does not look for repeated rules. After an error, `rules` may have some of the file's rules,
+ * and must not be sent. */
 #include "cluster-config/ctl/files/weights_file.h"
 
 #include "cluster-config/ctl/files/input.h"

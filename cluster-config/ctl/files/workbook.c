@@ -2,8 +2,10 @@
  * A library in a child process does the parsing, so a workbook that crashes the parser ends only
  * that process. The script is embedded in florinctl, so the two always have the same version.
  *
- * A cell can display 000123 and store 123, and the two would be different players. The
- * conversion therefore lists such cells separately, for the caller to judge. */
+ * A cell can display 000123 and store 123, and the two would be different players. The CSV has the
+ * id as displayed, and the conversion also lists such cells separately. Only the import of players
+ * reads that list. An amount is the stored value, whatever the cell displays. Hidden rows are
+ * converted too, and no formula is calculated. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/ctl/files/workbook.h"
 

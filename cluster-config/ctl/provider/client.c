@@ -4,7 +4,8 @@
  * No response, a 429 and a 5xx all leave the outcome unknown. Such a call is repeated under the
  * same id, so a correct wallet books it once. Each attempt is signed anew, so that a long wait does
  * not outlast the signature's time. A result that is still PROVIDER_UNKNOWN at the timeout may have
- * been booked. */
+ * been booked. The timeout is checked between attempts, and also limits each attempt, so
+ * provider_send can take about twice --timeout. */
 #include "cluster-config/ctl/provider/client.h"
 
 #include <assert.h>

@@ -3,7 +3,9 @@
  *
  * signer_open refuses a credential of the wrong form, so that the operator learns of it before any
  * call is sent. A corrupt signature keeps its length and alphabet. A test with such a signature
- * thus shows that the wallet compares signatures, and not only that it can parse them. */
+ * thus shows that the wallet compares signatures, and not only that it can parse them. The
+ * exception is a protocol that sends the secret itself. It gets a fixed wrong text, because a near
+ * miss would reveal the secret to anything that logs failed requests. */
 #include "cluster-config/ctl/provider/signer.h"
 
 #include <openssl/hmac.h>

@@ -4,7 +4,11 @@
  * - position.json is replaced whole, so that a crash leaves either the old or the new position.
  *   After the old one, some events are delivered again.
  * - A damaged position.json is an error, and never a fresh start. Only the operator knows which
- *   event arrived last. */
+ *   event arrived last.
+ *
+ * A missing position.json does count as a fresh start, so the directory must be on a disk that
+ * lasts. The lock is an flock: on a file system that offers none, the publisher runs unlocked. The
+ * directory's name labels the metrics, and so must be a valid id. */
 #include "cluster-config/ctl/publish/state.h"
 
 #include <errno.h>

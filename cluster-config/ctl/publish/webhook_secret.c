@@ -4,8 +4,8 @@
  * id or time.
  *
  * With two secrets, each request has both signatures, so the receiver can switch at any moment
- * without losing an event. One malformed line makes the whole text invalid, so that a mistyped new
- * secret is noticed at once. */
+ * without losing an event. One malformed line makes the whole text invalid, so that a malformed new
+ * secret is not silently left out. A secret has 24 to 64 bytes. */
 #include "cluster-config/ctl/publish/webhook_secret.h"
 
 #include <sodium.h>

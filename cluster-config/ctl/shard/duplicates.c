@@ -1,11 +1,13 @@
 /* A duplicate or conflict means that money may have been booked twice, and only a comparison of the
  * shards can show it. `verify` therefore fails until each is resolved. The exception is a shard
  * that awaits its repair: `verify` then succeeds, and says that it has not looked for duplicates.
+ * Nor does `verify` look if --shard is given, or if a shard has failed its own verification.
  *
  * `shard merge` can be repeated after an interruption, and fails while any difference lacks a
  * decision. It leaves the player frozen, so that staff review the account first. `shard retract`
  * books its refund under an id that the node derives from the payment, so a repeat takes nothing
- * twice. */
+ * twice. That refund only corrects the ledger, and nothing must be refunded at the gateway. Only a
+ * gateway's payment can be retracted this way, and not a provider's grant. */
 #include "cluster-config/ctl/shard/duplicates.h"
 
 #include <ctype.h>

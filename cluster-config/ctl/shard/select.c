@@ -1,9 +1,14 @@
 /* Node ids repeat between shards, so a command such as `cluster remove 2` could reach the wrong
- * cluster. A command that changes a shard's nodes therefore never guesses its shard: it needs
- * --shard, and does not use the endpoints that are known to belong to other shards.
+ * cluster. In a sharded deployment, a command that changes a shard's nodes therefore needs --shard,
+ * and does not use the endpoints that are known to belong to other shards. An endpoint whose shard
+ * is unknown is kept, because it may be a new member's.
  *
  * A command that runs for each shard continues after a failure, so that one shard that is down
- * does not hide the state of the others. */
+ * does not hide the state of the others.
+ *
+ * Without --shard, the first endpoint that answers /healthz says whether the deployment is sharded.
+ * If none answers, the command runs as for an unsharded cluster. `verify` compares the shards with
+ * each other (duplicates.h) only without --shard, and only if every shard has passed. */
 #include "cluster-config/ctl/shard/select.h"
 
 #include "cluster-config/ctl/shard/duplicates.h"

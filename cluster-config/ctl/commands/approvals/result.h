@@ -9,8 +9,9 @@
 #include "cluster-config/ctl/client/client.h"
 
 /* Returns a new JSON string, or NULL if there is nothing to add to the request's own fields.
- * `approval` is a response of the API. For a pending approval without `effects`, the function asks
- * for a dry run, which succeeds only if the key may approve the request. */
+ * `approval` is a response of the API. For a pending void, release, settle, correction or bonus
+ * grant without `effects`, the function asks for a dry run, which succeeds only if the key may
+ * approve the request. */
 json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval);
 
 /* Warns the approver of a pending request in two cases: the casino has written off money for the

@@ -2,15 +2,19 @@
  * from another wallet. docs/reference/imports.md has the columns and the rules.
  *
  * Guarantees: if the file has an error, nothing is sent. An interrupted import can be repeated,
- * because the server applies each row at most once. The command therefore keeps no state between
- * runs.
+ * because the server books each opening balance and transaction at most once. The command therefore
+ * keeps no state between runs. A repeat needs a key of the same principal, and the same options for
+ * ids. It sets a block, limit or rule set again if staff have lifted that since.
  *
  *   1. Find the columns, and judge those that would not be read (player_file.c).
  *   2. Validate every row, and then the file as a whole (player_check.c, transaction_check.c). The
  *      rows go to a temporary file, the spool, so that memory does not grow with the file.
  *   3. Unless this is a dry run, send the spool in batches (spool.c). The ledger may still reject
  *      single rows, which does not stop the others.
- *   4. Print each currency's control totals, for comparison with the old wallet. */
+ *   4. Print each currency's control totals, for comparison with the old wallet.
+ *
+ * An import is not atomic: if a request fails, the earlier batches stay booked. A dry run does not
+ * predict every rejection, because only the real import compares all rows with the ledger. */
 #include "cluster-config/ctl/files/import/import.h"
 
 #include <inttypes.h>

@@ -3,7 +3,13 @@
  * A column that is left out can cost money or drop an exclusion. An unread column is therefore an
  * error if its name suggests such content, or if it casts doubt on which column has the id, the
  * currency or the unit. The operator resolves the error with --map or --ignore. Any other unread
- * column gets a note, or is an error under --strict. */
+ * column gets a note, or is an error under --strict.
+ *
+ * These checks go by names and by the look of the values, so only --strict catches every unread
+ * column. The fields segment, unit, time_zone and debt are read only with --map, because a column
+ * of that name may mean something else. Without --strict, --ignore does not hide a player file's
+ * main columns, such as the balance and the status. A time without an offset is in the zone of
+ * --tz, or else in UTC. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
 #include <inttypes.h>

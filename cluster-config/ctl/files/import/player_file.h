@@ -158,8 +158,8 @@ int player_file_id(struct player_file *f, int field, struct slice *out, struct f
 
 /* Fails if the ledger has the row's own id with its UUID in the other letter case, as after an
  * earlier import with another option. The row would otherwise be booked twice. `role` is "provider"
- * or "gateway" for a transaction, and NULL for a player. Call this once for a row, after
- * player_file_id. */
+ * or "gateway" for a transaction, and NULL for a player. Only the first 32 such ids of a file are
+ * looked up. Call this once for a row, after player_file_id. */
 int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
                            struct slice player, struct fault *fault);
 

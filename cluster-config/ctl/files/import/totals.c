@@ -1,3 +1,12 @@
+/* The check is a heuristic, and can err both ways. A real player whose balance happens to be within
+ * 1% of a sum may stop the import. A total passes as a player if it has a status, a segment or a
+ * rule set, or if it stands among the other rows and has no rare trait. The control totals that the
+ * import prints must therefore still be compared with the old wallet's.
+ *
+ * `--last-row player` turns the check off. `--last-row total` skips the last row of each currency
+ * that has the same label as the exact sums. It fails if the file has neither such a sum nor a
+ * known label, because rows may then be missing. Nothing is checked while the file has an invalid
+ * row, which stops the import anyway. */
 #include "cluster-config/ctl/files/import/totals.h"
 
 #include <inttypes.h>

@@ -6,7 +6,13 @@
  * - The id is not the one that was sent, or a spreadsheet has reformatted it. A retry of a win of
  *   25 would not find the row, and would pay the 25 again.
  * - A credit is still pending. The gateway's later report of a deposit of 100 would count as a
- *   retry, and the 100 would never be paid. */
+ *   retry, and the 100 would never be paid.
+ *
+ * A pending credit is recognized by English words in a column that is not imported, even an ignored
+ * one. A file without such a sign passes, so the operator must leave pending and rejected rows out.
+ * An unread column that may say how a transaction ended, such as `status` or `payout`, is an error
+ * until --ignore names it. --literal-ids turns off the checks of an id's form. Each row is judged
+ * alone here; transaction_check.c checks the links between rows. */
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
 #include <ctype.h>
