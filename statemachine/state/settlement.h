@@ -3,8 +3,8 @@
  *
  * A bet's row counts the applied, unreversed wins that name the bet. Under the policy `settlement:
  * once`, the rules use that count to give a bet only one result. The count is kept under every
- * policy, and the backfill adds the wins of level 1, so a provider can be switched to `once` at any
- * time.
+ * policy, and the backfill adds the wins of level 1, so an existing provider can be switched to
+ * `once`. The switch is rejected until that backfill is complete.
  *
  * From level 3 on, a win may arrive before its bet. TABLE_REFERENCE counts such early wins under
  * the provider, player, bet and currency, and the bet takes over that count when it arrives.

@@ -4,7 +4,8 @@
  * - An event waits until it is applied or staff dismiss it. A full queue refuses a new event,
  *   and never drops a waiting one, because the gateway will not send that one again.
  * - Numbers only rise, and an ended event leaves a byte that says how it ended. So a repeated
- *   dismissal succeeds again, and cannot end another event.
+ *   dismissal succeeds again. A restore is the exception: it gives the numbers of lost events out
+ *   again, and a dismissal names its event only by the number.
  * - The queue has a hash of each event's payment, so that a search for one payment's events
  *   skips the others without reading them.
  *

@@ -4,7 +4,11 @@
  *
  * A catalogue entry has the whole row and not the change, so applying an entry twice does no harm,
  * and a shard needs no rule to apply it. Only the home shard has the directory. On any other shard,
- * SHARD_NONE therefore means "not here", and does not prove that a player or id is new. */
+ * SHARD_NONE therefore means "not here", and does not prove that a player or id is new.
+ *
+ * state_adopt checks only that an entry leaves no gap. An entry that differs from the stored entry
+ * of its version replaces that entry and the row. So the sender must check that the home shard's
+ * log continues this shard's log (docs/internals/sharding.md#catalogue). */
 #include "statemachine/state/state_shard.h"
 
 #include "statemachine/state/state_dialect.h"

@@ -6,7 +6,11 @@
  * compares a row only with the previous row.
  *
  * For speed, the code reads and copies whole words and vectors, which may pass the end of the data.
- * Both kinds of buffer have BLOCK_SLACK spare bytes for that. */
+ * Both kinds of buffer have BLOCK_SLACK spare bytes for that.
+ *
+ * A block has no checksum of its own. The reader stays within its buffers whatever the bytes are,
+ * but a damaged block may expand to wrong rows without an error. The store therefore verifies the
+ * record's checksum first (lmdb/store_lmdb_rows.h). */
 #include "statemachine/store/block.h"
 
 #include <assert.h>

@@ -1,3 +1,10 @@
+/* Only reads of the store are kept. Each run reads the memtables afresh, so a kept result cannot
+ * hide a newer write. A slice ends only between two reads: it neither interrupts a slow read nor
+ * limits a query's CPU time.
+ *
+ * A query can lose its progress. All queries share the kept results, and all results are dropped
+ * once they exceed SLOW_READS_BYTES. A checkpoint also drops every kept seek in a table that it has
+ * written to. The query then waits for those reads again, but its answer is the same. */
 #include "statemachine/store/slow_reads.h"
 
 #include <assert.h>

@@ -5,7 +5,7 @@
  *    and the query unwinds as it does after any failed read.
  * 2. The result of each read that had to wait for the disk is kept here.
  * 3. The query later runs again from its start, on the state as it is then. It finds the kept
- *    results, so each run gets further.
+ *    results, and so gets further unless they have been dropped.
  *
  * A checkpoint drops the kept results that it may have changed. The last run is therefore an
  * ordinary query on one state, and gives the same answer as a query without slices.

@@ -6,7 +6,11 @@
  *
  * Replicas of different releases must accept the same commands, and old logs must still replay. So
  * a released row keeps its fields and its level. A new optional field goes under `since`, at a new
- * level, and a command needs that level only if it has the field. */
+ * level, and a command needs that level only if it has the field.
+ *
+ * A row does not always have the last word. A field's value or the payload can need a higher level
+ * than the row gives (command_level), and some fields make a command staff's traffic
+ * (command_traffic). A row without `traffic` has TRAFFIC_ADMIN, which a closed cluster accepts. */
 #include "statemachine/types/command_spec.h"
 
 #include "statemachine/types/bonus/free_rounds.h"

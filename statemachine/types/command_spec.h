@@ -32,7 +32,7 @@ enum charge_kind {
 /* Classifies a command for a restored cluster that is not open yet. While that cluster is closed,
  * TRAFFIC_SESSION and TRAFFIC_EXTERNAL must wait (reopening/phase.h). */
 enum traffic {
-    TRAFFIC_ADMIN,    /* moves no player's money, and lets nobody play */
+    TRAFFIC_ADMIN,    /* never waits; this includes a merge, although that moves money */
     TRAFFIC_SESSION,  /* lets a player play */
     TRAFFIC_STAFF,    /* money that staff may book while the cluster is closed */
     TRAFFIC_EXTERNAL, /* all other money */

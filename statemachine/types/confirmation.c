@@ -4,7 +4,11 @@
  * when, and why the ledger refused.
  *
  * An attempt is a doubt, and no proof of a payout. hold_may_be_paid in state/rows.h says when the
- * doubt still stands. */
+ * doubt still stands.
+ *
+ * A hold that someone has tried to confirm never expires. While the doubt stands, a cancellation
+ * needs `not_paid` and a reason, unless it comes from the only principal that has tried
+ * (rules/rules_hold.c). */
 #include "statemachine/types/confirmation.h"
 
 #include "statemachine/types/texts.h"

@@ -1,3 +1,10 @@
+/* The steps of a list are not a snapshot. Each step reads the state of its own moment, and the node
+ * keeps nothing between steps, so any node can continue a list. A row that is added on the part of
+ * the list that the cursor has passed is not listed.
+ *
+ * Steps are sent between nodes, which may run different releases. So the newer fields of an item
+ * are encoded only if they are set, and the query sets them only from the feature level at which
+ * every node can decode them. */
 #include "statemachine/types/list.h"
 
 #include "statemachine/types/texts.h"

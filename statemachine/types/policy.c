@@ -5,7 +5,13 @@
  *
  * A policy that selects no later rule is encoded as at level 1, so that older nodes can read it
  * during an upgrade. An unknown flag is an error, because a node that ignored a rule would decide
- * differently from the others. */
+ * differently from the others.
+ *
+ * Not every change is allowed (rules/rules_admin.c). ids_scope is fixed at creation, and shared_ids
+ * cannot be turned off, because either change could let a retry be booked again. A switch to
+ * `settlement: once` is rejected until the backfill is complete. rate_per_s applies to each key on
+ * each node, and not to the cluster. With shards, a change takes effect on each shard when that
+ * shard's catalogue receives it. */
 #include "statemachine/types/policy.h"
 
 #include "statemachine/types/texts.h"

@@ -3,7 +3,10 @@
  * later update of tzdata does not reach them until the zone is compiled into another command.
  *
  * The rules begin in 2020, and their number is limited so that they fit in a command. Offsets are
- * in whole minutes. */
+ * in whole minutes.
+ *
+ * A shard keeps one set of rules for each zone. So setting a zone again for one player renews the
+ * rules for all of that shard's players in the zone. */
 #include "statemachine/types/zone_rules.h"
 
 #include <stdio.h>

@@ -1,3 +1,11 @@
+/* These checks look only at the pages that a lookup or write touches. Damage elsewhere stays
+ * unnoticed until it is read or a scrub finds it (store_lmdb_scrub.c). The checks report damage,
+ * and repair none.
+ *
+ * Not every read needs them (store_lmdb_tree.c). A record of a sorted run is not checked for being
+ * current, because it never changes, so an old copy is as good. A pending run proves a key's
+ * absence by the ordinals of its records instead. A view of the store does not load the free list,
+ * so it cannot tell an old copy of a page from the current one (free_pages.h). */
 #include "statemachine/store/lmdb/store_lmdb_proof.h"
 
 #include "statemachine/store/changes.h"

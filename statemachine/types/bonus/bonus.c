@@ -1,3 +1,10 @@
+/* A bonus keeps the terms of its grant for good, because a win or rollback may need them long after
+ * the bonus has ended. The terms are also part of the grant's record, and so of the hash chain.
+ * Decoding therefore accepts only the bytes that encoding would write, and refuses an unknown flag.
+ *
+ * Terms with free spins need a max_conversion and a wagering above 0. The wins of the spins are not
+ * known at the grant, so the cap is the only bound on the cash that such a bonus pays. The checks
+ * here see only the terms: the rules check whether the weights and the provider exist. */
 #include "statemachine/types/bonus/bonus.h"
 
 #include "statemachine/types/texts.h"

@@ -18,7 +18,8 @@
  *   COMMAND_BONUS_END      a platform, player, original (the bonus's id), reason; forfeits it
  *   COMMAND_BONUS_EXPIRE   changes nothing itself. Every log entry that has a command first books
  *                          up to EXPIRIES_PER_ENTRY due expiries, so an idle leader submits this
- *                          command to create such an entry
+ *                          command to create such an entry. No expiry is booked while a restored
+ *                          cluster is not open
  *   COMMAND_WEIGHTS_CREATE see weights.h
  *
  * QUERY_BONUSES takes a player. With `id` it returns that bonus, or unknown_bonus. With `limit` it

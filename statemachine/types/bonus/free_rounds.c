@@ -1,3 +1,13 @@
+/* The rounds' bonus must have the rounds' provider and reference, so that their wins reach that
+ * bonus. The bonus must also outlast the rounds by FREE_ROUNDS_MARGIN_S, because a win that arrives
+ * after the bonus has expired gives the player nothing.
+ *
+ * Only a step to issued or cancelled can be proven. A proven step skips the compare-and-set, so a
+ * late confirmation still counts, unless the rounds are cancelled. The status says what Florin
+ * knows of its request, and not whether the rounds have been played or have expired.
+ *
+ * free_rounds_terms_equal tells a retry from a conflict. It compares what the caller has asked for,
+ * and leaves out the reference and the two flags that describe the provider's protocol. */
 #include "statemachine/types/bonus/free_rounds.h"
 
 #include "statemachine/types/texts.h"

@@ -1,3 +1,11 @@
+/* A gateway's events can arrive in any order, so a refund may be booked before the payment's hint
+ * shows that it was the release. The row therefore remembers the refunds that may still turn out to
+ * be the release.
+ *
+ * The row is bounded. With CAPTURE_REFUNDS_MAX notes, an earlier refund displaces the latest
+ * candidate, because a release is the payment's earliest refund. A refund that gets no note is
+ * decided as an ordinary refund. With CAPPED_REFUNDS_MAX capped refunds, a further one is rejected
+ * for staff to review. */
 #include "statemachine/types/dialect/capture.h"
 
 #include "statemachine/types/texts.h"

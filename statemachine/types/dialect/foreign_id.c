@@ -1,3 +1,10 @@
+/* A provider chooses its own ids, and cannot send a transaction again under another id, so an id
+ * that the ledger cannot store is mapped instead of refused. The hash covers the whole id, so two
+ * ids with the same first 48 bytes stay distinct. Those bytes are there only for people to read:
+ * the original id cannot be recovered from the result.
+ *
+ * A mapped id is itself a valid id, and maps to itself. A lookup can thus use either form, but an
+ * id and its mapped form name the same transaction. */
 #include "statemachine/types/dialect/foreign_id.h"
 
 #include <sodium.h>

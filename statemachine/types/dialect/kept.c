@@ -1,3 +1,11 @@
+/* A kept event has moved no money, although its gateway has had a success and will not send it
+ * again. The row therefore has the fields from which the API rebuilds the command. A second
+ * delivery of an event that is still waiting is recognized by kept_events_equal, and is not kept
+ * twice.
+ *
+ * Not every rejected event is kept (rules/dialect/kept.c). The gateway gets an error, and must
+ * retry, if the rejection is temporary or KEPT_MAX events are waiting. While a restored cluster
+ * reopens, only an event that lacks its transaction or needs a review is kept. */
 #include "statemachine/types/dialect/kept.h"
 
 #include "statemachine/types/texts.h"

@@ -5,8 +5,9 @@
  * such an event, it stores ("keeps") the event, and the gateway gets a success. An example is a
  * refund that arrives before its payment.
  *
- * The API submits a kept event again once the cause of its rejection has passed (api/shard/kept.h).
- * Events are idempotent, so the event counts once however often that happens.
+ * If the event lacked a transaction or a currency, the API submits it again once that exists
+ * (api/shard/kept.h). Events are idempotent, so the event counts once however often that happens.
+ * An event with any other cause waits for staff.
  *
  * COMMAND_KEPT_RETRIED reports the result of such an attempt. It has the event's number as `name`,
  * the event's `id`, and the u16 verdict as `payload`. A success ends the kept event, and a

@@ -1,3 +1,11 @@
+/* A payment that cannot be credited is still rejected if the ledger cannot express it, because its
+ * currency is unknown or its amount does not fit that currency's scale.
+ * rules/dialect/gateway_event.c says how each event is decided; this file checks only a command's
+ * form.
+ *
+ * An unallocated payment's status is derived from its amounts, and is not stored. So a refunded
+ * payment is open again once a failed refund has returned money to it. "Refunded" means only that
+ * nothing is left and no player has been assigned, which a chargeback causes too. */
 #include "statemachine/types/dialect/payment.h"
 
 #include "statemachine/types/texts.h"

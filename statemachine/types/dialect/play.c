@@ -1,3 +1,10 @@
+/* A step's amount stays text until the play is applied, because only the state machine knows the
+ * currency's scale. Only a win is rounded: in a currency with two places, a win of 1.239 pays 1.23,
+ * and its metadata keeps the exact amount. A bet of 1.239 is rejected (rules/dialect/play_step.c).
+ *
+ * A play must name its player and currency, with two exceptions in which the ledger knows them. A
+ * single rollback may omit the currency, which its original has. The payout of a grant is a single
+ * win, and may omit both. */
 #include "statemachine/types/dialect/play.h"
 
 #include "statemachine/base/split.h"

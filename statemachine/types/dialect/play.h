@@ -46,7 +46,7 @@ struct play_step {
      * known reference applies to that bet, whatever its target. */
     struct slice reference;
     /* Decimal text in whole units, of any precision. A rollback may omit it. A rollback that has an
-     * amount is rejected unless that is the amount of its original. */
+     * amount is rejected if its original has moved another amount, other than zero. */
     struct slice amount;
     struct slice metadata;
 };

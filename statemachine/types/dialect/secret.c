@@ -1,3 +1,11 @@
+/* Replicas may differ in their encryption keys, and must still decide alike. So the API decrypts
+ * and encrypts, and the state machine only exchanges bytes. It cannot check that `to` has the same
+ * secret as `from`. Comparing `from` keeps a re-encryption from undoing a rotation that came in
+ * between.
+ *
+ * Only a `required` secret has to decrypt. One that is not required counts as no fault if no key
+ * fits (api/monitor/secrets.c). A re-encryption changes only the current state, so earlier backups
+ * and the archive still need the old key. */
 #include "statemachine/types/dialect/secret.h"
 
 #include "statemachine/types/texts.h"

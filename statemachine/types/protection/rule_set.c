@@ -1,3 +1,11 @@
+/* Two sets of terms are combined field by field, so the terms that apply during a change may be
+ * those of neither set. The wait for looser terms is the cooling-off period that was in force
+ * before the change, and not the new set's. If a player moves from a set with 7 days to a set with
+ * 1 day, the stricter terms stay for 7 days. A further move to looser terms within those days
+ * starts the wait again (features/protection/rule_sets.c).
+ *
+ * The former terms end by ledger time, without any write. A rule must therefore use
+ * protection_terms_at, and not read `terms` directly. */
 #include "statemachine/types/protection/rule_set.h"
 
 #include <sys/param.h>

@@ -3,7 +3,11 @@
  * plain opening is refused while any entry is unresolved.
  *
  * An entry describes the latest attempt, for a person to read. It lacks the rest of the command, so
- * Florin cannot retry the transaction from it: the sender must send the transaction again. */
+ * Florin cannot retry the transaction from it: the sender must send the transaction again.
+ *
+ * An empty list does not prove that nothing is missing. A lost transaction that nobody has resent
+ * is not on it. Nor is a rejection that came while REJECTIONS_MAX entries were unresolved; that
+ * only sets `overflowed`, after which the opening must be forced. */
 #include "statemachine/types/reopening/rejection.h"
 
 #include "statemachine/types/texts.h"

@@ -4,7 +4,11 @@
  * (node/datadir/restored.h).
  *
  * Decoding refuses an unknown flag, so that a node cannot start while ignoring how it was asked to
- * start. Decoding also needs a `source`, so "not restored" has no encoding. */
+ * start. Decoding also needs a `source`, so "not restored" has no encoding.
+ *
+ * COMMAND_RESTORE needs feature level 3. A cluster that is restored at a lower level has only the
+ * node's file. And `closed` can only close a cluster: a state that was not open when it was backed
+ * up starts closed even without that flag. */
 #include "statemachine/types/reopening/restoration.h"
 
 enum { FLAG_CLOSED = 1, FLAG_DRILL = 2 };

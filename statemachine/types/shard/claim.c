@@ -1,3 +1,11 @@
+/* claim_of_command names the id that a command could take, and does not say that the id needs a
+ * claim. That depends on the gateway's policy and on the sender (state_claims_payment). Bets, wins,
+ * withdrawals and refunds claim nothing, and neither does a deposit's dry run.
+ *
+ * A claim books no money. It binds the id to a shard, whose ordinary rules then apply the command,
+ * replay it or report a conflict. So a claim whose command was lost does no harm to a retry. A page
+ * of claims counts only in its own epoch, because a sweep of an earlier epoch may have missed
+ * ids. */
 #include "statemachine/types/shard/claim.h"
 
 #include "statemachine/types/bonus/free_rounds.h"

@@ -1,3 +1,11 @@
+/* Only a payment that has money left and was never assigned can be handed over. The reservation is
+ * refused, and nothing is frozen, if the payment has more than HANDOVER_ENTRIES_MAX entries or does
+ * not fit in a command.
+ *
+ * The holder commits before the old shard, because only a reserved handover is resumed. In the
+ * other order, a crash between the two commits would leave the money on neither shard. In this
+ * order, a payment of 50 is for a while in house:unallocated on both shards, but the old shard's 50
+ * is frozen. It stays frozen for as long as the holder is down or rejects the commit. */
 #include "statemachine/types/shard/handover.h"
 
 #include "statemachine/types/texts.h"

@@ -1,3 +1,10 @@
+/* A standing decides only between two matches of the same kind (enum owner_match), and only if they
+ * belong to copies of one player, or one of them is retracted or retired (api/shard/directory.c).
+ * If two different players each have a deposit of 100 under one id, neither wins: a request without
+ * `player` gets shard_conflict.
+ *
+ * Reading a holding changes nothing. Both deposits stay credited until staff retract one, and
+ * api/v1/shards/conflicts.c lists such ids. */
 #include "statemachine/types/shard/holding.h"
 
 #include "statemachine/types/texts.h"

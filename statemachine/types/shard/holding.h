@@ -13,8 +13,8 @@
  * the credits. */
 #define RETRACTION_SUFFIX "duplicate"
 
-/* In ascending order. Of two copies of a transaction, a request means the copy with the higher
- * standing. For strays, see merge.h. */
+/* In ascending order. Where a standing decides between two copies of a transaction, a request means
+ * the copy with the higher standing. For strays, see merge.h. */
 enum standing {
     STANDING_RETIRED, /* it belongs to a stray that has been merged */
     /* A payment that was retracted or replaced, or a grant that was cancelled or whose win was

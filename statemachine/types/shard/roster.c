@@ -1,3 +1,9 @@
+/* An entry is a node's last report, and no sign of life or of membership. A node that is down keeps
+ * the URLs and keys that it last reported. The roster has only the ids of secret box keys, and
+ * never a key.
+ *
+ * All entries share one row, so the compare-and-set keeps a node with a stale roster from undoing
+ * another node's change. A full roster forgets its oldest former member (api/monitor/roster.c). */
 #include "statemachine/types/shard/roster.h"
 
 #include "statemachine/types/texts.h"

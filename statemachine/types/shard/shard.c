@@ -3,8 +3,12 @@
  * shard alone changes that data. Another shard's copy of the map or the catalogue can be behind, so
  * the rules check again that a command has reached the right shard (rules/shard/rules_shard.h).
  *
- * The directory stores a shard's number, so a map never loses a shard. A catalogue entry's row is
- * passed on as bytes, and only a shard map inside an entry is validated here. */
+ * The directory stores a shard's number, so no update of the map may remove a shard. A restore of
+ * the home shard can still take the map, the catalogue and the directory back to an earlier state,
+ * and a repair must then make the shards agree (docs/internals/sharding.md#restores).
+ *
+ * A catalogue entry's row is passed on as bytes, and only a shard map inside an entry is validated
+ * here. */
 #include "statemachine/types/shard/shard.h"
 
 #include <sodium.h>

@@ -1,3 +1,11 @@
+/* A pending approval does not reserve its operation's id. The operation is decided against the
+ * state at the time of the approval, so it can still fail, or be superseded. Every status but
+ * pending is final, so the operation is applied at most once.
+ *
+ * An approval can expire before APPROVAL_TTL_MS has passed. A restore expires every pending
+ * approval, because it may have been paid or rejected in the entries that were lost. A clock reset
+ * leaves each approval at most APPROVAL_TTL_MS from the new time. Beyond PENDING_MAX or
+ * PENDING_PER_PRINCIPAL_MAX, a further operation is rejected instead of stored. */
 #include "statemachine/types/staff/approval.h"
 
 #include <inttypes.h>

@@ -4,7 +4,11 @@
  * right which was added on only one side must be granted again.
  *
  * All other bytes of *row stay as they are, including its secret and whether the key is
- * disabled. */
+ * disabled.
+ *
+ * The repair does not narrow a row by a form that the winning shard's catalogue log has seen,
+ * because that shard has replaced the form knowingly. A right that was added in such a change
+ * stays. */
 #include "statemachine/types/staff/key_row.h"
 
 #include "statemachine/types/staff/rights.h"

@@ -3,7 +3,8 @@
  * still be shown to have happened.
  *
  * An erasure changes only the current state. Earlier backups and the archive keep the text, and a
- * restore to an earlier point brings it back. */
+ * restore to an earlier point brings it back. The Raft log keeps the text too, for as long as it
+ * has the command that added the note. */
 #include "statemachine/types/staff/note.h"
 
 #include "statemachine/base/utf8.h"

@@ -1,3 +1,13 @@
+/* A saved reconciliation is a record of one comparison. It is not updated when the ledger changes,
+ * and the state machine does not check its differences against the ledger. The statement itself is
+ * not stored. Saving under a used id is a replay if the digest of the statement and its options is
+ * the same, and is otherwise rejected.
+ *
+ * Resolving a difference moves no money. It stores who resolved the difference, when and why, and
+ * cannot be changed or undone. One command resolves all of its differences or none.
+ *
+ * A save with other differences takes over an id that is only staged, and the earlier save then
+ * fails with VERDICT_SAVE_INTERRUPTED. */
 #include "statemachine/types/staff/reconciliation.h"
 
 #include "statemachine/types/texts.h"
