@@ -1,3 +1,12 @@
+/* A preview reserves nothing, so the real request can have another result if a command comes in
+ * between. max_write_off closes that gap for write-offs, because its check and the booking are one
+ * command. The limit applies to each currency separately. An approval does not store the limit,
+ * because the approver gives a limit of their own. The retry of a request that already awaits
+ * approval is never refused by the limit, so that the sender learns that the request still waits.
+ *
+ * If the request would need approval, the preview says so, and shows what the approval would do.
+ * During a reopening, a preview shows the cause of a rejection instead of `deferred`. Only the
+ * commands with `has_preview` come here, and only from level 8. */
 #include "statemachine/preview.h"
 
 #include "statemachine/features/approval/approval.h"

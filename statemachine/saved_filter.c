@@ -1,3 +1,8 @@
+/* The copy's header names a checkpoint by its chain head, and by a fingerprint of its list of id
+ * hashes. The store must have both. The filter's lines are copied while the main loop goes on
+ * adding ids. That is safe, because every id of the checkpoint was in the filter before the copying
+ * began, and an extra bit only costs a lookup. For the same reason, a copy that turns out to be
+ * damaged halfway does no harm with the lines that were already merged. */
 #include "statemachine/saved_filter.h"
 
 #include <sys/param.h>

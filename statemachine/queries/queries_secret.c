@@ -1,5 +1,7 @@
-/* Lists every stored secret as ciphertext, so that a node can check that it has the keys to decrypt
- * them, and can find those that need encrypting anew. Nothing is decrypted here.
+/* Lists the stored secrets of keys, or those of dialects, as ciphertext, so that a node can check
+ * that it has the keys to decrypt them, and can find those that need encrypting anew. Nothing is
+ * decrypted here. A disabled key's secret and a dialect's previous secret are listed as not
+ * `required`. A dialect's value may be a public key, which is not encrypted.
  *
  * A page covers at most 256 owners, because queries run on the main loop, and has all secrets of
  * each of them. An owner without a secret still gets an item, with an empty value. So a page is

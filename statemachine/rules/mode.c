@@ -1,5 +1,15 @@
 /* The answers to the questions of mode.h that several modes share. Where only one mode has a
- * special answer, that mode's feature defines the function. */
+ * special answer, that mode's feature defines the function.
+ *
+ * A resent command still meets the checks that can be repeated, and during a reopening no rejection
+ * is recorded, so its id stays free. An adopted or rebooked command is exempt from policies,
+ * statuses, sessions and limits. Its rejection is recorded only if the other shard had recorded the
+ * same one.
+ *
+ * A waiver of a win's bet covers only what the order of arrival can explain. A resent win whose
+ * named bet is missing is still rejected, as is one for a closed round. A resent record that needed
+ * a waiver is listed for staff. From level 4, so is any record of a reopening that meets a bonus,
+ * because the lost order of the transactions decided how their money was split. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"

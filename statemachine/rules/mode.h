@@ -5,8 +5,9 @@
  * acted on, so some checks cannot or must not be repeated. For example, a bet that is resent after
  * a restore must not fail because its session has ended since.
  *
- * A rule asks the mode the six questions below, and never tests why the command is special.
- * Restores and merges thus stay out of the rules. Loop thread. */
+ * A rule asks the mode the six questions below, so that restores and merges mostly stay out of the
+ * rules. A few rules, such as those of holds and settles, also test for a reopening or a mode
+ * directly. Loop thread. */
 #ifndef FLORIN_MODE_H
 #define FLORIN_MODE_H
 

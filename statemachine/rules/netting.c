@@ -1,3 +1,11 @@
+/* Netting has limits. Each currency is netted by itself, and separate requests are not netted at
+ * all. The steps are still booked in their order, so under `clamp` that order decides which step
+ * bears the write-off. Only a reversal borrows: a bet must be covered when its turn comes.
+ * docs/reference/money-laws.md lists the cases that depend on order.
+ *
+ * From level 8, a new win is held for review if it corrects a win that staff have voided, so that a
+ * provider's correction does not undo the void. Held credits count in the net, and new wins are
+ * linked to old wins, only from level 7. */
 #include "statemachine/rules/netting.h"
 
 #include <assert.h>

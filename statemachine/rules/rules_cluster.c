@@ -5,7 +5,11 @@
  * An upgrade notes the first seq of levels 3 and 4, because the rules must still tell older records
  * from newer ones. It indexes only a bounded part of the old data (state/backfill.h). A clock reset
  * needs the leader's clock to agree with the time in the command, so that a leader with a wrong
- * clock cannot set ledger time back. */
+ * clock cannot set ledger time back.
+ *
+ * An upgrade cannot be undone. The rule does not check that every node knows the new level, so the
+ * sender must. The other two rules of the header, rules_roster and rules_reencrypt, are defined in
+ * other files. */
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/rules/hooks.h"
 #include "statemachine/rules/legacy/legacy.h"

@@ -1,3 +1,8 @@
+/* A lifecycle describes the present, so it can go back: a settled bet is open again if its only win
+ * is rolled back. "Settled" does not mean that a win was paid. A bet also counts as settled once
+ * its round is closed, once any win has answered the round's waiting bets, or once the round has
+ * begun a later leg. A bet without a round stays open until a win names it or it is reversed. An
+ * open round without a waiting bet counts as settled too. */
 #include "statemachine/state/lifecycle.h"
 
 enum lifecycle lifecycle_of_round(const struct round *round)

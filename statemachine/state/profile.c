@@ -4,7 +4,10 @@
  * A self-exclusion must end all of a player's sessions, however many there are, so that is done by
  * an epoch and rewrites no session. A session's stored row may therefore look open although it has
  * ended, and must be read through state_session. The visits remember at most 32 live sessions for
- * one player and provider. A bet in an older session must name that session. */
+ * one player and provider. A bet in an older session must name that session.
+ *
+ * Erasing metadata only replaces its row. Earlier backups and the archive keep their copies, and
+ * the store keeps the old row until a compaction has rewritten it. */
 #include "statemachine/state/profile.h"
 
 #include <stdio.h>

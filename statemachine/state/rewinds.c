@@ -1,3 +1,7 @@
+/* Each reset is applied in turn, because the time that a deadline had left depends on the clock at
+ * that reset. The list is never shortened, because a row may keep an old stamp for ever. That sets
+ * it apart from s->resets, which has only the latest resets, and serves the times of records. Code
+ * that reads a stored deadline without the row's getter sees the time by the wrong clock. */
 #include "statemachine/state/rewinds.h"
 
 #include <assert.h>

@@ -4,7 +4,12 @@
  * A payment's latest handover stays on the shard that it has left, so that a later event, such
  * as a refund, can be sent on to the shard that has the payment now. The ids of the payment's
  * records say which entries must travel with it. The new shard keeps those entries, so that it
- * recognizes the repeat of an event that the old shard has booked. */
+ * recognizes the repeat of an event that the old shard has booked.
+ *
+ * Each change of a handover's state adds the payment to the list again, so a payment can stand at
+ * several positions, and each of them gives the latest state. A payment with more than
+ * HANDOVER_ENTRIES_MAX records cannot be handed over, because a handover must fit in one command.
+ */
 #include "statemachine/state/state_handover.h"
 
 #include "statemachine/state/state_private.h"

@@ -7,7 +7,10 @@
  *   takes each part from where it went.
  *
  * The queue lets every replica find the due bonuses in the same order without a scan. Its reader
- * must check that a due bonus is still active. */
+ * must check that a due bonus is still active.
+ *
+ * No row is ever removed, so a player's bonus id stays taken for good. A share's bonus part is
+ * rounded down, so a fraction of a minor unit goes to cash. */
 #include "statemachine/features/bonus/state_bonus.h"
 
 #include "statemachine/state/state_private.h"

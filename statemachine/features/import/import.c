@@ -5,7 +5,15 @@
  *
  * A wallet with an active bonus or an earlier settle takes no imported transaction, because those
  * were decided on a history without it. An import that succeeds cannot be removed, and the ledger
- * cannot check its amount. */
+ * cannot check its amount.
+ *
+ * A gateway's transactions can be imported only if the gateway has `shared_ids`. A bet or win is
+ * rejected if its round is voided, and so is any transaction whose id has a tombstone. The player's
+ * status, sessions and limits are not checked, because the transaction has already happened.
+ *
+ * An imported transaction adds no usage of limits; only rules_import_usage does. Undoing the
+ * transaction later frees usage only in a period that contained the transaction's time, and already
+ * had usage when the transaction was imported. Usage must therefore be imported first. */
 #include "statemachine/features/import/import.h"
 
 #include <sys/param.h>

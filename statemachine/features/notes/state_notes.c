@@ -3,7 +3,11 @@
  * so a retry of the request finds the erased note, and does not bring the text back.
  *
  * A player's notes are numbered without gaps, so a page of them needs no scan. The notebook has the
- * time of the latest check, so that finding that time reads no note. */
+ * time of the latest check, so that finding that time reads no note.
+ *
+ * Erasure does not reach older copies. Earlier backups and the archive keep the text, and a node's
+ * disk keeps it until the log and the store reuse the space. A restore to a point before the
+ * erasure brings the text back. */
 #include "statemachine/features/notes/state_notes.h"
 
 #include "statemachine/state/state_private.h"

@@ -1,9 +1,9 @@
 /* Stores and reads exchange rates (types/rate.h), which only reports use. TABLE_RATE has each rate
  * under its rate_key.
  *
- * A pair of currencies has one rate a day: setting a rate removes that day's rate in the other
- * direction, so that the two cannot disagree. The store cannot delete, so a removed rate is an
- * empty row. The audit event lists each rate that has changed, with its former value. Loop
+ * From level 6, a pair of currencies has one rate a day: setting a rate removes that day's rate in
+ * the other direction, so that the two cannot disagree. The store cannot delete, so a removed rate
+ * is an empty row. The audit event lists each rate that has changed, with its former value. Loop
  * thread. */
 #ifndef FLORIN_FEATURES_RATES_H
 #define FLORIN_FEATURES_RATES_H

@@ -4,7 +4,11 @@
  * staged first, and only state_publish_reconciliation writes the summary and the number by which
  * lists find it. Each difference has its own row, so that resolving one difference rewrites no
  * other. The count of bytes stored today reads as zero on any other UTC day, so no command has
- * to reset it. */
+ * to reset it.
+ *
+ * No row is ever removed, so a saved reconciliation stays in the store for good, and so do the
+ * staged rows of an abandoned save. state_reconciliation also finds a reconciliation that is only
+ * staged, so a reader must check that the save has finished. */
 #include "statemachine/features/reconciliation/state_reconciliation.h"
 
 #include "statemachine/state/state_private.h"

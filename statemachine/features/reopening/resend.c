@@ -1,3 +1,13 @@
+/* Not every rejection is deferred. A verdict that no other resent transaction could change, such as
+ * idempotency_conflict or bad_amount, reaches the caller unchanged and is not listed. So does the
+ * verdict of a dry run, or of a command that has `never_deferred`. A closed cluster lists a command
+ * too, but answers cluster_closed.
+ *
+ * A deferred command stays off the list in three cases: the command books nothing; the list is full
+ * (state_reopening.c); or the command has reached this shard only by chance, because no shard has
+ * the transaction or grant that it names. An unlisted command gets no waiver. Florin never retries
+ * a listed transaction itself, and cannot list one that nobody resends, so an empty list does not
+ * prove that the lost tail is complete. */
 #include "statemachine/features/reopening/resend.h"
 
 #include "statemachine/features/reopening/state_reopening.h"

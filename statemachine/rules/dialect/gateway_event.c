@@ -17,7 +17,15 @@
  * 2. replace.c undoes what staff have booked wrongly under the event's id.
  * 3. partial_capture.c and refund_cap.c keep refunds from taking more than was paid.
  * 4. outcome.c makes the gateway's outcome of a dispute count over a reversal on /v1.
- * 5. amend.c corrects the amount that a platform has reported. */
+ * 5. amend.c corrects the amount that a platform has reported.
+ *
+ * Not every failed deposit becomes unallocated. One with an unknown currency or a bad amount is
+ * rejected without a record. During a reopening, a rejected deposit waits for a waiver, because the
+ * payment was probably credited before the restore.
+ *
+ * A later event of an unallocated payment gets handed_over while the payment is moving to another
+ * shard, or has moved there. An event of an assigned payment gets `merging` while a merge has
+ * suspended the player. A gateway whose ids are scoped by player cannot send events at all. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"

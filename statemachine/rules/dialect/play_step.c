@@ -1,11 +1,18 @@
 /* Turns one step of a play into a bet, win or rollback for the money rules.
  *
  * A provider's protocol cannot repeat a rejected transaction under a new id. So the checks in this
- * file leave no record when they reject, and the id stays free. A win that overtakes its bet is
- * rejected here, and is paid when the provider sends it again.
+ * file leave no record when they reject, and the id stays free. A win that overtakes the bet that
+ * it names is rejected here, and is paid when the provider sends it again.
  *
  * A step may have a reference, a second name for a bet. The first bet or rollback with a reference
- * binds it to a bet, and later steps with that reference concern that bet. */
+ * binds it to a bet, and later steps with that reference concern that bet. A second bet under that
+ * reference moves nothing, and is answered as a repeat of the first, whatever its amount.
+ *
+ * The money rules may still record a rejection of their own, such as insufficient_funds. Only a new
+ * bet has its token checked, so a win, a rollback or a retry does not fail because a token was
+ * replaced. A win with more decimal places than its currency is rounded down, and keeps the exact
+ * amount in its metadata: 1.239 EUR pays 1.23. A bet with such an amount is rejected. A rollback
+ * that states an amount must state that of its original. */
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/book.h"
 

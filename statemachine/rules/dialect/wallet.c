@@ -3,7 +3,8 @@
  *
  * A token of another player or provider is reported like a token that was never issued, so a
  * provider learns nothing about the sessions of others. A default currency may be one of several
- * candidates, so a caller that must not guess has to check `unique`. */
+ * candidates, so a caller that must not guess has to check `unique`. A default may also be a
+ * currency that the provider's policy forbids. */
 #include "statemachine/rules/dialect/wallet.h"
 
 #include <assert.h>

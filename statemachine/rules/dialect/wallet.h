@@ -31,8 +31,8 @@ struct currency_choice {
     char storage[ID_MAX];
 };
 
-/* The currency for a request whose session has none: the provider's only one, else the first that
- * the player holds, or may hold, or that exists. */
+/* The currency for a request whose session has none: the provider's only one if the player may hold
+ * it, else the first that the player holds, or may hold, or that exists. */
 int wallet_default_currency(const struct state *s, const struct policy *policy,
                             const struct player *player, struct currency_choice *choice,
                             struct fault *fault);

@@ -6,7 +6,16 @@
  *   that create one player at once create that player on the same shard.
  * - Catalogue entries apply in order. An entry that would leave a gap is rejected, but the entries
  *   before it in the command stay applied.
- * - Only an empty cluster can join, because its own rows could clash with the catalogue. */
+ * - Only an empty cluster can join, because its own rows could clash with the catalogue.
+ *
+ * Only the home shard has the directory. Another shard rejects changes of the catalogue, and the
+ * creation of a player that does not name that shard, but cannot tell where a player that it lacks
+ * belongs. A change of the catalogue reaches the other shards only later, so they may briefly
+ * decide by the old row.
+ *
+ * A new epoch of the shard map publishes the whole catalogue again. If the epoch adds no shard, it
+ * is a repair, and ends all sign-on sessions, because a restored shard may have brought back
+ * sessions that had ended. */
 #include "statemachine/rules/shard/rules_shard.h"
 
 #include "statemachine/state/state_shard.h"

@@ -1,10 +1,14 @@
-/* A session is a key in the replicated state. So every node accepts it, a sign-out holds on every
- * node, and the ordinary checks of rights and allowances apply to it. The rules never see the
- * identity provider's token, and trust the API to have verified it.
+/* A session is a key in the replicated state. So every node accepts it, a sign-out holds on each
+ * node that has applied it, and the ordinary checks of rights and allowances apply to it. The rules
+ * never see the identity provider's token, and trust the API to have verified it.
  *
  * Neither a link nor a sign-on can take over another kind of key, or change a principal's role. A
  * link may replace only a disabled sign-on key. The new key keeps the time of the last sign-on, so
- * that linking again does not make an old sign-on valid again. */
+ * that linking again does not make an old sign-on valid again.
+ *
+ * A session ends when it expires, at a sign-out, and at the person's next sign-on. A restore or a
+ * repair of the shards ends all sessions. The rules hear nothing more from the identity provider,
+ * so disabling the person there does not end a running session. */
 #include "statemachine/rules/staff/rules_sign_on.h"
 
 #include "statemachine/store/scan.h"
