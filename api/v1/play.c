@@ -1,7 +1,13 @@
 /* A provider that sends from queues may deliver a win before its bet. /v1/wins can record that
  * rejection for good, but a play records no rejection of a win or rollback, so the same play
- * succeeds once the bet has arrived. Each step is idempotent by its own id. An error's `retry` says
- * whether the provider must send the play again, so a sidecar needs no table of Florin's errors.
+ * succeeds once the bet has arrived. Each step is idempotent by its own id.
+ *
+ * An error's `retry` says whether the provider must send the play again, so a sidecar needs no
+ * table of Florin's errors. Every play gets `retry` after a temporary failure, a 401 or a 403,
+ * because those say nothing about an earlier attempt. A play of only wins and rollbacks also gets
+ * `retry` after a rejection that may end, because that money is owed. A play with a bet does not,
+ * because its wins are not owed unless the whole play is accepted.
+ *
  * `retry` does not promise success: a win whose bet was rejected or rolled back gets it every time,
  * so the sender must limit its retries.
  *

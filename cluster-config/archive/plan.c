@@ -3,7 +3,9 @@
  * once, and has the digest of each point, so that a node can check the state that it has reached.
  *
  * A plan is accepted whole or not at all. Its generation must be later than that of every point, so
- * a restored cluster never takes the name of the cluster that it replaces.
+ * a restored cluster never takes the name of the history that it starts from. The plan knows
+ * nothing of generations that began after it was made. node/datadir/restore_planned.c refuses a
+ * used or outdated plan, but only on a node whose old data still shows that generation.
  *
  * Parsing checks only the form, and a plan is not signed. A node that starts from the backup that
  * `verified` names skips its own audit of the books, so the file must come from a trusted source.

@@ -4,8 +4,12 @@
  *
  * Nodes of different releases exchange this frame during an upgrade, so it grows only at its end. A
  * missing or malformed optional group never fails the frame: that group and the later ones read as
- * unknown or zero, and the peer's level still arrives. The groups have no tags, so the encoder
- * writes an empty group if a later one follows. */
+ * unknown or zero, and the peer's level still arrives.
+ *
+ * The groups have no tags, so the encoder writes an empty URL or a zero `archived_ms` if a later
+ * group follows. The encoder writes no empty health or probe. Without known health, the frame ends
+ * after the version. Without a probe, the flags and the position are left out, and the peer reads
+ * the flags as false. */
 #include "consensus/replica/advertisement.h"
 
 #include "consensus/transport.h"

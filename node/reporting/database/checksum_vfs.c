@@ -6,8 +6,14 @@
  * version of the same page passes. The database must have pages of CHECKSUM_PAGE_BYTES, and reserve
  * CHECKSUM_RESERVED_BYTES of each.
  *
- * The VFS is built on unix-excl, which maps no file, so a truncated file or a full disk cannot kill
- * the node with SIGBUS. No other process can use the database while the node has it open. */
+ * Only a read of a whole page is checked. SQLite reads the file's header in parts. A build with
+ * SQLITE_DIRECT_OVERFLOW_READ, the default from 3.45, also reads the overflow pages of a large
+ * value in parts, so damage to such a value can pass. A mapped page would not be checked either, so
+ * `mmap_size` must stay 0.
+ *
+ * The VFS is built on unix-excl, which keeps the WAL's index on the heap. No file is thus mapped,
+ * so a truncated file or a full disk cannot kill the node with SIGBUS. No other process can use the
+ * database while the node has it open. */
 #include "node/reporting/database/checksum_vfs.h"
 
 #include <stdio.h>
