@@ -311,22 +311,16 @@ static bool could_follow(const struct driver *d, const struct raft_request_vote 
 int driver_replace_stuck_leader(struct driver *d, const struct raft_request_vote *asked,
                                 struct fault *fault)
 {
-    const uint64_t last_index = cache_last(d->cache);
-    struct log_entry last = {.term = d->snapshot.term};
-
     if (!follows_stuck_leader(d) || !could_follow(d, asked) ||
         MUTANT(&d->options, MUTANT_FOLLOW_STUCK)) {
         return 0;
-    }
-    if (last_index > d->snapshot.index && driver_entry(d, last_index, &last, fault) != 0) {
-        return -1;
     }
     struct raft_message go = {.type = RAFT_TIMEOUT_NOW,
                               .server_id = driver_leader(d),
                               .server_address = "",
                               .timeout_now = {.term = driver_term(d),
-                                              .last_log_index = last_index,
-                                              .last_log_term = last.term}};
+                                              .last_log_index = cache_last(d->cache),
+                                              .last_log_term = driver_term(d)}};
 
     report(d->options.reporter, LEVEL_WARN, "consensus",
            "the leader cannot commit, and another voter cannot hear it: starting an election",

@@ -24,16 +24,16 @@ static uint64_t inherited_bound(const struct driver *d, const struct raft_append
                : UINT64_MAX;
 }
 
-/* A new leader's commit index may be far too low, and a follower that is still catching up would
- * seem to be ahead of it. So the follower's log must also reach the entries of the leader's term.
- */
-static void note_stored_ahead(struct driver *d)
+/* Only an entry of the leader's own term counts, because a leader commits no other by counting
+ * replicas. Time in which the leader was not heard does not count either: it may have committed. */
+static void note_stored_ahead(struct driver *d, uint64_t leader_commit)
 {
-    const uint64_t stored = d->raft.last_stored;
+    const struct cache_entry *stored = cache_get(d->cache, d->raft.last_stored);
 
-    if (stored <= d->leader_commit || stored < d->leader_inherited) {
+    if (stored == NULL || stored->term != driver_term(d) || d->raft.last_stored <= leader_commit) {
         d->stored_ahead_since_ms = 0;
-    } else if (d->stored_ahead_since_ms == 0) {
+    } else if (d->stored_ahead_since_ms == 0 ||
+               d->now_ms - d->leader_heard_ms > d->options.election_timeout_ms) {
         d->stored_ahead_since_ms = d->now_ms;
     }
 }
@@ -58,10 +58,10 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
         driver_hold_stored(d, driver_leader(d)) > m->leader_commit) {
         d->leader_waits_since_ms = d->now_ms;
     }
+    note_stored_ahead(d, m->leader_commit);
     d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
     d->leader_heard_ms = d->now_ms;
     d->leader_commit = m->leader_commit;
-    note_stored_ahead(d);
 }
 
 bool driver_leader_cannot_commit(const struct driver *d)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "consensus/peer/peer_private.h"
+#include "consensus/raft/driver_private.h"
 #include "consensus/raft/message.h"
 #include "tests/sim/guards.h"
 #include "tests/sim/rig.h"
@@ -315,6 +316,25 @@ static const char *a_stuck_leader_is_replaced_for_a_candidate(enum mutant mutant
     return close_scene(&s);
 }
 
+/* This node's entries after the first are of an earlier leader, and the idle leader lacks them. */
+static const char *an_old_tail_shows_no_stuck_leader(enum mutant mutant)
+{
+    struct scene s;
+
+    open_follower(&s, mutant);
+    must(rig_append(&s.rig, 3, 1, 1, 1, 5, 1, 1));
+    rig_write_all(&s.rig);
+    for (unsigned beat = 0; beat < 50; beat++) {
+        rig_forget_sent(&s.rig);
+        must(rig_append(&s.rig, 2, 2, 1, 1, 0, 0, 1));
+        rig_write_all(&s.rig);
+        must(rig_pass(&s.rig, 100));
+    }
+    expect(&s, driver_stored_ahead_ms(s.rig.driver) == 0 && !takes_over_for(&s, 3, 6),
+           "entries of an earlier term pass for ones that the leader cannot commit");
+    return close_scene(&s);
+}
+
 /* The leader of term 2 can commit nothing until this node has an entry of that term. */
 static const char *a_leader_that_waits_for_this_node_stays(enum mutant mutant)
 {
@@ -328,6 +348,9 @@ static const char *a_leader_that_waits_for_this_node_stays(enum mutant mutant)
     rig_write_all(&s.rig);
     must(rig_append(&s.rig, 2, 2, 7, 2, 0, 0, 0));
     expect(&s, !takes_over_for(&s, 3, 6), "a follower takes over as soon as it has caught up");
+    s.rig.now_ms += 5000; /* its main loop was away */
+    must(rig_append(&s.rig, 2, 2, 7, 2, 0, 0, 0));
+    expect(&s, !takes_over_for(&s, 3, 6), "one late heartbeat shows a stuck leader");
     return close_scene(&s);
 }
 
@@ -474,6 +497,7 @@ const struct guard guards_lead[] = {
     {"lost_elections_return_to_the_pre_vote", lost_elections_return_to_the_pre_vote},
     {"a_lengthened_election_counts_its_votes", a_lengthened_election_counts_its_votes},
     {"a_stuck_leader_is_replaced_for_a_candidate", a_stuck_leader_is_replaced_for_a_candidate},
+    {"an_old_tail_shows_no_stuck_leader", an_old_tail_shows_no_stuck_leader},
     {"a_leader_that_waits_for_this_node_stays", a_leader_that_waits_for_this_node_stays},
     {"entries_on_their_way_are_bounded_in_bytes", entries_on_their_way_are_bounded_in_bytes},
     {"a_hung_follower_gets_few_entries", a_hung_follower_gets_few_entries},
