@@ -18,7 +18,7 @@
 #include "statemachine/base/pool.h"
 
 enum {
-    SPARE_PAGES = 10, /* keep the threads busy while the owner commits a batch */
+    SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
     STEPS_PER_LOOK = 16,
     REST_US = 5000,
     IDLE_US = 10000000,
