@@ -182,17 +182,17 @@ static void wrong_rows_give_the_same_first_fault(void **state)
 static void break_chain(struct fixture *f, uint64_t number)
 {
     struct layers *l = &f->machine->state.layers;
-    struct bytes key = {0}, value = {0};
+    char value[512];
     size_t n;
     struct change *const *rows = changes_of(l->active, TABLE_ACTION, &n);
 
     assert_int_equal(n, N_PLAYERS);
-    bytes_append(&key, rows[number - 1]->key, rows[number - 1]->key_len);
-    bytes_append(&value, rows[number - 1]->value, rows[number - 1]->value_len);
-    value.base[value.len - 2 * HASH_BYTES] ^= 1;
-    layers_put(l, TABLE_ACTION, slice_of_bytes(&key), slice_of_bytes(&value));
-    bytes_release(&key);
-    bytes_release(&value);
+    struct change *row = rows[number - 1];
+
+    assert_in_range(row->value_len, 2 * HASH_BYTES, sizeof value);
+    memcpy(value, row->value, row->value_len);
+    value[row->value_len - 2 * HASH_BYTES] ^= 1;
+    changes_replace(l->active, row, (struct slice){value, row->value_len});
 }
 
 /* A piece has 16 actions here, so these are the last of one piece and the first of the next. */
