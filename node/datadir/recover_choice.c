@@ -4,8 +4,9 @@
  *
  * Chains are compared by the entry at which each node first differs from its leader. An --other
  * that names no such entry is taken to agree with the leader. A node whose log is too short to tell
- * counts for neither side. A node whose log was not replayed to its end never counts as agreeing.
- * This node counts for its own chain, so a single node that contradicts it does not stop the
+ * counts for neither side. A node in --other-config whose log was not replayed to its end never
+ * counts as agreeing. The text of an --other cannot say that its replay failed, so such a node does
+ * count. This node counts for its own chain, so a single node that contradicts it does not stop the
  * recovery.
  *
  * A node that differs from its leader is recovered only with --overrule-leader, because it would
