@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "consensus/member.h"
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 
 enum { OPERATOR_EVERY_US = 1500000 };
@@ -151,6 +152,9 @@ static void make_node(struct world *w)
 
     node_init(n, w, w->n_nodes + 1, true);
     w->n_nodes++;
+    /* The time in touch with a new node counts from now, and not from the start of the run. */
+    copies_excuse_member(n);
+    copies_excuse_holder(n);
     w->counts[COUNT_NODE_MADE]++;
     world_say(w, "node %u is made", (unsigned)n->id);
     node_start(n);

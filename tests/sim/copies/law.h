@@ -15,9 +15,9 @@ void copies_start(struct world *w);
 /* The member begins to copy the leader's snapshot at `index`. Fails the run if it is owed a log. */
 void copies_begun(struct node *member, const struct node *leader, uint64_t index);
 
-/* The member's copy has failed, or its log was replaced: nobody owes it a log. */
+/* The member is new, its copy has failed, or its log was replaced: nobody owes it a log. */
 void copies_excuse_member(struct node *member);
-/* The node is short of space, or its log was replaced: it owes nobody. */
+/* The node is new, is short of space, or its log was replaced: it owes nobody. */
 void copies_excuse_holder(const struct node *holder);
 
 #endif
