@@ -7,9 +7,10 @@
  * - an option in the place of a value. If the shell variable in `--history $NAME --drill` were
  *   empty, a practice restore would otherwise lose its --drill.
  *
- * A repeated option is not refused. --config, --other, --other-config and --skip add to a list, and
- * for any other option the last value counts. So a recovery reads only one --tail. A long option
- * may be abbreviated as long as it stays unambiguous. */
+ * When an option is repeated, --config, --other, --other-config and --skip add to a list. A second
+ * --tail is refused, because a recovery reads only one, and the other could hold acknowledged bets.
+ * For any other option the last value counts. A long option may be abbreviated as long as it stays
+ * unambiguous. */
 #include "node/arguments.h"
 
 #include <getopt.h>
@@ -132,6 +133,10 @@ static int take_tail(struct arguments *a, const char *text, struct fault *fault)
 {
     struct slice folder = slice_of(text);
 
+    if (a->recovery.tail != NULL) {
+        return fault_set(fault, "give only one --tail: that of the old voter whose log ends "
+                                "latest, by term and then by index");
+    }
     if (slice_number(slice_cut(&folder, ':'), &a->recovery.tail_node) != 0 || folder.len == 0) {
         return fault_set(fault, "--tail takes NODE:DIR");
     }
