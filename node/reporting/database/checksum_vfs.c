@@ -6,9 +6,9 @@
  * version of the same page passes. The database must have pages of CHECKSUM_PAGE_BYTES, and reserve
  * CHECKSUM_RESERVED_BYTES of each.
  *
- * Only a read of a whole page is checked. SQLite reads the file's header in parts. A build with
- * SQLITE_DIRECT_OVERFLOW_READ, the default from 3.45, also reads the overflow pages of a large
- * value in parts, so damage to such a value can pass. A mapped page would not be checked either, so
+ * SQLite reads the file's header in parts, before it knows the size of a page, and those reads are
+ * not checked. From version 3.45 it also reads the overflow pages of a large value in parts, so any
+ * other partial read fetches and checks its whole page. A mapped page would not be checked, so
  * `mmap_size` must stay 0.
  *
  * The VFS is built on unix-excl, which keeps the WAL's index on the heap. No file is thus mapped,
@@ -46,16 +46,35 @@ static uint32_t checksum(const void *page, sqlite3_int64 offset)
     return crc32c((uint32_t)(offset / CHECKSUM_PAGE_BYTES), page, CONTENT_BYTES);
 }
 
-static int read_page(sqlite3_file *file, void *page, int len, sqlite3_int64 offset)
+static int read_page(sqlite3_file *file, void *page, sqlite3_int64 offset)
 {
-    int rc = base_methods(file)->xRead(file, page, len, offset);
+    int rc = base_methods(file)->xRead(file, page, CHECKSUM_PAGE_BYTES, offset);
 
-    if (len != CHECKSUM_PAGE_BYTES) {
-        return rc; /* a part of the file header */
-    }
     if (rc == SQLITE_IOERR_SHORT_READ ||
         (rc == SQLITE_OK && load_le32((uint8_t *)page + CONTENT_BYTES) != checksum(page, offset))) {
         return SQLITE_IOERR_DATA;
+    }
+    return rc;
+}
+
+static int read_checked(sqlite3_file *file, void *data, int len, sqlite3_int64 offset)
+{
+    const int start = (int)(offset % CHECKSUM_PAGE_BYTES);
+    uint8_t page[CHECKSUM_PAGE_BYTES];
+
+    if (len == CHECKSUM_PAGE_BYTES) {
+        return read_page(file, data, offset);
+    }
+    if (offset < CHECKSUM_PAGE_BYTES) {
+        return base_methods(file)->xRead(file, data, len, offset); /* a part of the file header */
+    }
+    if (len > CHECKSUM_PAGE_BYTES - start) {
+        return SQLITE_IOERR_DATA; /* the database has pages of another size */
+    }
+    int rc = read_page(file, page, offset - start);
+
+    if (rc == SQLITE_OK) {
+        memcpy(data, page + start, (size_t)len);
     }
     return rc;
 }
@@ -100,7 +119,7 @@ static int open_file(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int
         *overrides =
             (struct overrides){*file->pMethods, file->pMethods, (struct checksum_vfs *)vfs, 0};
         if (flags & SQLITE_OPEN_MAIN_DB) {
-            overrides->methods.xRead = read_page;
+            overrides->methods.xRead = read_checked;
             overrides->methods.xWrite = write_page;
         } else {
             overrides->methods.xWrite = write_in_parts;
