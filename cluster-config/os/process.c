@@ -1,6 +1,7 @@
-/* A helper program can run for as long as its data needs, so its caller cannot set a fixed time
- * limit. The caller instead watches the I/O of the program and its descendants, and kills them all
- * if they stall. Killing only the child would leave the commands of a shell running.
+/* A caller that gives up on a helper program kills the program's descendants too, because killing
+ * only the child would leave the commands of a shell running. No fixed time limit suits a program
+ * whose work grows with its data, so the I/O counters let a caller give up only when all these
+ * processes have stalled.
  *
  * The walk is not atomic, and follows only the children of each process's main thread. It misses a
  * process that starts during the walk, or whose parent has ended. The counters of a process that

@@ -9,9 +9,10 @@
  *
  * The guarantee has two limits. A fence is the operator's statement, and is not tested: a fenced
  * voter that still runs can go on taking bets. And a failover can lose acknowledged transactions,
- * because a standby may lag. The new generation has the lead's log, plus the tail of one old member
- * that answers, is not fenced and has a log that reaches back to the lead's end. The decision never
- * refuses because of a lost tail.
+ * because a standby may lag. The new generation has the lead's log, then any later entries from the
+ * archive of --archive, and then the tail of one old member. That member must answer, must not be
+ * fenced, and needs a log that reaches back to the lead's end. The decision never refuses because
+ * of a lost tail.
  *
  * A failover needs at least two named standbys of each shard that it moves, at feature level 4 or
  * above. An undo needs all standbys but one to be readable, as proof that no new generation has

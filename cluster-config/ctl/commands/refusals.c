@@ -2,10 +2,10 @@
  * or times out leaves no ledger entry, so staff could not otherwise see why a win is missing.
  *
  * Each node keeps only the newest of these requests, in memory. A request that is not listed may
- * therefore still have been sent. The commands warn if a node did not answer, or if more requests
- * match than are shown. They do not warn of requests that a node has dropped, or lost in a restart.
- * A listed request may have succeeded in a later attempt. See docs/reference/refused-requests.md.
- */
+ * therefore still have been sent. A table comes with a warning if a node did not answer, or if more
+ * requests match than are shown; --json has `unanswered` and `more` instead. Nothing warns of
+ * requests that a node has dropped, or lost in a restart. A listed request may have succeeded in a
+ * later attempt. See docs/reference/refused-requests.md. */
 #include "cluster-config/ctl/commands/refusals.h"
 
 #include "cluster-config/ctl/client/path.h"

@@ -1,7 +1,7 @@
-/* A drill can pass without that comparison with the live site (drill.h) in two cases, and a note
- * then says so. If the operator has chosen a time or a history, the age of the archive is not
- * checked at all. If a shard does not answer, its point must only be no older than `due`, so the
- * current archive of an idle shard can fail as stale.
+/* In two cases a drill can pass although the restored point was not compared with the live site
+ * (drill.h), and a note then says so. If the operator has chosen a time or a history, the age of
+ * the archive is not checked at all. If a shard does not answer, its point must only be no older
+ * than `due`, so the current archive of an idle shard can fail as stale.
  *
  * The drill also fails where a real restore would: if the secrets lack a shard's authority or
  * cluster secret, if a shard refuses operator.key, or if the inventory and the archive have

@@ -4,7 +4,8 @@
  * The home shard is planned first, because its leader's site is where a new shard is founded. For
  * each shard, the first case that applies decides:
  *
- *    a host is foreign, or has an unfinished restore   refuse
+ *    a host may be another cluster's (host.h)          refuse
+ *    a host has an unfinished restore                  refuse
  *    the action is renew                               plan each host that has a node
  *    install, no leader, and the shard is new          found the shard, or finish founding it
  *    a leader answers                                  compare its members with the inventory

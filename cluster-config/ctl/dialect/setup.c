@@ -2,10 +2,12 @@
  * others as they are. The node decides which settings a dialect takes, so --set passes any name on.
  *
  * Secrets, tokens and passwords can come from a file, or from standard input as "-", which keeps
- * them out of the process list and the shell's history. --if-missing compares only the dialect's
- * name, and so says that an existing principal keeps its credentials. The printed URL begins with
- * --base-url, or else with the first endpoint, which may not be an address that the provider can
- * reach. */
+ * them out of the process list and the shell's history.
+ *
+ * Of these options, --if-missing compares only --dialect with an existing provider or gateway. A
+ * different secret is neither noticed nor stored, so the old credentials remain. The printed URL
+ * begins with --base-url, or else with the first endpoint, which may not be an address that the
+ * provider can reach. */
 #include "cluster-config/ctl/dialect/setup.h"
 
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* Prepares the player for a dialect test, and cleans up afterwards.
  *
- * The test books real transactions. A temporary player gets test money by a correction, and at the
- * end a second correction takes back whatever is left, and the account is closed. A player that
- * --player names gets no correction and stays open, and needs 5 units of the currency, such as 5
- * EUR, for a provider's test.
+ * The test books real transactions. A provider's test needs 5 units of the currency, such as 5 EUR,
+ * which a temporary player gets by a correction. A gateway's test needs no money. At the end a
+ * correction takes back whatever a temporary player has left, and the account is closed. A player
+ * that --player names gets no correction, and stays open.
  *
  * The ledger deletes nothing, so the test's entries and the closed account remain. A temporary
  * player keeps those entries out of real players' histories. If the clean-up fails, the error names

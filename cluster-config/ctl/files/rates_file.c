@@ -13,8 +13,11 @@
  * The base is EUR unless the file or --base names another. Rates are rounded half up. If that would
  * leave fewer than five digits, the pair is swapped: 0.0000012345 BTC for a krona is kept as about
  * 810,044.55 kronor for a bitcoin. A cell that is empty, or has ".", NA, ND or NaN, gives no rate
- * and no error. The reader never compares a rate with the stored rates, so a file that is inverted
- * throughout, and shows no sign of that, passes. */
+ * and no error.
+ *
+ * The reader never compares a rate with the stored rates, so a file that is inverted throughout,
+ * and shows no sign of that, passes. The node stores such rates too, and only warns of one that is
+ * over twice or under half the previous rate. */
 #include "cluster-config/ctl/files/rates_file.h"
 
 #include <strings.h>

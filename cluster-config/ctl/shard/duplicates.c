@@ -6,8 +6,8 @@
  * `shard merge` can be repeated after an interruption, and fails while any difference lacks a
  * decision. It leaves the player frozen, so that staff review the account first. `shard retract`
  * books its refund under an id that the node derives from the payment, so a repeat takes nothing
- * twice. That refund only corrects the ledger, and nothing must be refunded at the gateway. Only a
- * gateway's payment can be retracted this way, and not a provider's grant. */
+ * twice. That refund only corrects the ledger, so staff must not refund the payment at the gateway
+ * as well. Only a gateway's payment can be retracted this way, and not a provider's grant. */
 #include "cluster-config/ctl/shard/duplicates.h"
 
 #include <ctype.h>

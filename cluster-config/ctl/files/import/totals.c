@@ -3,9 +3,10 @@
  * rule set, or if it stands among the other rows and has no rare trait. The control totals that the
  * import prints must therefore still be compared with the old wallet's.
  *
- * `--last-row player` turns the check off. `--last-row total` skips the last row of each currency
- * that has the same label as the exact sums. It fails if the file has neither such a sum nor a
- * known label, because rows may then be missing. Nothing is checked while the file has an invalid
+ * `--last-row player` turns the check off. `--last-row total` learns the totals' label from those
+ * last rows of the currencies that are exact sums, and skips each last row with that label. For
+ * example, a,50 and b,70 and Razem,120 make Razem the label. If no label is known or can be learnt,
+ * the import fails, because rows may be missing. Nothing is checked while the file has an invalid
  * row, which stops the import anyway. */
 #include "cluster-config/ctl/files/import/totals.h"
 
