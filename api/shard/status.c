@@ -5,7 +5,7 @@
  *
  * The cluster_id is not in the replicated state, so reading another shard's status takes two calls,
  * which are not atomic and may reach different nodes. With a stale `kind`, the status may be that
- * of a node that lags. It is valid only after 0. */
+ * of a node that lags. */
 #include "api/shard/status.h"
 
 #include <stdio.h>

@@ -5,8 +5,7 @@
  * the columns.
  *
  * A role implies no other role: an operator's key cannot post a bet or a correction. A route for
- * ANYBODY needs no key, so its handler must make any check itself. The public description cannot
- * drift from this table, because the tests compare the two.
+ * ANYBODY needs no key, so its handler must make any check itself.
  *
  * A key with scopes needs any one of a row's `needs`. A row without `needs` asks a GET for the
  * scope read, and is closed to such a key for any other method. A row is only the first check, and

@@ -1,10 +1,9 @@
-/* A stream holds an HTTP worker for as long as its client stays, so their number is limited, and
- * the other workers remain for bets. Disabling a key must also end its open streams. That check
- * reads the key only after the node's directory_version has changed, and ends the stream if the key
- * cannot be read.
+/* A stream holds an HTTP worker for as long as its client stays, so the number of streams is
+ * limited, and the other workers remain for bets.
  *
- * A stream follows one shard. Its player is checked at the start, because the stream of a misspelt
- * player, or of one on another shard, would stay silent for ever. */
+ * Disabling a key must also end its open streams. To keep that check cheap, stream_grant_holds
+ * reads the key only after the node's directory_version has changed. A key that cannot be read ends
+ * the stream too. */
 #include "api/v1/streaming.h"
 
 #include <sodium.h>

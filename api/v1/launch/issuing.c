@@ -6,9 +6,10 @@
  * the provider having finished by then. A refusal makes the rounds pending again only if they were
  * pending before that attempt, because it says nothing about an earlier request.
  *
- * If the provider reports that it has failed to issue the rounds, they are cancelled for good, and
- * their bonus is ended if it is unused. A used bonus is left alone and gives another error, because
- * a new grant would pay its funds a second time. */
+ * If a grant or a retry learns that the provider has failed to issue the rounds, they are cancelled
+ * for good, and an unused bonus is ended, so that staff can grant the whole offer again. A used
+ * bonus is left alone, and the error then warns staff that a new grant would pay its funds a second
+ * time. issuing_cancel never ends the bonus, even if the provider reports such a failure. */
 #include "api/v1/launch/issuing.h"
 
 #include <stdio.h>

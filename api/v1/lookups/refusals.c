@@ -6,8 +6,8 @@
  * the limit before the replies are merged, so `attempts` can be too low if the limit has left some
  * out.
  *
- * A node gets 1 s to answer, and another shard 2 s, because a node that hangs delays every search
- * by that long. A member whose release is too old to be asked is listed in `unanswered` too. */
+ * A node gets 1 s to answer, and another shard 2 s. A member whose release is too old to be asked
+ * is listed in `unanswered` too. */
 #include "api/v1/lookups/refusals.h"
 
 #include <stdlib.h>

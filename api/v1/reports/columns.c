@@ -3,8 +3,9 @@
  * rows.
  *
  * Figures such as GGR and RTP are derived from a row's sums only now, after the rows of all shards
- * have been added, because a ratio cannot be added. The arithmetic uses integers, and only a
- * percentage is rounded.
+ * have been added, because a ratio cannot be added. The arithmetic uses integers. This file rounds
+ * only a percentage, but an amount that was converted to another currency is rounded too
+ * (api/backend/conversion.h).
  *
  * An empty cell means that the figure is not known or does not apply, and differs from zero. RTP is
  * empty without bets, and a threshold's sum is empty if it could not be converted. A figure is also

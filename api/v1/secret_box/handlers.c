@@ -1,5 +1,5 @@
-/* Shows and rotates the secret box key, under which the ledger stores secrets such as a dialect's
- * credentials.
+/* Lets an operator rotate the secret box key, under which the ledger stores secrets such as a
+ * dialect's credentials. A response names a key only by its id.
  *
  * A node encrypts with the first key of its secret_box_file, and decrypts with any of them. GET
  * /v1/secret-box tells which keys are still needed. POST /v1/secret-box/reencrypt encrypts the

@@ -4,8 +4,9 @@
  * does not give back access that was taken away.
  *
  * A scale or role cannot be merged, because each shard has booked its ledger with its own value.
- * All rows are merged before any is written, so the merge then writes nothing. The merge writes
- * only to the home shard, and the caller then copies the catalogue to the others. */
+ * All rows are merged before any is written, so a merge that fails for that reason has written
+ * nothing. The merge writes only to the home shard, and the caller then copies the catalogue to the
+ * others. */
 #include "api/v1/shards/catalogue_merge.h"
 
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 /* The search is bounded, so an empty list proves nothing. It matches only the exact amount and
- * currency, and shows at most five matches. `duplicates_incomplete` says that the player had too
- * many entries in the week to read them all. Rejected requests, reversed wins and voided settles
- * are left out, because they have paid nothing.
+ * currency, and shows at most five matches. Rejected requests, reversed wins and voided settles are
+ * left out, because they have paid nothing.
  *
  * Nothing is searched for an operation that the ledger can apply only once to its transaction or
  * round, because a second request for it does no harm. For a settle, `voids` lists the wins and
@@ -9,8 +8,11 @@
  * again unawares.
  *
  * Only the request's own player is searched, and not a linked account. A request without a player
- * gets no search. `duplicates_incomplete` is not set for more than five matches, nor if the search
- * of other requests or of 90 days of settles was cut short. */
+ * gets no search.
+ *
+ * `duplicates_incomplete` says only that the player had too many entries in the week to read them
+ * all. The flag is not set for more than five matches, nor if the search of other requests or of 90
+ * days of settles was cut short. */
 #include "api/v1/staff/repeats.h"
 
 #include "api/v1/listing.h"

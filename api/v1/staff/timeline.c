@@ -1,11 +1,5 @@
-/* GET /v1/players/{player}/timeline: the applied changes of an account, from the audit log.
- *
- * An event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
- * reason can contain spaces, and it comes last.
- *
- * The timeline tells staff who blocked a player or changed a limit, when and why. It has no storage
- * of its own, so it cannot differ from the audit log. Only known words get a member, so a new word
- * in an event is not shown by accident. The events of /v1/events use the same functions.
+/* GET /v1/players/{player}/timeline tells staff who blocked a player or changed a limit, when and
+ * why. The timeline is derived from the audit log on each read, so the two cannot differ.
  *
  * Changes come newest first. Rejected ones are left out after the page is read, so a page can be
  * short or empty and still have a `next`.
@@ -13,7 +7,11 @@
  * The timeline has only a player's creation, updates and new passwords. An entry shows what a
  * request asked for, and not what was in force afterwards: a higher limit appears when it is
  * requested, before its cooling-off period. A block or self-exclusion that reaches its end leaves
- * no entry. */
+ * no entry.
+ *
+ * An audit event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
+ * reason can contain spaces, and it comes last. Only known words get a member, so a new word is not
+ * shown by accident. The events of /v1/events use the same functions. */
 #include "api/v1/staff/timeline.h"
 
 #include "api/request/shard_choice.h"
