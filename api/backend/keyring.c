@@ -1,13 +1,12 @@
 /* The keys come from the node's own files and never enter the ledger, so a backup alone reveals no
- * stored secret.
+ * stored secret. For the same reason, a restore cannot recover an encrypted secret without its key.
  *
  * During a rotation, operators must know which node has which key. A key's id serves for that: it
  * is derived one way from the key alone, so it is the same on every node, and may appear in the
  * roster, in logs and in responses.
  *
- * The reverse also holds: a restore cannot recover an encrypted secret without its key. The calls
- * between shards are authenticated by these keys too (api/shard/envelope.h). The ring is filled
- * when the node starts, so a change of keys needs a restart. */
+ * The calls between shards are authenticated by these keys too (api/shard/envelope.h). The ring is
+ * filled when the node starts, so a change of keys needs a restart. */
 #include "api/backend/keyring.h"
 
 #include <assert.h>

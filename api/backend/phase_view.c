@@ -1,11 +1,13 @@
-/* A restored cluster stays closed until its lost transactions can be resent. Every request of a
- * provider must check that, so the node keeps the phase in atomics, and reading it needs no query
- * and no quorum. A node that is closed locally counts as closed whatever phase it has applied.
+/* A restore loses the last transactions, so a restored cluster refuses providers and gateways until
+ * an operator lets them resend, or opens the cluster. Their requests all check the phase, so the
+ * node keeps it in atomics, and reading it needs no query and no quorum. A node that is closed
+ * locally counts as closed whatever phase it has applied.
  *
- * A generation is tentative until this node knows that it has committed an entry. Until then the
- * node does not name its generation to other shards, because a shard that learns of a later
- * generation may fence itself. Nor does the node serve its log, because an archiver that saw the
- * new generation would leave the old one. */
+ * The generation that a restore or recovery begins (statemachine/base/generation.h) is tentative
+ * until this node knows that the generation has committed an entry. Until then the node does not
+ * name its generation to other shards, because a shard that learns of a later generation may fence
+ * itself. Nor does the node serve its log, because an archiver that saw the new generation would
+ * leave the old one. */
 #include "api/backend/phase_view.h"
 
 #include "api/metrics/metrics_private.h"

@@ -7,9 +7,10 @@
  * call_assume_unknown, and serve.c explains why that read is safe.
  *
  * A provider's id of a transaction, round or game that is no valid ledger id is replaced by one
- * that is derived from it, so a retry gets the same id. A wallet's player and currency are never
- * replaced: an invalid one is reported as unknown. A balance is rounded down to the protocol's
- * decimals, so a game never shows more than the player can stake. */
+ * that is derived from it, so a retry gets the same id. call_wallet replaces neither the player nor
+ * the currency, and reports an invalid one as unknown. Only a gateway's dialect replaces an invalid
+ * player's id, because that payment must still be booked, as unallocated. A balance is rounded down
+ * to the protocol's decimals, so a game never shows more than the player can stake. */
 #include <assert.h>
 #include <inttypes.h>
 #include <sodium.h>

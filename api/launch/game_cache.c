@@ -10,7 +10,8 @@
  *
  * A provider has at most 256 lists of stakes, of which the least recently used is dropped, and at
  * most four fetches of stakes at a time. Those fetches share the provider's rate limit, so an
- * existing list is refreshed only while no other stakes are being fetched. */
+ * existing list of stakes is refreshed only while no other stakes are being fetched. That leaves
+ * the limit to the lists that are missing. */
 #include "api/launch/game_cache.h"
 
 #include <assert.h>

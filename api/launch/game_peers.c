@@ -7,8 +7,8 @@
  * one runs a release without this call. The members of this cluster are found in the roster, so a
  * member that has not entered its address there is not asked.
  *
- * A question has only a digest, and no credential. Any node that has the secret box key may ask,
- * and its answer is trusted. */
+ * A question has only a digest, and no credential. Any node that has the secret box key may ask for
+ * a list, and a list from any such node is trusted. */
 #include "api/launch/game_peers.h"
 
 #include <sodium.h>

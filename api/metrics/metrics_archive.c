@@ -9,8 +9,6 @@
 
 #include "api/metrics/metrics_private.h"
 
-/* Writes an unknown lag as NaN, which Prometheus's min() skips. A lag of 0 would make a node that
- * no archiver reads look like the most current. */
 static void write_lag(struct bytes *out, const char *name, const char *help, bool known,
                       uint64_t value)
 {

@@ -6,7 +6,7 @@
  * undoing another node's change. When a node's URLs change, its entry also keeps the previous URLs.
  * The entry of a former member stays until the roster is full.
  *
- * The roster exists because the peer protocol carries neither API addresses nor keys. With the
+ * The roster exists because the cluster's membership has neither API addresses nor keys. With the
  * roster, a leader keeps its shard's endpoints current (follow.h), and an operator sees whether
  * every node has a new key. Former URLs and members are kept so that the leader can tell an
  * outdated endpoint from one that an operator chose.

@@ -6,8 +6,10 @@
  *
  * While the home shard is reopening, a player who seems new may be one that the restore has lost.
  * An open shard would reject that player's resent transactions for good if they came out of order,
- * which is why such a shard gets no new player. A placement on another shard also fails if that
- * shard shows that the home shard has been replaced.
+ * which is why such a shard gets no new player.
+ *
+ * A home shard that has been replaced may name the wrong shard for a player. So directory_place
+ * fails if a shard that it has chosen shows that this has happened (fence_check_directory).
  *
  * Shards that have failed lately are asked last, so that they do not use up the call's time. That
  * includes the home shard, so step 4 of a lookup may come before step 3. A linearizable search by
@@ -119,8 +121,8 @@ static bool ask_shards(struct shard_call *call, struct lookup *l, uint64_t set, 
     return complete;
 }
 
-/* Placements never change, so a stale read is good for the players that it finds. Without the home
- * shard's directory, every shard is asked for its own players. */
+/* Only a repair changes a placement, so a stale read is good for the players that it finds. Without
+ * the home shard's directory, every shard is asked for its own players. */
 static int look_up(struct shard_call *call, struct placement *players, size_t n)
 {
     struct lookup l = {players, n, .kind = TICKET_STALE_QUERY};

@@ -4,12 +4,11 @@
  * once, even if it cannot store the mark. The cluster's other nodes stop when they read the mark or
  * probe for themselves.
  *
- * Two more cases raise the fence. A home shard sees a later epoch that it has not begun, which a
- * rival from the same backup must have begun. Or the home shard answers as an unsharded cluster of
- * a later generation, because it was restored to a point before this shard was added.
- *
- * An epoch from release 0.2.0 fences nobody. That release's repair also succeeded on a test copy,
- * so its epoch does not prove that the original cluster has been given up. */
+ * The fence rises in two more cases than the header names. A home shard fences itself if it sees a
+ * later epoch that it has not begun, because a rival from the same backup must have begun that
+ * epoch. Another shard fences itself if the home shard answers as an unsharded cluster of a later
+ * generation, which means that the home shard was restored to a point before it had shards. A
+ * repair by release 0.2.0 fences nobody (REPAIR_EPOCH_MIN). */
 #include "api/shard/fence.h"
 
 #include <sodium.h>

@@ -7,9 +7,9 @@
  * local time until the caller supplies a zone.
  *
  * A few readings are fixed. A year of two digits is 20YY. A single number is judged by its digits:
- * five are a spreadsheet's serial day, ten are Unix seconds, and thirteen are Unix milliseconds. A
- * local time that occurs twice is taken as its first occurrence, and one that the clocks skipped as
- * the end of the gap. */
+ * five are a spreadsheet's serial day, eight are YYYYMMDD, ten are Unix seconds, and thirteen are
+ * Unix milliseconds. A local time that occurs twice is taken as its first occurrence, and one that
+ * the clocks skipped as the end of the gap. */
 #include "api/files/csv/date.h"
 
 #include <ctype.h>
