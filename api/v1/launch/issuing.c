@@ -488,6 +488,15 @@ static int cannot_cancel(struct issuing *job, enum finding finding)
         job->endpoint->name);
 }
 
+/* Whether issuing_connect failed because there is no provider to call. A failed read of the
+ * provider's settings does not show that. */
+static bool has_nobody_to_ask(const struct issuing *job)
+{
+    const struct problem *p = &job->x->problem;
+
+    return strcmp(p->code, "launch_unavailable") == 0 || p->verdict == VERDICT_UNKNOWN_PROVIDER;
+}
+
 int issuing_cancel(struct issuing *job, bool forced)
 {
     const struct free_rounds *f = &job->rounds;
@@ -497,7 +506,7 @@ int issuing_cancel(struct issuing *job, bool forced)
         return 0;
     }
     if (issuing_connect(job) != 0) {
-        return forced && job->issuer == NULL ? record_cancel(job, "staff") : -1;
+        return forced && has_nobody_to_ask(job) ? record_cancel(job, "staff") : -1;
     }
     /* Staff cannot vouch for rounds whose request may still be on its way, because the provider's
      * back office does not show them yet. */
