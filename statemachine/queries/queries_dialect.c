@@ -1,6 +1,4 @@
-/* Serves the queries of the dialects. The header gives the format of each answer.
- *
- * QUERY_WALLET decides what a provider may learn about a player. A provider whose policy has
+/* QUERY_WALLET decides what a provider may learn about a player. A provider whose policy has
  * require_session sees only the players who have had a session with that provider. Any other
  * provider sees every player. A token is optional, but a token that is sent must be the current
  * token of a live session of this player and this provider.

@@ -1,7 +1,7 @@
-/* Nothing is undone here, and an open draft is not dropped. The exit is thus no way to reject a
- * command: a rule that wants to take its writes back uses a draft. exit_catch cannot be nested, and
- * TRY works only within it, so code that queries call too must return its errors instead. A rule
- * may have at most EXIT_SCANS_MAX guarded scans open. */
+/* The exit undoes no write, and does not drop an open draft. It is thus no way to reject a command:
+ * a rule that wants to take its writes back uses a draft. exit_catch cannot be nested, and TRY
+ * works only within it, so a function that rules share with queries must return its errors instead.
+ * A rule may have at most EXIT_SCANS_MAX guarded scans open. */
 #include "statemachine/rules/exit.h"
 
 #include <assert.h>

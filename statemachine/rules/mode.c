@@ -6,10 +6,11 @@
  * statuses, sessions and limits. Its rejection is recorded only if the other shard had recorded the
  * same one.
  *
- * A waiver of a win's bet covers only what the order of arrival can explain. A resent win whose
- * named bet is missing is still rejected, as is one for a closed round. A resent record that needed
- * a waiver is listed for staff. From level 4, so is any record of a reopening that meets a bonus,
- * because the lost order of the transactions decided how their money was split. */
+ * A waiver lets a win pass the check of its bet only if the order of arrival can explain the
+ * failure, as when the bet's rollback was resent before the win. A resent win whose named bet is
+ * missing is still rejected, as is one for a closed round. A resent record that needed a waiver is
+ * listed for staff. From level 4, so is any record of a reopening that meets a bonus, because the
+ * lost order of the transactions decided how their money was split. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"

@@ -3,9 +3,9 @@
  * full drops its latest expiries, which a reader then gets from another pass. Readers that are far
  * behind share one window, so they can slow each other down, but miss nothing.
  *
- * A new pass begins at most once a second, because opening a scan walks the memtables. A hold lasts
- * at least that long, so it is listed by the time it expires. Withdrawals that never expire are not
- * listed. */
+ * Unless it has just moved, a window begins a new pass at most once a second, because opening a
+ * scan walks the memtables. A hold lasts at least that long, so it is listed by the time it
+ * expires. Withdrawals that never expire are not listed. */
 #include "statemachine/state/expiries.h"
 
 #include <stdlib.h>

@@ -1,14 +1,15 @@
 /* Ledger time otherwise never goes back. After a jump a year ahead, it would stand still for that
  * year: nothing would expire, and no period of a limit would end.
  *
- * The deadlines must move with the clock, or else an expired hold or session would come back to
- * life, and a pending increase would wait for a year. Records cannot change, because their times
- * are in the hash chain. The state instead remembers the last CLOCK_RESETS_MAX resets, by which
- * readers cap the times of earlier records.
+ * The deadlines of holds, sessions and limits must move with the clock, or else an expired hold or
+ * session would come back to life, and a pending increase would wait for a year. Records cannot
+ * change, because their times are in the hash chain. The state instead remembers the last
+ * CLOCK_RESETS_MAX resets, by which readers cap the times of earlier records.
  *
  * A reset undoes no transaction. A self-exclusion that the wrong clock had ended applies again
  * until its date, but the bets that the player has placed meanwhile stand. A hold that expired
- * early stays expired, so staff must review those withdrawals. */
+ * early stays expired, so staff must review those withdrawals. A bonus's expiry is not moved, so a
+ * bonus that was granted while the clock was a year ahead lasts a year longer. */
 #include "statemachine/state/rewind.h"
 
 #include "statemachine/state/hooks.h"

@@ -3,14 +3,15 @@
  * that is rejected later leaves the bonus as it was. An amount that would overflow rejects the
  * command.
  *
- * The reversal of a stake splits at most the newest 256 wins of its leg again, which bounds the
- * time of one rollback. If the player must return cash and lacks it, the rest becomes debt, or for
- * a rollback follows the shortfall policy.
+ * A win is split between cash and bonus funds by the stakes of its leg (rules/hooks_bonus.h), so
+ * the reversal of a stake splits the later wins again. It does that for at most the newest 256
+ * wins, which bounds the time of one rollback, and older wins keep their split. If the player must
+ * return cash and lacks it, the rest becomes debt, or for a rollback follows the shortfall policy.
  *
- * Older wins of the leg keep their split. An active bonus converts only in a command that adds
- * wagering, and not once the bonus has expired. If the rollback of a stake takes a converted
- * bonus's wagering below the requirement, the bonus stays converted, and the record only gets the
- * exception BONUS_UNDERWAGERED. A bet cannot spend the cash that its own stake converts. */
+ * An active bonus converts only in a command that adds wagering, and not once the bonus has
+ * expired. If the rollback of a stake takes a converted bonus's wagering below the requirement, the
+ * bonus stays converted, and the record only gets the exception BONUS_UNDERWAGERED. A bet cannot
+ * spend the cash that its own stake converts. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/plan.h"

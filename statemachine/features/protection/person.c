@@ -5,10 +5,10 @@
  * takes out one account, and leaves every copied exclusion in force, so it cannot be used to end
  * one. A block or a freeze is not copied.
  *
- * All accounts of a person are on one shard, so an exclusion never reaches an account on another
- * shard. An existing account can be linked to a restricted person, and then gets that person's
- * exclusion. From level 7, a copy also takes the terms of return of the account's own rule set, if
- * those are stricter. */
+ * Only accounts on the same shard can be linked. If a person also has an account on another shard,
+ * the platform must send the self-exclusion to that account too. An existing account can be linked
+ * to a restricted person, and then gets that person's exclusion. From level 7, a copy also takes
+ * the terms of return of the account's own rule set, if those are stricter. */
 #include "statemachine/features/protection/person.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
 /* A self-exclusion protects players from their own later wish to play, so no update can lift it
- * early, whoever sends it. An exclusion without an end is permanent. A break is a self-exclusion
- * that adds no terms of return.
+ * early, whoever sends it. An exclusion that is set without an end is permanent. A break is a
+ * self-exclusion that adds no terms of return.
  *
  * One restriction must not become a way out of another. A repeated request to return does not
  * restart the wait, and an extension never shortens that wait. With SET_KEEPS_BLOCK, a blocked

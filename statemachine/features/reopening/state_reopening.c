@@ -4,12 +4,14 @@
  * All retries of a transaction share one entry, which keeps its number and shows the latest
  * attempt. Numbers only rise within a closing, so a waiver can cover "all up to this number"
  * without covering a later rejection. Once REJECTIONS_MAX entries are unresolved, a further
- * rejection is not listed, and only sets `overflowed`. Each closing begins with an empty list.
+ * rejection is not listed, and only sets `overflowed`. Such a rejection cannot get a waiver until a
+ * later attempt finds room on the list.
  *
- * A rejection that is not listed cannot get a waiver until a later attempt finds room on the list.
- * A restore during a reopening cancels the waivers, so staff must give them again. Unlike the list,
- * an alias outlasts a closing. An alias lets a payment's id stand for another principal's record of
- * the same payment, so that a retry under that id is still a replay. */
+ * The list starts empty whenever an open cluster closes. A restore during a reopening keeps the
+ * restored list, but cancels the waivers, so staff must give them again.
+ *
+ * An alias lets a payment's id stand for another principal's record of the same payment, so that a
+ * retry under that id is still a replay. Unlike the list, an alias outlasts a closing. */
 #include "statemachine/features/reopening/state_reopening.h"
 
 #include <endian.h>

@@ -8,8 +8,8 @@
  *   'a', u32 zero, a payment's name u64 seq of another principal's record of that payment
  *
  * The store deletes nothing, so each closing has rows of its own. Return values and threads are as
- * in state.h. The phase and the rejections may not change in a draft, which could not take the
- * cached row back. */
+ * in state.h. Dropping a draft does not take back the cached row. A caller whose draft may change
+ * the phase or the rejections must save and restore s->reopening, as preview.c does. */
 #ifndef FLORIN_STATE_REOPENING_H
 #define FLORIN_STATE_REOPENING_H
 

@@ -4,9 +4,11 @@
  * file leave no record when they reject, and the id stays free. A win that overtakes the bet that
  * it names is rejected here, and is paid when the provider sends it again.
  *
- * A step may have a reference, a second name for a bet. The first bet or rollback with a reference
- * binds it to a bet, and later steps with that reference concern that bet. A second bet under that
- * reference moves nothing, and is answered as a repeat of the first, whatever its amount.
+ * A step may have a reference, a second name for a bet. The first successful bet or rollback with a
+ * reference binds it to a bet, and later steps with that reference concern that bet. A second bet
+ * under that reference moves nothing, and is answered as a repeat of the first, even with another
+ * amount. If a rollback has bound the reference to a bet that never arrived, that second bet gets
+ * rolled_back.
  *
  * The money rules may still record a rejection of their own, such as insufficient_funds. Only a new
  * bet has its token checked, so a win, a rollback or a retry does not fail because a token was

@@ -1,5 +1,6 @@
-/* Providers' protocols often leave out the session or the currency. A play and a balance query fill
- * those in here, so that the balance which a provider is shown is the one that its bet would use.
+/* Providers' protocols often name a session only by its token, and may leave out the currency of a
+ * balance query or of a rollback. Plays and queries share these look-ups, so that both resolve a
+ * token and choose a default currency in the same way. A bet always names its currency.
  *
  * A token of another player or provider is reported like a token that was never issued, so a
  * provider learns nothing about the sessions of others. A default currency may be one of several
