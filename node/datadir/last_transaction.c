@@ -1,7 +1,8 @@
 /* The store has only the last checkpoint, so the log after it is searched too. Its commands are
  * decoded but not applied, because one of them may be the reason for the restore. A money command
- * there thus counts even if it was rejected or never committed. Dry runs and changes of settings do
- * not count, but an approval does, whatever it approves.
+ * there thus counts even if it was rejected or never committed. Dry runs, sessions and
+ * administrative commands do not count. The merge of a duplicate player is administrative, although
+ * it moves money. An approval does count, whatever it approves.
  *
  * Damage may also be the reason for the restore, and must not block it. So the result is best
  * effort: on a damaged node it can be too early, and then protects nothing. */

@@ -3,9 +3,9 @@
  * restored like a backup. No node's data is made before the replay has succeeded.
  *
  * The cluster starts closed whatever the options say, so that the lost transactions can be resent
- * before players return. A point in an earlier restore that had not been opened yet is refused
- * unless the target names its history, because the operator may be trying to correct that restore
- * (choice_check_opened). */
+ * before players return. The chosen point may belong to an earlier restore, from before that
+ * cluster was opened. Such a point is refused without --history (choice_check_opened), because an
+ * operator who is correcting that restore may want the history from before it. */
 #include "node/datadir/restore_archive.h"
 
 #include <inttypes.h>

@@ -1,6 +1,7 @@
 /* A skipped command is neither applied nor rejected, so its id stays unused. The audit event
- * describes the command, but does not contain it. The command itself remains in the old log, which
- * the recovery keeps in before-recovery.
+ * describes the command, but does not contain it. The command itself remains where it came from: in
+ * the old log, which the recovery keeps in before-recovery, or else only in the archive or tail
+ * that has extended that log (recover_archive.h).
  *
  * The rewriting is deterministic, so a trial sees the same entries as the recovered node will. A
  * cluster that was recovered with a skip or an overrule starts closed. */

@@ -25,7 +25,8 @@ enum item_type {
 
 struct movement {
     /* NO_MEASURE: the type moves nothing, or counts under the transaction that it reverses or ends,
-     * its "subject" (statemachine/types/feed.h). */
+     * its "subject" (statemachine/types/feed.h). The grant and the end of a bonus have it too,
+     * because bonus funds have measures of their own. */
     enum measure measure;
     enum item_type item; /* ITEM_SKIP: no statement lists it */
 };

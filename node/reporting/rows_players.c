@@ -4,9 +4,9 @@
  * the condition.
  *
  * Series come in the order of the rows, so a page begins at its cursor's player and stops one row
- * after its limit. A page can still read every player if few are listed. A player who is listed
- * without a conversion, for lack of a rate, counts as unchecked, because no check can be known to
- * follow an unknown time. */
+ * after its limit. A page can still read every player if few are listed. A check by staff counts
+ * only if it came after the player met the condition (checks.c). If an exchange rate is missing,
+ * that time is unknown, so the player is listed as unchecked. */
 #include "node/reporting/rows_players.h"
 
 #include "api/codec/time.h"

@@ -1,6 +1,6 @@
-/* The message is best effort. If standard error has no room for STDERR_LAST_LINE_MS, the process
- * aborts without it, so that a log reader which has stopped cannot keep a broken node alive. The
- * message is not escaped, and so must have no quote or line break. */
+/* abort_with waits at most STDERR_LAST_LINE_MS for standard error to have room. If no room comes,
+ * it aborts without its message, so that a log reader which has stopped cannot keep a broken node
+ * alive. The message is not escaped, and so must have no quote or line break. */
 #include "statemachine/base/alloc.h"
 
 #include <stdio.h>
