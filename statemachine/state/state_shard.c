@@ -2,9 +2,10 @@
  * its own shard's copy of the catalogue, so it needs no call to the home shard. That copy may be
  * behind.
  *
- * A catalogue entry has the whole row and not the change, so applying an entry twice does no harm,
- * and a shard needs no rule to apply it. Only the home shard has the directory. On any other shard,
- * SHARD_NONE therefore means "not here", and does not prove that a player or id is new.
+ * A catalogue entry has the whole row and not the change, so a shard needs no rule to apply it. An
+ * entry that the shard's log already has is skipped, so a repeated entry cannot bring back an old
+ * row. Only the home shard has the directory. On any other shard, SHARD_NONE therefore means "not
+ * here", and does not prove that a player or id is new.
  *
  * state_adopt checks only that an entry leaves no gap. An entry that differs from the stored entry
  * of its version replaces that entry and the row. So the sender must check that the home shard's

@@ -1,12 +1,10 @@
-/* MSD radix sort. Each item caches eight bytes of its key, because reading a key is a cache miss.
- *
- * 1. If all items of a range cache the same bytes, load the next eight.
- * 2. Distribute the range by the first byte that differs, and sort each bucket likewise.
- * 3. Finish short ranges by insertion.
- *
- * A checkpoint writes each table in key order, and a memtable is not kept in that order. The
+/* A checkpoint writes each table in key order, and a memtable is not kept in that order. The
  * entries of TABLE_LEDGER are the exception: they are passed on unsorted, so the caller must give
- * them in the order of their seqs. */
+ * them in the order of their seqs.
+ *
+ * This is an MSD radix sort that finishes short ranges by insertion. Each item caches eight bytes
+ * of its key, because reading a key is a cache miss. The next eight are loaded only when all items
+ * of a range agree in the cached bytes. */
 #include "statemachine/store/change_sort.h"
 
 #include <stdlib.h>

@@ -1,13 +1,14 @@
 /* A gateway may pay a withdrawal out, and only then find its confirmation rejected, for example
- * because the player was frozen meanwhile. If that hold of 100 simply ended, the player would have
- * the payout and the 100 in the wallet too. The remembered attempt tells staff who may have paid,
- * when, and why the ledger refused.
+ * because the player was frozen meanwhile. If the hold of a withdrawal of 100 then simply ended,
+ * the player would have both the payout and the 100 in the wallet. The remembered attempt tells
+ * staff who may have paid, when, and why the ledger refused.
  *
  * An attempt is a doubt, and no proof of a payout. hold_may_be_paid in state/rows.h says when the
  * doubt still stands.
  *
- * A hold that someone has tried to confirm never expires. While the doubt stands, a cancellation
- * needs `not_paid` and a reason, unless it comes from the only principal that has tried
+ * An attempt keeps the hold from expiring, but does not revive a hold that has already ended. While
+ * the doubt stands, a cancellation needs `not_paid` and a reason, unless it comes from the only
+ * principal that has tried. A cancellation is refused while a confirmation waits for an approval
  * (rules/rules_hold.c). */
 #include "statemachine/types/confirmation.h"
 

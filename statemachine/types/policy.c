@@ -1,17 +1,17 @@
 /* Providers and gateways differ in what they expect, for example when a rollback finds too little
  * money. A policy holds those choices, so that one set of rules serves them all. It is replicated
  * state, so a change takes effect between two commands, and decides no earlier transaction again.
- * The API enforces rate_per_s and ip_allow, before a command is made.
+ * The API enforces rate_per_s and ip_allow, before a command is made. rate_per_s applies to each
+ * key on each node, and not to the cluster.
  *
- * A policy that selects no later rule is encoded as at level 1, so that older nodes can read it
- * during an upgrade. An unknown flag is an error, because a node that ignored a rule would decide
- * differently from the others.
+ * A policy that uses only the choices of level 1 is encoded as at level 1, so that older nodes can
+ * read it during an upgrade. An unknown flag is an error, because a node that ignored a rule would
+ * decide differently from the others.
  *
  * Not every change is allowed (rules/rules_admin.c). ids_scope is fixed at creation, and shared_ids
  * cannot be turned off, because either change could let a retry be booked again. A switch to
- * `settlement: once` is rejected until the backfill is complete. rate_per_s applies to each key on
- * each node, and not to the cluster. With shards, a change takes effect on each shard when that
- * shard's catalogue receives it. */
+ * `settlement: once` is rejected until the backfill is complete. With shards, a change takes effect
+ * on each shard when that shard's catalogue receives it. */
 #include "statemachine/types/policy.h"
 
 #include "statemachine/types/texts.h"

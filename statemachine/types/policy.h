@@ -20,8 +20,10 @@ struct policy {
     enum shortfall shortfall;
     enum ids_scope ids_scope;
     enum settlement settlement;
-    uint32_t rate_per_s;  /* 0: no limit */
-    bool require_session; /* bets need a live session; wins and reads need one at any time */
+    uint32_t rate_per_s; /* 0: no limit */
+    /* A bet needs a live session with the provider. A read, or a win without an accepted bet, needs
+     * one too, but that session may have ended. */
+    bool require_session;
     bool deny_adjust;
     /* Level 3: no new win replaces a settle by itself. Staff compare each credit with the open
      * settles. */

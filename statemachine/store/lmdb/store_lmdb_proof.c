@@ -3,9 +3,10 @@
  * and repair none.
  *
  * Not every read needs them (store_lmdb_tree.c). A record of a sorted run is not checked for being
- * current, because it never changes, so an old copy is as good. A pending run proves a key's
- * absence by the ordinals of its records instead. A view of the store does not load the free list,
- * so it cannot tell an old copy of a page from the current one (free_pages.h). */
+ * current, because it never changes, so an old copy is as good. A run that waits to be folded into
+ * its table's tree numbers its records, and proves a key's absence by consecutive numbers instead.
+ * A view of the store does not load the free list, so it cannot tell an old copy of a page from the
+ * current one (free_pages.h). */
 #include "statemachine/store/lmdb/store_lmdb_proof.h"
 
 #include "statemachine/store/changes.h"

@@ -5,8 +5,8 @@
  * wait. A new bet cannot be told from a resent one, and is booked too.
  *
  * A cluster that has opened cannot return to the resend phase; only another restore closes it
- * again. A plain opening is also rejected after the list of rejections has overflowed. A forced
- * opening ignores the list. */
+ * again. A plain opening is rejected while the list of rejections has an unresolved entry, or once
+ * that list has overflowed. A forced opening ignores the list. */
 #include "statemachine/types/reopening/phase.h"
 
 #include "statemachine/types/dialect/payment.h"

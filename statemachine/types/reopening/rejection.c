@@ -7,7 +7,8 @@
  *
  * An empty list does not prove that nothing is missing. A lost transaction that nobody has resent
  * is not on it. Nor is a rejection that came while REJECTIONS_MAX entries were unresolved; that
- * only sets `overflowed`, after which the opening must be forced. */
+ * only sets `overflowed`, after which the opening must be forced. features/reopening/resend.c names
+ * the other rejections that stay off the list. */
 #include "statemachine/types/reopening/rejection.h"
 
 #include "statemachine/types/texts.h"

@@ -1,7 +1,8 @@
-/* A standing decides only between two matches of the same kind (enum owner_match), and only if they
- * belong to copies of one player, or one of them is retracted or retired (api/shard/directory.c).
- * If two different players each have a deposit of 100 under one id, neither wins: a request without
- * `player` gets shard_conflict.
+/* A higher standing does not always win (api/shard/directory.c). A stray's match gives way to any
+ * match of another copy of its player, and a retired match to any other match. Among the rest, the
+ * better enum owner_match wins. The standing breaks a tie only between copies of one player, or if
+ * one of the two is retracted. If two different players each have a deposit of 100 under one id,
+ * neither wins: a request without `player` gets shard_conflict.
  *
  * Reading a holding changes nothing. Both deposits stay credited until staff retract one, and
  * api/v1/shards/conflicts.c lists such ids. */

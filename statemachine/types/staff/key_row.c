@@ -6,9 +6,9 @@
  * All other bytes of *row stay as they are, including its secret and whether the key is
  * disabled.
  *
- * The repair does not narrow a row by a form that the winning shard's catalogue log has seen,
- * because that shard has replaced the form knowingly. A right that was added in such a change
- * stays. */
+ * The repair starts from the latest row (api/v1/shards/catalogue_merge.c). It does not narrow that
+ * row by an older row which the same shard's catalogue log also has, because the shard has replaced
+ * the older row knowingly. A right that was added in such a change stays. */
 #include "statemachine/types/staff/key_row.h"
 
 #include "statemachine/types/staff/rights.h"

@@ -1,6 +1,6 @@
-/* A reason is in a hash chain for good, so staff need another place for personal details. An
- * erasure removes only the text. The author, the time and the kind remain, so that a check can
- * still be shown to have happened.
+/* The reason of a transaction stays in a hash chain for good, so staff need another place for
+ * personal details. An erasure removes only the text. The author, the time and the kind remain, so
+ * that a check can still be shown to have happened.
  *
  * An erasure changes only the current state. Earlier backups and the archive keep the text, and a
  * restore to an earlier point brings it back. The Raft log keeps the text too, for as long as it

@@ -17,7 +17,7 @@
 
 enum {
     NOTE_TEXT_MAX = 4000,     /* bytes */
-    NOTES_PER_PLAYER = 10000, /* closing an account erases them all in one step */
+    NOTES_PER_PLAYER = 10000, /* closing an account may erase them all in one step */
 };
 
 /* Stored: never renumber. */
