@@ -134,8 +134,9 @@ static int take_tail(struct arguments *a, const char *text, struct fault *fault)
     struct slice folder = slice_of(text);
 
     if (a->recovery.tail != NULL) {
-        return fault_set(fault, "give only one --tail: that of the old voter whose log ends "
-                                "latest, by term and then by index");
+        return fault_set(fault, "give only one --tail. Of the logs that reach back to the end of "
+                                "this node's, choose the one that ends latest, by term and then "
+                                "by index; `florind --facts` shows where a log begins and ends");
     }
     if (slice_number(slice_cut(&folder, ':'), &a->recovery.tail_node) != 0 || folder.len == 0) {
         return fault_set(fault, "--tail takes NODE:DIR");

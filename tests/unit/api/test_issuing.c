@@ -18,7 +18,8 @@ int fail_to_find(struct exchange *x, struct slice name, struct endpoint **endpoi
 {
     (void)name;
     (void)endpoint;
-    return problem_set(&x->problem, (enum problem_kind)mock(), "The provider was not found.");
+    x->problem = *mock_ptr_type(const struct problem *);
+    return -1;
 }
 
 /* Fails, because the test has no ledger from which the rounds could be read again. */
@@ -30,7 +31,7 @@ int expect_cancellation(struct exchange *x, struct command *c)
 }
 
 /* Returns the HTTP status of the request. */
-static int cancel_by_force(enum problem_kind why_no_provider)
+static int cancel_by_force(const struct problem *why_no_provider)
 {
     const struct api api = {0};
     struct exchange x = {.api = &api};
@@ -43,16 +44,23 @@ static int cancel_by_force(enum problem_kind why_no_provider)
 
 static void test_provider_that_cannot_be_called_is_skipped(void **state)
 {
+    struct problem disabled = {0}, unknown = {0};
+
     (void)state;
-    expect_function_call(expect_cancellation);
-    cancel_by_force(PROBLEM_LAUNCH_UNAVAILABLE);
+    problem_set(&disabled, PROBLEM_LAUNCH_UNAVAILABLE, "The provider is disabled.");
+    problem_of_verdict(&unknown, VERDICT_UNKNOWN_PROVIDER);
+    expect_function_calls(expect_cancellation, 2);
+    cancel_by_force(&disabled);
+    cancel_by_force(&unknown);
 }
 
 static void test_failed_read_of_the_provider_cancels_nothing(void **state)
 {
+    struct problem no_leader = {0};
+
     (void)state;
-    assert_int_equal(cancel_by_force(PROBLEM_UNAVAILABLE), 503);
-    assert_int_equal(cancel_by_force(PROBLEM_OVERLOADED), 503);
+    problem_set(&no_leader, PROBLEM_UNAVAILABLE, "There is no leader.");
+    assert_int_equal(cancel_by_force(&no_leader), 503);
 }
 
 int main(void)
