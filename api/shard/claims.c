@@ -1,6 +1,7 @@
 /* Claims exist from feature level 3 on, and cover only the ids of grants and of free rounds, the
  * payment ids of a gateway with shared_ids, and the ids of deposits by staff. Bets and wins need no
- * claim, so they do not depend on the home shard, and their ids are not checked across shards.
+ * claim, so they do not depend on the home shard, and their ids are not checked across shards. Nor
+ * are the payment ids of a gateway whose ids_scope is `player`.
  *
  * A new id that needs a claim gets 503 while the home shard is down, or while a shard that has not
  * been swept does not answer. A claim alone books nothing, so the error is a 503 even if the

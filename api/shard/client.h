@@ -1,9 +1,10 @@
 /* Calls to other shards over libcurl, with a pool of connections for each shard.
  *
- * A call tries the shard's endpoints in the order that health.h gives, until one serves it or the
- * deadline passes. While the shard is electing a leader, the call tries again at short intervals. A
- * request may therefore reach the shard more than once, which is safe because every command is
- * idempotent. `uncertain` tells the caller that an attempt may have been acted on.
+ * A call tries the shard's endpoints in the order that health.h gives, until one serves it, all
+ * have failed or the deadline passes. If the shard is electing a leader, or the call has left a
+ * silent endpoint, the call tries again at short intervals. A request may therefore reach the shard
+ * more than once, which is safe because every command is idempotent. `uncertain` tells the caller
+ * that an attempt may have been acted on.
  *
  * A pool is also a bulkhead: it limits the calls in flight, so a shard that hangs cannot occupy all
  * of this node's workers, or all of a proxy's connections to this node.

@@ -40,9 +40,11 @@ struct owner {
 int directory_match(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                     const struct query *q, struct owner *owner);
 
-/* Finds the shard that has an id, by asking every shard a QUERY_OWNER. Fails if several shards
- * match equally well, or if a shard is unavailable and no other has a conclusive match. An
- * authoritative call needs the answers of all shards. */
+/* Finds the shard that has an id, by asking the shards a QUERY_OWNER. Fails if several shards match
+ * equally well, unless those took part in a payment's handover. Also fails if a shard is
+ * unavailable and no other has a conclusive match (see enum owner_match). After a conclusive match,
+ * shards that have failed lately may not be asked, so a second use of the id there goes unnoticed.
+ * A call with `authoritative` needs the answers of all shards. */
 int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const struct query *q,
                          struct owner *owner);
 

@@ -11,7 +11,8 @@
  *
  * The fence is a mark in the cluster's own directory, so it survives restarts and needs only
  * feature level 2. It holds for one epoch of the cluster's own map. Below level 4, a repair that
- * includes the cluster begins a new epoch and so lifts the fence. From level 4 on, no repair does.
+ * includes the cluster begins a new epoch and so lifts the fence. From level 4 on, no repair does,
+ * because admitting the cluster again would drop all that its successor has booked.
  *
  * Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_FENCE_H
@@ -48,7 +49,7 @@ bool fence_is_up(const struct shards *shards);
 bool fence_is_final(const struct shard_call *call);
 
 /* From feature level 4 on: true if the fence would stop the ticket, and this node's shard was
- * restored and has not been admitted. */
+ * restored and has not been repaired. */
 bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
 
 /* Call this before fence_admits for a ticket of this node's own shard. After the node's start, the

@@ -4,8 +4,10 @@
  * the old shard's 50 is frozen and cannot be assigned.
  *
  * A reservation cannot be undone, so handover_run first checks that the new shard answers and has
- * the feature level for handovers. If either shard fails after the reservation, the payment stays
- * frozen, and its events get 503, until that shard is back.
+ * the feature level for handovers. If a shard fails between the reservation and the holder's
+ * commit, the payment may stay frozen until that shard is back, and its events fail meanwhile. A
+ * payment whose history does not fit in one command cannot be moved: its reservation is rejected
+ * with VERDICT_CANNOT_HAND_OVER.
  *
  * A payment from below level 3 can be reserved only once its records are indexed
  * (state/state_handover.h). Until then the reservation is rejected with VERDICT_INDEXING, and

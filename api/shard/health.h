@@ -8,8 +8,8 @@
  *
  * Once an endpoint has owed an answer for:
  * - HEALTH_DOUBT_US, new calls try it last, and it is probed (api/monitor/watch.h);
- * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has served a call in
- *   the meantime;
+ * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has meanwhile served
+ *   a call that needs the log;
  * - HEALTH_HUNG_US, which is longer than an election, it counts as hung, and short calls skip it.
  *
  * Any thread. No function waits for I/O or reads a clock; times are time_steady_us. */

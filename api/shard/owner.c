@@ -1,11 +1,15 @@
 /* Each shard knows only its own players and ids. A command that went to another shard would be
  * judged without its history, and a refund could be rejected although its payment exists. So a
  * shard that does not answer makes a search by id fail, unless another shard has a conclusive
- * match. The assignment of a payment needs every shard's answer even then, because at feature level
- * 2 any shard may have credited the payment. If several shards have an id equally, the request is
- * refused, and must name its player.
+ * match. A match is conclusive if the shard has the transaction, grant or payment itself. A
+ * tombstone is not conclusive, nor is a payment that may be unrelated or may have been credited
+ * elsewhere (enum owner_match).
  *
- * An unknown player or id goes to the home shard, which rejects it as a single cluster would. There
+ * The assignment of a payment needs every shard's answer even after a conclusive match, because at
+ * feature level 2 any shard may have credited the payment. If several shards that answer have an id
+ * equally, the request is refused, and must name its player.
+ *
+ * An unknown player or id goes to the home shard, which treats it as a single cluster would. There
  * are two exceptions. A command for an unknown transaction or grant goes to a shard that is
  * reopening after a restore, if there is one, because a resend may still bring the transaction
  * back. A payment for an unknown player places that player's id, so that a redelivery reaches the

@@ -1,11 +1,13 @@
 /* Finds the shard that owns a command or query:
  *   it names a player                      that player's shard (directory.h)
- *   it names only a transaction or grant   the shard that has the id; every shard is asked
+ *   it names only a transaction or grant   the shard that a search by id finds (directory.h)
  *   it is a later event of a payment       the shard that has the payment now
  *   it assigns an unallocated payment      the player's shard, after a handover (handovers.h)
  *
  * On entry, *shard is the shard that the request has chosen so far, or SHARD_LOCAL. It stays as it
- * is for work that names neither a player nor a transaction. Conventions are those of shards.h. */
+ * is for work that the table does not list, and for COMMAND_SESSION_OPEN, whose token names the
+ * shard. A query or COMMAND_GRANT that names no player makes no search by id if a shard is already
+ * chosen. Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_OWNER_H
 #define FLORIN_SHARD_OWNER_H
 

@@ -2,11 +2,12 @@
  * rejects a header with an unknown method or with bytes left over. The layout therefore cannot
  * change, and a new field may be sent only under a flag, to a shard that is known to read it.
  *
- * A call carries a ticket, which is an encoded command or query, so the callee repeats neither
+ * RPC_TICKET carries a ticket, which is an encoded command or query, so the callee repeats neither
  * parsing nor authentication. The header names the deployment and the shard, so that a wrong
  * address cannot apply a command to another ledger. The header expires after a minute, and a replay
  * within that time acts like a retry. RPC_GAMES is exempt from the checks of name and time, because
- * a game list belongs to no shard: any node with the secret box key may ask for one. */
+ * a game list belongs to no shard: any node with the secret box key may ask for one. A call to a
+ * deputy (api/monitor/deputy.h) is checked by a secret of that node instead of by name. */
 #include "api/shard/rpc.h"
 
 #include "statemachine/types/texts.h"

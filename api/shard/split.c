@@ -1,6 +1,8 @@
 /* Splits a batch by shard in three steps: find each command's shard, submit one part for each shard
  * concurrently, and merge the outcomes back into the batch's order. A player lives on one shard, so
- * the commands of one player keep their order.
+ * the commands of one player keep their order. The exception is an imported deposit whose id needs
+ * a claim (claims.h): it is applied only when its part is submitted again, and so after later
+ * commands of that part.
  *
  * The outcome of a command in a failed part tells whether the command may have been applied.
  * VERDICT_SHARD_UNAVAILABLE means that it was not: the part got a 503, or the player's shard could
