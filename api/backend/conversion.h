@@ -1,8 +1,9 @@
 /* Converts a report's amounts into one currency, in integer arithmetic.
  *
- * Converted amounts are in fine units, of which a minor unit has 10^9. A figure is rounded to minor
+ * Converted amounts are in fine units, of which a minor unit has 10^9. A sum is rounded to minor
  * units only once, after the rows of all shards have been added. So three amounts that each convert
- * to 0.004 EUR make 0.01 EUR, and not 0.00. One thread at a time. */
+ * to 0.004 EUR make 0.01 EUR, and not 0.00. A figure such as GGR is then derived from the rounded
+ * sums. One thread at a time. */
 #ifndef FLORIN_CONVERSION_H
 #define FLORIN_CONVERSION_H
 

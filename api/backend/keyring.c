@@ -1,5 +1,6 @@
-/* The keys come from the node's own files and never enter the ledger, so a backup alone reveals no
- * stored secret. For the same reason, a restore cannot recover an encrypted secret without its key.
+/* The keys come from the node's own files and never enter the ledger, so a backup alone reveals
+ * none of the secrets that they encrypt. For the same reason, a restore cannot recover an encrypted
+ * secret without its key.
  *
  * During a rotation, operators must know which node has which key. A key's id serves for that: it
  * is derived one way from the key alone, so it is the same on every node, and may appear in the

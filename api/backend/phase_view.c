@@ -1,7 +1,8 @@
-/* A restore loses the last transactions, so a restored cluster refuses providers and gateways until
- * an operator lets them resend, or opens the cluster. Their requests all check the phase, so the
- * node keeps it in atomics, and reading it needs no query and no quorum. A node that is closed
- * locally counts as closed whatever phase it has applied.
+/* A restore loses the last transactions, so a restored cluster can start closed, as with `--closed`
+ * or from an archive. It then refuses providers and gateways until an operator lets them resend, or
+ * opens the cluster. Their requests all check the phase, so the node keeps it in atomics, and
+ * reading it needs no query and no quorum. A node that is closed locally counts as closed whatever
+ * phase it has applied.
  *
  * The generation that a restore or recovery begins (statemachine/base/generation.h) is tentative
  * until this node knows that the generation has committed an entry. Until then the node does not

@@ -1,7 +1,7 @@
 /* Reports come from a database of their own so that a long report does not hold up the main loop,
  * where bets are applied. That database trails the ledger. A report therefore names the entry that
- * it needs, and gets either a snapshot that includes the entry or REPORTS_BEHIND, never older
- * figures. The interface is a table of functions because api/ may not depend on node/.
+ * it needs, and gets either a snapshot that includes the entry or an error, never older figures.
+ * The interface is a table of functions because api/ may not depend on node/.
  *
  * This file has what both sides must agree on, such as the meaning of a filter. An exclusion wins
  * over an inclusion. A player without a segment matches no list of segments, so `segment` drops

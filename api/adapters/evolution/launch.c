@@ -1,8 +1,8 @@
-/* Launches and the game list at Evolution. Nothing is signed: a launch has its secret in the URL's
- * path, and the game list uses Basic authentication.
+/* Launches and the game list at Evolution. Nothing is signed: a launch request has the secret
+ * `launch_token` in its URL's path, and the game list uses Basic authentication.
  *
- * A launch's URL is therefore as secret as the token. An error's code is passed on only if it has
- * at most five characters, because a longer text might quote the token.
+ * The URL of a launch request is therefore as secret as `launch_token`. An error's code is passed
+ * on only if it has at most five characters, because a longer text might quote that secret.
  *
  * The session's token goes to Evolution as the session's id. Each launch overwrites the player's
  * names there, and a first or last name that the request lacks becomes the player's id. A game is a

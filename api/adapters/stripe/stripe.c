@@ -11,6 +11,11 @@
  * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h). Below
  * feature level 3, the event is booked without that hint.
  *
+ * A release that comes before the hints identify it may be booked as a refund, and is reversed once
+ * they do. If the hints cannot decide, the refund fails and moves no money. Staff then mark a real
+ * refund by setting `florin_refund` to `yes` in its metadata at Stripe. A refund with that mark, or
+ * with a reason that a person gave, carries no hint.
+ *
  * An event's signature must be at most five minutes old. A replay within that time books nothing
  * twice, because a ledger id comes from the payment, refund or dispute, and not from the
  * delivery.
