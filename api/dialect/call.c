@@ -4,13 +4,14 @@
  * A parser does not read the ledger, because the state could change before its command is applied.
  * The command carries the token's hash, the currency and the references instead, and the state
  * machine resolves them in the step that moves the money. The one read before a command is that of
- * call_assume_unknown, and serve.c explains why that read is safe.
+ * call_assume_unknown. That read is safe because a known id never becomes unknown, and an id that
+ * appears after the read belongs to a concurrent request, which counts as the later of the two.
  *
  * A provider's id of a transaction, round or game that is no valid ledger id is replaced by one
  * that is derived from it, so a retry gets the same id. call_wallet replaces neither the player nor
  * the currency, and reports an invalid one as unknown. Only a gateway's dialect replaces an invalid
  * player's id, because that payment must still be booked, as unallocated. A balance is rounded down
- * to the protocol's decimals, so a game never shows more than the player can stake. */
+ * to the protocol's decimals, so rounding never shows money that the player lacks. */
 #include <assert.h>
 #include <inttypes.h>
 #include <sodium.h>

@@ -4,8 +4,9 @@
  * change between the two reads only causes another load.
  *
  * A secret that this node cannot decrypt does not fail the look-up: the endpoint then has no key,
- * and serve.c answers 503 in the dialect's own format. A dialect that this build lacks fails the
- * look-up with 503. Decrypted keys stay in memory for as long as their endpoint does. */
+ * and serve.c refuses its requests with a temporary error in the dialect's own format. A dialect
+ * that this build lacks fails the look-up with 503. Decrypted keys stay in memory for as long as
+ * their endpoint does. */
 #include "api/dialect/endpoints.h"
 
 #include <pthread.h>

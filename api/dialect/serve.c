@@ -24,8 +24,9 @@
  *
  * Anyone can cause the second read of step 2, so all such reads on a node share one rate limit.
  * Beyond that limit, a mismatch stands without the read. If the read gets 503, so does the request,
- * because the key may have changed. Where the request carries the secret itself, wrong attempts are
- * throttled too, so that the secret cannot be guessed. */
+ * because the key may have changed. Where the request carries the secret itself, each node also
+ * throttles the wrong attempts from each address, to slow down guessing. While an address is
+ * throttled, even the right secret is refused from it. */
 #include "api/dialect/serve.h"
 
 #include <stdio.h>

@@ -7,9 +7,13 @@
  *
  * A new key starts a rotation: the old key becomes the previous key, and works for `overlap_s` more
  * seconds, by default a day and at most 30 days. There is only one previous key, so a second
- * rotation ends the first key at once. Sending the current key again starts no rotation, so a retry
- * is safe. `overlap_s` alone changes a running overlap, and 0 ends it, but no change revives a key
- * that has expired.
+ * rotation ends the first key at once. `overlap_s` without a new key changes a running overlap, and
+ * 0 ends it, but no change revives a key that has expired.
+ *
+ * Sending the current key again starts no rotation, so a rotation that has been applied can be
+ * retried. That comparison is made here, and not in the state machine. A retry can thus count as
+ * a second rotation if the first attempt is still under way, or if this node cannot decrypt the
+ * current secret.
  *
  * A secret is encrypted before it enters the command, so neither the log nor the audit summary has
  * it in the clear. A node without a secret box key refuses the secret. A public key is stored as it

@@ -6,7 +6,8 @@
  * So is an abbreviation that names several zones, such as CST. A time without an offset stays a
  * local time until the caller supplies a zone.
  *
- * A few readings are fixed. A year of two digits is 20YY. A single number is judged by its digits:
+ * A few readings are fixed. A year of two digits is 20YY, but a date such as 26-03-04, which may
+ * start with its year, is accepted only under CSV_YMD. A single number is judged by its digits:
  * five are a spreadsheet's serial day, eight are YYYYMMDD, ten are Unix seconds, and thirteen are
  * Unix milliseconds. A local time that occurs twice is taken as its first occurrence, and one that
  * the clocks skipped as the end of the gap. */

@@ -1,9 +1,11 @@
 /* Judges the cells of a file whose encoding is not declared. Pure; any thread.
  *
  * A wrong guess would silently change a player's id, and ids are too short for statistical
- * detection. So only two encodings are ever assumed for a cell: UTF-8, and Windows-1252 for text
- * that is spelled like a Western European word. For anything else, the user is shown how the text
- * reads in each likely encoding, and has to name one. */
+ * detection. So only two encodings are ever assumed for an id: UTF-8, and Windows-1252 for text
+ * that is spelled like a Western European word. For any other id, the user is shown how the text
+ * reads in each likely encoding, and has to name one. Other text can pass unnoticed: the reader
+ * takes a doubtful cell as Windows-1252, and replaces the non-ASCII bytes of a foreign cell with
+ * '?'. */
 #ifndef FLORIN_CSV_ENCODING_H
 #define FLORIN_CSV_ENCODING_H
 
