@@ -6,10 +6,16 @@
  * restore has replaced the history that the reader has seen, the reader is told so, and does not
  * continue in another history unawares.
  *
+ * Expiries are an exception to the order of time. They are withheld while a restored cluster is not
+ * open, because a withdrawal's confirmation may still be resent. They are also withheld at level 1,
+ * and until the data of that level has been indexed (state/backfill.h). The other events go on
+ * meanwhile, and the withheld expiries follow later. A merge of duplicate players can add an expiry
+ * in the past, which a reader misses if its position is already beyond that time.
+ *
  * The query's payload is a u8 with the wanted sources (bits 1 << enum event_source), and the
  * position to continue after. A `seq` other than 0 replaces that position, and starts the feed at
- * that Unix time in ms. One query examines at most LIST_STEP_ROWS rows. Slices borrow. Pure; any
- * thread. */
+ * that Unix time in ms. One query advances by at most LIST_STEP_ROWS items, wanted or not. Slices
+ * borrow. Pure; any thread. */
 #ifndef FLORIN_EVENT_FEED_H
 #define FLORIN_EVENT_FEED_H
 

@@ -3,7 +3,9 @@
  * A record alone does not say all that a report needs. For example, a rollback must count under the
  * game of its original, and a win may end the wait of its round's bets. The feed therefore gives
  * each record a context that it looks up in the state. Most of the context depends only on the
- * ledger. A field that depends on the time of the query says so.
+ * ledger. A field that depends on the time of the query says so. Searches of a player's earlier
+ * records are bounded (queries/feed_round.c). Beyond the bound, a bet counts as waiting for its
+ * result, and a free spin's win as promotional.
  *
  * A node asks only itself for the feed, so the encoding is private and works at every feature
  * level. A query reads a range of the ledger, or the entries whose u64 seqs its payload lists.
@@ -24,13 +26,14 @@ struct feed_round {
         STAKES_KEPT,
         STAKES_SETTLED, /* no stake waits any longer */
         STAKES_SET,     /* stake_minor is their total, and bet_seq the first bet */
-        /* This change and the next concern only the bet `bet_seq`. They are used for a round
-         * without a leg, and for a provider that sends a credit for each bet. */
+        /* This change and the next concern only the bet `bet_seq`. They are used for a round that
+         * was opened below level 3, and for a provider that sends a credit for each bet. */
         STAKE_ADDED,
         STAKE_REMOVED,
     } change;
     bool had_settle; /* not encoded */
-    bool closed;     /* As of the time of the query. So is `change`, if the round has a leg. */
+    /* As of the time of the query. So is `change`, if the round was opened at level 3 or later. */
+    bool closed;
 };
 
 /* What an entry does to the open stakes of a round that was opened at level 3 or later. Unlike

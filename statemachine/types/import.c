@@ -1,8 +1,8 @@
 /* These checks see only the form of a row. The ledger cannot check that the previous wallet has
  * booked the transaction, or that the opening balance includes it, and an import cannot be removed.
  * An imported amount can still become money: the rollback of an imported bet of 10 pays the player
- * 10. For that reason no allowance covers an import. features/import/import.c says which imports
- * are rejected. */
+ * 10. No allowance would have counted that money, so a key with an allowance cannot import
+ * transactions. features/import/import.c says which imports are rejected. */
 #include "statemachine/types/import.h"
 
 #include <assert.h>

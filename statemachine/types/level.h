@@ -1,5 +1,6 @@
-/* The feature level that a request needs. The replica checks it for every request, before anything
- * is forwarded or logged, so handlers need no check of their own. Pure; any thread. */
+/* The feature level that a request needs. A request above the cluster's level is refused before it
+ * is logged or run, so handlers need no check of their own. A query that a node asks only of itself
+ * needs just level 1. Pure; any thread. */
 #ifndef FLORIN_LEVEL_H
 #define FLORIN_LEVEL_H
 

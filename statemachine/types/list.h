@@ -92,7 +92,9 @@ enum lifecycle {
     LIFECYCLES
 };
 
-/* Zero or empty members match everything. The query's player and principal filter too. */
+/* Zero or empty members match everything. The query's player and principal filter too. Not every
+ * kind of list uses every member, and an unused member is ignored without an error. For example,
+ * from_ms and to_ms do not narrow LIST_WITHDRAWALS. */
 struct list_filter {
     enum list_kind kind;
     enum item_state state;

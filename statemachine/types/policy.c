@@ -9,9 +9,14 @@
  * decide differently from the others.
  *
  * Not every change is allowed (rules/rules_admin.c). ids_scope is fixed at creation, and shared_ids
- * cannot be turned off, because either change could let a retry be booked again. A switch to
- * `settlement: once` is rejected until the backfill is complete. With shards, a change takes effect
- * on each shard when that shard's catalogue receives it. */
+ * cannot be turned off, because either change could let a retry be booked again.
+ *
+ * With `settlement: once`, one win or one rollback ends a bet, so the rules must know each bet's
+ * earlier wins. The wins that were booked at level 1 are counted gradually after the upgrade to
+ * level 2 (state/backfill.h). A switch to `once` is rejected until that work is complete, because a
+ * bet with an uncounted win could be paid twice.
+ *
+ * With shards, a change takes effect on each shard when that shard's catalogue receives it. */
 #include "statemachine/types/policy.h"
 
 #include "statemachine/types/texts.h"

@@ -1,9 +1,10 @@
 /* Tells what a record of type `unallocated` stands for.
  *
- * Every movement of a payment in house:unallocated has that one type, and names the payment as its
- * original: the payment itself, its refunds, chargebacks and their reversals, its assignment and
- * its handovers. Readers of the ledger need to know which it is, so this derives it from the
- * record's direction, id and metadata.
+ * A payment that could not be credited to a player waits in the account house:unallocated. Every
+ * movement of it in that account has that one type, and names the payment as its original: the
+ * payment itself, its refunds, chargebacks and their reversals, its assignment to a player, and its
+ * handovers to another shard. Readers of the ledger need to know which it is, so this derives it
+ * from the record's direction, id and metadata.
  *
  * Pure; any thread. Slices borrow from the record. */
 #ifndef FLORIN_UNALLOCATED_ENTRY_H
@@ -13,7 +14,8 @@
 
 struct unallocated_entry {
     /* COMMAND_REFUND, COMMAND_CHARGEBACK, COMMAND_REVERSAL or COMMAND_UNALLOCATED. The last is the
-     * payment itself or, with `internal`, its assignment or handover. */
+     * payment itself or, with `internal`, its assignment or handover. A record that undoes a refund
+     * by staff acts as COMMAND_REFUND too, although its money moves the other way. */
     enum command_type acts_as;
     bool internal; /* staff booked it, or it undoes their booking; the gateway does not list it */
     /* The amount that the gateway reported for a refund or chargeback, as text. The record moves

@@ -12,11 +12,12 @@
  * COMMAND_RESTORE has `name` (the new cluster's id), a payload (restoration.h) and `by`. `restore`
  * and `recover` write it as the first new entry of the log, so it is applied before any request.
  *
- * COMMAND_OPEN has `name` (this cluster's id), a payload (u8 enum opening) and `by`. Before
- * opening, its sender locks the withdrawals of some players on the list of waived transactions.
- * From level 5 on, a u64 seq may follow in the payload: the first record that the sender has not
- * checked for such locks. If the list has an unlocked player from that seq on, the verdict is
- * `stale`, and the sender must check again.
+ * COMMAND_OPEN has `name` (this cluster's id), a payload (u8 enum opening) and `by`. With a bonus,
+ * the order of resent transactions can change a player's cash. So before opening, the sender locks
+ * the withdrawals of each player who has had a bonus and is on the list of waived transactions,
+ * which were booked although a check failed (QUERY_WAIVED). From level 5 on, a u64 seq may follow
+ * in the payload: the first record that the sender has not checked for such locks. If the list has
+ * an unlocked player from that seq on, the verdict is `stale`, and the sender must check again.
  *
  * QUERY_REOPENING answers with a struct reopening.
  *
@@ -32,7 +33,8 @@ enum opening {
     OPENING_PLAIN = 0, /* rejected while transactions are unresolved */
     OPENING_FORCED = 1,
     OPENING_RESEND = 2,
-    /* The resend phase, with a waiver for the transactions that are listed now
+    /* The resend phase, with a waiver for the transactions that are listed now. Their next attempts
+     * skip the checks that depend on order, so that missing money, for example, becomes debt
      * (features/reopening/resend.h). */
     OPENING_WAIVE = 3,
     OPENINGS,

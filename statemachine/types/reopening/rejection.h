@@ -1,7 +1,8 @@
 /* A transaction that a cluster could not book while it was not open (phase.h).
  *
  * Such a rejection is not final. It stays on a list, as unresolved, until another attempt is
- * booked.
+ * booked, or shows that the transaction needs no further retry, for example because it has been
+ * rolled back.
  *
  * QUERY_REOPENING with a limit lists the unresolved rejections, from number `seq` on. The page
  * follows the struct reopening. Each rejection has u8 1 before it. At the end come u8 0 and the u64
