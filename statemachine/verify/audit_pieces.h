@@ -1,8 +1,8 @@
 /* Runs a stage of the audit in pieces, on the audit's pool.
  *
- * The number of threads changes no result. The pieces depend only on the state, each is read
- * through a new view of the store, and their results count in the order in which they were planned.
- * So the first fault is that of the earliest piece, whichever piece fails first. */
+ * The number of threads changes no result. The pieces depend only on the state, and their results
+ * count in the order in which they were planned. So the first fault is that of the earliest piece,
+ * whichever piece fails first. On a pool, each piece is read through a new view of the store. */
 #ifndef FLORIN_AUDIT_PIECES_H
 #define FLORIN_AUDIT_PIECES_H
 
@@ -14,7 +14,8 @@ struct audit_stage {
     void *context;
     /* The audit's thread: describes the next piece. False if there is none. */
     bool (*plan)(struct audit *a, void *context, void *piece);
-    /* Any thread, with the piece's own struct audit. Returns 0 or -1. */
+    /* On a pool: any thread, with the piece's own struct audit. Without a pool: the audit's thread,
+     * with the whole audit. Returns 0 or -1. */
     int (*read)(struct audit *a, void *piece, struct fault *fault);
     /* The audit's thread, in order, while the rows that `read` has borrowed are valid. It is also
      * called after `read` has failed, and its own fault then comes first. Returns 0 or -1. */
@@ -24,7 +25,8 @@ struct audit_stage {
 /* Returns 0, or -1 with the first fault. No piece is running afterwards. */
 int audit_in_pieces(struct audit *a, const struct audit_stage *stage, struct fault *fault);
 
-/* Returns the pool for an audit of `m`, or NULL if other threads cannot read that machine. */
+/* Returns the pool for an audit of `m`, or NULL if `threads` is 0 or other threads cannot read that
+ * machine. */
 struct pool *audit_start_pool(const struct machine *m, unsigned threads);
 
 #endif

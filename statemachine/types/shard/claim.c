@@ -3,9 +3,12 @@
  * withdrawals and refunds claim nothing, and neither does a deposit's dry run.
  *
  * A claim books no money. It binds the id to a shard, whose ordinary rules then apply the command,
- * replay it or report a conflict. So a claim whose command was lost does no harm to a retry. A page
- * of claims counts only in its own epoch, because a sweep of an earlier epoch may have missed
- * ids. */
+ * replay it or report a conflict. So a claim whose command was lost does no harm to a retry. But
+ * the id stays bound, so a request with that id for a player of another shard gets a conflict,
+ * although nothing was booked.
+ *
+ * A page of claims counts only in its own epoch, because a sweep of an earlier epoch may have
+ * missed ids. */
 #include "statemachine/types/shard/claim.h"
 
 #include "statemachine/types/bonus/free_rounds.h"

@@ -3,7 +3,8 @@
  * Each shard knows only its own ids, so two shards could otherwise book one payment for two
  * players. The home shard's directory therefore gives each such id one owning shard. The first
  * claim wins, and a claim is never released. Claims cover the ids of grants, the payment ids of a
- * gateway with shared_ids, and the ids of deposits by staff.
+ * gateway with shared_ids, and the ids of deposits by staff. A gateway whose ids are unique only
+ * per player needs no claims.
  *
  * Ids that were used before they needed a claim have no entry. A *sweep* goes through each shard
  * and claims those ids for it. Until a shard has been swept, the lack of an entry proves nothing,

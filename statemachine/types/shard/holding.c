@@ -1,8 +1,10 @@
-/* A higher standing does not always win (api/shard/directory.c). A stray's match gives way to any
- * match of another copy of its player, and a retired match to any other match. Among the rest, the
- * better enum owner_match wins. The standing breaks a tie only between copies of one player, or if
- * one of the two is retracted. If two different players each have a deposit of 100 under one id,
- * neither wins: a request without `player` gets shard_conflict.
+/* A higher standing does not always win (api/shard/directory.c). In a search for an id, each shard
+ * also reports a *match*, which says how well its transaction fits the request. A *stray* is the
+ * extra copy of a player who is on two shards. A stray's match gives way to any match of another
+ * copy of its player. Once the stray has been merged, its match gives way to any other match. Among
+ * the rest, the better enum owner_match wins. The standing breaks a tie only between copies of one
+ * player, or if one of the two is retracted. If two different players each have a deposit of 100
+ * under one id, neither wins: a request without `player` gets shard_conflict.
  *
  * Reading a holding changes nothing. Both deposits stay credited until staff retract one, and
  * api/v1/shards/conflicts.c lists such ids. */

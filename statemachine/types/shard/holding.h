@@ -20,13 +20,14 @@ enum standing {
     /* A payment that was retracted or replaced, or a grant that was cancelled or whose win was
      * rolled back. */
     STANDING_RETRACTED,
-    STANDING_REJECTED, /* the transaction was rejected, or the shard lacks the id */
+    STANDING_REJECTED, /* the transaction was rejected */
     STANDING_STRAY,    /* it belongs to the stray copy of a duplicate player */
     STANDING_OWN,
 };
 
 /* If QUERY_OWNER has this `limit`, a holding follows the match in its answer. Release 0.2.0 ignores
- * the limit. QUERY_HOLDINGS answers each claim in its payload with a holding. */
+ * the limit. QUERY_HOLDINGS answers each claim in its payload with a holding. If the shard lacks
+ * the id, the standing means nothing. */
 enum { OWNER_WITH_HOLDING = 1 };
 
 struct holding {

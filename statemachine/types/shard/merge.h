@@ -35,8 +35,8 @@ enum merge_step {
     MERGE_EXPORT = 4,
     /* At the owner, with such a page. Returns an enum adoption_result byte for each item. */
     MERGE_ADOPT = 5,
-    /* At a sealed stray. Ends its holds, and corrects its balances and debts to zero in the name of
-     * `principal`, a platform. */
+    /* At a sealed stray. Forfeits its bonuses, ends its holds, and corrects its balances and debts
+     * to zero in the name of `principal`, a platform. */
     MERGE_RETIRE = 6,
     /* At the home shard, with a u8 shard. Replaces a directory entry that names a stray. */
     MERGE_REDIRECT = 7,

@@ -1,7 +1,8 @@
 /* Approvals (feature level 3). An operation that exceeds its sender's allowance is not applied. It
  * is stored, as an encoded command, until a second person approves or rejects it, or it expires.
- * With an allowance of 100, a correction of 500 thus waits for a colleague. The approval also
- * stores the operation's *charge*, which is the money that the approver is shown and agrees to.
+ * With an allowance of 100, a correction of 500 thus waits for a colleague. A bulk command, such as
+ * an import, cannot wait, and is rejected instead. The approval also stores the operation's
+ * *charge*, which is the money that the approver is shown and agrees to.
  * features/approval/approval.h has the guarantees.
  *
  * All functions are pure; decoded slices borrow.
