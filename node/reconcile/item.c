@@ -1,6 +1,6 @@
 /* Rows and records become the same kind of item, so that one sort brings both sides of each id
  * together, and the comparison needs only one id's items in memory. Currencies are put in upper
- * case, so "eur" in a file matches EUR. Ids and players must match exactly.
+ * case, so "eur" in a file matches EUR. Ids and players keep their case.
  *
  * A type's name depends on the counterparty. In a provider's statement, a "payout" is a win and a
  * "refund" a rollback; in a gateway's, they are a withdrawal and a refund. A name that is not

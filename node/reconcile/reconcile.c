@@ -9,6 +9,9 @@
  * read before the ledger is scanned, so a bad row fails the run early, and without a partial
  * result.
  *
+ * Transactions that were imported from a previous wallet are left out of the ledger's side, so a
+ * row that lists one counts as missing in the ledger.
+ *
  * A preview compares nothing, and validates only the first 20 rows, so a file that passes can still
  * fail a run. Once the header has been found, an error in the columns or rows is part of the
  * preview's result, so that the user can correct the mapping. */

@@ -50,7 +50,7 @@ struct settings {
     uint64_t amount_scale;          /* amounts are in units of 10^-amount_scale */
     bool by_round, by_given;
     bool amount_scale_given;
-    bool signed_amounts; /* a positive amount pays the player, whatever its type */
+    bool signed_amounts; /* a transaction's positive amount pays the player, whatever its type */
     bool original_ids;   /* a row that reverses a transaction carries that transaction's id */
 
     struct zone *zone, *file_zone;

@@ -7,9 +7,14 @@
  * figures are not checked. And under a gateway's built-in profile, a row of an unknown type is no
  * error, because gateways add types. It becomes a difference if it has an id and an amount.
  *
- * If the request names no profile, a built-in one is recognized by its columns. The majority's sign
- * (statement_orient) does not apply with `signed_amounts`, nor to rollbacks, adjustments and rows
- * without a type, which can go either way. Those amounts keep the file's sign. */
+ * If the request names no profile, a built-in one is recognized by its columns.
+ *
+ * If a row is a whole round, its bet and win always follow the majority's sign (statement_orient).
+ * With `signed_amounts`, every other row keeps the file's sign. Rollbacks, adjustments and rows
+ * without a type can go either way, so no majority applies to them. Without `signed_amounts`, a
+ * comparison by transaction gives a row without a type the sign of its ledger record, and does the
+ * same for a rollback whose record is a rollback (match.c). A wrong sign in such a row is therefore
+ * no difference. */
 #define _GNU_SOURCE /* strcasestr */
 #include "node/reconcile/statement.h"
 

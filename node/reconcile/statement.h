@@ -63,7 +63,8 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault);
 /* Makes an item's amount positive towards the player. Call it only after all rows have been read.
  * Statements differ in which types they write as negative, so the sign that most rows of a type
  * have counts as that type's normal direction. If most bets are written as 5, a bet of 5 becomes
- * -5, and a bet of -5 becomes 5 and shows up as a difference. */
+ * -5, and a bet of -5 becomes 5 and shows up as a difference. statement.c lists the rows to which
+ * no majority applies. */
 void statement_orient(const struct statement *s, struct item *item);
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */

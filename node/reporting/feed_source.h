@@ -1,8 +1,8 @@
 /* Reads this node's ledger feed (statemachine/types/feed.h) from any thread but the main loop.
  *
- * Entries up to the last checkpoint come from a read-only view of the store, so a rebuild never
- * makes the main loop wait for the disk. Newer entries exist only in the main loop's memory, and
- * are requested from the loop with stale queries, a few hundred at a time.
+ * Entries up to the last checkpoint come from a read-only view of the store, so that the main loop
+ * need not read them from the disk. Newer entries exist only in the main loop's memory, and are
+ * requested from the loop with stale queries, a few hundred at a time.
  *
  * A snapshot install replaces the machine. The main loop then sets `detaching`, and waits until
  * every view of the old machine is closed. Whoever holds a view must therefore check that flag
@@ -75,7 +75,8 @@ struct feed_history {
 };
 
 /* Appends up to `limit` seqs as u64 values, possibly none, and advances the walk. A player of
- * another shard has no entries. 0 or -1. */
+ * another shard has no entries. Returns 0 or -1, and can fail while the index of histories is not
+ * built yet. */
 int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
                         struct bytes *seqs, struct fault *fault);
 

@@ -2,10 +2,10 @@
  * bet from March lowers April's bets, and leaves March as it was. Bonus funds have measures of
  * their own, which come from bonus_flows_of.
  *
- * Only applied entries add to the sums. Of the others, a tombstone or a rejected chargeback is
- * listed as an exception. An imported entry adds only its open stake, because the previous wallet
- * has reported it. A player's entry that a merge has adopted counts as a correction, because the
- * shard that it came from counts the movement.
+ * Only applied entries count as movements of money. Of the others, a tombstone or a rejected
+ * chargeback is listed as an exception. An imported entry adds only its open stake, because the
+ * previous wallet has reported it. A player's entry that a merge has adopted counts as a
+ * correction, because the shard that it came from counts the movement.
  *
  * A pending withdrawal stays in SUM_HELD after its expiry, which has no entry. Reports subtract
  * such holds (expired.c). An entry that moves money which no measure counts invalidates the

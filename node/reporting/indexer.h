@@ -1,11 +1,12 @@
 /* Turns ledger entries into report figures: changes to series, exceptions, and events of rounds and
  * stakes.
  *
- * Amounts come from an entry's postings, never from its `amount`, which omits shortfalls and debts.
- * Each side of a posting, other than the player's own and those of bonus accounts, counts under one
- * measure. So the measures of a player's entry without bonus funds add up to the change of the
- * player's balance. For example, the rollback of a win of 100, of which the house covers 30, lowers
- * wins by 100, raises shortfalls by 30, and lowers the balance by 70.
+ * Movements of money come from an entry's postings, never from its `amount`, which omits shortfalls
+ * and debts. In a player's entry, each side of a posting, other than the player's own and those of
+ * bonus accounts, counts as one movement. So the movements of such an entry without bonus funds add
+ * up to the change of the player's balance, if outflows such as bets are subtracted. For example,
+ * the rollback of a win of 100, of which the house covers 30, lowers wins by 100, raises shortfalls
+ * by 30, and lowers the balance by 70.
  *
  * One thread. */
 #ifndef FLORIN_INDEXER_H

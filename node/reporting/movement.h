@@ -7,7 +7,7 @@
 
 /* The type of a statement row or ledger record in a reconciliation. */
 enum item_type {
-    ITEM_UNTYPED, /* the statement has no type column */
+    ITEM_UNTYPED, /* the statement has no type column, or the row's type is unknown */
     ITEM_BET,
     ITEM_WIN,
     ITEM_ROLLBACK,

@@ -2,7 +2,7 @@
  *
  * The audit log says which players have been created or updated. Their metadata comes from the
  * state, because metadata must be erasable and so is not in the audit log. Bets take no part in
- * this. The follower's thread. */
+ * this. Only the follower thread (read_model.h) calls the indexer. */
 #ifndef FLORIN_PLAYER_INDEXER_H
 #define FLORIN_PLAYER_INDEXER_H
 

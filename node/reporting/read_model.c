@@ -2,8 +2,8 @@
  *
  * Reports must not take the memory and the workers that bets need. So at most four snapshots are
  * open at a time, and at most 32 requests wait; a further request is told at once that the model is
- * busy or behind. A reader that meets an error reports it to the follower, and no snapshot opens
- * until the follower has dealt with it.
+ * busy or behind. A reader that meets a database error reports it to the follower, and no snapshot
+ * opens until the follower has dealt with it.
  *
  * A search of players does not fail if the database lags, but says that its result is
  * incomplete.

@@ -1,9 +1,9 @@
 /* The write buffer of the indexer. It collects the changes of many buckets in memory, so that each
  * series is read and written once for a whole batch, and not once for each entry. It also buffers
- * the events of bets and results, so that a bet which ends soon is never written.
+ * the events of bets and results, so that most bets end before they are written.
  *
- * The buffer takes at most 54 MiB. Writing it out is slow, and the indexer runs inside a scan of
- * the feed, which must be brief. So the indexer reserves room before each entry. If that fails, the
+ * The buffer takes about 54 MiB. Writing it out is slow, and the indexer runs inside a scan of the
+ * feed, which must be brief. So the indexer reserves room before each entry. If that fails, the
  * caller ends the scan, calls rollup_make_room, and continues with the same entry.
  *
  * One thread. */

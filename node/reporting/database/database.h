@@ -203,7 +203,8 @@ void exception_unlist(struct database *db, enum exception_kind kind, uint64_t se
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq);
 
 /* Remembers the bets that a win named before they arrived, so that such a bet does not count as
- * waiting for a result. A round without a leg does not record this in the state. */
+ * waiting for a result. The state does not record this for a round without a leg (struct leg),
+ * which is a round that was opened below feature level 3. */
 void early_win_add(struct database *db, int64_t bet_hash, struct slice currency);
 bool early_win_exists(struct database *db, int64_t bet_hash, struct slice currency);
 
@@ -252,8 +253,8 @@ typedef bool exception_visitor(void *context, const struct exception *exception)
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
                        struct bytes *holds);
 
-/* Adds a hold from expired_hold_scan to SERIES_EXPIRED. An amount of zero means that the hold was
- * kept, and its row is then dated never to expire. */
+/* Adds a hold from expired_hold_scan to SERIES_EXPIRED. An amount of zero means that an attempt to
+ * confirm the withdrawal has removed its expiry, and its row is then dated never to expire. */
 void expired_hold_book(struct database *db, const struct exception *hold);
 
 /* --- exception_scan.c --- */
@@ -281,8 +282,9 @@ void player_text_put(struct database *db, struct slice player, struct slice meta
 
 /* Searches for players, and appends their ids as texts (statemachine/types/texts.h). A player
  * matches if each word of `text` occurs in the player's id or in a metadata value, after all are
- * folded. Exact matches come first: players for whom the text, or each word, is a whole value. At
- * most `limit` exact matches are appended, and at most `limit` others. */
+ * folded (statemachine/base/fold.h). Exact matches come first: players for whom the text, or each
+ * word, is a whole value. At most `limit` exact matches are appended, and at most `limit`
+ * others. */
 void player_text_find(struct database *db, struct slice text, size_t limit, struct bytes *players);
 
 /* For database.c. If a version with another folding has written any of the text, the check moves
