@@ -27,8 +27,7 @@ int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t);
 
 /* shard_submit for many commands. If some get VERDICT_UNCLAIMED, this claims their ids for `shard`
  * and submits all commands again, in a new ticket that replaces *t. A command whose id another
- * shard owns keeps that verdict. The outcomes are those of the second submission, so a command that
- * the first one applied counts as replayed. */
+ * shard owns keeps that verdict. */
 int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **t);
 
 /* False if this node's shard was restored, and the ticket would use a new id that another shard may
