@@ -1,10 +1,10 @@
 /* Runs one fetch of a game list or of a game's stakes.
  *
  * Providers limit their request rates, and every node needs the same list. A node therefore asks
- * the other nodes first, and waits for one that has an earlier turn and is still fetching. Only
- * then does the node ask the provider, page by page, with growing pauses after each 429. A page
- * that still fails makes the whole fetch fail, so that half a list never replaces the earlier
- * one.
+ * the other nodes first, and waits for one that began the same fetch earlier and is still at work
+ * (game_peers.h). Only then does the node ask the provider, page by page, with growing pauses after
+ * each 429. A page that still fails makes the whole fetch fail, so that half a list never replaces
+ * the earlier one.
  *
  * Only a 429 is retried here, for about four minutes a page. A fetch runs on a thread of its own
  * and takes no slot of the uplink, so launch_concurrency does not count it. */

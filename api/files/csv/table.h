@@ -2,11 +2,13 @@
  *
  * The table detects the encoding, the separator and the header row. Some values have two readings:
  * 1,234 may be about one or about a thousand, and 03/04/2026 may be in March or April. The file's
- * other values then decide, at the cost of one more pass. If they do not, the value is an error
- * that names the line, and the option that would decide. values.c has the details.
+ * other values then decide, at the cost of one more pass. If they say nothing, a custom may decide,
+ * such as that 03.04.2026 starts with the day, and so may a statement's period. Otherwise the value
+ * is an error that names the line, and the option that would decide. values.c has the details.
  *
  * Two columns are rivals if both have a name of the same field, such as `id` and `user_id`. A file
- * whose rivals differ is refused, because either column could be meant.
+ * whose rivals differ is refused, because either column could be meant. An empty cell in the column
+ * that is not read contradicts nothing.
  *
  * The caller opens the table, finds its columns, marks those with amounts and dates (struct
  * csv_convention), and then reads the rows. One thread. Unless stated otherwise, an int result is
@@ -94,8 +96,9 @@ int csv_table_rewind(struct csv_table *t, struct fault *fault);
  * or -1 if the rest of the file cannot be read. */
 int csv_table_next(struct csv_table *t, struct fault *fault);
 
-/* Under `strict`, fails if the file seems to end inside the current row. Call it only for a row of
- * data, because a footer may be short. */
+/* Under `strict`, fails if the current row has too few cells and no line end, unless an earlier row
+ * was short too. A file that was cut in a row's last cell, or between two rows, passes. Call it
+ * only for a row of data, because a footer may be short. */
 int csv_check_complete(const struct csv_table *t, struct fault *fault);
 
 /* Whether a column is dropped: ignored under the option `strict`. No field is ever found in a
@@ -127,9 +130,9 @@ int csv_table_find(struct csv_table *t, const char *names, int *column, struct f
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault);
 
-/* Fails if a rival, which is another column with one of `names`, differs from `column` in some row.
- * The error advises `option`, unless that is NULL. If there is a rival, this reads the whole table
- * and rewinds it. */
+/* Fails if a rival, which is another column with one of `names`, has a value that differs from that
+ * of `column` in some row. The error advises `option`, unless that is NULL. If there is a rival,
+ * this reads the whole table and rewinds it. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
 

@@ -6,7 +6,7 @@
  * its fraction suggests that the unit is wrong.
  *
  * These checks cannot catch every wrong unit. Without a named unit, 3550 under the header `amount`
- * is read as 3550.00. In a column of cents, 35.00 has no fraction, and is read as 0.35. */
+ * is read as 3550.00. In a column of cents, 35.00 counts as 35 cents, and is read as 0.35. */
 #include "api/files/csv/units.h"
 
 #include "api/files/csv/headers.h"

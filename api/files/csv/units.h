@@ -23,9 +23,9 @@ int csv_implied_places(struct slice text);
  */
 int csv_minor_places(struct slice currency, int scale);
 
-/* Whether an amount has a fraction, and so cannot be in minor units: true for 35.50, but not for
- * 3550.0. A mark before three digits may separate thousands, so it counts only if the unit in
- * question has three `places`. */
+/* Whether an amount is written with a fraction, which suggests that it is not in minor units: true
+ * for 35.50 and 35.00, but not for 3550.0. A mark before three digits may separate thousands, so it
+ * counts only if the unit in question has three `places`. */
 bool csv_has_fraction(struct slice text, int places);
 
 /* Like csv_amount, but converts minor units. If the user has named no unit, it refuses an amount

@@ -3,10 +3,11 @@
  * A column `ccy` that says EUR in every row passes if EUR is assumed.
  *
  * The first 1,000 values that bear on a role decide whether the column could have that role, which
- * bounds the memory. Most of them must fit, unless the header states the role. If the column could
- * have the role, one differing value anywhere in the file refuses the file. Rows of totals are not
- * examined. Except in a file of rates, an amount with a fraction, such as 35.50, shows that a
- * column is no unit.
+ * bounds the memory. Unless the header states the role, as `decimals` does, most of them must fit,
+ * a player's id must not repeat often, and a unit must not vary within a currency. If the column
+ * could have the role, one differing value anywhere in the file refuses the file. Rows of totals
+ * are not examined. Except in a file of rates, an amount with a fraction, such as 35.50, shows that
+ * a column is no unit.
  *
  * The check is a heuristic, so a file that passes may still have an unused column that matters.
  * Other roles, such as a status, are not looked for here. */

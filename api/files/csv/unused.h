@@ -18,7 +18,9 @@ enum csv_role { CSV_PLAYER, CSV_CURRENCY, CSV_UNIT, CSV_ROLES };
 struct csv_assumptions {
     /* The field that --map would fill. NULL if the reader assumes nothing about the role. */
     const char *fields[CSV_ROLES];
-    bool values_suffice; /* refuse a column in doubt, whatever its header */
+    /* Refuses a column in doubt even if its header does not point to the role. Some headers, such
+     * as `phone`, still rule out the roles of player and unit. */
+    bool values_suffice;
     bool has_parameters; /* the API has FIELD_column and ignore, so the error names these too */
 
     int player_column;
@@ -38,7 +40,8 @@ struct csv_assumptions {
  */
 int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struct fault *fault);
 
-/* True for a code of ISO 4217 or of a common coin, all in upper or all in lower case. */
+/* True for a code of ISO 4217 or of a common coin, such as EUR or btc. False for a capitalized word
+ * such as Bob. */
 bool csv_is_currency_code(struct slice text);
 
 #endif
