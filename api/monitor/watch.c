@@ -7,8 +7,9 @@
  * endpoint. A call without that evidence asks for probes of all the shard's endpoints, including
  * those that owe no answer.
  *
- * A probe's result goes only into the endpoint's health. A shard that no call waits for is not
- * watched here; links.h probes every endpoint, and reports failures to the operator. */
+ * A probe's result goes only into the endpoint's health. An endpoint that hangs while no call waits
+ * for its shard goes unnoticed here; links.h probes every endpoint, and reports failures to the
+ * operator. */
 #define _GNU_SOURCE 1 /* pthread_setname_np, pthread_tryjoin_np */
 #include "api/monitor/watch.h"
 

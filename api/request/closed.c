@@ -2,7 +2,11 @@
  * gateways have resent them. A closed cluster therefore opens no session, and moves only the money
  * that staff book. Administration that moves no money goes on, as do the reads of other roles than
  * provider and gateway. A provider may not even read a balance, because its game would show or act
- * on money that the player may not have.
+ * on money that the player may not have. These checks end when an operator opens the cluster, or
+ * lets providers and gateways resend (statemachine/types/reopening/phase.h).
+ *
+ * The phase that counts here is that of this node's own shard. A node of a closed shard therefore
+ * refuses a provider's GET even for a player of an open shard.
  *
  * An open cluster pays nothing for these checks: they make no query unless this node's view says
  * closed. From feature level 3 on, a node that has not applied the opening yet asks the leader, and

@@ -1,6 +1,7 @@
 /* Besides logging, this file says which errors are worth a retry, and each dialect translates that
- * into its protocol. A provider that gives up on a win of 25 leaves the player unpaid, so an error
- * is not final if the outcome is unknown, or if the operator can remove its cause.
+ * into its protocol. A provider that gives up on a win of 25 leaves the player unpaid, so the error
+ * of a win or rollback is not final if the operator can remove its cause. No request's error is
+ * final if the outcome is unknown.
  *
  * The log keeps less than the request had. Nothing of an unauthenticated body is kept, and at most
  * eight elements of a list. An error's detail loses its subject and the value that it quotes after

@@ -1,5 +1,6 @@
 /* Puts a refused request of a provider or gateway into the refusal log (api/metrics/refusal_log.h),
- * so that staff can see the failures that left no ledger entry.
+ * so that staff can see the failures that left no ledger entry. That log is bounded and only in
+ * this node's memory, so it is not a complete record.
  *
  * A request can carry secrets and session tokens. So only the fields that a protocol names as safe
  * are kept, and never a whole body, a header or the query. Call these functions on the request's
@@ -62,8 +63,9 @@ void refusal_native_ids(const struct exchange *x, struct bytes *out);
  * and are then not owed. */
 unsigned refusal_count_owed(const struct value *body);
 
-/* Logs any failed request under /v1, if its caller is a provider or gateway. This function and the
- * next two also count the failed wins and rollbacks in x->unpaid. */
+/* Logs a failed request of a provider or gateway under /v1, unless it has a ledger entry or is a
+ * dry run's answer. This function and the next two also count the failed wins and rollbacks in
+ * x->unpaid. */
 void refusal_note_native(struct exchange *x);
 /* Both log one item of a batch: the first an item that could not be read, and the second an item
  * that the ledger has rejected. */

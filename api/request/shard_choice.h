@@ -2,9 +2,9 @@
  * without shards.
  *
  * The router calls routing_begin, which applies the route's scope (enum route_scope). After that, a
- * command or query goes to the shard of the player, session or id that it names, and otherwise to
- * x->shard. In an unsharded cluster x->topology is NULL, and everything goes to the node's own
- * submission queue.
+ * command or query goes to the shard of the player or id that it names (api/shard/owner.h), and
+ * otherwise to x->shard. For a session, the handler must first call routing_follow_token. In an
+ * unsharded cluster x->topology is NULL, and everything goes to the node's own submission queue.
  *
  * Worker threads. Functions that return int return 0, or -1 with the problem set. */
 #ifndef FLORIN_SHARD_CHOICE_H
@@ -32,7 +32,7 @@ int routing_place(struct exchange *x, struct placement *players, size_t n);
 int routing_submit(struct exchange *x, struct ticket *t);
 /* ask_submit for commands of many players; see shards_split. */
 int routing_submit_many(struct exchange *x, struct ticket *t, bool creates);
-/* ask_query at the shard that the query's player, session or id names, else at x->shard. */
+/* ask_query at the shard that the query's player or id names, else at x->shard. */
 int routing_query(struct exchange *x, enum ticket_kind kind, const struct query *q, bool exempt,
                   struct ticket **held, struct answer *a);
 
@@ -45,7 +45,8 @@ int routing_follow_token(struct exchange *x, struct slice text);
 /* Sets x->shard to the shard with this number, or to the home shard if there is no such shard. */
 int routing_follow_shard(struct exchange *x, unsigned shard);
 
-/* Prepares a read of every shard: fetches the current shard map, and fails if a shard is down. */
+/* Prepares a read of every shard: fails if a shard is down. Unless the read is stale, this first
+ * fetches the current shard map. */
 int routing_cover_all(struct exchange *x, enum ticket_kind kind);
 /* The number of shards, which is 1 in an unsharded cluster. */
 unsigned routing_shard_count(const struct exchange *x);

@@ -5,9 +5,10 @@
  * from here.
  *
  * A failure does not always mean that nothing happened: after a 504, the command may still be
- * applied. An operator's requests are not refused for overload, so that an operator can act on an
- * overloaded node. Nor are the reads of a request that has already changed something, so that the
- * client gets its result.
+ * applied. An operator's requests skip admission control, so that an operator can act on an
+ * overloaded node. So do the reads of a request that has already changed something, so that the
+ * client gets its result. Both are still refused if the submission queue is full, or if too many
+ * calls already wait for their shard.
  *
  * In commands_run, a command of staff that would not record its sender gets an audit event first,
  * and is not sent if that event fails. The event thus shows an attempt, and stays if the command is

@@ -1,8 +1,9 @@
 /* Submits commands and queries to the ledger for a request, in any dialect.
  *
- * Worker threads; a call waits at most x->timeout_ms. Functions that return int return 0, or -1
- * with the problem set. After 0 the result borrows from *held, which the caller releases with
- * ticket_release. After -1 nothing is held. */
+ * Worker threads. x->timeout_ms bounds each wait, but one call may wait several times, as for an
+ * audit event and then for the command. Functions that return int return 0, or -1 with the problem
+ * set. After 0 the result borrows from *held, which the caller releases with ticket_release. After
+ * -1 nothing is held. */
 #ifndef FLORIN_REQUEST_SUBMIT_H
 #define FLORIN_REQUEST_SUBMIT_H
 

@@ -2,10 +2,11 @@
  *
  * A request is two encrypted frames, a header and a body. Decrypting them proves that the caller
  * has a secret box key of this node. check_call then makes sure that the call is recent, and is
- * meant for this shard of this deployment. There are three exceptions. A call for a game list skips
- * check_call. A member's call to its deputy carries the deputy's secret instead of a shard's name.
- * And an unsharded cluster takes the calls that make it a shard, though their tickets only while it
- * is empty.
+ * meant for this shard of this deployment. There are three exceptions. A call for a game list needs
+ * only the key, because such a list belongs to no shard. A call to a deputy, which serves reports
+ * for another member of its cluster (api/monitor/deputy.h), carries the deputy's secret instead of
+ * a shard's name. And an unsharded cluster takes the calls that make it a shard, though their
+ * tickets only while it is empty.
  *
  * The response starts with a status frame and ends with an empty frame, so that the caller can tell
  * when it was cut off. RPC_DECLINED and RPC_NO_LEADER carry a reason in words, in which "it" means
