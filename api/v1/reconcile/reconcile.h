@@ -13,8 +13,9 @@ int handle_ledger_position(struct exchange *x);
 
 /* The ledger as a reconciliation reads it: this node's copy or, for a route that covers all shards,
  * each shard in turn. Each shard's head is fixed when the ledger is opened, and later entries are
- * ignored, so the result describes one state. The entries are read in pages, and bets are applied
- * in between. */
+ * ignored, so the result describes one state of each shard. The heads are read one after another,
+ * and so are not from the same instant. The entries are read in pages, and bets are applied in
+ * between. */
 struct local_ledger {
     struct ledger_source source;
     struct exchange *x;

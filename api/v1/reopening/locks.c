@@ -1,6 +1,9 @@
 /* An opening (open.c) repeats passes until one finds no lock missing, and only then opens the
- * cluster, so that those players cannot withdraw in between. One more pass after the opening covers
- * any transaction that was listed meanwhile.
+ * cluster, so that those players cannot withdraw in between. From feature level 5 on, the ledger
+ * rejects the opening if an unlocked player has been listed since the last pass. At level 4, such a
+ * player is locked only by one more pass after the opening. If the request fails before that pass
+ * has set the lock, the player stays unlocked, because repeating the request on an open cluster
+ * sets no locks.
  *
  * The passes store nothing but the locks. A pass recognizes an earlier opening's lock by its reason
  * in the audit log, so an interrupted opening can be repeated on any node. A player whom staff have

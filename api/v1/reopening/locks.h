@@ -5,9 +5,11 @@
  * although it first went into the bonus. The lock keeps the player from withdrawing such cash until
  * finance has checked it.
  *
- * A player is locked who is in the list of waived transactions and has ever had a bonus. The cause
- * in the list is ignored, because another failed check hides the cause `bonus_active`. A player who
- * is already locked for another reason is locked again, so that the timeline has both reasons.
+ * The ledger lists each resent transaction that a bonus may have affected, and each one that was
+ * booked although a check failed (`florinctl cluster waived`). That list gives only one cause for a
+ * transaction, so a failed check can hide that a bonus was involved. Every listed player who has
+ * ever had a bonus is therefore locked, whatever the cause. A player who is already locked for
+ * another reason is locked again, so that the timeline has both reasons.
  *
  * Needs feature level 4. One worker thread; functions that return int return 0, or -1 with the
  * problem set. */

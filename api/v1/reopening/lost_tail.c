@@ -1,6 +1,7 @@
-/* Each restore leaves an audit event with the time of the restored state. That state may itself
- * have been still closed after an earlier restore, whose lost tail is then missing too. The lost
- * tail therefore begins at the earliest restore since the last opening.
+/* A restore leaves an audit event with the time of the restored state. That state may itself have
+ * been still closed after an earlier restore, whose lost tail is then missing too. The lost tail
+ * therefore begins at the earliest restore that has closed the cluster since the last opening. A
+ * restore below feature level 3 leaves no such event, and so gives no time.
  *
  * The time is derived from the audit log on each request. If that log cannot be read, the member is
  * left out and the request still succeeds, so that the cluster's status stays available. */

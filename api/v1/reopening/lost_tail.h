@@ -1,5 +1,5 @@
-/* Finds when the lost tail of a restored cluster begins. Providers and gateways must resend their
- * transactions from that time on. Worker threads. */
+/* Finds when the lost tail begins: the acknowledged transactions that a restore has not brought
+ * back. Providers and gateways must resend their transactions from that time on. Worker threads. */
 #ifndef FLORIN_REOPENING_LOST_TAIL_H
 #define FLORIN_REOPENING_LOST_TAIL_H
 

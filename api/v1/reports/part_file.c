@@ -1,6 +1,6 @@
 /* A download has every row of a report, which need not fit in memory. So each shard writes its rows
- * to a file and closes its database snapshot, and the response merges the sorted files as slowly as
- * the client reads.
+ * to a file and closes its database snapshot, and the response is then merged from the sorted
+ * files. A slow client thus holds no snapshot open.
  *
  * Shards may run different releases, so sums have fixed positions, to which a release may only
  * append. A sum that the sender lacks reads as zero, and rows in the old format are marked by
