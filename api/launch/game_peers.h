@@ -43,7 +43,7 @@ struct game_search {
 enum game_finding { GAMES_NOWHERE, GAMES_COMING, GAMES_TAKEN };
 
 /* Asks each other node once. *list must be empty. After GAMES_TAKEN, *list has the other node's
- * bytes, which the caller releases, and *fetched_at_ms says when that node fetched them. */
+ * bytes, which the caller releases, and *fetched_at_ms says when they came from the provider. */
 enum game_finding game_peers_search(const struct api *api, const struct game_search *search,
                                     struct bytes *list, uint64_t *fetched_at_ms);
 

@@ -2,9 +2,10 @@
  * dialect: `rejected` is 404, 409 or 422, `denied` is 401 or 403, `throttled` is 429, `failed` is
  * any 5xx, and `invalid` is any other error. A `failed` request may still have been applied.
  *
- * These are counts of attempts, and not of transactions. Each retry counts again, and a batch
- * counts once. A dialect's path names its provider, so a stranger's bad signature counts as
- * `denied` for that provider. A request to /v1 with a wrong key counts for nobody.
+ * These are counts of attempts, and not of transactions. Each retry counts again. A batch counts
+ * once, and as `ok` even if its response refuses some or all of its transactions. A dialect's path
+ * names its provider, so a stranger's bad signature counts as `denied` for that provider. A request
+ * to /v1 with a wrong key counts for nobody.
  *
  * The counts are this node's alone, and restart with the process. A principal appears with its
  * first request, and is never removed. */

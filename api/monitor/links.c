@@ -3,9 +3,11 @@
  *
  * Each round probes one endpoint of every other shard. After a pass over all of a shard's
  * endpoints, the shard counts as up if at least one endpoint served the probe. A node that has no
- * leader, awaits a repair or hangs on its disk counts as failing, although it answers. A failure is
- * logged with its cause and remedy, as a warning while the shard is up and as an error otherwise.
- * The line is repeated at most once a minute while nothing changes.
+ * leader or awaits a repair counts as failing, although it answers. So does a node whose disk
+ * hangs, but only once this node's other calls have shown that (api/shard/health.h): the probe is a
+ * stale read, which such a node still serves. A failure is logged with its cause and remedy, as a
+ * warning while the shard is up and as an error otherwise. The line is repeated at most once a
+ * minute while nothing changes.
  *
  * A probe reads the other shard's map, and so also raises the fence if that map shows that this
  * cluster was replaced (api/shard/fence.h). The metrics show this node's last complete pass, so

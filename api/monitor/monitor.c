@@ -2,14 +2,14 @@
  * They share one thread, and every call has a deadline, so that a shard that hangs delays the other
  * jobs but does not stop them. A job has 2 s, except that following the members and the first check
  * of the fence give their steps deadlines of their own. After a success, the roster and the secrets
- * are checked again only when the node's directory_version changes, or once a minute while a secret
- * cannot be decrypted.
+ * are checked again only when the node's directory_version changes, as it does with each change of
+ * a key or a principal, or once a minute while a secret cannot be decrypted.
  *
- * The gauges of secrets, approvals and kept events show the last reading that succeeded. A scrape
- * therefore does not wait for the ledger on their account, but those gauges stand still while the
- * reads fail. Such a failed read is not logged. An undecryptable secret, a raised fence and a
- * lasting failure to update the endpoints are each logged once a minute, so that they stay visible
- * without flooding the log.
+ * The gauges of secrets, approvals and kept events show the last reading that succeeded, and 0
+ * before the first. A scrape therefore does not wait for the ledger on their account, but those
+ * gauges stand still while the reads fail. Such a failed read is not logged. An undecryptable
+ * secret, a raised fence and a lasting failure to update the endpoints are each logged once a
+ * minute, so that they stay visible without flooding the log.
  *
  * monitor_start never returns NULL: it aborts the node if the thread cannot start. */
 #define _GNU_SOURCE 1 /* pthread_setname_np */

@@ -9,7 +9,8 @@
  * The roster exists because the cluster's membership has neither API addresses nor keys. With the
  * roster, a leader keeps its shard's endpoints current (follow.h), and an operator sees whether
  * every node has a new key. Former URLs and members are kept so that the leader can tell an
- * outdated endpoint from one that an operator chose.
+ * outdated endpoint from one that an operator chose. Only the URLs from before the latest change
+ * are kept, so an older URL that is still an endpoint looks like an operator's choice.
  *
  * An entry is the node's last report, and no sign of life: a node that is down keeps the URLs and
  * keys that it last had, whatever its files say now. The roster needs feature level 3. */

@@ -1,6 +1,6 @@
-/* A node that lacks a key still runs, and fails only the requests that need a secret under that
- * key. Trying every secret shows the gap before such a request does: in the monitor, before an old
- * key is removed, and before a planned restore.
+/* A node that lacks a key still runs, but fails the requests that need a secret under that key.
+ * Trying every secret shows the gap before such a request does: in the monitor, before an old key
+ * is removed, and before a planned restore.
  *
  * A secret's plain text is wiped as soon as its visit returns. A dialect's RSA public key is stored
  * unencrypted, and is skipped. The secrets are read in pages, so a walk is no snapshot, and may

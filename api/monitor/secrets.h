@@ -1,5 +1,6 @@
 /* Tries this node's secret box keys on the encrypted secrets that a shard stores, those of HMAC
- * keys and of dialects. That shows which keys are still needed, and whether this node lacks one.
+ * keys and of dialects. That shows which keys those secrets need, and whether this node lacks one.
+ * A backup may still need an older key.
  *
  * Conventions are those of api/shard/shards.h. Below feature level 3, only a stale query of this
  * node's own shard works. */
