@@ -58,7 +58,8 @@ unsigned https_port(const struct https *h);
  * a time. */
 int https_reload(struct https *h, const struct https_files *files, struct fault *fault);
 
-/* The seconds until the certificate expires; negative if it has expired. */
+/* The seconds until the leaf certificate expires; negative if it has expired. Like the checks of
+ * https_open and https_reload, this ignores the dates of intermediate certificates. */
 int64_t https_valid_s(struct https *h);
 
 /* Stops accepting connections, delivers the web server's remaining output, and ends the thread.

@@ -2,9 +2,10 @@
  * during a run or between pages may appear in either state, or be missed by a filter. A run fails
  * if a shard that it needs does not answer, and never skips that shard.
  *
- * The backfill advances only as log entries are applied, so a linearizable listing submits entries
- * although it is a read. A stale listing submits none, and gets 503 at once. A listing with
- * `optional` does not wait either, and cannot tell its caller that the index was incomplete. */
+ * The backfill advances only as log entries are applied. So a linearizable listing that finds its
+ * index incomplete submits entries, although it is a read. A stale listing submits none in that
+ * case, and gets 503 at once. A listing with `optional` does not wait either, and cannot tell its
+ * caller that the index was incomplete. */
 #include "api/v1/listing.h"
 
 #include <assert.h>

@@ -3,9 +3,8 @@
  * an active bonus gets no bonus member, so a casino without bonuses sees none.
  *
  * `playable` is what the player can stake on a bet that qualifies for the bonus, and is not what
- * the player can withdraw. It leaves out the bonus funds while the player has a debt. A bonus's
- * `funds` and `converted` are not stored, but follow from its state and value. A term that is not
- * set, such as max_bet, is left out instead of being written as zero. */
+ * the player can withdraw. It leaves out the bonus funds while the player has a debt. A term that
+ * is not set, such as max_bet, is left out instead of being written as zero. */
 #include "api/v1/bonus/render_bonus.h"
 
 #include "statemachine/types/bonus/weights.h"

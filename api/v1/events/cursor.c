@@ -1,9 +1,12 @@
 /* Events are derived from several sources: the ledger, the audit log, approvals and expired
- * withdrawals. One seq cannot mark a place in all of them, so a cursor has a position in each. It
- * holds the reader's whole state, so any node of the shard can continue from it.
+ * withdrawals. One seq cannot mark a place in all of them, so a cursor has a position in each. No
+ * node stores a reader's place, so any node of the shard can continue from a cursor. The cursor
+ * does not hold the filter: a reader that widens its filter does not get the events that it has
+ * already passed.
  *
  * Parsing checks only the form. The cursor is not signed, and its last number is a check value of
- * the history, by which the query detects a cursor from another shard or from before a restore. */
+ * the history, by which the query detects a cursor from another shard, or one whose position a
+ * restore has lost. */
 #include "api/v1/events/cursor.h"
 
 #include <inttypes.h>

@@ -7,7 +7,8 @@
  * request's reason, key, address or metadata.
  *
  * There is no event for a refused change of a player, for a block or self-exclusion that reaches
- * its end, or for an approval that expires or is superseded without a decision. */
+ * its end, or for an approval that expires or is superseded without a decision. Nor is there one
+ * for an update of only a player's currencies, time zone, metadata or reminder. */
 #include "api/v1/events/event.h"
 
 #include <sodium.h>

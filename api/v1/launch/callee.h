@@ -9,7 +9,8 @@
  * and this cluster is no drill copy. After 0, the caller releases *endpoint. */
 int callee_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
 
-/* The provider's launch_timeout_ms, or what is left of the client's Florin-Timeout-Ms. */
+/* The timeout of one call: the provider's launch_timeout_ms, or x->timeout_ms if that is shorter
+ * and the client has sent Florin-Timeout-Ms. */
 unsigned callee_timeout_ms(const struct exchange *x, const struct endpoint *endpoint);
 
 /* Sets the problem provider_error, and returns -1. */

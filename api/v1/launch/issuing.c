@@ -6,6 +6,10 @@
  * the provider having finished by then. A refusal makes the rounds pending again only if they were
  * pending before that attempt, because it says nothing about an earlier request.
  *
+ * A restore can lose the record of an attempt, so even pending rounds are looked up before their
+ * request is sent. If no look-up is possible, a retry after such a loss requests the rounds a
+ * second time.
+ *
  * If a grant or a retry learns that the provider has failed to issue the rounds, they are cancelled
  * for good, and an unused bonus is ended, so that staff can grant the whole offer again. A used
  * bonus is left alone, and the error then warns staff that a new grant would pay its funds a second
