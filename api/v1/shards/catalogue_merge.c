@@ -1,7 +1,9 @@
 /* Rows are merged whole, and not field by field. If two shards have changed different policies of
  * one provider, only the later row survives, and the other change is lost without a warning. The
  * exceptions are the flag that disables a key or principal, and a key's rights, so that a restore
- * does not give back access that was taken away.
+ * does not give back access that was taken away. A principal's row with the default policy may have
+ * no room for that flag. If such a row wins but the principal must stay disabled, the disabled row
+ * is kept instead, with its older policies.
  *
  * A scale or role cannot be merged, because each shard has booked its ledger with its own value.
  * All rows are merged before any is written, so a merge that fails for that reason has written

@@ -2,7 +2,8 @@
  *
  * Each shard keeps a copy of the home shard's log of catalogue rows: currencies, principals, keys
  * and so on. After a restore, the home shard may lack rows that other shards have, or the logs may
- * have diverged. The merge guarantees:
+ * have diverged. An entry's version is its position in its log, and its epoch is that of the last
+ * shard map before it. Each repair begins a higher epoch. The merge guarantees:
  * - Every row that any shard has survives. Of several forms of a row, the one that changed last
  *   wins, by epoch and then by version.
  * - A revocation is not lost. A key or principal that any shard has disabled stays disabled, unless

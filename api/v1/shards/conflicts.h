@@ -1,6 +1,6 @@
 /* Finds conflicts. A conflict is a payment or grant that two shards have given to different
  * players, so that it may have been paid twice. Restores can cause conflicts, and so can feature
- * level 2, which has no claims.
+ * level 2, at which a shard does not yet claim such an id at the home shard before it books the id.
  *
  * The walk reads a page of ids from one shard, and asks every shard which player holds each id.
  * Worker threads; calls block. Functions return 0, or -1 with the call's problem set. */

@@ -21,8 +21,8 @@ enum stage {
     STAGE_ADMISSION,
     STAGE_CONFLICTS, /* reads every ledger, so the shards do not wait for it */
     STAGE_DONE,
-    /* From level 4 on, these stages come between STAGE_CATALOGUE, which then writes nothing, and
-     * STAGE_PLAYERS. STAGE_CHECKED does the work of STAGE_CATALOGUE once the check has passed. */
+    /* From level 4 on, these stages come between STAGE_CATALOGUE and STAGE_PLAYERS. The catalogues
+     * are then merged only in STAGE_CHECKED, once the check has passed. */
     STAGE_CHECK_PLAYERS,
     STAGE_CHECK_IDS,
     STAGE_CHECKED,

@@ -1,11 +1,16 @@
 /* A duplicate player has two copies: the owner, which stays, and the stray. If the two have
  * different outcomes under one id, no rule can tell which one the provider or gateway acted on, so
- * the merge leaves that item to staff. Each difference is written with the choices that it allows.
+ * the merge leaves that item to staff. Staff also decide a bet or win in which the stray's bonus
+ * had a part, because the owner would book that part as cash. Each difference is written with the
+ * choices that it allows.
  *
- * A decision is an amount, which may be negative or zero, or says whether two reports are the same
- * payment. An amount is never rounded: it must be exact at the record's scale, and zero for an item
- * that takes none. A request has at most 100 decisions. If two name the same entry, the first
- * counts. */
+ * A decision can be an amount alone, which may be negative or zero. The owner then does not adopt
+ * the item, and corrects the player's balance by that amount. If the owner has another report of a
+ * payment under the item's id, a decision can instead say whether the two are the same payment. If
+ * they are, it may add an amount that the player gains over the owner's report.
+ *
+ * An amount is never rounded: it must be exact at the record's scale, and zero for an item that
+ * takes none. A request has at most 100 decisions. If two name the same entry, the first counts. */
 #include "api/v1/shards/difference.h"
 
 #include <sodium.h>

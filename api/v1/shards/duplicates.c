@@ -5,8 +5,9 @@
  * (overlap.h).
  *
  * The owner's restrictions only get stricter. A closed stray gives the owner a block and not a
- * closure, because the owner may hold money. An owner that has to be created gets a stray's
- * profile, but no password.
+ * closure, because the owner may hold money. At level 2, a stray's block may be rejected while the
+ * owner is self-excluded. Containment then goes on without the block, and the merge sends it again.
+ * An owner that has to be created gets a stray's profile, but no password.
  *
  * A player counts as merged only while the set of strays and each stray's last record are as the
  * merge left them. If a restore changes a stray, the player must be merged again. */

@@ -4,8 +4,8 @@
  * not retried here.
  *
  * An edit needs a secret box key, which protects the calls between shards, and is refused on a
- * drill copy. The first map gets a random secret, by which the shards recognize their
- * deployment. */
+ * cluster that was restored for practice (a drill). The first map gets a random secret, by which
+ * the shards recognize their deployment. */
 #include "api/v1/shards/map_edit.h"
 
 #include <sodium.h>

@@ -2,8 +2,9 @@
  * on two shards.
  *
  * Shards that were restored from different histories can each have such an id. Lower levels admit
- * those shards and leave a merge to staff. Level 4 instead fails the repair before it writes
- * anything, and tells the operator which shard to restore again, and to which point.
+ * those shards and leave a merge to staff. Level 4 instead fails the repair before it merges the
+ * catalogues or admits a shard, and tells the operator which shard to restore again, and to which
+ * point.
  *
  * Worker threads. Functions return 0, or -1 with the request's problem set. */
 #ifndef FLORIN_V1_SHARD_OVERLAP_H

@@ -1,14 +1,16 @@
 /* POST /v1/shards/repair: makes the shards agree again, and readmits those that were restored.
  *
  * A restored shard has lost recent changes that other shards may remember, such as catalogue rows,
- * directory entries and handovers. The shard stays restricted until it gets a map with its own
- * cluster_id. A repair gives it that map only after the shards agree. The stages are:
+ * directory entries and handovers, which move an unallocated payment to another shard. The shard
+ * stays restricted until it gets a map with its own cluster_id. A repair gives it that map only
+ * after the shards agree. The stages are:
  *
  *   STAGE_CATALOGUE   gives all shards one map, level and catalogue (repair_catalogue.c);
  *                     from level 4 on, only after the check of overlap.h
  *   STAGE_PLAYERS     enters every player in the directory, and contains duplicates;
- *                     from level 4 on, a duplicate fails the repair instead
- *   STAGE_PAYMENTS    commits every handover again, and enters the payments' players
+ *                     from level 4 on, a duplicate that is not merged fails the repair instead
+ *   STAGE_PAYMENTS    commits every handover again, and enters in the directory the players whom
+ *                     unallocated payments name
  *   STAGE_ADMISSION   begins an epoch whose map has every shard's cluster_id
  *   STAGE_CONFLICTS   freezes the players who share a payment or grant (conflicts.h)
  *
