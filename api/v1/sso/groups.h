@@ -8,7 +8,7 @@
 /* Returns the claim with the name `path`, or else the nested claim at that dotted path, or NULL. */
 const struct value *groups_find(const struct value *claims, struct slice path);
 
-/* `groups` is one name, a list of names, or an object with an object for each name. */
+/* `groups` is one name, a list of names, or an object with a non-empty object for each name. */
 bool groups_include(const struct value *groups, struct slice name);
 
 /* Sets a problem that says why these claims give no access, and returns -1. `source` names where

@@ -7,9 +7,11 @@
  *    person's groups (settings.h). It then gives the key those rights, a new secret and an expiry,
  *    and returns the secret as an ordinary credential.
  *
- * Later requests thus need no call to the identity provider. A person has at most one session,
- * because each sign-on replaces the secret. The ledger accepts only a sign-on that began after the
- * previous one, which bars a replay: see statemachine/rules/staff/rules_sign_on.h.
+ * The sign-on is refused if the groups give another role than the one that was linked.
+ *
+ * Requests with the credential need no call to the identity provider. A person has at most one
+ * session, because each sign-on replaces the secret. The ledger accepts only a sign-on that began
+ * after the previous one, which bars a replay: see statemachine/rules/staff/rules_sign_on.h.
  *
  * A session lasts for session_s, 8 hours by default, and its rights are fixed at the sign-on.
  * Removing a person from a group, or disabling the person at the identity provider, does not end

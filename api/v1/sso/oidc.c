@@ -7,7 +7,8 @@
  *
  * The discovery document must name exactly the configured issuer. An endpoint may be on loopback
  * only if the issuer is, so a remote provider cannot name a loopback URL for the node to call. Any
- * other endpoint must use https. A UserInfo response must have the subject of the ID token. No
+ * other endpoint must use https. Only the URL's text is checked, so a host name may still resolve
+ * to a loopback or private address. A UserInfo response must have the subject of the ID token. No
  * token is kept after the sign-on. */
 #include "api/v1/sso/oidc.h"
 

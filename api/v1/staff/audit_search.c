@@ -1,7 +1,11 @@
-/* Lets an auditor ask what one person did, or what was done to one player, without reading the
- * whole audit log. The events come newest first from one shard, and must match all filters. `next`
- * is an event's number, as without filters, so events that are added meanwhile do not shift the
- * pages.
+/* Lets an auditor find the audit events of one person, or about one subject such as a player,
+ * without reading the whole audit log. The events come newest first from one shard, and must match
+ * all filters. `next` is an event's number, as without filters, so events that are added meanwhile
+ * do not shift the pages.
+ *
+ * The search does not cover the ledger's entries, so it does not show all that a person did; the
+ * activity report (activity.c) has both. An event has only one subject. The subject of a decision
+ * on an approval is the approval, so a search for the player does not find that decision.
  *
  * A search shares the main loop with bets, so a page examines only a bounded number of events
  * (listing.h). It can thus be short or empty and still have a `next`. The CSV file has all matches

@@ -1,6 +1,8 @@
-/* An update must be able to change one right and leave the others alone, so a request can say
- * three things about each right. An absent member leaves the right as it is, null lifts the
- * restriction, and a value sets it.
+/* An update must be able to change one right and leave the others alone, so a request can say three
+ * things about each right. An absent member leaves the right as it is, null lifts the restriction,
+ * and a value sets it. A generated client may send null for every member that its caller has not
+ * set, so the update of a key (api/v1/operators.c) ignores the nulls that seem to be of that kind.
+ * If the update has the list `clear`, only the restrictions in that list are lifted.
  *
  * An empty list is a restriction, and so the opposite of null: it grants no scope, or allows no
  * amount without an approval. An unknown scope fails the request, so that a typing error cannot

@@ -2,13 +2,14 @@
  * from the amount that they ask for. The void of a win of 500 takes only 50 in cash from a
  * player who has spent the rest.
  *
- * For each currency, the response has the funds before the operation, the change of each, and
- * what would be written off. The figures come from the ledger's dry run of the real rule. This
- * file corrects only one of them; see add_cash_due_to_debt.
+ * For each currency, the response has the funds before the operation, the change of each, and what
+ * would be written off. The figures come from the ledger's dry run of the real rule. The dry run
+ * omits the cash of an expired withdrawal that is about to repay a debt, so this file adds that
+ * cash to the funds that were held before the operation.
  *
  * A preview books and reserves nothing, and holds only for the state of its moment. If the player
  * bets before staff confirm, the real operation can have other figures. Staff can bound the amount
- * that is written off by sending max_write_off with the real request. */
+ * that is written off by sending max_write_off with a void or with the approval of a request. */
 #include "api/v1/staff/preview.h"
 
 #include "api/v1/render.h"
