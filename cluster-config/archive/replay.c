@@ -6,13 +6,15 @@
  * cannot be applied is handled in the same way, which finds the last point that can be restored.
  *
  * A time. A leader whose clock was in the future has written entries with times beyond the target,
- * although they were booked before it. So if the entry that stops the replay jumps ahead, the
- * replay scans the following times. If they come back to the target or before it, the clock was
- * wrong, and the replay continues.
+ * although they were booked before it. So if the entry that stops the replay jumps ahead by more
+ * than a minute, the replay scans the following times. If they come back to the target or before
+ * it, the clock was wrong, and the replay continues.
  *
  * A seq inside a transaction of several ledger entries is refused, because a command is applied
  * whole. If the target's seq is reached but the log after it is unusable, the replay succeeds with
- * a warning: changes without a seq, such as exclusions, may be missing at the end.
+ * a warning: changes without a seq, such as exclusions, may be missing at the end. A chain head
+ * that differs from the replay's own counts as unusable log too. So if the difference is found at
+ * exactly the target's seq, only that warning shows that the state is not the leader's.
  *
  * The replay does not audit the books. The chain heads and the seal's digest cover the ledger's
  * entries, and not the balances in the base backup, so the caller must verify the state. */

@@ -1,10 +1,11 @@
 /* Rebuilds a state from an archive: unpacks a base backup, then applies the later log entries with
  * the production state machine. The archive is only read.
  *
- * A replay that succeeds has the state that the cluster had at the target. It checks that each file
- * holds what its name says, that no log entry is missing, and that its own hash chain contains the
- * chain heads that the leader put into the log. Where the replay stops depends on the target:
- *   a time        before the first log entry with a later time
+ * A replay that succeeds without a warning has the state that the cluster had at the target. It
+ * checks that each file holds what its name says, that the log has no gap, and that its own hash
+ * chain contains the chain heads that the leader put into the log. Missing segments at the end of a
+ * history leave no gap, so they look like an earlier end. The target decides where a replay stops:
+ *   a time        before the first log entry with a later time, unless its clock was wrong
  *   a seq         before the first command that would book a ledger entry beyond that seq
  *   a log index   after that entry
  *   none          at the end of the history
@@ -64,7 +65,8 @@ int replay_try_identity(const struct archive_target *target, const struct archiv
 
 /* Applies the log up to the target and writes the state out. It is an error if the history ends
  * before the target's seq or, unless idle_until_target is set, before its time. The fault then
- * names the last point that can be restored. */
+ * names the last point that can be restored. An end before the target's log index is no error, so
+ * the caller must check r->seal. */
 int replay_run(struct replay *r, struct fault *fault);
 
 /* Adds to the fault how to try an earlier base backup, in case this one came from a faulty node.

@@ -3,8 +3,9 @@
  * the latest point.
  *
  * A wrong point loses transactions, so an unclear target is refused instead of guessed: a date
- * without a time of day, both a seq and a time, or several shards without --shard. A time
- * without an offset is in UTC, so that it means the same on every machine. */
+ * without a time of day, or both a seq and a time. A target is in one shard, so a command that
+ * covers several shards reads a target for each. A time without an offset is in UTC, so that it
+ * means the same on every machine. */
 #include "cluster-config/archive/target.h"
 
 #include <errno.h>

@@ -9,13 +9,17 @@
  *   3. Choose a generation later than any that the source has, and write the plan.
  *
  * Step 2 is skipped if the plan has no home shard, as with `--shard eu`. Each shard's point is
- * found separately, so restored shards may disagree until `florinctl shard repair` admits them. A
- * point below feature level 4 is refused.
+ * found separately, so restored shards may disagree with each other until `florinctl shard repair`
+ * is run. A point below feature level 4 is refused, because such a state has no generations.
  *
- * The plan is also refused if a default history may be the wrong one: that of a restore which was
- * never opened (choice.h), or of a generation that --history passes over for another shard. In a
- * directory of backups, a file that is no whole backup is skipped with a warning, and two backups
- * of one shard are refused.
+ * Where --history names no history for a shard, choice.h chooses one. The plan refuses that choice
+ * in two more cases. First, the history is of an earlier restore that had not been opened by the
+ * point, so the plan might repeat that restore's mistake. Second, the operator has rejected the
+ * history's generation for another shard, by naming an earlier one. That generation may be a
+ * rehearsal's, because a rehearsal gives all shards the same generation.
+ *
+ * In a directory of backups, a file that is no whole backup is skipped with a warning, and two
+ * backups of one shard are refused.
  *
  * Most functions that return int give 0, or -1 with the planner's fault. write_plan, conclude and
  * the command itself return an exit code. */

@@ -1,9 +1,10 @@
 /* Shows what an archive can restore, by replaying the archive as a restore would.
  *
- * With --to-seq or --to-time, only the files that this point needs are read. Otherwise every base
+ * With --to-seq or --to-time, only the restore of that point is checked. Otherwise every base
  * backup is unpacked and the log is replayed. The check then goes on after a damaged file, so that
  * it finds each range that can still be restored. In both cases the books are verified at the final
- * point. Each shard is checked by itself.
+ * point, but only if the last replay succeeds. If it fails, the ranges are listed although no books
+ * were verified. Each shard is checked by itself.
  *
  * A checksum cannot show that a log entry is missing, or that the entries lead to other books than
  * the cluster had. Only a replay can, so a verification takes at least as long as the replay of a

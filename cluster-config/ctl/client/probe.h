@@ -12,8 +12,9 @@
  * hung node from a stopped one. */
 bool ctl_probe_port(const struct ctl *ctl, const char *url);
 
-/* Returns the earliest expiry, in Unix seconds, among the served certificates that a client needs
- * to verify the server. Returns 0 if there was no handshake. The chain need not be trusted. */
+/* Returns the earliest expiry, in Unix seconds, among the certificates that a client needs to
+ * verify the server, including the trusted authority's. Returns 0 if there was no handshake. The
+ * chain need not be trusted. */
 int64_t ctl_probe_certificate(const struct ctl *ctl, const char *url, const char *name);
 
 enum ctl_probe { PROBE_READY, PROBE_UNTRUSTED, PROBE_FAILED };

@@ -1,13 +1,16 @@
 /* The list of held wins does not say which rounds have a settle, so each settle is looked up where
  * a release would look: in the round of the win's bet, and then in the win's own round. Only a
- * settle in the win's currency counts.
+ * settle in the win's currency counts. A settle in any other round is not shown, although the
+ * policy `review_settles` holds wins because of such a settle. So an empty column does not prove
+ * that a win is unpaid.
  *
  * The column only warns, and staff decide whether the two are the same money. If a node refuses a
  * lookup, the list is still printed, with a message that the settle is unknown. If no node answers
  * a lookup, the command fails and prints no list.
  *
- * Nothing is looked up for a row that is itself a settle, or for a win that has already replaced a
- * settle. `held-win list --json` prints the API's response, and so shows no settles. */
+ * A settle can itself be held, and nothing is looked up for its row. Nor is anything looked up for
+ * a win that has already replaced a settle, because the ledger has matched the two. `held-win list
+ * --json` prints the API's response, and so shows no settles. */
 #include "cluster-config/ctl/commands/held_wins.h"
 
 #include "cluster-config/ctl/client/path.h"
