@@ -2,8 +2,8 @@
  * limited, and the other workers remain for bets.
  *
  * Disabling a key must also end its open streams. To keep that check cheap, stream_grant_holds
- * reads the key only after the node's directory_version has changed. A key that cannot be read ends
- * the stream too. */
+ * reads the key only after the node's directory_version, which grows when any credential changes,
+ * has moved on. A key that cannot be read ends the stream too. */
 #include "api/v1/streaming.h"
 
 #include <sodium.h>

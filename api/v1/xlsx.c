@@ -6,7 +6,9 @@
  *
  * Rows go to temporary files, so memory does not grow with the table. libxlsxwriter does not check
  * its writes of the rows, so this file does, and a full disk gives an error instead of a short
- * sheet. After a failure, the caller must discard the file. */
+ * sheet. The library copies the rows once more when it closes the workbook. For that copy, this
+ * file only checks beforehand that there is room. After a failure, the caller must discard the
+ * file. */
 #include "api/v1/xlsx.h"
 
 #include <stdlib.h>

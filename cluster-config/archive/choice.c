@@ -4,7 +4,8 @@
  *
  * A result can still have a warning in r->warning, which the caller must show. For example, an idle
  * shard writes no log entries, so its archive may end before the target's time. That end is
- * accepted with a warning, but only if another shard's archive reaches the target's time. */
+ * accepted with a warning, but only if another shard's archive reaches the target's time. There is
+ * room for only one warning, so a later warning replaces an earlier one. */
 #include "cluster-config/archive/choice.h"
 
 #include <inttypes.h>

@@ -11,8 +11,8 @@
  * A file's name alone says what the file covers, so an archiver can continue an encrypted archive
  * without the private key. Files with other names are ignored.
  *
- * Functions that return int give 0, or -1 with the fault. A missing directory counts as empty. Any
- * thread; a struct belongs to one thread at a time. */
+ * Functions that return int give 0, or -1 with the fault. A listing takes a missing directory for
+ * an empty one. Any thread; a struct belongs to one thread at a time. */
 #ifndef FLORIN_ARCHIVE_LAYOUT_H
 #define FLORIN_ARCHIVE_LAYOUT_H
 

@@ -1,5 +1,5 @@
 /* The encoding of every archive file: one zstd frame with a checksum, optionally encrypted by the
- * program age. `age -d FILE | zstd -d` therefore reads one without Florin.
+ * program age. `age -d -i KEY FILE | zstd -d` therefore reads one without Florin.
  *
  * Each function returns 0, or -1 with the fault. They stream, so memory does not grow with the
  * file. Any thread. A process that encrypts must ignore SIGPIPE. */

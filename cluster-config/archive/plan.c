@@ -1,6 +1,8 @@
 /* Each node is restored by itself. If each chose "the latest point" from its own copy of the
  * archive, the nodes could begin one generation with different states. The plan fixes that choice
- * once, and has the digest of each point, so that a node can check the state that it has reached.
+ * once, and has the digest of each point, so that a node can check that it has reached the same
+ * point. For a point of an archive, the digest covers the log position and the ledger's hash chain,
+ * but not the balances.
  *
  * A plan is accepted whole or not at all. Its generation must be later than that of every point, so
  * a restored cluster never takes the name of the history that it starts from. The plan knows

@@ -1,8 +1,9 @@
 /* Runs rclone to read a remote.
  *
- * The operator's settings apply, such as RCLONE_TRANSFERS and RCLONE_BWLIMIT. The exceptions are
- * the variables that change what rclone prints, or which files it lists and copies: with those, a
- * restore could silently lack a file. Functions give 0, or -1 with the fault. Any thread. */
+ * The operator's settings apply, such as RCLONE_TRANSFERS and RCLONE_BWLIMIT. The exceptions are a
+ * fixed list of variables that change what rclone prints, or which files it lists and copies: with
+ * those, a restore could silently lack a file. A variable that is not on the list reaches rclone,
+ * whatever its effect. Functions give 0, or -1 with the fault. Any thread. */
 #ifndef FLORIN_ARCHIVE_RCLONE_H
 #define FLORIN_ARCHIVE_RCLONE_H
 

@@ -1,11 +1,12 @@
 /* The remote is listed once, by archive_remote_open, so a history, base backup or bucket that is
  * uploaded later is not seen. A bucket is brought up to date on every fetch, because the archiver
- * may have added segments to it.
+ * may have added segments to it. A later reader that has no remote cannot do that, and takes any
+ * bucket that has a file for complete. Its log may thus end earlier than the remote's.
  *
  * A fetch fails if rclone fails, but not if the remote no longer has the file, as after an expiry.
- * A base backup then stays empty, and cannot be opened. A bucket is removed, so the reader finds a
- * gap in the log or, if no bucket follows, an earlier end. Nothing here checks a file's content;
- * the replay does that. */
+ * A base backup's placeholder then stays empty, and cannot be opened. A bucket's placeholder is
+ * removed, so the reader finds a gap in the log or, if no bucket follows, an earlier end. Nothing
+ * here checks a file's content; the replay does that. */
 #include "cluster-config/archive/remote.h"
 
 #include <errno.h>

@@ -5,7 +5,7 @@
  * each base backup, and an empty directory for each bucket of segments. A reader can therefore list
  * the whole archive, and fetches a base backup or a bucket when it gets there.
  *
- * A part that was not downloaded never passes for the end of the archive:
+ * A placeholder never passes for the end of the archive:
  *  - A placeholder is replaced whole or not at all.
  *  - The file ARCHIVE_DOWNLOAD_NOTE marks the directory as a partial download. A later reader that
  *    has no remote fails when it gets to a placeholder.

@@ -3,8 +3,9 @@
  * A request that is made again has a new id, so the ledger cannot recognize it. If two people each
  * request a correction of 50 for the same complaint, approving both pays 100. So this module looks
  * for the player's other requests and ledger entries of the same kind and amount, from a week
- * before the request onwards. A settle and a credit correction count as the same kind, and are also
- * compared with the provider's wins and with the settles of 90 days.
+ * before the request onwards. A settle is staff's payment of a missing win. A credit correction can
+ * pay the same win, so the two count as the same kind. Both are also compared with the player's
+ * wins at any provider, and with the settles of 90 days.
  *
  * The result is only a warning, and blocks no approval. Worker threads. */
 #ifndef FLORIN_API_REPEATS_H
