@@ -5,7 +5,7 @@
 #include "api/files/csv/table.h"
 #include "cluster-config/ctl/cli/command.h"
 
-/* The options of every command that reads a table. */
+/* The options that the imports of players and transactions share with `florinctl reconcile`. */
 #define INPUT_USAGE                                                                                \
     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--strict] [--currency CODE] "                   \
     "[--decimal point|comma] [--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] "     \

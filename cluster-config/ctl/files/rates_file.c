@@ -4,7 +4,7 @@
  * may instead give the price of several units, or the price of the currency in the base. The reader
  * converts such rates, but stops where it would have to guess which of the two currencies the units
  * count. Currencies that the ledger lacks are skipped. Two different rates for one pair and day are
- * an error.
+ * an error, but a rate is not compared with that of the opposite direction.
  *
  * An inverted or misscaled rate is still a plausible number, and would falsify every report that
  * converts with it. That is why a doubt is an error. The reader sends nothing, so the caller can

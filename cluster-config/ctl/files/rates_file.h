@@ -8,7 +8,7 @@
 
 #include "api/files/csv/table.h"
 
-enum { RATES_FILE_MAX = 100000 }; /* rates that are kept */
+enum { RATES_FILE_MAX = 100000 }; /* a file with more rates to keep is refused */
 
 struct rates_options {
     struct csv_options csv;

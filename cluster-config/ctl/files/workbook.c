@@ -2,10 +2,13 @@
  * A library in a child process does the parsing, so a workbook that crashes the parser ends only
  * that process. The script is embedded in florinctl, so the two always have the same version.
  *
- * A cell can display 000123 and store 123, and the two would be different players. The CSV has the
- * id as displayed, and the conversion also lists such cells separately. Only the import of players
- * reads that list. An amount is the stored value, whatever the cell displays. Hidden rows are
- * converted too, and no formula is calculated. */
+ * A cell can display 000123 and store 123, and the two would be different players. A whole number
+ * whose format is such a pattern of digits is therefore written as displayed, in whichever column
+ * it stands. The conversion also lists these cells, for the import of players. Any other amount is
+ * the stored value, even if the cell displays it rounded.
+ *
+ * Hidden rows are converted too. A formula is not calculated, but gives the result that was saved
+ * with it. A formula without a saved result is marked, so that a reader can refuse the cell. */
 #define _GNU_SOURCE /* environ */
 #include "cluster-config/ctl/files/workbook.h"
 

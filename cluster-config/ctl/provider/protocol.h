@@ -52,7 +52,8 @@ void protocol_sign(struct attempt *a, const char *header, const char *prefix,
 bool protocol_member_is(const json_t *object, const char *name, const char *text);
 /* False if the member is not a string. */
 bool protocol_copy(const json_t *object, const char *name, char out[static PROVIDER_TEXT_MAX]);
-/* Reads the response's `balance` if it is a JSON number of whole units. */
+/* Reads the response's `balance` if it is a JSON number in the currency's main unit, such as 12.5.
+ * Digits beyond the fifth decimal place are dropped. A sign or an exponent gives no balance. */
 void protocol_read_balance(const struct attempt *a, struct provider_result *r);
 /* The `decode` of a gateway, which reads only the HTTP status. */
 enum provider_outcome protocol_decode_webhook(const struct attempt *a, struct provider_result *r);

@@ -12,8 +12,10 @@ struct publish_state {
      *    after         the cursor after the last delivered page
      *    since         the time at which to start, until there is a cursor. With neither, the shard
      *                  starts at its first event
-     *    delivered_s   the Unix time before which every event has been delivered
-     *    rewound       the last --rewind with which the shard was read */
+     *    delivered_s   the Unix time before which every event has been delivered. A new shard
+     *                  starts with the current time instead, which understates the lag of a backlog
+     *    rewound       the last --rewind with which the shard was read. That option gives the time
+     *                  at which to continue after a restore, and each value works only once */
     json_t *shards;
 };
 

@@ -4,7 +4,9 @@
  * Both imports use this struct, despite its name. player_file_row reads a row of players, which has
  * one player and one currency. transaction_file.h reads a row of transactions.
  *
- * One thread. An int result is 0, or -1 with the fault set. */
+ * One thread. An int result is 0, or -1 with the fault set. The exception is a failed request to
+ * the cluster. That sets request_error, and may leave any result and fault, so the caller must test
+ * request_error before it trusts either. */
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
 
