@@ -1,11 +1,13 @@
-/* `provider requests` and `gateway requests`. A request that is malformed, names an unknown player
- * or times out leaves no ledger entry, so staff could not otherwise see why a win is missing.
+/* `provider requests` and `gateway requests`. A request that is malformed or names an unknown
+ * player leaves no ledger entry, and one that times out may leave none, so staff could not
+ * otherwise see why a win is missing.
  *
  * Each node keeps only the newest of these requests, in memory. A request that is not listed may
  * therefore still have been sent. A table comes with a warning if a node did not answer, or if more
  * requests match than are shown; --json has `unanswered` and `more` instead. Nothing warns of
- * requests that a node has dropped, or lost in a restart. A listed request may have succeeded in a
- * later attempt. See docs/reference/refused-requests.md. */
+ * requests that a node has dropped, or lost in a restart. Nor does the list prove that nothing was
+ * booked: a later attempt may have succeeded, and an attempt with `outcome_unknown` may itself have
+ * been applied. See docs/reference/refused-requests.md. */
 #include "cluster-config/ctl/commands/refusals.h"
 
 #include "cluster-config/ctl/client/path.h"

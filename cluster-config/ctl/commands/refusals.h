@@ -1,4 +1,4 @@
-/* Prints the requests that left no ledger entry. */
+/* Prints the refused requests of providers and gateways. */
 #ifndef FLORIN_CTL_REFUSALS_H
 #define FLORIN_CTL_REFUSALS_H
 

@@ -24,9 +24,14 @@
  * while the lost node is still connected. Renew needs no leader, because an expired certificate may
  * be why there is none.
  *
- * A new shard needs all its hosts to answer, and three or five of them at the voting site. Its
- * other hosts join as standbys, as does any host that install adds later. An archiver that is
- * configured but disabled stays disabled, because a failover disables it on purpose. */
+ * A shard counts as new if the workstation has neither its certificate authority nor its cluster
+ * secret, or has marked its founding as unfinished. So if both the workstation's secrets and the
+ * hosts are wiped, install founds an empty ledger.
+ *
+ * A new shard needs all its hosts to answer, and three or five of them at the voting site, not
+ * counting hosts for reports. Its other hosts join as standbys, as does any host that install adds
+ * later. An archiver that is configured but disabled stays disabled, because a failover disables it
+ * on purpose. */
 #include "cluster-config/ctl/deployment/plan.h"
 
 #include <string.h>

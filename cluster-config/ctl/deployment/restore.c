@@ -1,8 +1,9 @@
 /* A restore must not leave two ledgers running, and must not drop transactions that the operator
  * has not given up. restore.h has the guarantees. These are their conditions:
  *
- * A fence is the operator's word, and is not tested. A host that is fenced and unread is taken to
- * be stopped, and any later transactions on its disk go unnoticed.
+ * A host is fenced if the operator names it in florin_fenced, to say that its power or network is
+ * cut. That is not tested. A fenced host that the playbook cannot read is taken to be stopped, and
+ * any later transactions on its disk go unnoticed.
  *
  * Without florin_restore_time, the restore is refused if a host's stopped node or its local archive
  * may be ahead of the remote. A node whose ledger time cannot be read counts as ahead. With

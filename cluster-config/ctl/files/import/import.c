@@ -3,10 +3,12 @@
  *
  * Guarantees: if the file has an error, nothing is sent. An interrupted import can be repeated,
  * because the server books each opening balance and transaction at most once. The command therefore
- * keeps no state between runs. A repeat needs a key of the same principal, and the same options for
- * ids. It sets a block, limit or rule set again if staff have lifted that since.
+ * keeps no state between runs. A repeat needs a key of the same principal, and the same options
+ * that decide the ids, such as `--map player=` and --encoding. With other ids, each player would be
+ * created a second time. A repeat sets a block, limit or rule set again if staff have lifted that
+ * since.
  *
- *   1. Find the columns, and judge those that would not be read (player_file.c).
+ *   1. Find the columns. An unread column that seems to matter is an error (player_file.c).
  *   2. Validate every row, and then the file as a whole (player_check.c, transaction_check.c). The
  *      rows go to a temporary file, the spool, so that memory does not grow with the file.
  *   3. Unless this is a dry run, send the spool in batches (spool.c). The ledger may still reject
