@@ -124,7 +124,7 @@ struct site_move {
     node_set nodes; /* the nodes that take the step, or that cause the refusal */
     /* At most one node: it supplies the tail for STEP_LEAD, or the lead log for STEP_FOLLOW. */
     node_set source;
-    /* The nodes to name after a refusal; if empty, only disaster recovery helps. */
+    /* The nodes to name after a refusal; empty if the reached nodes are not enough. */
     node_set instead;
     node_set old;        /* the members that this failover leaves behind */
     node_set unsaved;    /* the old members with entries that STEP_LEAD cannot append */

@@ -1,6 +1,8 @@
 /* An operator reads these messages during an outage. So a plan says what will be lost and which
  * hosts count as cut off, before it is confirmed. A refusal names the hosts or shards that cause
- * it. It then gives a remedy, the hosts to name instead, or the page on disaster recovery.
+ * it. It then gives a remedy, the hosts to name instead, or the page on disaster recovery. The
+ * plan of a repeated run does not state the loss for a shard with a named node that has already
+ * been recovered.
  *
  * Nothing is decided here. The texts only describe the survey and the plan, so the rules stay in
  * decide.c, where they are tested. If there are several refusals, only the one that comes first in

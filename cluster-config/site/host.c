@@ -6,10 +6,12 @@
  * call a node stopped only if a failover has stopped it, and it is still disabled and inactive.
  *
  * The steps recover with --verify-later, so a failover does not wait for the books to be verified.
- * The lead is recovered with --closed, so the new cluster must be reopened. A follower keeps its
- * copy of the lead log, so that the other standbys can follow it if the lead is lost. The step
- * `clean` deletes that copy and the files from before the recovery. It runs only when the new
- * generation serves, so the recovery can no longer be taken back anyway (decide.h). */
+ * The lead is recovered with --closed, so the new cluster serves only staff until they reopen it.
+ * That lets the lost transactions be booked again before players return.
+ *
+ * A follower keeps its copy of the lead log, so that the other standbys can follow it if the lead
+ * is lost. The step `clean` deletes that copy and the files from before the recovery. It runs only
+ * when the new generation serves, so the recovery can no longer be taken back anyway (decide.h). */
 #define _GNU_SOURCE /* memfd_create */
 #include "cluster-config/site/host.h"
 

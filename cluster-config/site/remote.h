@@ -1,9 +1,12 @@
-/* The hosts of one run of florin-site, and commands on those hosts through ssh or --via.
+/* The hosts of one run of florin-site, and commands on those hosts through ssh, or through the
+ * program that --via names instead.
  *
  * The caller gives each host its next command, and remotes_run runs all the commands in parallel.
- * This module also decides which hosts a bare --fenced covers: those that give no answer at all
- * during 30 s of attempts. A host that refuses a connection or a login is alive, so it never counts
- * as silent over ssh. One thread. */
+ *
+ * With --fenced, the operator states that hosts have no power or no network. A "bare" --fenced
+ * lists no hosts, and this module decides which it covers: those that give no answer at all during
+ * 30 s of attempts. A host that refuses a connection or a login is alive, so it never counts as
+ * silent over ssh. One thread. */
 #ifndef FLORIN_SITE_REMOTE_H
 #define FLORIN_SITE_REMOTE_H
 

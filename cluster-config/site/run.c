@@ -1,7 +1,7 @@
 /* The hosts can change while the operator reads the plan. So phase 2 does not carry out a stored
- * list of steps, but decides again after each step, and may still refuse. A bare --fenced covers
- * only the hosts that phase 1 has shown, so that no host is given up without the operator having
- * seen its name.
+ * list of steps, but decides again after each step, and may still refuse. A --fenced without a list
+ * declares the hosts that do not answer to be cut off. It covers only the hosts that phase 1 has
+ * shown, so that no host is given up without the operator having seen its name.
  *
  * A failed run takes nothing back by itself. An undo asks for no confirmation, and claims the hosts
  * even if it finds nothing to undo, because a step of the failover may still be on its way.

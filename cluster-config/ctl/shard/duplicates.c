@@ -1,7 +1,8 @@
 /* A duplicate or conflict means that money may have been booked twice, and only a comparison of the
- * shards can show it. `verify` therefore fails until each is resolved. The exception is a shard
- * that awaits its repair: `verify` then succeeds, and says that it has not looked for duplicates.
- * Nor does `verify` look if --shard is given, or if a shard has failed its own verification.
+ * shards can show it. `verify` therefore fails until each is resolved. The exception is a restored
+ * shard that still awaits `shard repair`: `verify` then succeeds, and says that it has not looked
+ * for duplicates. Nor does `verify` look if --shard or --replicas is given, or if a shard has
+ * failed its own verification.
  *
  * `shard merge` can be repeated after an interruption, and fails while any difference lacks a
  * decision. It leaves the player frozen, so that staff review the account first. `shard retract`

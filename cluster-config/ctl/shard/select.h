@@ -6,8 +6,9 @@
 #include "cluster-config/ctl/cli/command.h"
 
 /* Runs a command, and applies --shard:
- *   - A command that addresses nodes, such as `cluster add` or `top`, sees only the endpoints of
- *     the selected shard. In a sharded deployment it needs --shard, unless the next case applies.
+ *   - A command that addresses nodes, such as `cluster add` or `top`, does not see endpoints that
+ *     are known to belong to other shards. In a sharded deployment it needs --shard, unless the
+ *     next case applies.
  *   - Without --shard, commands such as `cluster status` and `verify` run for each shard in turn.
  *     The result is the first failure.
  *   - Commands that read one ledger, such as `backup`, keep all endpoints, and name the shard in
