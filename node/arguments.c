@@ -4,7 +4,7 @@
  * command must not do something other than the operator meant, so the parser refuses these:
  * - two modes at once, such as --restore and --recover;
  * - an option that does not belong to the chosen mode, such as --drill without --restore;
- * - an option in the place of a value. If the shell variable in `--history $NAME --drill` were
+ * - a long option in the place of a value. If the shell variable in `--history $NAME --drill` were
  *   empty, a practice restore would otherwise lose its --drill.
  *
  * When an option is repeated, --config, --other, --other-config and --skip add to a list. A second

@@ -6,12 +6,12 @@
  * two. A write or commit is slow if it takes more than twice the quiet latency plus
  * PRESSURE_MARGIN_US. The node is then "under pressure" for PRESSURE_FACTOR times the excess. For
  * example, with a quiet latency of 1 ms, a write of 15 ms has an excess of 10 ms and causes 200 ms
- * of pressure. These periods add up to at most PRESSURE_MS, and end early when the node has been
- * idle for PRESSURE_IDLE_MS.
+ * of pressure. These periods add up, but never reach further than PRESSURE_MS into the future. A
+ * node that has been idle for PRESSURE_IDLE_MS is not under pressure.
  *
  * Under pressure, each background job gets a quarter of the time: after about a millisecond of
- * work, the job rests three times as long. Without pressure the job runs at full speed, so a
- * machine with capacity to spare is not slowed down.
+ * work, the job rests three times as long. Without pressure, pacing adds no rest, so a machine with
+ * capacity to spare is not slowed down.
  *
  * High pressure follows the same rule with PRESSURE_HIGH_MARGIN_US. A snapshot transfer yields only
  * to high pressure, because the cluster has one copy fewer until the transfer ends. */

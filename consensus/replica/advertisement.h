@@ -18,7 +18,7 @@
 struct peer_health {
     bool known;          /* false if the fields are absent or malformed */
     bool books_in_order; /* see replica_set_books_in_order */
-    bool keeps_up;       /* the node has applied an entry just now, or has nothing to apply */
+    bool keeps_up;       /* neither behind nor about to stall; see replica_standing.c */
     uint8_t n_lags;      /* zero unless the node is the leader */
     uint64_t disk_free_bytes;
     uint64_t archived_ms; /* see replica_set_archived */

@@ -9,8 +9,10 @@
  * if there had been no step.
  *
  * `cluster_ms` is an offset that the cluster has accepted already. A step up to that offset needs
- * no confirmation by an operator. A clock that was wrongly set back can thus be corrected, and a
- * confirmation on the leader spreads to the followers.
+ * no confirmation by an operator, if it gains more than half of CLOCK_STEP_MAX_MS over the offset
+ * in use. That margin keeps nodes from pushing each other forward by their small differences.
+ * Through `cluster_ms`, a clock that was wrongly set back can be corrected, and a confirmation on
+ * the leader spreads to the followers.
  *
  * Plain data without I/O. */
 #ifndef FLORIN_CLOCK_GUARD_H

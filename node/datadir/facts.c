@@ -3,8 +3,10 @@
  *
  * A running node has its log locked, so its facts have its generation, but nothing of its log's end
  * or its members. A stopped node's log is replayed in a trial, which shows whether the node could
- * start. Its store and books are not verified. The log's end leaves out the entry of a pending
- * recovery, so that it can be compared with the logs of nodes that have not taken part. */
+ * start. Its store and books are not verified. A recovery ends the node's log with an entry of its
+ * own, and is "pending" while that entry is still the last (recover_undo.h). The reported end of
+ * the log then leaves that entry out, so that the end can be compared with the logs of nodes that
+ * have not taken part. */
 #include "node/datadir/facts.h"
 
 #include <errno.h>

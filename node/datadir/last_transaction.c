@@ -4,8 +4,10 @@
  * administrative commands do not count. The merge of a duplicate player is administrative, although
  * it moves money. An approval does count, whatever it approves.
  *
- * Damage may also be the reason for the restore, and must not block it. So the result is best
- * effort: on a damaged node it can be too early, and then protects nothing. */
+ * Damage may also be the reason for the restore, so errors are ignored. On a damaged node the
+ * result can thus be too early, and then protects nothing. Damage inside the store's pages can
+ * still make LMDB abort the process. No data has been moved by then, and a restore with --force
+ * skips this search. */
 #include "node/datadir/last_transaction.h"
 
 #include <stdio.h>

@@ -3,8 +3,9 @@
  * key can open it. Finding that out afterwards would leave the old data moved aside and the new
  * cluster unusable.
  *
- * The key's expiry is judged by the present time, and not by the time of the point. An HMAC key
- * never passes. The check changes nothing, and its fault names the key but never the secret. */
+ * The key's expiry is judged by the present time, and not by the time of the point. The credential
+ * is tried as a bearer key, so an HMAC key never passes. The check changes nothing, and its fault
+ * names the key but never the secret. */
 #include "node/datadir/operator_key.h"
 
 #include <sodium.h>
