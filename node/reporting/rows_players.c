@@ -1,12 +1,16 @@
 /* Staff use these lists to find the players who need a check, such as those who have deposited
- * 2,000, or who have long been idle. Each series is rewound to the end of the period, so a row has
- * the balance of that time. Without a conversion, a player has a row for each currency that meets
- * the condition.
+ * 2,000, or who have long been idle. A player's series is the player's running totals in one
+ * currency (database/database.h). Each series is rewound to the end of the period, so a row has the
+ * balance of that time. Without a conversion, a player has a row for each currency that meets the
+ * condition.
  *
  * Series come in the order of the rows, so a page begins at its cursor's player and stops one row
- * after its limit. A page can still read every player if few are listed. A check by staff counts
- * only if it came after the player met the condition (checks.c). If an exchange rate is missing,
- * that time is unknown, so the player is listed as unchecked. */
+ * after its limit. A page can still read every player if few are listed.
+ *
+ * A check by staff counts only if it came after the last time in the period that the player reached
+ * the threshold, or after the player became dormant (checks.c). A missing exchange rate fails the
+ * report, unless the query has `partial`. The player may then have reached the threshold at any
+ * time, or not at all, and so is listed as not converted and unchecked. */
 #include "node/reporting/rows_players.h"
 
 #include "api/codec/time.h"

@@ -8,8 +8,9 @@
  *  - An empty node that waits to join takes the later generation, and starts again.
  *
  * A generation stops no node, shard or archiver before it has committed its first entry. So a
- * single node that was restored by mistake cannot stop a running cluster. A drill copy's generation
- * neither stops production nor is stopped by it. Loop thread. */
+ * restore by mistake cannot stop a running cluster until a majority of the restored voters has
+ * started. A drill copy, which is restored with --drill for practice, neither stops production nor
+ * is stopped by it. Loop thread. */
 #ifndef FLORIN_SUCCESSION_H
 #define FLORIN_SUCCESSION_H
 

@@ -1,5 +1,6 @@
-/* No bonus expires while a restored cluster is closed or takes resends, so the timer does nothing
- * then. Nor can a bonus expire without a leader.
+/* No bonus expires while a restored cluster is closed, or lets providers resend the transactions
+ * that the restore has lost, so the timer does nothing then. Nor can a bonus expire without a
+ * leader.
  *
  * This node's clock only decides when to submit the command. Ledger time decides what expires, so a
  * command that comes early or twice does no harm. Nobody waits for the outcome: if the expiry is

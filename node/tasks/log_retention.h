@@ -3,7 +3,8 @@
  *
  * The entries stay until the archiver has been silent for `hold_ms`, they exceed `max_bytes`, or
  * the disk runs low. A dead archiver therefore cannot fill the disk. Raft does not see the retained
- * entries: only the removal of their segment files is delayed. */
+ * entries: only the removal of their segment files is delayed. If the node falls so far behind that
+ * a copy of the state replaces its log, the retained entries are removed too. */
 #ifndef FLORIN_LOG_RETENTION_H
 #define FLORIN_LOG_RETENTION_H
 

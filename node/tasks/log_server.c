@@ -1,7 +1,11 @@
 /* Any member can serve an archiver, even without a leader, because a committed entry never changes.
- * But a node that is cut off lacks the newest entries. So each page says whether the node is
- * current: whether it has everything that its leader had committed 3 s ago. Only a current node can
- * tell that the archive lacks nothing.
+ * The exception is a restored or recovered node whose generation has not committed yet: the API
+ * does not serve its log (api/backend/phase_view.c).
+ *
+ * A node that is cut off lacks the newest entries. So each page says whether the node is current:
+ * whether it has everything that its leader had committed 3 s ago. Only a current node can tell
+ * that the archive lacks nothing. The node judges by what it last heard, so a node that has just
+ * been cut off can count as current until it gives up on that leader.
  *
  * A page has the payloads of commands only. Any other entry, such as a change of members, has just
  * its index and term. The server also remembers the time of the last backup that this node has
