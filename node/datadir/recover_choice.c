@@ -4,10 +4,11 @@
  *
  * Chains are compared by the entry at which each node first differs from its leader. An --other
  * that names no such entry is taken to agree with the leader. A node whose log is too short to tell
- * counts for neither side. A node in --other-config whose log was not replayed to its end never
- * counts as agreeing. The text of an --other cannot say that its replay failed, so such a node does
- * count. This node counts for its own chain, so a single node that contradicts it does not stop the
- * recovery.
+ * counts for neither side. A node in --other-config whose replay failed without finding such an
+ * entry never counts as agreeing with this node, but can count against a node that differs from its
+ * leader. The text of an --other cannot say that its replay failed, so such a node can count as
+ * agreeing. This node counts for its own chain, so a single node that contradicts it does not stop
+ * the recovery.
  *
  * A node that differs from its leader is recovered only with --overrule-leader, because it would
  * otherwise stop at the same entry again. That option is refused for any other node. */

@@ -5,7 +5,8 @@
  * The exchange of the two logs is the step that counts, so a crash leaves the node either recovered
  * or as it was. The rest of before-recovery is then deleted, including the copy of the state and
  * the lead log. A log that cannot be read, or whose kept predecessor is missing, does not count as
- * pending, and the undo is refused. */
+ * pending, and the undo is refused. A recovery with --cluster-id begins no generation, so it is
+ * never pending and cannot be undone this way. */
 #define _GNU_SOURCE /* renameat2 */
 #include "node/datadir/recover_undo.h"
 

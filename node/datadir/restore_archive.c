@@ -4,8 +4,9 @@
  *
  * The cluster starts closed whatever the options say, so that the lost transactions can be resent
  * before players return. The chosen point may belong to an earlier restore, from before that
- * cluster was opened. Such a point is refused without --history (choice_check_opened), because an
- * operator who is correcting that restore may want the history from before it. */
+ * cluster was opened. If the archive also reaches back before that restore, the operator must name
+ * the history with --history. An operator who is correcting a mistaken restore would otherwise get
+ * the same wrong point again (choice_check_opened). */
 #include "node/datadir/restore_archive.h"
 
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 /* What a recovery leaves out of the log.
  *
  * - `--skip` names commands that stop every node that applies them. An audit event takes the place
- *   of each, so the other commands of its entry keep their positions. trial.h proves that only such
- *   commands are skipped.
+ *   of each, so the other commands of its entry keep their positions. A command is skipped only if
+ *   it stops this node in a trial (trial.h).
  * - `--overrule-leader` removes the chain heads that a faulty leader put into its entries, so that
  *   this node no longer stops at them (statemachine/divergence.h). An audit event is appended to
  *   the first entry that loses its head, unless that entry has ENTRY_COMMANDS_MAX commands.

@@ -17,7 +17,7 @@ enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
 struct survivor {
     const struct florin_config *config; /* borrowed */
-    bool verify_later;                  /* its state and its held log are not checked */
+    bool verify_later;                  /* as given to survivor_open */
     struct reporter reporter;
     struct disk disk;
     struct log *log;

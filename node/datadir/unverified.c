@@ -1,6 +1,7 @@
-/* The mark does not keep a node from serving. It makes the node verify its books in the background
- * (node/tasks/verifier.h), and a verification that passes removes the mark. Installing a snapshot
- * without a mark does not remove it.
+/* A marked node serves, and verifies its books in the background (node/tasks/verifier.h). A
+ * verification that passes removes the mark, but installing a snapshot without a mark does not.
+ * After a failed verification, the node serves only until another voter reports that its own books
+ * are in order. The node then exits, so that it cannot lead with wrong balances.
  *
  * A snapshot carries the mark but not the cause of a failure, so the receiver begins as unverified,
  * and finds the cause itself. A release that knows no mark takes such a snapshot for verified. */

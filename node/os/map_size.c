@@ -2,9 +2,10 @@
  * so they would reach that limit together and stop taking writes. A map takes only address space,
  * and neither memory nor disk, so the automatic size is generous.
  *
- * The size is halved until three such maps fit the address space, because two stores are mapped
- * while a snapshot is installed. The floor of 64 GiB is returned even if it does not fit. If the
- * file system's size cannot be read, the choice starts from 1 TiB. */
+ * The size is halved until three such maps fit the address space. Two stores are mapped while a
+ * snapshot is installed, and the third share is for the rest of the process. The floor of 64 GiB is
+ * returned even if it does not fit. If the file system's size cannot be read, the choice starts
+ * from 1 TiB. */
 #include "node/os/map_size.h"
 
 #include <stdbool.h>

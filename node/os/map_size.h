@@ -4,9 +4,9 @@
 
 #include <stdint.h>
 
-/* Returns twice the size of the file system that holds `directory`, within 1 TiB to 16 TiB, so the
- * disk fills first even after it has been enlarged. Where address space is limited, returns less,
- * but at least 64 GiB. */
+/* Returns twice the size of the file system that holds `directory`, within 1 TiB to 16 TiB, so that
+ * a disk of up to 8 TiB can be doubled and still fills before the map. Where address space is
+ * limited, returns less, but at least 64 GiB. */
 uint64_t map_size_auto_bytes(const char *directory);
 
 #endif
