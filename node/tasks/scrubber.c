@@ -1,6 +1,7 @@
-/* A scrub checks that the store's records are undamaged. It does not recompute the books, and reads
- * neither the Raft log nor the report database. It repairs nothing: the remedy for damage is to
- * replace the node.
+/* A scrub finds damage within a page of the store. It cannot check record counts, or find every
+ * page that is used twice, because that would need one snapshot of the whole store. It does not
+ * recompute the books, and reads neither the Raft log nor the report database. It repairs nothing:
+ * the remedy for damage is to replace the node.
  *
  * The parts yield to bets, so a scrub of a busy node can take longer than its interval. The status
  * calls a scrub late after two intervals. The finding of damage is not saved, so after a restart

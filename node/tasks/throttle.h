@@ -5,8 +5,8 @@
  * After a log entry, apply rests for as long as the entry took, times a factor. The factor is zero
  * until the next checkpoint is overdue: one checkpoint is still being written, and the active
  * memtable is already above `from_bytes`. The factor grows with that backlog, and without bound as
- * the memtables approach the limit. One entry's rest is at most THROTTLE_REST_MAX_US. On a leader
- * the commit window then fills, which slows the clients.
+ * the memtables approach the limit. One entry's rest is at most THROTTLE_REST_MAX_US. A leader may
+ * have only so many entries proposed and not yet applied, so its rests slow the clients.
  *
  * Main loop. Times are microseconds of a monotonic clock. */
 #ifndef FLORIN_THROTTLE_H

@@ -1,11 +1,14 @@
 /* The node serves from unverified books, so a wrong balance can be used until the verification
  * ends. If the verification fails, the node exits as soon as another voter reports that its own
- * books are in order (node/runtime/node_loop.c). Without such a voter it keeps serving, because
- * stopping would help nobody.
+ * books are in order, which means that it has no verification pending or failed
+ * (node/runtime/node_loop.c). Without such a voter the node keeps serving, because stopping would
+ * help nobody.
  *
  * A failed verification is not repeated before the next start or snapshot. An attempt that could
  * not read the store, such as for lack of memory, says nothing about the books, and is repeated
- * after a minute. A flaw that the audit calls harmless is logged, and the books pass. */
+ * after a minute. One flaw is only logged, and lets the books pass: a record that moves no money,
+ * but whose balance a merge of duplicate players has stated in another currency
+ * (statemachine/types/misstated.h). */
 #include "node/tasks/verifier.h"
 
 #include <sodium.h>

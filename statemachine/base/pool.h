@@ -22,7 +22,7 @@ struct pool_job {
 };
 
 /* How many threads suit a job on a mapped store. That is several for each core, because a thread
- * waits for one disk read at a time. */
+ * waits for one disk read at a time, but at most 32 in all. */
 unsigned pool_threads_wanted(void);
 
 /* Starts `n_threads` threads. If the system allows fewer, the pool takes only half as many as it
