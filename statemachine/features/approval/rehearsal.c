@@ -6,12 +6,13 @@
  * the present state. A record counts with the larger of its requested and its booked amount, so the
  * void of a win of 500 counts 500 even if the player has only 50 left.
  *
- * Amounts add up for each currency, except that a command with CHARGE_LARGEST or `missing_win`
- * counts only its largest record. Confirming a part of a withdrawal counts the whole withdrawal,
- * and a payment out also counts the bonus funds that it forfeits. The charge is unbounded for a
- * tombstone, which bars a later transaction of any amount. It is also unbounded for the assignment
- * of a part of an unallocated payment, because that player gets whatever the gateway returns later.
- */
+ * Amounts add up for each currency. But if a command's records are parts of one movement
+ * (CHARGE_LARGEST), only the largest record counts. An example is the release of a held win in
+ * place of the settle by which staff had paid that win in advance. Confirming a part of a
+ * withdrawal counts the whole withdrawal, and a payment out also counts the bonus funds that it
+ * forfeits. The charge is unbounded for a tombstone, which bars a later transaction of any amount.
+ * It is also unbounded if a part of an unallocated payment is assigned to a player, because that
+ * player gets whatever the gateway returns later. */
 #include "statemachine/features/approval/rehearsal.h"
 
 #include <stdio.h>

@@ -37,9 +37,9 @@ void state_put_approval_queue(struct state *s, const struct approval_queue *queu
 int state_waiting_confirmation(const struct state *s, struct slice player, struct slice id,
                                struct approval *a, struct fault *fault);
 
-/* Reads how much of its allowance the principal has used on the current UTC day of ledger time.
- * Each day has its own row, so a day to which a clock reset returns keeps its usage. Returns 0 or
- * -1. */
+/* Reads how much of its allowance the principal has used on this shard, on the current UTC day of
+ * ledger time. Usage on other shards does not count. Each day has its own row, so a day to which a
+ * clock reset returns keeps its usage. Returns 0 or -1. */
 int state_allowance_used(const struct state *s, struct slice principal, struct slice currency,
                          int64_t *used_minor, struct fault *fault);
 void state_put_allowance_used(struct state *s, struct slice principal, struct slice currency,

@@ -5,8 +5,9 @@
  *
  * A win is split between cash and bonus funds by the stakes of its leg (rules/hooks_bonus.h), so
  * the reversal of a stake splits the later wins again. It does that for at most the newest 256
- * wins, which bounds the time of one rollback, and older wins keep their split. If the player must
- * return cash and lacks it, the rest becomes debt, or for a rollback follows the shortfall policy.
+ * wins, which bounds the time of one rollback, and older wins keep their split. So does a win that
+ * has taken over the split of a settle. If the player must return cash and lacks it, the rest
+ * becomes debt, or for a rollback follows the shortfall policy.
  *
  * An active bonus converts only in a command that adds wagering, and not once the bonus has
  * expired. If the rollback of a stake takes a converted bonus's wagering below the requirement, the

@@ -3,13 +3,15 @@
  * that win would never be paid. So is the rollback or refund of a transaction that Florin has
  * booked.
  *
- * A wallet with an active bonus or an earlier settle takes no imported transaction, because those
- * were decided on a history without it. An import that succeeds cannot be removed, and the ledger
- * cannot check its amount.
+ * A wallet takes no imported transaction if it has an active bonus, or if staff have ever paid it a
+ * missing win with a settle. Both were decided on a history without that transaction. An import
+ * that succeeds cannot be removed, and the ledger cannot check its amount.
  *
- * A gateway's transactions can be imported only if the gateway has `shared_ids`. A bet or win is
- * rejected if its round is voided, and so is any transaction whose id has a tombstone. The player's
- * status, sessions and limits are not checked, because the transaction has already happened.
+ * A gateway's transactions can be imported only if the gateway and the platform use the same
+ * payment ids (the policy `shared_ids`). Otherwise the platform's retry of an imported payment
+ * would be credited again. A bet or win is rejected if its round is voided, and so is any
+ * transaction whose id has a tombstone. The player's status, sessions and limits are not checked,
+ * because the transaction has already happened.
  *
  * An imported transaction adds no usage of limits; only rules_import_usage does. Undoing the
  * transaction later frees usage only in a period that contained the transaction's time, and already

@@ -8,7 +8,8 @@
  * Only accounts on the same shard can be linked. If a person also has an account on another shard,
  * the platform must send the self-exclusion to that account too. An existing account can be linked
  * to a restricted person, and then gets that person's exclusion. From level 7, a copy also takes
- * the terms of return of the account's own rule set, if those are stricter. */
+ * the terms of return of the account's own rule set, if those are stricter. These terms say whether
+ * the player must ask to return, and how long the player must then wait. */
 #include "statemachine/features/protection/person.h"
 
 #include <assert.h>

@@ -1,10 +1,12 @@
 /* A self-exclusion protects players from their own later wish to play, so no update can lift it
- * early, whoever sends it. An exclusion that is set without an end is permanent. A break is a
- * self-exclusion that adds no terms of return.
+ * early, whoever sends it. An exclusion that is set without an end is permanent. The terms of
+ * return say whether the player must ask to return, and how long the player must then wait. The
+ * request is an update to the status active. A break is a self-exclusion that adds no such terms.
  *
  * One restriction must not become a way out of another. A repeated request to return does not
- * restart the wait, and an extension never shortens that wait. With SET_KEEPS_BLOCK, a blocked
- * player who takes a self-exclusion of one day is still blocked after that day. */
+ * restart the wait, and an extension never shortens that wait. A blocked player who takes a
+ * self-exclusion of one day is still blocked after that day. That needs SET_KEEPS_BLOCK, which the
+ * API sets on every self-exclusion that has an end. */
 #include "statemachine/features/protection/status.h"
 
 #include <sys/param.h>

@@ -1,5 +1,6 @@
-/* Rates are replicated state, so that every node converts a report with the same figures. A later
- * command may correct the rate of any day, which changes the reports of that day but no balance.
+/* Rates are replicated state of the home shard, so that every node converts a report with the same
+ * figures. A later command may correct the rate of any day. That changes no balance, but it changes
+ * every report that uses the rate, including those of later days that have no rate of their own.
  * The audit event is then the only trace of the former rate.
  *
  * A command sets all of its rates, or none if one of its currencies is unknown. Setting the same

@@ -1,7 +1,11 @@
 /* Not every rejection is deferred. A verdict that no other resent transaction could change, such as
  * idempotency_conflict or bad_amount, reaches the caller unchanged and is not listed. So does the
- * verdict of a dry run, or of a command that has `never_deferred`. A closed cluster lists a command
- * too, but answers cluster_closed.
+ * verdict of a dry run, and of the few commands that are never deferred, such as an import.
+ *
+ * Until the resend phase begins (types/reopening/phase.h), a provider's or gateway's transaction
+ * gets cluster_closed, and is not listed. During the resend phase, a withdrawal that is not marked
+ * as resent still gets cluster_closed, because the balance may lack an earlier payout. Such a
+ * withdrawal is listed.
  *
  * A deferred command stays off the list in three cases: the command books nothing; the list is full
  * (state_reopening.c); or the command has reached this shard only by chance, because no shard has

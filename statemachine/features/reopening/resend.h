@@ -6,8 +6,8 @@
  * bet of 30 that arrives before the deposit of 100 that paid for it is thus booked by a later
  * retry.
  *
- * The money rules also skip the checks that they cannot repeat, such as that of the session. Each
- * of those rules asks mode_is_late.
+ * In the resend phase, the money rules also skip the checks that they cannot repeat, such as that
+ * of the session. Each of those rules asks mode_is_late.
  *
  * Waiting does not always help: a later bet may have taken the money of an earlier bet, and a
  * rollback may never have had an original. Once everything has been resent, staff therefore give

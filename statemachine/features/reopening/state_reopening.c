@@ -2,16 +2,18 @@
  * open the cluster, or forget a transaction that still awaits its resend.
  *
  * All retries of a transaction share one entry, which keeps its number and shows the latest
- * attempt. Numbers only rise within a closing, so a waiver can cover "all up to this number"
- * without covering a later rejection. Once REJECTIONS_MAX entries are unresolved, a further
+ * attempt. Staff can give the listed transactions a waiver of the checks that depend on order
+ * (resend.h). Numbers only rise until the cluster opens, so a waiver can cover "all up to this
+ * number" without covering a later rejection. Once REJECTIONS_MAX entries are unresolved, a further
  * rejection is not listed, and only sets `overflowed`. Such a rejection cannot get a waiver until a
  * later attempt finds room on the list.
  *
  * The list starts empty whenever an open cluster closes. A restore during a reopening keeps the
  * restored list, but cancels the waivers, so staff must give them again.
  *
- * An alias lets a payment's id stand for another principal's record of the same payment, so that a
- * retry under that id is still a replay. Unlike the list, an alias outlasts a closing. */
+ * Staff may book a lost payment that its first sender then resends. An alias lets that sender's id
+ * stand for the other principal's record of the payment, so that a retry under that id is a replay.
+ * Unlike the list, the aliases are kept when the cluster closes again. */
 #include "statemachine/features/reopening/state_reopening.h"
 
 #include <endian.h>

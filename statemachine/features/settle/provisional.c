@@ -1,8 +1,9 @@
 /* Stores what the rules must know about a settle beyond its round's row. Some rules must know of
- * settles outside a win's own round: the policy review_settles, a merge, and the matching of level
- * 3. The settles of one provider, player and currency are therefore also counted, and linked from
- * newest to oldest. A rule can thus ask without a scan whether any settle is open, or any settle of
- * a given amount.
+ * settles outside a win's own round. Under the policy review_settles, for example, a provider's
+ * credit is held for staff while the player has any open settle of that provider and currency. A
+ * merge and the matching of level 3 also look beyond the round. The settles of one provider, player
+ * and currency are therefore counted, and linked from newest to oldest. A rule can thus ask without
+ * a scan whether any settle is open, or any settle of a given amount.
  *
  * The counts are not derived on reading. Whoever changes whether a settle stands or is open must
  * call state_recount_settle. */

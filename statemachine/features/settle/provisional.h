@@ -4,8 +4,9 @@
  * and the same record returns the settle to the provider, up to the win's amount. The player
  * therefore ends with the larger of the settle and the sum of those wins, in whatever order the
  * wins and their rollbacks arrive. After a settle of 100, a win of 60 changes the balance by
- * nothing, and a further win of 70 adds 30. Other wins return nothing. A round has one settle at a
- * time.
+ * nothing, and a further win of 70 adds 30. Other wins return nothing. No new win replaces a settle
+ * that staff have marked as final, or a settle under the policy review_settles. A round has one
+ * settle at a time.
  *
  * Only level 3 has *deferred* reversals. There, a credit that cannot be matched with a replaced
  * settle may be a repeat of the win that has replaced it. The reversal of that win then restores
