@@ -7,8 +7,9 @@
  *
  * A command with max_write_off is previewed in the same way first. If house:shortfall would pay
  * more than that limit, the command is rejected; otherwise it is decided again, for real. For
- * example, a player has 50 left of a win of 500. Under `clamp` the win's void would write off 450,
- * so with a max_write_off of 0 it moves nothing.
+ * example, a player has 50 left of a win of 500. Under the shortfall policy `clamp`, the house pays
+ * what the player lacks. The win's void would then write off 450, so with a max_write_off of 0 it
+ * moves nothing.
  *
  * Loop thread; errors leave by rules/exit.h. */
 #ifndef FLORIN_PREVIEW_H

@@ -3,11 +3,15 @@
  *
  * Each node builds its own reports, and reads an entry at its own time. The nodes must still agree
  * once they have read all entries. That holds for two different reasons:
- * - For a round with a leg (opened at level 3 or later), each entry reports the round's current
- *   state. Every node thus ends with the state after the round's last entry.
+ * - For a round that was opened at level 3 or later, each entry reports the round's current state.
+ *   Every node thus ends with the state after the round's last entry.
  * - For an older round, each entry reports a change that depends only on the ledger.
  *
- * The effect on the open stakes never depends on when an entry is read. See
+ * If a provider sends a credit for each bet, the entries of its newer rounds report changes too,
+ * bet by bet. The ledger does not record that setting, so the feed uses the current one. After a
+ * change of the setting, nodes that read an entry at different times can therefore disagree.
+ *
+ * Otherwise the effect on the open stakes never depends on when an entry is read. See
  * docs/internals/reporting.md#stuck-rounds. types/feed.h defines a record's subject. */
 #ifndef FLORIN_FEED_ROUND_H
 #define FLORIN_FEED_ROUND_H

@@ -1,7 +1,7 @@
 /* Rounds and dialect settings are read as they are now, and not as they were when the record was
- * booked. Two readings of one record can therefore differ, and feed_round.h says why the reports
- * still agree. A player's segment never changes, so the caller may keep segments from scan to scan.
- */
+ * booked. Two readings of one record can therefore differ, and feed_round.h says how far the
+ * reports still agree. A player's segment never changes, so the caller may keep segments from scan
+ * to scan. */
 #include "statemachine/queries/feed_window.h"
 
 #include <stdlib.h>

@@ -6,8 +6,9 @@
  * owner_match), and the caller chooses the best.
  *
  * An answer describes this shard alone, and changes nothing. The catalogue and the directory are
- * answered in bounded pages, because queries run on the main loop. The directory reports a stray
- * copy of a player as absent, so that no request is routed to the stray. */
+ * answered in bounded pages, because queries run on the main loop. If two shards have the same
+ * player, a repair marks one copy as a stray. The directory reports that copy as absent, so that no
+ * request is routed to it. */
 #include "statemachine/queries/queries_shard.h"
 
 #include <sys/param.h>

@@ -3,15 +3,15 @@
  * A settle is paid from the provider's account under the rules of any win. Its round must exist and
  * have no standing settle. With if_seq, nothing is paid if the round has changed since staff read
  * it, for example because the win has arrived. Without if_seq, the settle is rejected as stale if
- * the round has already paid a win. A rejection leaves no record.
+ * the round has already paid a win, or is too long to search for one. A rejection leaves no record.
  *
  * Marking a settle final records that the provider will never send the win. No win replaces the
  * settle from then on, so a win that arrives after all is held for review (match.c). A settle that
  * a win has partly replaced cannot become final.
  *
  * The record's id gets a suffix, so that staff may choose the id of the missing win and leave that
- * id free for the provider. A settle does not count as its bet's result, because under `settlement:
- * once` that would bar the provider's own win. */
+ * id free for the provider. A settle does not count as a win of its bet. If it did, a provider
+ * whose policy allows only one win for each bet could no longer send its own. */
 #include "statemachine/features/settle/settle.h"
 
 #include "statemachine/features/bonus/bonus.h"

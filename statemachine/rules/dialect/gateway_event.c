@@ -9,7 +9,7 @@
  *   a partial reversal      returns all but the amount that stays lost
  *
  * An event that precedes its payment is rejected without a record, so that the gateway sends it
- * again.
+ * again. So is a partial reversal that precedes its chargeback.
  *
  * From level 3, an event passes through these layers before `decide` books it. Each layer may
  * replace the event by others:
@@ -20,8 +20,10 @@
  * 5. amend.c corrects the amount that a platform has reported.
  *
  * Not every failed deposit becomes unallocated. One with an unknown currency or a bad amount is
- * rejected without a record. During a reopening, a rejected deposit waits for a waiver, because the
- * payment was probably credited before the restore.
+ * rejected without a record. While a restored cluster reopens, a rejected deposit must be resent,
+ * because the payment was probably credited before the restore. Until the cluster opens, the
+ * deposit becomes unallocated only if it still fails after staff have given it a waiver
+ * (features/reopening/resend.h).
  *
  * A later event of an unallocated payment gets handed_over while the payment is moving to another
  * shard, or has moved there. An event of an assigned payment gets `merging` while a merge has

@@ -1,4 +1,5 @@
-/* Turns one step of a play into a bet, win or rollback for the money rules.
+/* Turns one step of a play into a bet, win or rollback for the money rules. A play is one call of a
+ * game provider's protocol (types/dialect/play.h).
  *
  * A provider's protocol cannot repeat a rejected transaction under a new id. So the checks in this
  * file leave no record when they reject, and the id stays free. A win that overtakes the bet that
@@ -14,7 +15,7 @@
  * bet has its token checked, so a win, a rollback or a retry does not fail because a token was
  * replaced. A win with more decimal places than its currency is rounded down, and keeps the exact
  * amount in its metadata: 1.239 EUR pays 1.23. A bet with such an amount is rejected. A rollback
- * that states an amount must state that of its original. */
+ * that states an amount must state that of its original, unless the original has moved nothing. */
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/book.h"
 
