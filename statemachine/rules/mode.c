@@ -1,16 +1,18 @@
 /* The answers to the questions of mode.h that several modes share. Where only one mode has a
  * special answer, that mode's feature defines the function.
  *
- * A resent command still meets the checks that can be repeated, and during a reopening no rejection
- * is recorded, so its id stays free. An adopted or rebooked command is exempt from policies,
- * statuses, sessions and limits. Its rejection is recorded only if the other shard had recorded the
- * same one.
+ * A reopening is the time after a restore in which senders resend what may have been lost. A resent
+ * command still meets the checks that can be repeated, but its rejection is not recorded, so its id
+ * stays free for a retry. An adopted or rebooked command is exempt from policies, statuses,
+ * sessions and limits. Its rejection is recorded only if the other shard had recorded the same one.
  *
- * A waiver lets a win pass the check of its bet only if the order of arrival can explain the
- * failure, as when the bet's rollback was resent before the win. A resent win whose named bet is
- * missing is still rejected, as is one for a closed round. A resent record that needed a waiver is
- * listed for staff. From level 4, so is any record of a reopening that meets a bonus, because the
- * lost order of the transactions decided how their money was split. */
+ * Staff can give a *waiver* to the resent commands that are still being rejected
+ * (features/reopening/resend.h). Missing money then becomes debt. A waiver lets a win pass the
+ * check of its bet only if the order of arrival can explain the failure, as when the bet's rollback
+ * was resent before the win. It does not help a resent win whose named bet is missing, or that is
+ * rejected with round_closed. A resent record that needed a waiver is listed for staff. From level
+ * 4, so is any record of a reopening that meets a bonus, because the lost order of the transactions
+ * decided how their money was split. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"

@@ -15,9 +15,10 @@
  * for that amount under that day's loss limit.
  *
  * The operation also links the wins that it rolls back ("old wins") to the wins that it pays. A new
- * win corrects an old win if both have the same names: bet (or else round), kind and spins. The new
- * win then takes the old win's place in a bonus and beside a settle, and no stake can use the money
- * of both wins. See docs/reference/money-laws.md#holds-and-corrections.
+ * win corrects an old win if both have the same names: bet (or else round), kind and spins. But a
+ * win that names no bet and follows a bet of the operation is that bet's result, and corrects
+ * nothing. A correcting win takes the old win's place in a bonus and beside a settle, and no stake
+ * can use the money of both wins. See docs/reference/money-laws.md#holds-and-corrections.
  *
  * Loop thread. */
 #ifndef FLORIN_NETTING_H

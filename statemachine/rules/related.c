@@ -3,7 +3,8 @@
  *
  * The index has only hashes, and all providers share it. related_next checks each record's
  * provider, player and name, so a collision never yields a foreign record. The result is complete
- * only once the backfill is (state/index.h), which the caller must check. */
+ * only once the backfill is (state/index.h), which the caller must check. A rollback of level 1
+ * names no round, so related_next does not list it among a round's records. */
 #include "statemachine/rules/related.h"
 
 static bool is_players(const void *start, struct slice key)

@@ -1,11 +1,13 @@
 /* The feature level and ledger time decide the outcomes of later commands. They therefore change
- * only by commands in the log, at the same point on every replica. Each of the three rules here is
- * safe to repeat. None of them rejects, so a success does not show that anything has changed.
+ * only by commands in the log, at the same point on every replica. An upgrade, a reindex and a
+ * clock reset are each safe to repeat. None of them rejects, so a success does not show that
+ * anything has changed.
  *
  * An upgrade notes the first seq of levels 3 and 4, because the rules must still tell older records
- * from newer ones. It indexes only a bounded part of the old data (state/backfill.h). A clock reset
- * needs the leader's clock to agree with the time in the command, so that a leader with a wrong
- * clock cannot set ledger time back.
+ * from newer ones. It indexes only a bounded part of the old data (state/backfill.h). An upgrade to
+ * level 4 or higher also stops the expiry of each withdrawal whose confirmation awaits approval. A
+ * clock reset needs the leader's clock to agree with the time in the command, so that a leader with
+ * a wrong clock cannot set ledger time back.
  *
  * An upgrade cannot be undone. The rule does not check that every node knows the new level, so the
  * sender must. The other two rules of the header, rules_roster and rules_reencrypt, are defined in

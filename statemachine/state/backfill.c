@@ -1,9 +1,10 @@
 /* New records are indexed as they are booked, so the backfill has a fixed amount of work. It
- * changes no record and no balance. Until it is complete, a missing index entry proves nothing.
- * Commands that need the whole index, such as a settle or a switch to `settlement: once`, then get
- * VERDICT_INDEXING. A player is also taken to have had a session until all sessions are indexed
- * (profile.h). The steps come only with log entries, so an idle cluster needs COMMAND_REINDEX to
- * make progress. */
+ * changes no record and no balance. Until it is complete, a missing index entry proves nothing. A
+ * command that needs the whole index, such as the void of a round, then gets VERDICT_INDEXING. So
+ * does a switch to the policy `settlement: once`, which allows one win for each bet, and would
+ * overlook an old win that is not counted yet. Until all sessions are indexed, every player is
+ * taken to have a session, so that no rightful command is rejected (profile.h). The steps come only
+ * with log entries, so an idle cluster needs COMMAND_REINDEX to make progress. */
 #include "statemachine/state/backfill.h"
 
 #include "statemachine/state/profile.h"

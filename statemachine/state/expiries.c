@@ -1,11 +1,12 @@
 /* The windows are local to a node and are not stored, and no rule reads them. They are filled again
  * after a restart, and after a clock reset, which may have moved the expiries. A window that is
  * full drops its latest expiries, which a reader then gets from another pass. Readers that are far
- * behind share one window, so they can slow each other down, but miss nothing.
+ * behind share one window, so they can slow each other down, but miss nothing because of that.
  *
  * Unless it has just moved, a window begins a new pass at most once a second, because opening a
- * scan walks the memtables. A hold lasts at least that long, so it is listed by the time it
- * expires. Withdrawals that never expire are not listed. */
+ * scan walks the memtables. A new hold lasts at least that long, so it is listed by the time it
+ * expires. But a hold that a merge adopts from another shard keeps its expiry, so a reader that has
+ * already passed that time never gets it. Withdrawals that never expire are not listed. */
 #include "statemachine/state/expiries.h"
 
 #include <stdlib.h>

@@ -1,4 +1,5 @@
-/* Secondary indexes for back-office reads (feature level 2, TABLE_INDEX).
+/* Secondary indexes for back-office reads, and for the rules that search a round (feature level 2,
+ * TABLE_INDEX).
  *
  * An entry is a key without a value: u8 kind, u64 hash of a name, u32 hash of a second name, and a
  * big-endian u64 position. The kinds that list the newest first store the position inverted. Hashes

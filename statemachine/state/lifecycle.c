@@ -1,8 +1,11 @@
 /* A lifecycle describes the present, so it can go back: a settled bet is open again if its only win
- * is rolled back. "Settled" does not mean that a win was paid. A bet also counts as settled once
- * its round is closed, once any win has answered the round's waiting bets, or once the round has
- * begun a later leg. A bet without a round stays open until a win names it or it is reversed. An
- * open round without a waiting bet counts as settled too. */
+ * is rolled back. "Settled" does not mean that a win was paid. A bet without a round stays open
+ * until a win names it or it is reversed.
+ *
+ * A round is played in *legs*. A leg is a run of bets and the wins that follow them, and the next
+ * bet after such a win normally begins a new leg. A bet in a round also counts as settled once its
+ * leg has any win, once a later leg has begun, or once the round is closed. An open round is
+ * waiting while its current leg has a bet but no win, and otherwise counts as settled. */
 #include "statemachine/state/lifecycle.h"
 
 enum lifecycle lifecycle_of_round(const struct round *round)

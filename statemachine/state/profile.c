@@ -6,8 +6,9 @@
  * ended, and must be read through state_session. The visits remember at most 32 live sessions for
  * one player and provider. A bet in an older session must name that session.
  *
- * Erasing metadata only replaces its row. Earlier backups and the archive keep their copies, and
- * the store keeps the old row until a compaction has rewritten it. */
+ * Erasing metadata only replaces its row. Earlier backups and the archive keep their copies, the
+ * log keeps its copy until that space is reused, and the store keeps the old row until a compaction
+ * has rewritten it. */
 #include "statemachine/state/profile.h"
 
 #include <stdio.h>

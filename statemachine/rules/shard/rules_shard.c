@@ -13,11 +13,12 @@
  * belongs. A change of the catalogue reaches the other shards only later, so they may briefly
  * decide by the old row.
  *
- * If rules_shard_update gets a map with a new epoch, it publishes the whole catalogue again. If
- * that map adds no shard, it is a repair, and ends all sign-on sessions, because a restored shard
- * may have brought back sessions that had ended. An upgrade or a policy change also begins an epoch
- * if it makes existing ids need claims. Such an epoch publishes only the map, and ends no session.
- */
+ * The map has an *epoch*, and a new epoch makes nodes drop the placements that they have cached. If
+ * rules_shard_update gets a map with a new epoch, it publishes the whole catalogue again. If that
+ * map adds no shard, it is a repair, and ends all sign-on sessions, because a restored shard may
+ * have brought back sessions that had ended. An upgrade or a policy change also begins an epoch if
+ * it makes existing ids need claims, which keep an id unique across shards (types/shard/claim.h).
+ * Such an epoch publishes only the map, and ends no session. */
 #include "statemachine/rules/shard/rules_shard.h"
 
 #include "statemachine/state/state_shard.h"

@@ -1,9 +1,11 @@
 /* The rules of sharding: the shard map, the directory of players and ids, and the catalogue.
  *
- * The home shard has the directory and the master copy of the catalogue. It appends ("publishes")
- * each changed row of the catalogue to a log, which the other shards apply. The API routes commands
- * by a shard map that may be outdated, so the rules check again that a command has reached the
- * right shard. See docs/internals/sharding.md. Errors and threads are as in rules.h. */
+ * The directory says which shard has each player. The catalogue is the rows that all shards share,
+ * such as currencies, principals and keys. The home shard has the directory and the master copy of
+ * the catalogue. It appends ("publishes") each changed row of the catalogue to a log, which the
+ * other shards apply. The API routes commands by a shard map that may be outdated, so the rules
+ * check again that a command has reached the right shard. See docs/internals/sharding.md. Errors
+ * and threads are as in rules.h. */
 #ifndef FLORIN_RULES_SHARD_H
 #define FLORIN_RULES_SHARD_H
 

@@ -3,9 +3,9 @@
  * names the seq of the round's last change that staff saw, and gets `stale` after a later one.
  *
  * A round changes with each applied record in it, with its closing, and with a win that another
- * round pays for one of its bets. A rejection changes nothing. Once the void of a win awaits
- * approval, further bets and wins do not count either, or else a player could keep the void stale
- * by playing on.
+ * round pays for one of its bets. A rejection changes nothing. From level 5, once the void of a win
+ * or settle awaits approval, only a rollback, a void, a settle or a settle's final mark in the
+ * round counts. Otherwise a player could keep the void stale by playing on.
  *
  * These functions walk the round's index. Loop thread. */
 #ifndef FLORIN_ROUND_GUARD_H
@@ -13,9 +13,10 @@
 
 #include "statemachine/rules/exit.h"
 
-/* Sets *verdict to stale unless c->if_seq is a seq of c's round, and no change has followed it. A
- * command without if_seq passes, except a settle of a round that has paid a win, because that win
- * may be the one that the caller believes to be missing. */
+/* Sets *verdict to stale unless c->if_seq is a seq of c's round, and no change has followed it. For
+ * the void of a transaction without a round, if_seq must be that transaction's seq. A command
+ * without if_seq passes, except a settle of a round that has paid a win, because that win may be
+ * the one that the caller believes to be missing. */
 void round_guard_check(const struct state *s, const struct command *c, enum verdict *verdict);
 
 /* An if_seq that ties c to its round as it is now. 0 if there is nothing to tie it to, or for a
