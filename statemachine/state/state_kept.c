@@ -1,8 +1,9 @@
 /* Stores kept events: events of a gateway that the ledger has rejected but acknowledged, and
  * that Florin must therefore retry itself. types/dialect/kept.h says when an event is kept.
  *
- * - An event waits until it is applied or staff dismiss it. A full queue refuses a new event,
- *   and never drops a waiting one, because the gateway will not send that one again.
+ * - An event waits until it is applied or staff dismiss it. A full queue refuses a new event, and
+ *   never drops a waiting one, because the gateway will not send that one again. Only a merge may
+ *   exceed the limit, with a notice for staff.
  * - Numbers only rise, and an ended event leaves a byte that says how it ended. So a repeated
  *   dismissal succeeds again. A restore is the exception: it gives the numbers of lost events out
  *   again, and a dismissal names its event only by the number.

@@ -30,7 +30,8 @@ int state_is_empty(const struct state *s, struct fault *fault);
 /* *shard is SHARD_HERE for a local player, else the directory's entry, else SHARD_NONE. Players
  * that predate sharding therefore need no entry. Returns 0 or -1. */
 int state_locate(const struct state *s, struct slice player, unsigned *shard, struct fault *fault);
-/* 1 if a repair has marked this copy of the player as a stray. */
+/* 1 if a repair has marked this copy of the player as a stray, which means that the directory names
+ * another shard's copy. */
 int state_is_stray(const struct state *s, struct slice player, struct fault *fault);
 
 void state_put_placement(struct state *s, struct placement placement);
