@@ -1,7 +1,8 @@
 /* A gateway may pay a withdrawal out, and only then find its confirmation rejected, for example
  * because the player was frozen meanwhile. If the hold of a withdrawal of 100 then simply ended,
  * the player would have both the payout and the 100 in the wallet. The remembered attempt tells
- * staff who may have paid, when, and why the ledger refused.
+ * staff who may have paid, when, and why the ledger refused. A hold remembers only one attempt: the
+ * first refusal by the ledger stays, whoever tries later.
  *
  * An attempt is a doubt, and no proof of a payout. hold_may_be_paid in state/rows.h says when the
  * doubt still stands.

@@ -10,9 +10,11 @@
  * In a record that debits the player, they precede the debit. For example, a bet of 10 that takes 6
  * from a bonus first moves 6 from bonus:PLAYER to the player, and then 10 to the provider.
  *
- * Reversing a stake splits the later wins of its leg again, which can take cash from the player. If
- * the player no longer has that cash, debt:PLAYER or house:shortfall pays bonus:PLAYER in the
- * player's place. Reinstating the bet returns the house's part.
+ * A win is normally split between cash and bonus funds by the stakes of its *leg*, the run of bets
+ * in a round that the win answers. Reversing a stake splits the later wins of its leg again, which
+ * can take cash from the player. If the player no longer has that cash, debt:PLAYER or
+ * house:shortfall pays bonus:PLAYER in the player's place. Reinstating the bet returns the house's
+ * part.
  *
  * All functions are pure. */
 #ifndef FLORIN_TYPES_BONUS_ENTRY_H

@@ -4,10 +4,11 @@
  *
  * Only a step to issued or cancelled can be proven. A proven step skips the compare-and-set, so a
  * late confirmation still counts, unless the rounds are cancelled. The status says what Florin
- * knows of its request, and not whether the rounds have been played or have expired.
+ * knows of its request, and not whether the rounds have been played or have expired. Cancelling the
+ * rounds does not end their bonus, because a win may be held or still on its way.
  *
  * free_rounds_terms_equal tells a retry from a conflict. It compares what the caller has asked for,
- * and leaves out the reference and the two flags that describe the provider's protocol. */
+ * and leaves out the two flags that describe the provider's protocol. */
 #include "statemachine/types/bonus/free_rounds.h"
 
 #include "statemachine/types/texts.h"

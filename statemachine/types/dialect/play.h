@@ -1,10 +1,11 @@
 /* The payload of COMMAND_PLAY and of its outcome: one call of a game provider's protocol.
  *
  * A play is a list of bets, wins and rollbacks that is applied in order, as a whole or not at all.
- * Unlike COMMAND_ATOMIC, a play has no id of its own. Each step is idempotent by itself, so a play
- * may mix known and new steps. The state machine fills in what a protocol leaves out (the session,
- * the currency, or the bet behind a reference), so that the API needs no read before it submits the
- * play.
+ * From level 3, the rules choose the order for a list that has only rollbacks
+ * (rules/dialect/play_list.c). Unlike COMMAND_ATOMIC, a play has no id of its own. Each step is
+ * idempotent by itself, so a play may mix known and new steps. The state machine fills in what a
+ * protocol leaves out (the session, the currency, or the bet behind a reference), so that the API
+ * needs no read before it submits the play.
  *
  * Payload: u8 flags, then steps up to the end. A step is u8 type, u8 kind, the texts id, target,
  * reference and amount (u8 length each), and the metadata with a u16 length.
@@ -43,7 +44,8 @@ struct play_step {
     struct slice id;
     struct slice target; /* the bet of a win (optional); the original of a rollback */
     /* Optional second name of a bet, unique for the provider and player. A win or rollback with a
-     * known reference applies to that bet, whatever its target. */
+     * known reference applies to that bet, whatever its target. A win with an unknown reference is
+     * rejected. */
     struct slice reference;
     /* Decimal text in whole units, of any precision. A rollback may omit it. A rollback that has an
      * amount is rejected if its original has moved another amount, other than zero. */
