@@ -176,6 +176,12 @@ static int load(SSL_CTX *context, const struct tls_files *files, struct fault *f
         snprintf(what, sizeof what, "%s: is not the key of %s", files->key, files->certificate);
         return openssl_fault(fault, what);
     }
+    /* OpenSSL takes a key of another algorithm as the start of a second pair. */
+    if (SSL_CTX_check_private_key(context) != 1) {
+        ERR_clear_error();
+        return fault_set(fault, "%s: is not the key of %s: their algorithms differ", files->key,
+                         files->certificate);
+    }
     return 0;
 }
 

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "tests/unit/support/https_scene.h"
+#include "tests/unit/support/other_key.h"
 
 /* ---- handshakes ---- */
 
@@ -220,6 +221,8 @@ static void a_certificate_is_exchanged_under_way(void **state)
     f = fopen(s->papers.key, "w");
     fputs("junk\n", f);
     fclose(f);
+    refused(s, "is not the key of");
+    write_key_of_another_type(s->papers.key);
     refused(s, "is not the key of");
     f = fopen(s->papers.certificate, "w");
     fputs("junk\n", f);

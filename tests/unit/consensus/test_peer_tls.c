@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "cluster-config/pki/pki.h"
+#include "tests/unit/support/other_key.h"
 
 enum { PATH = 128 };
 
@@ -320,6 +321,8 @@ static void test_files_that_do_not_fit(void **state)
     refused(&c, &f, "test", 2, "does not name florin://test/node/2");
     refused(&c, &f, "else", 1, "does not name florin://else/node/1");
     f.key = key_2;
+    refused(&c, &f, "test", 1, "is not the key of");
+    write_key_of_another_type(key_2);
     refused(&c, &f, "test", 1, "is not the key of");
     f = files(&c, 1);
     f.authority = files(&other, 1).authority;
