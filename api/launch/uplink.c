@@ -3,8 +3,8 @@
  * During a rotation of the wallet's secret, it tries the previous secret after a 401 or 403. A
  * timeout or a lost response is never retried here, and a request that issues free rounds uses a
  * new connection, so that libcurl cannot resend it either. libcurl may resend any other request if
- * a reused connection breaks. After a failure without a status, the provider may have acted on the
- * request.
+ * a reused connection breaks. Unless the provider has clearly refused a request, it may have acted
+ * on it: also after a timeout, a 5xx or an unreadable response.
  *
  * An access token is used only with the URL and credentials that obtained it. Each kind of call has
  * a limit on the size of its response, from 64 KiB for a launch to 32 MiB for a page of games. */

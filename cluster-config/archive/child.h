@@ -27,8 +27,8 @@ int child_start(struct child *c, const char *name, const char *const *argv, int 
 int child_start_with(struct child *c, const char *name, const char *const *argv,
                      char *const *environment, int in, int out, struct fault *fault);
 
-/* Waits for up to `ms`, and returns whether the child has ended. The child is not reaped, so the
- * caller must still call child_wait. */
+/* Polls for about `ms`, which must not be 0, and returns whether it has seen the child end. The
+ * child is not reaped, so the caller must still call child_wait. */
 bool child_ends_within(const struct child *c, unsigned ms);
 
 /* Copies the end of the child's messages so far into `text`, as one line of printable ASCII. */

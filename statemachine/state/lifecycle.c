@@ -4,8 +4,10 @@
  *
  * A round is played in *legs*. A leg is a run of bets and the wins that follow them, and the next
  * bet after such a win normally begins a new leg. A bet in a round also counts as settled once its
- * leg has any win, once a later leg has begun, or once the round is closed. An open round is
- * waiting while its current leg has a bet but no win, and otherwise counts as settled. */
+ * leg has a win, once a later leg has begun, or once the round is closed. An open round is waiting
+ * while its current leg has a bet but no win, and otherwise counts as settled. A jackpot or
+ * promotional win that names no bet does not count, because it can arrive at any time. Nor does the
+ * correction of an earlier leg's win. */
 #include "statemachine/state/lifecycle.h"
 
 enum lifecycle lifecycle_of_round(const struct round *round)

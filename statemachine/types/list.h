@@ -126,7 +126,8 @@ struct list_item {
     bool was_refused;
     struct confirmation attempt;
     /* This field and the rest describe the record's round, also only from level 3 on. `changed_by`
-     * is the seq of the round's last change that its own records may not show, or 0. */
+     * is the seq of the round's close, or of the last record of another round that changed this
+     * round's wins, whichever is later. It is 0 if there is neither. */
     uint64_t changed_by;
     bool has_settle;
     bool settle_is_final;      /* level 4 */

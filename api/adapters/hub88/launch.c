@@ -3,7 +3,8 @@
  * Each request's body is signed with the operator's own RSA key, whose public half Hub88 has. The
  * signature covers the exact bytes, so nothing may be written to the body after hub88_sign. A real
  * launch sends the session's token, which Hub88 returns in its wallet callbacks. A demo sends no
- * player and no token, and has the currency XXX.
+ * player id and no token, and has the currency XXX. Every launch, even a demo, needs the player's
+ * IP address and country, and sends both to Hub88.
  *
  * The game list comes in one response. It leaves out the games that Hub88 marks as disabled. */
 #include "api/adapters/hub88/launch.h"
