@@ -9,7 +9,11 @@ page=$1 version=$2 program=${3:-}
 # A package is built the same on any day.
 when=$(date -u -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}" +%Y-%m-%d)
 
-roff() { sed -e 's/\\/\\e/g' -e 's/-/\\-/g' -e "s/^\([.']\)/\\\\\&\1/"; }
+roff() { sed -e 's/\\/\\e/g' -e 's/-/\\-/g'; }
+
+# roff takes a line that begins with a full stop or an apostrophe for a request, and drops its text.
+# This runs last, because a line may begin so only after its indentation has been removed.
+protect_text() { sed -E -e '/^\.(TP|TQ|PP)$|^\.SH /b' -e "s/^[.']/\\\\\\&&/"; }
 
 # `  term` opens an entry, `      text` is its text, `  term  text` is both; a line at the margin that
 # ends with a colon is a heading, other lines at the margin are paragraphs.
@@ -29,7 +33,7 @@ from_help() {
             next
         }
         /:$/ { sub(/:$/, ""); print ".SH " toupper($0); next }
-        { if (fresh) print ".PP"; fresh = 0; print }'
+        { if (fresh) print ".PP"; fresh = 0; print }' | protect_text
 }
 
 # A block of comments and the `key = value` under it; a commented key shows the default.
@@ -43,7 +47,7 @@ from_conf() {
             print (keys++ ? ".TQ" : ".TP") "\n\\fB" $1 "\\fR (" $3 (NF > 3 ? " " $4 : "") ")"
             next
         }
-        /^# / { sub(/^# /, ""); text = text $0 "\n" }' | sed -e 's/-/\\-/g' -e '/^\.\(T[PQ]\|SH\)/!s/^\./\\\&./'
+        /^# / { sub(/^# /, ""); text = text $0 "\n" }' | sed -e 's/-/\\-/g' | protect_text
 }
 
 case $page in

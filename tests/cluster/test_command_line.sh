@@ -87,4 +87,12 @@ completes "florinctl report ggr --format x" "xlsx"
 completes "florinctl help key l" "list link"
 completes "florinctl backup " ""
 
+# --- man pages ------------------------------------------------------------------------------------
+
+# roff drops a line of text that begins like a request.
+indented_help() { printf '%s\n' usage '  term' "      '' removes it" '      .csv is a suffix'; }
+export -f indented_help
+says 0 "\\&'' removes it" docs/man/page.sh florinctl 1.0 indented_help
+says 0 '\&.csv is a suffix' docs/man/page.sh florinctl 1.0 indented_help
+
 echo "command line: each mistake is named"
