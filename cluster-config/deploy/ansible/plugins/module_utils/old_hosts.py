@@ -1,8 +1,8 @@
 """The hosts that may still run a node of the cluster, as the workstation remembers and finds them.
 
 The file node-hosts in the secrets has a line for each host: its name, and the addresses that the
-name has had. Only `install` shortens the file. So a restore that is repeated, or that follows a
-change in DNS, still looks for every old node.
+name has had. Only `install` and `replace` shorten the file. So a restore that is repeated, or that
+follows a change in DNS, still looks for every old node.
 """
 import ipaddress
 import socket

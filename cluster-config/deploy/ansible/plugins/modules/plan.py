@@ -194,10 +194,16 @@ def prepare_drill(module: AnsibleModule, directory: Path, facts: Any) -> dict[st
     return {"secrets": secrets, "request": request, "asked": asked, "clusters": clusters}
 
 
-def list_node_hosts(directory: Path, action: str, plan: dict[str, Any]) -> str:
-    """The content of node-hosts. Only `install` has seen every member, and may drop a host."""
+def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, Any]) -> str:
+    """The content of node-hosts. Only `install` has seen every member, and may drop any host.
+
+    `replace` drops its lost host. A later restore would otherwise need a fence for that host.
+    """
+    action = request["action"]
     names = plan["restore"]["remembered"] if action == "restore" else list(plan["nodes"])
     earlier = {} if action == "install" else old_hosts.read_list(directory)
+    if action == "replace":
+        earlier.pop(request["lost"], None)
     return old_hosts.render_list(names, earlier)
 
 
@@ -261,7 +267,7 @@ def main() -> None:
     for note in plan["notes"]:
         module.warn(note)
     if request["action"] in ("install", "replace", "restore"):
-        extras["node_hosts"] = list_node_hosts(directory, request["action"], plan)
+        extras["node_hosts"] = list_node_hosts(directory, request, plan)
     module.exit_json(changed=False, plan=plan, listed=facts["listed"], **extras)
 
 
