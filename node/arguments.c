@@ -7,10 +7,10 @@
  * - a long option in the place of a value. If the shell variable in `--history $NAME --drill` were
  *   empty, a practice restore would otherwise lose its --drill.
  *
- * When an option is repeated, --config, --other, --other-config and --skip add to a list. A second
- * --tail is refused, because a recovery reads only one, and the other could hold acknowledged bets.
- * For any other option the last value counts. A long option may be abbreviated as long as it stays
- * unambiguous. */
+ * When an option is repeated, --config, --other, --other-config and --skip add to a list. A second,
+ * different --tail is refused, because a recovery reads only one, and the other could hold
+ * acknowledged bets. For any other option the last value counts. A long option may be abbreviated
+ * as long as it stays unambiguous. */
 #include "node/arguments.h"
 
 #include <getopt.h>
@@ -131,17 +131,20 @@ static int take_skip(struct arguments *a, const char *text, struct fault *fault)
 
 static int take_tail(struct arguments *a, const char *text, struct fault *fault)
 {
+    struct recover_options *r = &a->recovery;
     struct slice folder = slice_of(text);
+    uint64_t node;
 
-    if (a->recovery.tail != NULL) {
+    if (slice_number(slice_cut(&folder, ':'), &node) != 0 || folder.len == 0) {
+        return fault_set(fault, "--tail takes NODE:DIR");
+    }
+    if (r->tail != NULL && (node != r->tail_node || !slice_is(folder, r->tail))) {
         return fault_set(fault, "give only one --tail. Of the logs that reach back to the end of "
                                 "this node's, choose the one that ends latest, by term and then "
                                 "by index; `florind --facts` shows where a log begins and ends");
     }
-    if (slice_number(slice_cut(&folder, ':'), &a->recovery.tail_node) != 0 || folder.len == 0) {
-        return fault_set(fault, "--tail takes NODE:DIR");
-    }
-    a->recovery.tail = folder.base;
+    r->tail_node = node;
+    r->tail = folder.base;
     return 0;
 }
 

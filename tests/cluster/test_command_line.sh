@@ -59,7 +59,9 @@ says 2 "--config FILE is missing" "$florind"
 says 2 "unexpected argument" "$florind" node1.conf
 says 2 "exclude each other" "$florind" --config a --check --format
 says 2 "--join goes with --format" "$florind" --config a --join
-says 2 "give only one --tail" "$florind" --recover --config a --tail 1:one --tail 2:two
+says 2 "give only one --tail" "$florind" --recover --config a --tail 1:one --tail 1:two
+says 2 "give only one --tail" "$florind" --recover --config a --tail 1:one --tail 2:one
+says 2 "--config FILE is missing" "$florind" --recover --tail 1:one --tail 1:one
 says 2 "go with --recover" "$florind" --config a --yes
 
 # --- completion -----------------------------------------------------------------------------------

@@ -122,6 +122,9 @@ static void test_partial_read_checks_its_whole_page(void **state)
     assert_int_equal(io->xWrite(file, page, sizeof page, CHECKSUM_PAGE_BYTES), SQLITE_OK);
     assert_int_equal(io->xRead(file, part, sizeof part, CHECKSUM_PAGE_BYTES + 16), SQLITE_OK);
     assert_memory_equal(part, "long value", sizeof part);
+    /* A read that crosses the end of its page cannot be checked. */
+    assert_int_equal(io->xRead(file, part, sizeof part, 2 * CHECKSUM_PAGE_BYTES - 1),
+                     SQLITE_IOERR_DATA);
 
     ((struct memory_file *)file)->bytes[CHECKSUM_PAGE_BYTES + 20] ^= 1;
     assert_int_equal(io->xRead(file, part, sizeof part, CHECKSUM_PAGE_BYTES + 16),
