@@ -194,6 +194,17 @@ def prepare_drill(module: AnsibleModule, directory: Path, facts: Any) -> dict[st
     return {"secrets": secrets, "request": request, "asked": asked, "clusters": clusters}
 
 
+def begins_move(request: dict[str, Any]) -> bool:
+    """Whether this is the first run of a `replace` onto another host.
+
+    Only in a first run does the planner check that the lost host has the member, and that the
+    member is disconnected. A name that stays keeps its old addresses until the next `install`.
+    """
+    if request["action"] != "replace" or request["new"] == request["lost"]:
+        return False
+    return not any(host.get("facts", {}).get("newcomer") for host in request["hosts"])
+
+
 def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, Any]) -> str:
     """The content of node-hosts. Only `install` has seen every member, and may drop any host.
 
@@ -202,7 +213,7 @@ def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, An
     action = request["action"]
     names = plan["restore"]["remembered"] if action == "restore" else list(plan["nodes"])
     earlier = {} if action == "install" else old_hosts.read_list(directory)
-    if action == "replace":
+    if begins_move(request):
         earlier.pop(request["lost"], None)
     return old_hosts.render_list(names, earlier)
 
