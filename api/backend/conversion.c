@@ -1,6 +1,6 @@
-/* A day's rate may be missing, as on a weekend, so a rate stays in use for up to seven days. Beyond
- * that the conversion fails, and its fault names the currencies and the day. No amount is converted
- * at a guessed rate or silently left out.
+/* A day's rate may be missing, as on a weekend, so a rate stays in use for up to seven days. If no
+ * usable rate is that recent, the conversion fails, and its fault names the currencies and the day.
+ * No amount is converted at a guessed rate or silently left out.
  *
  * Each shard converts its own rows, so the choice among several rates is fixed. A direct rate comes
  * before a path through a third currency, even if that path has newer rates. Of two direct rates on

@@ -2,8 +2,8 @@
  * api/.
  *
  * From feature level 3 on, the state machine enforces the phase, and this view may lag behind it.
- * Below level 3 the state machine has no phases. A node that was restored at such a level is closed
- * locally instead, which only the API can enforce (api/request/closed.h). Any thread. */
+ * Below level 3 the state machine has no phases. A node that is to start closed after a restore is
+ * therefore closed locally, which only the API can enforce (api/request/closed.h). Any thread. */
 #ifndef FLORIN_PHASE_VIEW_H
 #define FLORIN_PHASE_VIEW_H
 

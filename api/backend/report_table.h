@@ -41,7 +41,7 @@ enum report_key {
 #define DETAIL_MARK          DETAIL_ORIGINAL
 #define DETAIL_CHECK         DETAIL_ROUND
 #define DETAIL_NOT_CONVERTED DETAIL_REASON
-#define SUM_NOT_CONVERTED    SUM_WIN_COUNT /* 1 in a row with DETAIL_NOT_CONVERTED and no amounts */
+#define SUM_NOT_CONVERTED    SUM_WIN_COUNT /* 1 in a row with DETAIL_NOT_CONVERTED */
 
 /* For the same reason, a statement reuses keys and measures that it has no other use for. */
 #define BY_LINE_ORDER      BY_MONTH
@@ -59,7 +59,9 @@ enum report_key {
 #define REPORT_BIT(index)    (1U << (index))
 #define MEASURE_BIT(measure) (UINT64_C(1) << (measure))
 
-/* Minor units or counts. The read model stores these numbers: see its SCHEMA_VERSION. */
+/* A measure is a count or an amount. Amounts are in minor units, or in fine units if they have been
+ * converted and not yet rounded (conversion.h). The read model stores the values of this enum: see
+ * its SCHEMA_VERSION. */
 enum measure {
     SUM_BETS,
     SUM_WINS,

@@ -87,8 +87,8 @@ struct report_query {
     const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
     bool newest_first;             /* of REPORT_EXCEPTIONS; see report_mirror */
     struct slice silent_providers; /* a list, which the read model fills in */
-    /* Returns the reason why reading must stop, or NULL to go on. The read model calls this every
-     * few milliseconds. */
+    /* Returns the reason why reading must stop, or NULL to go on. The read model polls this while
+     * it reads. */
     const char *(*interruption)(const void *context);
     const void *context;
 };
@@ -99,7 +99,7 @@ bool report_query_has_segment(const struct report_query *query, struct slice seg
 /* Whether the query's filters admit the provider of an exception. */
 bool report_query_has_provider(const struct report_query *query, struct slice provider);
 
-/* Whether the provider has the policy silent_losses. */
+/* Whether the query's silent_providers lists the provider as having the policy silent_losses. */
 bool report_query_is_silent(const struct report_query *query, struct slice provider);
 
 /* Tables, sorters and merges sort only in ascending order. So under newest_first, each digit d of a
@@ -124,7 +124,7 @@ static inline bool report_query_has_ngr(const struct report_query *query)
 
 enum reports_result {
     REPORTS_OK,
-    REPORTS_BEHIND, /* the read model has not reached the requested seq */
+    REPORTS_BEHIND, /* the read model is not ready, or has not reached the requested seq */
     REPORTS_BUSY,   /* too many snapshots are open */
     REPORTS_FAILED, /* see the fault */
 };
@@ -137,7 +137,8 @@ struct reports {
     uint64_t min_free_bytes; /* disk space that reporting leaves to the ledger */
     uint32_t schema;         /* a copy of the database suits only a node with the same schema */
 
-    /* Waits until entry *seq is indexed, then opens a snapshot and sets *seq to its last entry. */
+    /* Opens a snapshot that includes entry *seq, and sets *seq to the snapshot's last entry. May
+     * wait for that entry or for a free snapshot; `timeout_ms` limits that wait. */
     enum reports_result (*open)(void *impl, uint64_t *seq, unsigned timeout_ms,
                                 struct report_snapshot **snapshot, struct fault *fault);
     /* Adds the rows of the table's page, until the table has stopped. The caller finishes the
@@ -148,7 +149,7 @@ struct reports {
     bool (*has_segment)(struct report_snapshot *snapshot, struct slice segment);
     void (*close)(struct report_snapshot *snapshot);
 
-    /* Opens a snapshot to be copied, or returns NULL. It waits up to 30 s for older snapshots. */
+    /* Opens a snapshot to be copied, or returns NULL. May block for more than 30 s. */
     struct report_snapshot *(*open_copy)(void *impl);
     /* Reads the next part of the snapshot's database file; `size` must be at least 4 KiB. Returns
      * the number of bytes, 0 at the end, or -1. With a size of 0, it only tells whether the copy
@@ -160,7 +161,7 @@ struct reports {
     struct reports_status (*status)(void *impl);
 };
 
-/* Returns 0 if `bytes` more can be written to the directory, else -1. */
+/* Returns 0 if writing `bytes` more to the directory would leave min_free_bytes free, else -1. */
 int reports_check_space(const struct reports *reports, uint64_t bytes, struct fault *fault);
 
 #endif

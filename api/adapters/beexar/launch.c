@@ -2,8 +2,8 @@
  * Beexar's callbacks have no field in which to return it.
  *
  * A launch is signed with the secret of the wallet callbacks, so Beexar needs no credential of its
- * own here besides casino_id. A demo sends neither the player nor the deposit URL. The game list
- * comes in one response to an unsigned request, and has only the active games. */
+ * own here besides casino_id. The request for the game list is not signed, and asks only for the
+ * active games. */
 #include "api/adapters/beexar/launch.h"
 
 void beexar_begin(struct provider_request *r, const char *call)

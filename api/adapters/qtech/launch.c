@@ -42,8 +42,8 @@ static void request_token(struct provider_request *r)
     provider_request_path(r, "&password=", r->secret);
 }
 
-/* QTech needs a locale with a country. A language without a country gets the country where it is
- * most spoken: "de" becomes de_DE, and "ja" becomes ja_JP. */
+/* QTech needs a locale with a country. A language without a country is given one: "de" becomes
+ * de_DE, and "ja" becomes ja_JP. */
 static const char *locale_of(struct slice language, char locale[static LOCALE_MAX])
 {
     static const char *const irregular[] = {

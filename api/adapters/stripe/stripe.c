@@ -1,5 +1,9 @@
 /* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md.
  *
+ * An event that is resent or replayed books nothing twice, because a ledger id comes from the
+ * payment, refund or dispute, and not from the delivery. An event's signature must be at most five
+ * minutes old.
+ *
  * Payments and refunds are translated here, and disputes in dispute.c. Any other event is
  * acknowledged and ignored. So are test events, unless the option `livemode` is off, and refunds
  * and disputes without a payment intent, whose charge Florin has never booked. A thin event about a
@@ -7,7 +11,7 @@
  *
  * Partial captures need care. If 60 of an authorization of 100 are captured, the deposit is 60.
  * Stripe may then report the release of the other 40 as a refund, which must not take money from
- * the player. So a payment and a refund carry a hint that names the API call behind the event, by
+ * the player. So a payment or a refund can carry a hint about the API call behind the event, by
  * which the ledger tells a release from a real refund (statemachine/types/dialect/capture.h). Below
  * feature level 3, the event is booked without that hint.
  *
@@ -16,14 +20,10 @@
  * refund by setting `florin_refund` to `yes` in its metadata at Stripe. A refund with that mark, or
  * with a reason that a person gave, carries no hint.
  *
- * An event's signature must be at most five minutes old. A replay within that time books nothing
- * twice, because a ledger id comes from the payment, refund or dispute, and not from the
- * delivery.
- *
- * Stripe resends an event after any error, for up to three days, so an event that arrives before
- * its payment simply fails until the payment has come. The exception is the refund by which API
- * versions before Basil report a cancelled authorization. Its payment will never come, so that
- * refund is acknowledged and ignored if the payment is unknown. */
+ * Stripe resends an event after any error, for up to three days, so a refund or chargeback that
+ * arrives before its payment simply fails until the payment has come. The exception is the refund
+ * by which API versions before Basil report a cancelled authorization. Its payment will never come,
+ * so that refund is acknowledged and ignored if the payment is unknown. */
 #include "api/adapters/stripe/stripe.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "api/dialect/call.h"
 
 /* Converts an integer amount in Stripe's units to a decimal. `code` is the currency in upper case.
- * The result has no trailing zeros, so it fits every scale at which it is exact. */
+ * The result fits every scale at which it is exact. */
 struct decimal stripe_decimal(int64_t units, const char *code);
 /* A required amount in Stripe's units. */
 int64_t stripe_amount(struct call *call, const struct value *object, const char *field);
