@@ -17,8 +17,9 @@ const char *scratch_directory(void);
 /* An empty file for reading and writing, or NULL. */
 FILE *scratch_open(struct fault *fault);
 
-/* Adds `bytes` to *used, the job's total. The ledger may share the disk, so after every 16 MiB this
- * checks the free space. It returns -1 unless the job could double and still leave 2 GiB free. */
+/* Adds `bytes` to *used, the caller's running total. The ledger may share the disk, so after every
+ * 16 MiB this checks the free space. It returns -1 if that total could not double and still leave
+ * 2 GiB free. */
 int scratch_account(uint64_t *used, size_t bytes, struct fault *fault);
 
 /* scratch_account, then fwrite. 0 or -1. */

@@ -1,8 +1,8 @@
 /* Requests to other companies carry credentials, so url_classify accepts plain http only on
- * loopback. outbound_send does not repeat that check: the caller must have classified the URL. The
- * host is looked up through the caller's resolver, in steps, so that a slow DNS server cannot
- * outlast the deadline or a cancellation. With a proxy, the proxy looks the host up. A request's
- * proxy is used even for a loopback URL, so plain http can then leave this machine.
+ * loopback. outbound_send does not repeat that check: the caller must have classified the URL.
+ * Without a proxy, the host is looked up through the caller's resolver, in steps, so that a slow
+ * DNS server cannot outlast the deadline or a cancellation. A request's proxy is used even for a
+ * loopback URL, so plain http can then leave this machine.
  *
  * A failure does not show that the server did nothing: the request may have arrived before the
  * timeout or the cancellation. url_classify judges only the URL's text, and accepts an https host

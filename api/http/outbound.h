@@ -31,7 +31,7 @@ void outbound_client_free(struct outbound_client *client);
 struct outbound_request {
     const char *url;
     const char *proxy;           /* "": none. NULL: the environment's */
-    struct resolver *resolver;   /* unused with a proxy, which looks the host up itself */
+    struct resolver *resolver;   /* unused with a proxy */
     const char *ca_file;         /* NULL: the system's */
     const char *user, *password; /* for Basic authentication, or NULL */
     struct slice headers;        /* lines of "Name: value", each ending in NUL */

@@ -1,18 +1,18 @@
 /* Only requests start a fetch, and nothing is stored, so a restart empties the cache. A list has no
- * maximum age: while its refreshes fail, the old list is served. A game list then comes with its
- * time and the error, but old stakes come without any such notice. After a failure, the next fetch
- * waits 30 s, or games_refresh_s if that is less. A change of the URL, proxy or credentials ends
- * any such wait. A list stays in use after a change of secrets alone, because the account is the
- * same.
+ * maximum age: while its refreshes fail, the old list is served. A page of games then comes with
+ * its time and the error, but old stakes come without any such notice. After a failure, the next
+ * fetch waits 30 s, or games_refresh_s if that is less. A change of the URL, proxy or credentials
+ * ends any such wait. A list stays in use after a change of secrets alone, because the account is
+ * the same.
  *
  * A request that waits for a first list occupies an HTTP worker. game_cache_write therefore waits
  * only if the provider has slots to spare (uplink.h), and otherwise answers games_not_ready at
  * once.
  *
  * A provider has at most 256 lists of stakes, of which the least recently used is dropped, and at
- * most four fetches of stakes at a time. Those fetches share the provider's rate limit, so an
- * existing list of stakes is refreshed only while no other stakes are being fetched. That leaves
- * the limit to the lists that are missing. Fetches are not queued: while four are running, a
+ * most four fetches of stakes at a time. Those fetches share the provider's rate limit, so the
+ * refresh of an existing list of stakes starts only while no other stakes are being fetched. That
+ * leaves the limit to the lists that are missing. Fetches are not queued: while four are running, a
  * request for yet another missing list fails at once, and must be repeated. */
 #include "api/launch/game_cache.h"
 

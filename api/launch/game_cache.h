@@ -3,10 +3,10 @@
  * calls for a game's stakes, the lists of stakes are cached in the same way, one for each game and
  * currency.
  *
- * A request that finds a list missing, or older than games_refresh_s, starts a thread that fetches
- * the list. Each list has at most one such thread, which takes another node's copy if it can
- * (game_peers.h). The old list is served during the fetch, and stays if the fetch fails. But a list
- * is never served once the provider's launch URL or account has changed. Any thread. */
+ * A request that finds a list missing, or older than games_refresh_s, normally starts a thread that
+ * fetches the list. Each list has at most one such thread, which takes another node's copy if it
+ * can (game_peers.h). The old list is served during the fetch, and stays if the fetch fails. But a
+ * list is served only for the launch URL and account that it came from. Any thread. */
 #ifndef FLORIN_GAME_CACHE_H
 #define FLORIN_GAME_CACHE_H
 
@@ -29,10 +29,10 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
 void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice game,
                      unsigned wait_ms, struct bytes *json);
 
-/* Appends the provider's cached response to the request for a game's stakes (struct issuer). If
- * there is none yet, this may wait up to x->timeout_ms, so the caller must hold a slot of the
- * uplink. With `renews`, it first tries to refresh the list ahead of time, unless the list is very
- * recent. 0, or -1 with x->problem. Worker threads. */
+/* Appends the provider's cached response to the request for a game's stakes (struct issuer). This
+ * may wait for a fetch, so the caller must hold a slot of the uplink. With `renews`, it first tries
+ * to refresh the list ahead of time, unless the list is very recent. 0, or -1 with x->problem.
+ * Worker threads. */
 int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
                       struct slice currency, bool renews, struct bytes *json);
 

@@ -1,5 +1,5 @@
 /* Fetches a provider's game list, or the stakes of one game: from another node if it has a fresh
- * list, otherwise from the provider. A fetch blocks its thread for up to about an hour. */
+ * list, otherwise from the provider. A fetch can block its thread for over an hour. */
 #ifndef FLORIN_GAME_FETCH_H
 #define FLORIN_GAME_FETCH_H
 
@@ -44,7 +44,7 @@ static inline bool game_topic_is_list(const struct game_topic *topic)
     return topic->game[0] == '\0';
 }
 
-/* Hashes the topic and every setting that can change the provider's response. Nodes share a list
+/* Hashes the topic and the provider's name, launch URL, proxy and credentials. Nodes share a list
  * only if their digests are equal. Any thread. */
 void game_fetch_digest(const struct game_topic *topic, const struct endpoint *e,
                        uint8_t digest[static GAME_DIGEST_BYTES]);

@@ -5,10 +5,10 @@
  * have three digits. A currency sign must fit the expected currency: $5 is refused as an amount in
  * EUR.
  *
- * Digits are dropped in only two cases. A number that was printed from a binary float, such as
- * 0.30000000000000004, is rounded to 15 significant digits. A number with a fraction counts as such
- * a float under the style `binary`, and also if it has 16 or 17 significant digits and too many
- * decimal places. The style `fine` cuts off the places after the eighteenth. */
+ * Digits are dropped in only two cases. A fraction that was printed from a binary float, such as
+ * 0.30000000000000004, is rounded to 15 significant digits. Without the style `binary`, a number is
+ * taken for such a float only if it has 16 or 17 significant digits and too many decimal places.
+ * The style `fine` cuts off the places after the eighteenth. */
 #include "api/files/csv/number.h"
 
 #include <ctype.h>

@@ -12,7 +12,7 @@ enum { NANOS_SCALE = 9, NANOS_TEXT_MAX = 48 };
 
 struct csv_number_style {
     char decimal_mark; /* '.' or ','; the other one, a space or an apostrophe may group digits */
-    bool binary;       /* the text renders a binary float: round it to 15 significant digits */
+    bool binary;       /* the text renders a binary float, whose fraction may be rounded */
     /* This currency's code or sign may stand beside the number. If this is empty, any sign may. */
     struct slice currency;
     /* Gives the result in units of 10^-18, and cuts further places off. The number must then be

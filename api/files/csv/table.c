@@ -5,11 +5,11 @@
  * names wins. The options `separator` and `header_line` override that guess.
  *
  * Everything above the header is skipped without a note. Below the header, only empty rows and rows
- * that a program has added are skipped: repeated headers, Markdown fences, rules of dashes and
- * counts such as "(2 rows)". A row of totals is left to the caller. A row with more cells than the
- * header is an error, because an unquoted separator has probably moved its values into the wrong
- * columns. A row with fewer cells is accepted, and its missing cells are empty. So a file that was
- * cut off is not noticed here, except by csv_check_complete. */
+ * that a program seems to have added are skipped: repeated headers, Markdown fences, rules of
+ * dashes and counts such as "(2 rows)". A row of totals is left to the caller. A row with more
+ * cells than the header is an error, because an unquoted separator has probably moved its values
+ * into the wrong columns. A row with fewer cells is accepted, and its missing cells are empty. So a
+ * file that was cut off can pass unnoticed (see csv_check_complete). */
 #include "api/files/csv/table.h"
 
 #include <ctype.h>

@@ -6,9 +6,9 @@
  * such as that 03.04.2026 starts with the day, and so may a statement's period. Otherwise the value
  * is an error that names the line, and the option that would decide. values.c has the details.
  *
- * Two columns are rivals if both have a name of the same field, such as `id` and `user_id`. A file
- * whose rivals differ is refused, because either column could be meant. An empty cell in the column
- * that is not read contradicts nothing.
+ * Two columns are rivals if both have a name of the same field, such as `id` and `user_id`.
+ * csv_table_find refuses a file whose rivals differ, because either column could be meant. An empty
+ * cell in the column that is not read contradicts nothing.
  *
  * The caller opens the table, finds its columns, marks those with amounts and dates (struct
  * csv_convention), and then reads the rows. One thread. Unless stated otherwise, an int result is
@@ -34,7 +34,7 @@ struct csv_options {
     const char *decimal;    /* "point" or "comma" */
     const char *date_order; /* "dmy", "mdy" or "ymd" */
     const char *header_line;
-    bool literal_ids; /* take ids exactly as written, even 1.23E+17, null or Total */
+    bool literal_ids; /* take ids as written, even 1.23E+17, null or Total */
     bool spreadsheet; /* the file holds a workbook's raw values */
     bool own_footers; /* the caller counts lines such as "(2 rows)", so they are not skipped */
     int64_t now_ms;   /* Unix time */
@@ -46,7 +46,7 @@ struct csv_options {
     bool (*is_column)(const void *context, struct slice name);
     const void *context;
 
-    /* The zone of the file's times, if from_ms and to_ms are a period that the user gave. */
+    /* The zone of the file's times, if the user gave from_ms; otherwise NULL. */
     const struct zone *period_zone;
 
     const char *ignore; /* columns to leave unjudged, as in "note|column 3"; or NULL */
@@ -62,7 +62,7 @@ struct csv_convention {
     bool whole[CSV_COLUMNS_MAX];    /* of amounts: the column has a number such as 50 */
     bool east_asian;                /* of amounts: some have a sign for won, yen or yuan */
     bool year_last;                 /* of dates: some date cannot start with its year */
-    uint64_t n_dates, in_period[2]; /* of dates: all, and those in the period by each reading */
+    uint64_t n_dates, in_period[2]; /* dates with two readings; those in the period by each */
     bool forced, scanned;
 };
 
@@ -70,7 +70,7 @@ struct csv_table {
     struct csv_row header, row;
     bool merged[CSV_COLUMNS_MAX];   /* the row shares this cell with a row above */
     bool typed[CSV_COLUMNS_MAX];    /* the cell had the mark CSV_TEXT */
-    bool ignored[CSV_COLUMNS_MAX];  /* `unwanted` or `used`; such a column is nobody's rival */
+    bool ignored[CSV_COLUMNS_MAX];  /* is nobody's rival; includes `unwanted` and `used` */
     bool unwanted[CSV_COLUMNS_MAX]; /* named by the option `ignore` */
     bool used[CSV_COLUMNS_MAX];     /* marked by csv_table_use */
     bool has_short_line;            /* a row so far has ended its line before the last column */
@@ -111,8 +111,8 @@ static inline bool csv_is_dropped(const struct csv_table *t, int column)
 /* The column that csv_table_find_first would find if it were not dropped, or CSV_NO_COLUMN. */
 int csv_table_find_dropped(const struct csv_table *t, const char *names);
 
-/* Fails if dropping a column changes the current row: the column `dropped` has a value, and the
- * caller has taken a different value, `taken`, for that field. */
+/* Fails if the column `dropped` has a value in the current row, and the caller has taken a
+ * different value, `taken`, for that field. The two are compared as csv_name_in compares names. */
 int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
                       struct fault *fault);
 
@@ -130,9 +130,9 @@ int csv_table_find(struct csv_table *t, const char *names, int *column, struct f
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault);
 
-/* Fails if a rival, which is another column with one of `names`, has a value that differs from that
- * of `column` in some row. The error advises `option`, unless that is NULL. If there is a rival,
- * this reads the whole table and rewinds it. */
+/* Fails if a rival, which is another column with one of `names` that is not `ignored`, has a value
+ * that differs from that of `column` in some row. The error advises `option`, unless that is NULL.
+ * If there is a rival, this reads rows and then rewinds the table. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
 
@@ -157,8 +157,8 @@ struct slice csv_text(const struct csv_table *t, int column);
 bool csv_has_own_value(const struct csv_table *t, int column);
 
 /* Reads an id, without the wrapping that protects text from spreadsheets: '123 and ="123" give 123.
- * Rejects an id that a spreadsheet has rounded, such as 1.23E+17, and an id whose encoding is in
- * doubt. */
+ * Rejects an id in scientific notation, such as 1.23E+17, and an id whose encoding is in doubt.
+ * With `literal_ids`, only the encoding is checked and nothing is removed. */
 int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault);
 
 /* (values.c) `scale` is the currency's, or NANOS_SCALE if that is not known. */

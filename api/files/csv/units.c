@@ -1,9 +1,9 @@
 /* A file may give 35.50 EUR as 3550. Read in the wrong unit, that amount is a hundred times too
  * large, so an amount is converted only by a unit that the user has named. A header such as
- * amount_cents never chooses the unit; it only refuses the amounts until the user does.
+ * amount_cents never chooses the unit; it can only cause a refusal.
  *
- * The conversion never rounds. An amount such as 35.50 in a column of cents is refused, because
- * its fraction suggests that the unit is wrong.
+ * The conversion never rounds. If csv_amount_in_unit is given cents as the unit, it refuses an
+ * amount such as 35.50, because its fraction suggests that the unit is wrong.
  *
  * These checks cannot catch every wrong unit. Without a named unit, 3550 under the header `amount`
  * is read as 3550.00. In a column of cents, 35.00 counts as 35 cents, and is read as 0.35. */

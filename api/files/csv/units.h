@@ -19,8 +19,8 @@ struct slice csv_without_point_zero(struct slice text);
  * places. 1 is read as a divisor, and so implies none. */
 int csv_implied_places(struct slice text);
 
-/* The decimal places of a currency's usual minor unit. `scale` is the ledger's, which may be finer.
- */
+/* Guesses the decimal places of a currency's usual minor unit. `scale` is the ledger's, which may
+ * be finer. */
 int csv_minor_places(struct slice currency, int scale);
 
 /* Whether an amount is written with a fraction, which suggests that it is not in minor units: true
@@ -28,8 +28,8 @@ int csv_minor_places(struct slice currency, int scale);
  * counts only if the unit in question has three `places`. */
 bool csv_has_fraction(struct slice text, int places);
 
-/* Like csv_amount, but converts minor units. If the user has named no unit, it refuses an amount
- * under a header such as amount_cents. 0, or -1 with the fault set. */
+/* Like csv_amount, but converts minor units. If the user has named no unit and `scale` is above 0,
+ * it refuses a nonzero amount under a header such as amount_cents. 0, or -1 with the fault set. */
 int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
                        int scale, nanos *out, struct fault *fault);
 

@@ -5,9 +5,9 @@
  * The first 1,000 values that bear on a role decide whether the column could have that role, which
  * bounds the memory. Unless the header states the role, as `decimals` does, most of them must fit,
  * a player's id must not repeat often, and a unit must not vary within a currency. If the column
- * could have the role, one differing value anywhere in the file refuses the file. Rows of totals
- * are not examined. Except in a file of rates, an amount with a fraction, such as 35.50, shows that
- * a column is no unit.
+ * could have the role, one value that fits the role and differs refuses the file, even after those
+ * 1,000. Rows of totals are not examined. Except in a file of rates, a row with the amount 35.50
+ * beside a 2 shows that the column of the 2 is no unit.
  *
  * The check is a heuristic, so a file that passes may still have an unused column that matters.
  * Other roles, such as a status, are not looked for here. */

@@ -34,13 +34,13 @@ struct csv_assumptions {
     bool of_rates;
 };
 
-/* Judges the columns that neither the option `ignore` nor csv_table_use has marked. A column in
- * doubt is refused if its header points to the role too, or if the role is the currency. Call this
- * before reading rows. It reads as much of the table as it needs, in bounded memory, and rewinds.
- */
+/* Judges the columns that neither the option `ignore` nor csv_table_use has marked. Without
+ * `values_suffice`, a column in doubt is refused only if its header points to the role too, or if
+ * the role is the currency. Call this before reading rows. It reads as much of the table as it
+ * needs, in bounded memory, and rewinds. */
 int csv_check_unused(struct csv_table *t, const struct csv_assumptions *a, struct fault *fault);
 
-/* True for a code of ISO 4217 or of a common coin, such as EUR or btc. False for a capitalized word
+/* True for the code of a common currency or coin, such as EUR or btc. False for a capitalized word
  * such as Bob. */
 bool csv_is_currency_code(struct slice text);
 
