@@ -4,7 +4,7 @@
  *
  * The console holds a staff member's key and shows text that players have written. Each file is
  * therefore sent with a Content-Security-Policy that allows scripts and requests only from the same
- * origin, forbids framing, and makes every assignment of text as HTML fail. */
+ * origin, forbids framing, and tells the browser to refuse any assignment of text as HTML. */
 #include "api/console/serve.h"
 
 #include <stdio.h>

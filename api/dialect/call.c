@@ -3,9 +3,9 @@
  *
  * A parser does not read the ledger, because the state could change before its command is applied.
  * The command carries the token's hash, the currency and the references instead, and the state
- * machine resolves them in the step that moves the money. The one read before a command is that of
- * call_assume_unknown. That read is safe because a known id never becomes unknown, and an id that
- * appears after the read belongs to a concurrent request, which counts as the later of the two.
+ * machine resolves them in the step that moves the money. The read that checks call_assume_unknown
+ * is safe because a known id never becomes unknown, and an id that appears after the read belongs
+ * to a concurrent request, which counts as the later of the two.
  *
  * A provider's id of a transaction, round or game that is no valid ledger id is replaced by one
  * that is derived from it, so a retry gets the same id. call_wallet replaces neither the player nor

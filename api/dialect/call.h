@@ -4,9 +4,10 @@
  * parser that prepares neither only acknowledges the request. A parser may be run several times for
  * one request: see call_prefer and call_part.
  *
- * Errors are sticky. The first error is kept in x->problem, and later calls return empty values, so
- * a parser reads all its fields without checking each. Unknown fields are ignored, and null counts
- * as absent. Slices borrow from the call, which belongs to the request's worker thread. */
+ * Errors are sticky. The first error is kept in x->problem, and later reads of fields return empty
+ * values, so a parser reads all its fields without checking each. Unknown fields are ignored, and
+ * null counts as absent. Slices borrow from the call, which belongs to the request's worker
+ * thread. */
 #ifndef FLORIN_DIALECT_CALL_H
 #define FLORIN_DIALECT_CALL_H
 
@@ -111,7 +112,7 @@ struct slice call_amount_scaled(struct call *call, const struct value *object, c
 struct slice call_amount_number(struct call *call, const struct value *object, const char *name);
 struct slice call_amount_text(struct call *call, const struct value *object, const char *name);
 
-/* ---- Preparing the command or query. Ids are the provider's own, of any length. ---- */
+/* ---- Preparing the command or query. Ids are the provider's own. ---- */
 
 /* Names the wallet. Currency and token may be empty. */
 void call_wallet(struct call *call, struct slice player, struct slice currency, struct slice token);
@@ -175,11 +176,12 @@ void call_take_result(struct call *call, struct slice payload);
  * unknown outcome. It is also so if a route's must_complete request has failed for a cause that the
  * operator can remove (refusal_has_remedy). */
 bool call_is_retryable(struct call *call);
-/* True if the problem is a wrong credential, a barred address or a disabled provider. */
+/* True if the problem has the status 401 or 403, as for a wrong credential, a barred address or a
+ * disabled provider. */
 bool call_is_denied(const struct call *call);
-/* True if the problem is a wrong credential, and no rotation can explain it. Within a day before or
- * after the previous credential ends, this is false: the request may then be the retry of a bet
- * that was applied under that credential, and a final error would deny that bet. */
+/* True if the problem is a wrong credential, and settings->previous_until_ms is more than a day
+ * from now. Nearer to that end of a rotation, the request may be the retry of a bet that was
+ * applied under the previous credential, and a final error would deny that bet. */
 bool call_is_stranger(const struct call *call);
 /* True if the problem is an unknown path or method. */
 bool call_has_no_route(const struct call *call);

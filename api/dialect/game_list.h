@@ -42,7 +42,7 @@ void game_list_release(struct game_list *list);
 /* The bytes of a finished list, for another node's game_list_import. They borrow from the list. */
 struct slice game_list_export(const struct game_list *list);
 /* Fills an empty list from the bytes of game_list_export, and finishes it. Returns 0, or -1 if the
- * bytes are cut short or hold too many games; the list then stays empty. */
+ * bytes end inside a game or hold too many games; the list then stays empty. */
 int game_list_import(struct game_list *list, struct slice exported);
 
 /* A game's JSON, which borrows from the list. Empty if the list has no such game. */
@@ -56,8 +56,9 @@ void game_list_write(const struct game_list *list, struct slice after, size_t li
  * `digits`. */
 struct slice value_as_text(const struct value *v, char digits[static 24]);
 
-/* Appends a provider's URL, and percent-encodes the characters that are unsafe in HTML. Returns
- * false if the URL has control characters or exceeds WEB_URL_MAX. The caller checks the scheme. */
+/* Appends a provider's URL, and percent-encodes its spaces, quotes, angle brackets, backslashes and
+ * non-ASCII bytes. Returns false if the URL has control characters or exceeds WEB_URL_MAX. The
+ * caller checks the scheme. */
 bool web_url_append(struct bytes *out, struct slice url);
 bool web_url_is_https(struct slice url);
 

@@ -40,8 +40,8 @@ void offers_add(struct offers *offers, struct offer offer, const struct value *k
                 const struct value *denomination);
 void offers_release(struct offers *offers);
 
-/* What a request to the provider is about. In a request for the offers, `rounds` has only a game
- * and a currency. */
+/* What a request to the provider is about. In a request for the offers, `rounds` may have only a
+ * game and a currency. */
 struct rounds_order {
     const struct free_rounds *rounds;
     const struct offer *offer; /* to issue */

@@ -5,8 +5,8 @@
  * clear, so a URL with a password or a query is refused. A secret is refused if the node has no
  * secret box key with which to encrypt it.
  *
- * A change names only some settings, but must leave a set with which games can be launched: the
- * URL, and the id and secret if the provider has them.
+ * A change names only some settings, but must either remove all launch settings or leave a complete
+ * set: the URL, and the id and secret if the provider has them.
  *
  * Nothing is checked with the provider, so a wrong credential shows only at the first call. A
  * change of the URL keeps the stored credentials, which then go to the new address. The secret of

@@ -14,7 +14,7 @@
 struct launch {
     struct slice game, table, currency;
     struct slice player, token; /* a demo sends neither */
-    struct slice language;      /* never empty: "en" or "pt-BR" */
+    struct slice language;      /* such as "en" or "pt-BR"; a launch always has one */
     struct slice country, ip;
     struct slice return_url, deposit_url;
     struct slice first_name, last_name, nickname;
@@ -46,7 +46,7 @@ struct provider_request {
     bool deletes;         /* the method is DELETE */
 };
 
-/* Appends to the URL: `path` as it is, and then `escaped` (may be NULL) with percent-encoding. */
+/* Appends to the URL: `path` as it is, and then `escaped` (may be NULL), encoded as in a form. */
 void provider_request_path(struct provider_request *r, const char *path, const char *escaped);
 /* Appends one segment of a path, with percent-encoding. */
 void provider_request_segment(struct provider_request *r, const char *segment);

@@ -11,8 +11,8 @@
  *
  * Guarantees:
  * - The request's command or query is submitted only after authentication.
- * - All submissions of one request share one deadline, the endpoint's deadline_ms, so that the
- *   response arrives before the provider gives up.
+ * - All submissions of one request share one deadline, the endpoint's deadline_ms. That deadline is
+ *   meant to pass before the provider gives up.
  * - Once the endpoint is known, every error has the protocol's format. An earlier error is a
  *   problem document.
  *
@@ -23,10 +23,10 @@
  * known.
  *
  * Anyone can cause the second read of step 2, so all such reads on a node share one rate limit.
- * Beyond that limit, a mismatch stands without the read. If the read gets 503, so does the request,
- * because the key may have changed. Where the request carries the secret itself, each node also
- * throttles the wrong attempts from each address, to slow down guessing. While an address is
- * throttled, even the right secret is refused from it. */
+ * Beyond that limit, a mismatch stands without the read. If the read gets 503, the request fails
+ * with that temporary error, because the key may have changed. Where the request carries the secret
+ * itself, each node also throttles the wrong attempts from each address, to slow down guessing.
+ * While an address is throttled, even the right secret is refused from it. */
 #include "api/dialect/serve.h"
 
 #include <stdio.h>

@@ -8,7 +8,7 @@
 
 /* Completes the command that creates or updates a principal, after its other fields have been read
  * from x->tree. Adds the dialect's settings, with any secret encrypted, and the policies that the
- * dialect selects. Refuses a policy that would break the protocol.
+ * dialect selects. Refuses a request that names a `settlement` other than the dialect's.
  *
  * c->payload borrows from *storage, which the caller initialises and releases. *level receives the
  * feature level that the new settings need on every shard, or 0. */

@@ -3,8 +3,8 @@
  * A wrong date would move a transaction into another period, so the parser does not guess. The
  * caller chooses the order of day and month, which matters only if the text has neither a month's
  * name nor a leading year of four digits. A date that does not exist, such as 31 April, is refused.
- * So is an abbreviation that names several zones, such as CST. A time without an offset stays a
- * local time until the caller supplies a zone.
+ * So are CST, IST and BST, which each name several zones. A time without an offset stays a local
+ * time until the caller supplies a zone.
  *
  * A few readings are fixed. A year of two digits is 20YY, but a date such as 26-03-04, which may
  * start with its year, is accepted only under CSV_YMD. A single number is judged by its digits:

@@ -18,7 +18,7 @@ enum csv_date_order { CSV_DMY, CSV_MDY, CSV_YMD };
  * 28/01/15 are read. Returns 0 or -1. */
 int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date *out);
 
-/* Whether a cell is meant as a time of day without a date. */
+/* Whether a cell looks like a time of day without a date. The time need not be valid. */
 bool csv_date_is_time(const char *text);
 
 /* Replaces the time of day with one such as 14:30, 14.30 or 2:30:00 PM +02:00. Returns 0 or -1. */
@@ -32,7 +32,8 @@ int64_t csv_date_start_ms(struct csv_date date, const struct zone *zone);
 /* The exclusive end: a date without a time includes its whole day. */
 int64_t csv_date_end_ms(struct csv_date date, const struct zone *zone);
 
-/* Parses a date that does not depend on the order of day and month. Returns 0 or -1. */
+/* Parses a date that is valid and the same under CSV_DMY and CSV_MDY, so 31/03/2026 is refused.
+ * Returns 0 or -1. */
 int csv_date_parse_unambiguous(const char *text, struct csv_date *out);
 
 #endif

@@ -1,11 +1,11 @@
-/* A cell is judged by its runs of non-ASCII bytes. Western European words have such bytes singly or
- * in a few known pairs, whereas Korean, Japanese, Chinese and Cyrillic text has longer runs. Bytes
- * that are more likely Polish, Czech or Turkish letters make a cell doubtful.
+/* A cell is judged by its runs of non-ASCII bytes. Western European words mostly have such bytes
+ * singly or in a few known pairs, whereas Korean, Japanese, Chinese and Cyrillic text has longer
+ * runs. Bytes that are more likely Polish, Czech or Turkish letters make a cell doubtful.
  *
  * This is a heuristic, and a short id can pass for UTF-8 or Windows-1252 by chance. The evidence
- * therefore counts the cells for each side, and the reader of ids (csv_id in cells.c) refuses a
- * non-ASCII id if more of the file's cells speak for another code page than for UTF-8. A file
- * without such cells can still be misread, and only the option `encoding` rules that out.
+ * therefore counts the cells for each side, so that csv_id can refuse a non-ASCII id in a file that
+ * seems to have another code page. A file can still be misread, and only the option `encoding`
+ * rules that out.
  *
  * Nothing here fails a file or converts a cell. The advice lists only a few common encodings, and
  * never chooses one. */

@@ -2,10 +2,10 @@
  *
  * A wrong guess would silently change a player's id, and ids are too short for statistical
  * detection. So only two encodings are ever assumed for an id: UTF-8, and Windows-1252 for text
- * that is spelled like a Western European word. For any other id, the user is shown how the text
- * reads in each likely encoding, and has to name one. Other text can pass unnoticed: the reader
- * takes a doubtful cell as Windows-1252, and replaces the non-ASCII bytes of a foreign cell with
- * '?'. */
+ * that is spelled like a Western European word. For any other id, the user is shown how a sample of
+ * the file reads in some likely encodings, and has to name the encoding. Other text can pass
+ * unnoticed: the reader takes a doubtful cell as Windows-1252, and replaces the non-ASCII bytes of
+ * a foreign cell with '?'. */
 #ifndef FLORIN_CSV_ENCODING_H
 #define FLORIN_CSV_ENCODING_H
 
@@ -24,8 +24,8 @@ enum { CSV_SAMPLE_MAX = 12, CSV_ADVICE_MAX = 176 };
 /* What the cells that have been read say about their file's encoding. Starts zeroed. */
 struct csv_evidence {
     uint64_t for_utf8, for_legacy; /* counts of cells; legacy is any code page but Windows-1252 */
-    /* The raw bytes that the advice shows. They come from the cell with the longest run of
-     * non-ASCII bytes that is not Western spelling, and `sample_run` is the length of that run. */
+    /* The raw bytes that the advice shows. They come from a cell that is not spelled like a
+     * Western word, and `sample_run` is the length of its longest run of non-ASCII bytes. */
     char sample[CSV_SAMPLE_MAX];
     size_t sample_len, sample_run;
 };
@@ -40,7 +40,7 @@ const char *csv_encoding_advice(const struct csv_evidence *evidence,
 enum { CSV_NARROW_MAX = 128 };
 
 /* UTF-8 `text` with its full-width ASCII characters and ideographic spaces replaced by ASCII.
- * Returns `buffer`, or `text` if it is ASCII or too long for a number or date. */
+ * Returns `buffer` or `text`. A text of CSV_NARROW_MAX bytes or more is left as it is. */
 const char *csv_narrow(const char *text, char buffer[static CSV_NARROW_MAX]);
 
 #endif

@@ -1,6 +1,6 @@
-/* Exports spell one header in many ways, such as bonus_balance, BonusBalance and "Bonus
- * balance". A header is therefore split into words before a pattern is tried, so that one
- * pattern finds every spelling. Only about the first 128 bytes of the words count.
+/* Exports spell one header in many ways, such as bonus_balance, BonusBalance and "Bonus balance". A
+ * header is therefore split into words before a pattern is tried, so that one pattern finds all of
+ * these spellings. Only about the first 128 bytes of the words count.
  *
  * A column that is silently left out can hide money or an exclusion, so the user is told which
  * columns are not read. The note names at most ten. The refusal under `strict` names all,
