@@ -3,7 +3,7 @@
  * claim is an entry in the home shard's directory that gives one id to one shard.
  *
  * 1. The command goes to its player's shard. If it would use up a new id that needs a claim, the
- *    shard answers VERDICT_UNCLAIMED. A retry needs no claim, and ends here.
+ *    shard answers VERDICT_UNCLAIMED. A replay needs no claim, and ends here.
  * 2. This node claims the id at the home shard, by a put-if-absent.
  * 3. It submits the command to the shard that owns the id, with the map's epoch as evidence of the
  *    claim. The ordinary rules there apply it, replay it or report a conflict.

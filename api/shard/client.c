@@ -7,9 +7,9 @@
  * so that one busy provider cannot shut out the others.
  *
  * A definite failure is worth more to a client than an unknown outcome. So the callee is told to
- * give up slightly before the deadline, which lets its refusal arrive, and no new round of attempts
- * begins in the last 250 ms. An HTTP error counts as definite only if it comes from florind,
- * because a proxy may send one after the node has acted. */
+ * give up slightly before the deadline, which lets its refusal arrive, and a call that is close to
+ * its deadline begins no further round of attempts. An HTTP error counts as definite only if it
+ * comes from florind, because a proxy may send one after the node has acted. */
 #include "api/shard/client.h"
 
 #include <curl/curl.h>

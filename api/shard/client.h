@@ -3,11 +3,11 @@
  * A call tries the shard's endpoints in the order that health.h gives, until one serves it, all
  * have failed or the deadline passes. If the shard is electing a leader, or the call has left a
  * silent endpoint, the call tries again at short intervals. A request may therefore reach the shard
- * more than once, which is safe because every command is idempotent. `uncertain` tells the caller
- * that an attempt may have been acted on.
+ * more than once, and so must be safe to repeat. `uncertain` tells the caller that an attempt may
+ * have been acted on.
  *
  * A pool is also a bulkhead: it limits the calls in flight, so a shard that hangs cannot occupy all
- * of this node's workers, or all of a proxy's connections to this node.
+ * of this node's workers.
  *
  * Any thread; calls block. */
 #ifndef FLORIN_SHARD_CLIENT_H
@@ -28,12 +28,13 @@ void rpc_client_free(struct rpc_client *client);
 /* The pool for probes. Its calls keep no connection open, and do not wait for an election. */
 enum { RPC_POOL_PROBES = SHARDS_MAX + 1 };
 
-/* How many calls in all may wait for shards that are stuck, which means that they make no progress,
- * as in an election. The sample HAProxy configuration opens 70 connections to a node, and the rest
- * of those must stay free for other shards' players. */
+/* A shard is stuck if it makes no progress, as in an election. A new call to a stuck shard is
+ * refused if this many calls in all already wait for stuck shards. The sample HAProxy configuration
+ * opens 70 connections to a node, and the rest of those must stay free for other shards'
+ * players. */
 enum { RPC_STUCK_CALLS_MAX = 48 };
 
-/* Lets the caller give up a call. Polled several times a second. */
+/* Lets the caller give up a call. Polled while the call waits for a response. */
 struct rpc_cancel {
     bool (*wanted)(const void *context); /* may be NULL */
     const void *context;
@@ -75,7 +76,7 @@ struct shard_health *rpc_client_health(struct rpc_client *client, unsigned shard
 /* True for http://HOST[:PORT] or https://HOST[:PORT] of at most SHARD_URL_MAX characters. */
 bool rpc_endpoint_valid(struct slice url);
 
-/* True if the URLs include one that only this host can reach. */
+/* True if the host of one of the URLs begins with "127.", "localhost" or "[::1]". */
 bool rpc_endpoints_loopback(const char *urls);
 
 #endif

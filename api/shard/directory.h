@@ -7,20 +7,19 @@
  * 1. this node's cache, which never holds an absence;
  * 2. this node's own state, by a stale read;
  * 3. the home shard, by a linearizable read, which is the only step that can prove an absence;
- * 4. every shard, if the home shard does not answer. Existing players can therefore play while the
- *    home shard is down.
+ * 4. every shard, if the home shard does not answer. The players of other shards can therefore play
+ *    while the home shard is down.
  *
- * Conventions are those of shards.h. These functions replace call->topology if they meet a shard
- * that it does not know yet. */
+ * Conventions are those of shards.h. These functions may replace call->topology if they meet a
+ * shard that it does not know yet. */
 #ifndef FLORIN_SHARD_DIRECTORY_H
 #define FLORIN_SHARD_DIRECTORY_H
 
 #include "api/shard/shards.h"
 #include "statemachine/types/shard/holding.h"
 
-/* Looks up each player whose shard is SHARD_NONE. A player who does not exist gets SHARD_HOME,
- * which then rejects the request in the usual way. After -1, the unresolved players still have
- * SHARD_NONE. */
+/* Looks up each player whose shard is SHARD_NONE. A player who was never placed gets SHARD_HOME.
+ * After -1, the unresolved players still have SHARD_NONE. */
 int directory_locate(struct shard_call *call, struct placement *players, size_t n);
 
 /* Places each player on the given shard or, for SHARD_NONE, on a shard drawn by weight. A player

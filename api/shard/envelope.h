@@ -2,7 +2,8 @@
  *
  * A call is a sequence of frames: those of the request, then those of the response. A frame is a
  * u32 length, a random nonce and the ciphertext. Its associated data is the previous frame's nonce,
- * so no frame can be dropped, reordered or moved to another call. One thread uses an envelope. */
+ * so a frame is accepted only directly after the frame that it was written to follow. One thread
+ * uses an envelope. */
 #ifndef FLORIN_SHARD_ENVELOPE_H
 #define FLORIN_SHARD_ENVELOPE_H
 

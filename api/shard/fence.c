@@ -1,9 +1,10 @@
 /* The fence limits the damage of two clusters, and undoes nothing: bets that the old cluster took
- * before it learned of its successor stay in its ledger. The reads of staff still pass, as does
- * administration that concerns no player or grant. From level 4 on, a read fails if it needs a
- * linearizable lookup of a player's shard, because a replaced directory may be wrong. The node that
- * learns of the successor stops serving players at once, even if it cannot store the mark. The
- * cluster's other nodes stop when they read the mark or probe for themselves.
+ * before it learned of its successor stay in its ledger. The reads of staff still pass. So do the
+ * TRAFFIC_ADMIN commands that name no player and make no grant, although an approval or a handover
+ * can move money. From level 4 on, a read fails if it needs a linearizable lookup of a player's
+ * shard, because a replaced directory may be wrong. The node that learns of the successor stops
+ * serving players at once, even if it cannot store the mark. The cluster's other nodes stop when
+ * they read the mark or probe for themselves.
  *
  * The fence rises in two more cases than the header names. A home shard fences itself if it sees a
  * later epoch that it has not begun, because a rival from the same backup must have begun that

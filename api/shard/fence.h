@@ -4,10 +4,11 @@
  *
  * A cluster learns that it was replaced when the home shard's catalogue, or a probe of any other
  * shard, shows a map of a later epoch that gives its shard to another cluster or omits it. It then
- * raises the fence, and declines every ticket that moves money, changes a player or serves a game.
- * A node that has just started asks the other shards before it serves such a ticket. If none
- * answers, it serves its players, because bets must not depend on another shard. A replaced cluster
- * that can reach no other shard is therefore not stopped.
+ * raises the fence, and declines the tickets that serve players: reads of a wallet for a game, and
+ * commands that name a player, make a grant or are not TRAFFIC_ADMIN (command_spec.h). A node that
+ * has just started asks the other shards before it serves such a ticket. If none answers, it serves
+ * its players, because bets must not depend on another shard. A replaced cluster that can reach no
+ * other shard is therefore not stopped.
  *
  * The fence is a mark in the cluster's own directory, so it survives restarts and needs only
  * feature level 2. It holds for one epoch of the cluster's own map. Below level 4, a repair that
@@ -28,7 +29,7 @@ bool fence_is_due(const struct shard_map *later, const struct shard_status *stat
 int fence_raise(const struct shard_call *call, uint32_t epoch);
 
 /* Reads another shard's map, and raises the fence if it shows that this cluster was replaced. Fails
- * only if that shard does not answer. */
+ * only if that read fails. */
 int fence_probe(const struct shard_call *call, unsigned shard);
 
 /* By a stale read: 1 if the shard is fenced at this epoch of its map, else 0 or -1. */
@@ -38,9 +39,9 @@ int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
  * Pass 0 if the epoch is unchanged. */
 int fence_load(const struct shard_call *call, uint32_t epoch);
 
-/* Fails if one of these shards has been through a later repair than the home shard that answers.
- * That home shard has then been replaced, and its directory may name the wrong shard for a
- * player. */
+/* Fails if the home shard does not answer, or if one of these shards shows a later repair than the
+ * home shard does. In the second case that home shard has been replaced, and its directory may name
+ * the wrong shard for a player. */
 int fence_check_directory(const struct shard_call *call, uint64_t shards);
 
 bool fence_is_up(const struct shards *shards);
@@ -48,18 +49,18 @@ bool fence_is_up(const struct shards *shards);
 /* True if the fence is up, and only a restore or recovery can lift it. */
 bool fence_is_final(const struct shard_call *call);
 
-/* From feature level 4 on: true if the fence would stop the ticket, and this node's shard was
- * restored and has not been repaired. */
+/* From feature level 4 on: true if the ticket serves players and is no part of a repair, and this
+ * node's shard was restored and has not been repaired. */
 bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
 
 /* Call this before fence_admits for a ticket of this node's own shard. After the node's start, the
- * first tickets that a fence would stop wait here for up to two seconds, while the node asks the
- * other shards. The monitor calls this with `t` NULL, so that later requests need not wait. */
+ * first tickets that a fence would stop wait here while the node asks the other shards. The monitor
+ * calls this with `t` NULL, so that later requests need not wait. */
 int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
-/* False if the ticket moves money, changes a player or serves a game, while either the fence is up
- * or `addressee` is a later generation of this cluster. `addressee` is the cluster that the caller
- * meant to reach, and is empty for this node's own tickets. */
+/* False if the ticket is one that a fence stops, while either the fence is up or `addressee` is a
+ * later generation of this cluster. `addressee` is the cluster that the caller meant to reach, and
+ * is empty for this node's own tickets. */
 bool fence_admits(const struct shards *shards, const struct ticket *t, struct slice addressee);
 
 #endif

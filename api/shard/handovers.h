@@ -10,7 +10,7 @@
  *
  * No step depends on the player, so a handover is never aborted. Each step is idempotent, and any
  * node may repeat it. If a handover is interrupted, the old shard's leader completes it, and so
- * does any event of the payment that meets it.
+ * does a later event of the payment, such as a refund.
  *
  * Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_HANDOVERS_H

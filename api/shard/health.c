@@ -1,5 +1,5 @@
-/* Health decides only where a call goes and how long it waits, and never a command's outcome. Each
- * node learns it anew after a start, and shares it with no other node.
+/* Health decides where a call goes, how long it waits, and whether it fails without being sent.
+ * Each node learns the endpoints' health anew after a start, and shares it with no other node.
  *
  * A call normally needs evidence before it leaves its endpoint, because all endpoints are silent
  * during an election, and moving on would not help. An endpoint that owes answers only for the log

@@ -2,15 +2,16 @@
  * use this to avoid a node that hangs without closing its connections.
  *
  * The measure is how long an endpoint has *owed an answer*. That time starts when a call begins to
- * wait for the endpoint, and ends when the endpoint serves any call or promptly refuses one. An
- * endpoint that is merely busy therefore never owes an answer for long. A node whose disk hangs
+ * wait for the endpoint, and ends when the endpoint serves any call or promptly refuses one. A busy
+ * endpoint that keeps serving calls is therefore not taken for a hung one. A node whose disk hangs
  * still serves stale reads, so the time is kept separately for calls that need the shard's log.
  *
  * Once an endpoint has owed an answer for:
  * - HEALTH_DOUBT_US, new calls try it last, and it is probed (api/monitor/watch.h);
  * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has meanwhile served
  *   a call that needs the log;
- * - HEALTH_HUNG_US, which is longer than an election, it counts as hung, and short calls skip it.
+ * - HEALTH_HUNG_US, which is meant to outlast an election, it counts as hung, and short calls
+ *   other than probes skip it.
  *
  * Any thread. No function waits for I/O or reads a clock; times are time_steady_us. */
 #ifndef FLORIN_SHARD_HEALTH_H
@@ -41,7 +42,7 @@ struct endpoint_health {
     uint64_t owes_since_us[HEALTH_NEEDS]; /* 0: nothing */
     uint64_t waited_us;                   /* when a call last waited for it */
     uint64_t suspect_until_us;
-    bool standby; /* its latest answer came from a node that does not vote */
+    bool standby; /* the node that last served a call here does not vote */
 };
 
 struct shard_health {
@@ -62,7 +63,7 @@ struct shard_endpoint {
 /* Calls try endpoints in this order. */
 enum endpoint_rank {
     ENDPOINT_VOTER,
-    ENDPOINT_SUSPECT, /* a voter whose latest call failed */
+    ENDPOINT_SUSPECT, /* a voter whose latest call failed a short while ago */
     ENDPOINT_STANDBY,
     ENDPOINT_DOUBTED,
     ENDPOINT_HUNG,
@@ -88,7 +89,7 @@ enum endpoint_rank health_rank(struct shard_endpoint e, enum health_need need, u
 void health_wait(struct shard_endpoint e, enum health_need need, uint64_t now_us);
 
 /* True if a call that has waited since began_us should move to another endpoint. That needs
- * evidence that the shard works elsewhere. While there is none, this asks for probes of all
+ * evidence that the shard works elsewhere. While there is none, this may ask for probes of all
  * endpoints (health_take_doubt). */
 bool health_should_leave(struct shard_endpoint e, enum health_need need, uint64_t began_us,
                          uint64_t now_us);

@@ -3,9 +3,9 @@
  * after its command has succeeded, and that command is idempotent. Any number of nodes may
  * therefore retry the same event, and each may fail at any step.
  *
- * Only a missing payment, refund, dispute or currency is waited for. An event that was rejected for
- * any other cause, at first or in a retry, is not tried again, and waits for staff. Until an event
- * is applied, balances lack it, although the gateway has had its success.
+ * Only a missing payment, refund, dispute or currency is waited for. An event that is kept for any
+ * other cause is not tried again, and waits for staff. Until an event is applied, balances lack it,
+ * although the gateway has had its success.
  *
  * Events are tried oldest first, but one that fails does not hold up the later ones. A call tries
  * at most 16 of the shard's events, or 64 of one payment, and leaves the rest to the poller's later

@@ -9,11 +9,11 @@
  * feature level 2 any shard may have credited the payment. If several shards that answer have an id
  * equally, the request is refused, and must name its player.
  *
- * An unknown player or id goes to the home shard, which treats it as a single cluster would. There
- * are two exceptions. A command for an unknown transaction or grant goes to a shard that is
- * reopening after a restore, if there is one, because a resend may still bring the transaction
- * back. A payment for an unknown player places that player's id, so that a redelivery reaches the
- * same shard even if the player is created in between. */
+ * An unknown player or id goes to the home shard, which treats it as a single cluster would. But a
+ * command for an unknown transaction or grant goes to a shard that is reopening after a restore, if
+ * there is one, because a resend may still bring the transaction back. A payment for an unknown
+ * player places that player's id, so that a redelivery reaches the same shard even if the player is
+ * created in between. */
 #include "api/shard/owner.h"
 
 #include <stdio.h>

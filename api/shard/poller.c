@@ -1,8 +1,8 @@
 /* The jobs run one after another, each with a deadline of 2 s, and the thread then pauses for half
- * a second. A shard that hangs therefore stretches a round to several seconds, but stops no other
- * job. Nothing runs while the cluster has no leader. The poller's positions are in memory only, so
- * a node that leads for the first time since its start goes through the handovers and kept events
- * from the beginning.
+ * a second. A shard that hangs therefore stretches a round to several seconds, but every job still
+ * gets its turn. Nothing runs while the cluster has no leader. The poller's positions are in memory
+ * only, so a node that leads for the first time since its start goes through the handovers and kept
+ * events from the beginning.
  *
  * The home shard alone sweeps, and the other shards alone poll the catalogue. All jobs but that
  * poll need feature level 3, and do not run on a restored shard until it has been repaired. A copy

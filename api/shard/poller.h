@@ -1,4 +1,4 @@
-/* The thread `shard-poller`, which does the background work of a shard's leader. Twice a second it
+/* The thread `shard-poller`, which does the background work of a shard's leader. In each round it
  * follows the home shard's catalogue (catalogue.h), sweeps ids into the directory (claims.h),
  * resumes handovers (handovers.h) and retries kept events (kept.h).
  *

@@ -46,7 +46,7 @@ enum rpc_flag {
      * one too high, so that release rejects the ticket as RESULT_MALFORMED. Later releases decode
      * the commands before they submit them. */
     RPC_ABOVE_LEVEL_2 = 1 << 3,
-    RPC_HAS_GENERATION = 1 << 4, /* the header ends with `cluster`; only level 4 has generations */
+    RPC_HAS_GENERATION = 1 << 4, /* the header ends with `cluster`; generations begin at level 4 */
 };
 
 enum rpc_status {

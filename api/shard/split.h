@@ -8,7 +8,7 @@
 
 /* Submits the parts concurrently, and fills t->out with the outcomes in the original order. Sets
  * *used to the set of shards. The commands of a part that fails get VERDICT_SHARD_UNAVAILABLE or
- * VERDICT_SHARD_TIMEOUT. The call itself fails only if every part does.
+ * VERDICT_SHARD_TIMEOUT. The call itself succeeds if any part does.
  *
  * With `creates`, all players are placed first, and the call fails if any part does. */
 int shards_split(struct shard_call *call, struct ticket *t, bool creates, uint64_t *used);

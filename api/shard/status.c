@@ -3,8 +3,8 @@
  * the old one in the restored map. Comparing the two thus reveals a restore until a repair stores
  * the new id.
  *
- * The cluster_id is not in the replicated state, so reading another shard's status takes two calls,
- * which are not atomic and may reach different nodes. With a stale `kind`, the status may be that
+ * Reading another shard's status takes one call for its state and one for its cluster_id. The two
+ * calls are not atomic, and may reach different nodes. With a stale `kind`, the status may be that
  * of a node that lags. */
 #include "api/shard/status.h"
 

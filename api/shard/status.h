@@ -8,7 +8,7 @@ struct shard_status {
     char name[SHORT_ID_MAX + 1]; /* empty in an unsharded cluster */
     char cluster_id[SHORT_ID_MAX + 1];
     /* True if the shard's own copy of the map names another cluster for it. The copies on other
-     * shards prove nothing: if the same backup was restored before, they already have this
+     * shards prove nothing: if the same backup was restored before, they may already have this
      * cluster_id. */
     bool restored;
     uint32_t epoch; /* of that copy */
