@@ -28,11 +28,10 @@ struct game_offer {
     uint64_t turn;
 };
 
-/* Publishes this node's address in the roster, so that the others can ask it. */
+/* Tries to enter this node's address in the roster, so that the other members can ask this node. */
 void game_peers_join(const struct api *api);
 
-/* A new turn: the time, with random bits to break ties. It is higher than the turns that any node
- * has taken earlier, as far as the clocks agree. */
+/* A new turn: the time in ms by this node's clock, with random bits to break ties. */
 uint64_t game_peers_turn(void);
 
 struct game_search {
@@ -42,8 +41,9 @@ struct game_search {
 
 enum game_finding { GAMES_NOWHERE, GAMES_COMING, GAMES_TAKEN };
 
-/* Asks each other node once. *list must be empty. After GAMES_TAKEN, *list has the other node's
- * bytes, which the caller releases, and *fetched_at_ms says when they came from the provider. */
+/* Asks the other nodes until one gives a fresh list, and does not wait for a node's fetch. *list
+ * must be empty. After GAMES_TAKEN, *list has the other node's bytes, which the caller releases,
+ * and *fetched_at_ms says when they came from the provider. */
 enum game_finding game_peers_search(const struct api *api, const struct game_search *search,
                                     struct bytes *list, uint64_t *fetched_at_ms);
 

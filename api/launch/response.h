@@ -1,7 +1,7 @@
 /* Reads a provider's responses, which are not trusted to be well formed. Pure; any thread.
  *
- * Each function returns 0, or -1 with a fault that is safe to log. A response may echo a
- * credential, so the fault quotes only its status and the launcher's error code. */
+ * A function that can fail returns 0, or -1 with a fault. The fault may be logged, and a response
+ * may echo a credential, so the fault quotes only the response's status and error code. */
 #ifndef FLORIN_LAUNCH_RESPONSE_H
 #define FLORIN_LAUNCH_RESPONSE_H
 

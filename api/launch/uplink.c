@@ -1,10 +1,9 @@
 /* uplink_send repeats a request only after the provider has refused its credentials, which shows
- * that the request had no effect. After a 401, it takes a newer access token or logs in again.
- * During a rotation of the wallet's secret, it tries the previous secret after a 401 or 403. A
- * timeout or a lost response is never retried here, and a request that issues free rounds uses a
- * new connection, so that libcurl cannot resend it either. libcurl may resend any other request if
- * a reused connection breaks. Unless the provider has clearly refused a request, it may have acted
- * on it: also after a timeout, a 5xx or an unreadable response.
+ * that the request had no effect. The repeat has a newer access token or, during a rotation, the
+ * wallet's previous secret. A timeout or a lost response is never retried here, and a request that
+ * issues free rounds uses a new connection, so that libcurl cannot resend it either. libcurl may
+ * resend other requests if a reused connection breaks. Unless the provider has clearly refused a
+ * request, it may have acted on it: also after a timeout, a 5xx or an unreadable response.
  *
  * An access token is used only with the URL and credentials that obtained it. Each kind of call has
  * a limit on the size of its response, from 64 KiB for a launch to 32 MiB for a page of games. */

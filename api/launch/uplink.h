@@ -20,8 +20,9 @@ enum { ROUNDS_VALUES_MAX = 65536 }; /* in a response to UPLINK_ROUNDS */
 /* Borrows the keyring and `ca_file`, which is NULL for the system's authorities. */
 struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
                             struct resolver *resolver);
-/* Begins the node's stop: uplink_enter fails from now on, and running calls are aborted after a
- * second. Never waits, so repeat it until it returns true, which means that no slot is held. */
+/* Begins the node's stop: uplink_enter fails from now on. Never waits, so repeat it until it
+ * returns true, which means that no slot is held. A repeat after a second aborts the running
+ * calls. */
 bool uplinks_wind_down(struct uplinks *uplinks);
 /* Makes every running or later call fail within a second. */
 void uplinks_stop(struct uplinks *uplinks);

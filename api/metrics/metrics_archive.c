@@ -1,7 +1,6 @@
-/* These metrics let an alert fire when the archive or the backups have stopped, which no request
- * would reveal. An archiver reports only to the node that it reads, and a backup is known only to
- * the node that made it. So one node's figure proves nothing: alerts must take the cluster's latest
- * time or smallest lag.
+/* These metrics let an alert fire when the archive or the backups have stopped. An archiver reports
+ * only to the node that it reads, and a backup is known only to the node that made it. So an old
+ * time on one node proves nothing: alerts must take the cluster's latest time or smallest lag.
  *
  * For that reason, a lag that this node does not know is NaN, which Prometheus's min() skips. A lag
  * of 0 would make a node that no archiver reads look like the most current. */

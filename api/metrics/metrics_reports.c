@@ -1,10 +1,9 @@
 /* The read model is the SQLite database from which reports come. A node goes on taking bets when
  * that database lags or fails, so an operator needs these metrics to notice it.
  *
- * Each node has its own database, so the figures are this node's alone, and the counters restart
- * with the process. A damaged database is rebuilt without anyone's help; the count of rebuilds
- * shows that it happened. `current` is not a metric, but decides whether the node asks a deputy
- * (api/monitor/deputy.h). */
+ * The figures are those of this node's own database. A database that is found damaged is rebuilt
+ * without anyone's help; the count of rebuilds shows that it happened. `current` is not a metric,
+ * but decides whether the node asks a deputy (api/monitor/deputy.h). */
 #include "api/metrics/metrics_reports.h"
 
 #include "api/metrics/metrics_private.h"

@@ -10,7 +10,7 @@ struct reports_status {
     uint64_t rebuilds, failures; /* since the process started */
     uint64_t steps;              /* that SQLite has taken for reports since the process started */
     bool failing;
-    bool current; /* usable, and at most a few seconds of indexing behind this node */
+    bool current; /* usable, and at most 200,000 entries behind this node's ledger */
 };
 
 void metrics_write_reports(struct reports_status status, struct bytes *out);

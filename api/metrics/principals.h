@@ -20,7 +20,7 @@ struct principal_request {
     const char *name; /* of a principal that exists */
     enum role role;
     int status;      /* the HTTP status that /v1 gives the request's problem, or 0 for a success */
-    unsigned unpaid; /* the request's wins and rollbacks that did not succeed */
+    unsigned unpaid; /* what the request adds to florin_provider_unpaid_total */
     bool overloaded;
     uint64_t took_us;
 };

@@ -1,19 +1,19 @@
-/* This node's recent refusals: the failed requests of providers and gateways for which it knows of
- * no ledger entry. A request that timed out is among them, although it may have been applied. Staff
+/* This node's recent refusals: failed requests of providers and gateways for which it knows of no
+ * ledger entry. A request that timed out is among them, although it may have been applied. Staff
  * use the refusals to see why a win has not arrived. See docs/reference/refused-requests.md.
  *
  * Refusals are kept in memory only. Each of the first PRINCIPAL_METRICS_MAX principals has a
- * bounded list for each class, which drops the entry that was seen longest ago. So a flood of bad
- * bets or bad signatures cannot push out a refused win. A repeat of the same request with the same
- * error only updates its entry. Any thread; a call holds one lock briefly. */
+ * bounded list for each class, which drops the entry that was seen longest ago. So a flood in one
+ * class, such as bad signatures, cannot push out the entries of another class or principal. Any
+ * thread. */
 #ifndef FLORIN_METRICS_REFUSAL_LOG_H
 #define FLORIN_METRICS_REFUSAL_LOG_H
 
 #include "statemachine/types/command.h"
 
 enum refusal_class {
-    REFUSAL_OWED,        /* a win, rollback or payment */
-    REFUSAL_OWED_DENIED, /* the same, stopped by `disabled`, `ip_allow` or `rate_per_s` */
+    REFUSAL_OWED,        /* may owe a player money, as a win, rollback or payment does */
+    REFUSAL_OWED_DENIED, /* the same, but denied or throttled */
     REFUSAL_BET,
     REFUSAL_ROUTINE, /* a read, a denied bet or an ignored event */
     REFUSAL_UNAUTHENTICATED,
@@ -32,7 +32,7 @@ struct refusal {
     uint64_t at_ms, first_at_ms; /* Unix time */
     uint64_t count;
     struct slice request_id, from; /* of the latest attempt */
-    struct slice facts; /* the members below, encoded; equal for a request and its repeat */
+    struct slice facts; /* the members below, encoded; attempts with equal facts share an entry */
 
     struct slice principal;
     enum role role;
@@ -43,7 +43,7 @@ struct refusal {
     struct slice fields; /* see refusal_field_append */
 };
 
-/* An empty member matches everything. Slices borrow, and have at most 255 bytes. */
+/* An empty slice matches everything. Slices borrow, and have at most 255 bytes. */
 struct refusal_filter {
     struct slice principal, player;
     struct slice id; /* of a transaction, a round or the request; cut by refusal_clip */

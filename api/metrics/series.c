@@ -1,7 +1,6 @@
-/* Metrics with a line for each provider cannot be written from a fixed text, so their writers share
- * these functions. Nothing is escaped: a label's value must have no quotation mark, backslash or
- * line break, which holds for a principal's id. A longer line than the header allows is cut without
- * an error, and would not parse, so callers pass only values of bounded length. */
+/* Nothing is escaped: a label's value must have no quotation mark, backslash or line break, which
+ * holds for a principal's id. A longer line than the header allows is cut without an error, so
+ * callers must pass only values of bounded length. */
 #include "api/metrics/series.h"
 
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* Lines of Prometheus text, for metrics with labels. Pure; any thread. */
+/* Lines of Prometheus text. Pure; any thread. */
 #ifndef FLORIN_METRICS_SERIES_H
 #define FLORIN_METRICS_SERIES_H
 

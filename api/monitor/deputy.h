@@ -5,8 +5,8 @@
  * database.
  *
  * The node asks the other members for offers over the peer connections. An offer has the member's
- * URLs, and a random secret of the member's process. The calls that follow (api/shard/rpc.h) must
- * carry that secret, so the secret box key alone does not admit them. A deputy never passes a
+ * URLs, and a random secret of the member's process. The calls that follow (api/shard/rpc.h) carry
+ * that secret, because the secret box key alone does not admit them. A deputy never passes a
  * request on.
  *
  * Any thread but the loop's, unless noted; calls block. */
@@ -28,15 +28,16 @@ struct deputy {
     uint8_t secret[SHARD_SECRET_BYTES];
     uint64_t seq; /* the last ledger entry that the deputy has indexed */
     uint32_t schema;
-    /* Set if no deputy was found, but one may appear: some member's reports are not current yet, or
-     * a member did not answer. */
+    /* Set if no deputy was found, but one may appear: a member has reports but made no usable
+     * offer, or a member did not answer. */
     bool expected;
 };
 
 /* Loop thread: appends the reply to DEPUTY_QUESTION. */
 void deputy_offer(const struct api *api, struct bytes *out);
 
-/* Finds a deputy. Returns false if this node's own reports are current, or if no member offers. */
+/* Finds a deputy. Returns false if this node's own reports are current, or if no member makes a
+ * usable offer. */
 bool deputy_find(const struct api *api, struct deputy *deputy);
 
 /* Like deputy_find, for a request. If another shard has relayed the request and this node's reports

@@ -1,8 +1,8 @@
 /* A wrong list would cut the other shards off from this one, so each change needs evidence from a
  * probe. A probe recognizes this cluster by its roster, because a copy may have the same
  * cluster_id. One probe without an answer in half a second is enough to drop a removed member's
- * URL. The list is never emptied. If it is full, a voter takes the place of a member that does not
- * vote.
+ * URL. The list is never emptied. If it is full, a voter may take the place of a member that does
+ * not vote, and no other member is added.
  *
  * The leader also changes nothing if a listed node has moved and no listed endpoint answers,
  * because a copy on other hosts would look just like that. An operator must then set the endpoints.

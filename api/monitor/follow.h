@@ -5,11 +5,11 @@
  *   the URL of a removed member       is dropped, once it no longer answers
  *   the former URL of a member        is replaced, once only the member's new URL answers
  *   a voter or new member, unlisted   is added, once its URL is seen to lead to this cluster
- *   any other URL                     stays: an operator chose it, as for a load balancer
+ *   a URL that the roster lacks       stays: an operator chose it, as for a load balancer
  *
  * A list that has only URLs of the last kind is left alone. A list with a member's https URL gets
  * no http URL. A copy of the cluster must not draw the shard's traffic to itself, so the leader
- * changes nothing if a listed endpoint leads to a cluster with another roster.
+ * changes nothing if a listed endpoint answers with another roster.
  *
  * Conventions are those of api/shard/shards.h. */
 #ifndef FLORIN_MONITOR_FOLLOW_H

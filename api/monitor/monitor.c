@@ -1,15 +1,15 @@
 /* The monitor's jobs wait for the ledger or for other shards, so they cannot run on the main loop.
  * They share one thread, and every call has a deadline, so that a shard that hangs delays the other
  * jobs but does not stop them. A job has 2 s, except that following the members and the first check
- * of the fence give their steps deadlines of their own. After a success, the roster and the secrets
- * are checked again only when the node's directory_version changes, as it does with each change of
- * a key or a principal, or once a minute while a secret cannot be decrypted.
+ * of the fence give their steps deadlines of their own. After a success, this node's roster entry
+ * and the secrets are checked again when the node's directory_version changes, and not in every
+ * round.
  *
  * The gauges of secrets, approvals and kept events show the last reading that succeeded, and 0
  * before the first. A scrape therefore does not wait for the ledger on their account, but those
  * gauges stand still while the reads fail. Such a failed read is not logged. An undecryptable
- * secret, a raised fence and a lasting failure to update the endpoints are each logged once a
- * minute, so that they stay visible without flooding the log.
+ * secret that is required, a raised fence and a lasting failure to update the endpoints are each
+ * logged once a minute, so that they stay visible without flooding the log.
  *
  * monitor_start never returns NULL: it aborts the node if the thread cannot start. */
 #define _GNU_SOURCE 1 /* pthread_setname_np */

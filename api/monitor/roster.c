@@ -1,10 +1,9 @@
 /* Keeps this node's entry in its cluster's roster: the URLs of the node's API, and the ids of its
  * secret box keys.
  *
- * Each node changes only its own entry, and writes only if that entry is out of date. The whole
- * roster is stored by compare-and-set, so a node that has read a stale roster fails instead of
- * undoing another node's change. When a node's URLs change, its entry also keeps the previous URLs.
- * The entry of a former member stays until the roster is full.
+ * The whole roster is stored by compare-and-set, so a node that has read a stale roster fails
+ * instead of undoing another node's change. When a node's URLs change, its entry also keeps the
+ * previous URLs. The entry of a former member stays until the roster is full.
  *
  * The roster exists because the cluster's membership has neither API addresses nor keys. With the
  * roster, a leader keeps its shard's endpoints current (follow.h), and an operator sees whether

@@ -2,8 +2,8 @@
  * keys and of dialects. That shows which keys those secrets need, and whether this node lacks one.
  * A backup may still need an older key.
  *
- * Conventions are those of api/shard/shards.h. Below feature level 3, only a stale query of this
- * node's own shard works. */
+ * Conventions are those of api/shard/shards.h. Below feature level 3, callers must use only a stale
+ * query of this node's own shard. */
 #ifndef FLORIN_MONITOR_SECRETS_H
 #define FLORIN_MONITOR_SECRETS_H
 
