@@ -1,11 +1,12 @@
 /* POST /v1/imports/players: a batch of players from another wallet.
  *
- * A row becomes up to five commands, in this order:
+ * A row becomes up to six commands, in this order:
  * 1. Create the player.
- * 2. Apply the row's status, limits and rule set. These can only tighten what the player has.
- * 3. Link the player to another account of the same person.
- * 4. Book the opening balance or debt.
- * 5. Record how much of the limits the player has already used.
+ * 2. Apply the row's limits and rule set.
+ * 3. Apply the row's status. This step and the one before can only tighten what the player has.
+ * 4. Link the player to another account of the same person.
+ * 5. Book the opening balance or debt.
+ * 6. Record how much of the limits the player has already used.
  *
  * The restrictions come before the money, so an interrupted import never leaves a self-excluded
  * player with a balance and no exclusion. Each command is safe to repeat. The id of the opening
@@ -15,9 +16,10 @@
  * All rows are parsed before anything is sent, so a malformed row rejects the whole request. The
  * players are then created in one batch. The other commands follow in a second batch, but only for
  * the players who were accepted: an existing player with the same id in another segment is another
- * person. The commands of the second batch are decided separately, so a row whose restrictions are
- * rejected still gets its balance, and its result has the rejection. */
+ * person. The commands of the second batch are decided separately, so a row whose limits are
+ * rejected still gets its status and its balance, and its result has the rejection. */
 #include <stdio.h>
+#include <string.h>
 #include <strings.h>
 
 #include "api/request/fields.h"
@@ -31,7 +33,14 @@
 
 enum { IMPORT_ROWS_MAX = 2048, RULE_SETS_MAX = 64 };
 
-enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_LINK = 4, STEP_CREDIT = 8, STEP_USAGE = 16 };
+enum step {
+    STEP_CREATE = 1,
+    STEP_LIMITS = 2,
+    STEP_STATUS = 4,
+    STEP_LINK = 8,
+    STEP_CREDIT = 16,
+    STEP_USAGE = 32,
+};
 
 struct row {
     struct command update; /* first, as FIELD_LIMITS requires */
@@ -117,15 +126,11 @@ static int read_row(const struct value *value, struct row *row, struct problem *
                            "until: 1970-01-01 would lift the restriction; send its real end, or "
                            "omit the field for a permanent one");
     }
-    bool excludes = c->status == PLAYER_SELF_EXCLUDED;
-    if (excludes && c->until_ms == 0 && value_member(value, "until") != NULL) {
+    if (c->status == PLAYER_SELF_EXCLUDED && c->until_ms == 0 &&
+        value_member(value, "until") != NULL) {
         return problem_set(problem, PROBLEM_MALFORMED,
                            "until: expected a time; omit it for a permanent self-exclusion");
     }
-    c->type = COMMAND_PLAYER_UPDATE;
-    c->sets = SET_TIGHTEN_ONLY | (c->status != PLAYER_ACTIVE ? SET_STATUS : 0U) |
-              (excludes && c->until_ms != 0 ? SET_KEEPS_BLOCK : 0U) |
-              (c->rule_set.len > 0 ? SET_RULE_SET : 0U);
     return 0;
 }
 
@@ -137,6 +142,38 @@ static int append(struct exchange *x, struct bytes *frames, struct command *c)
         c->n_by = 1;
     }
     return commands_append(c, frames, &x->problem);
+}
+
+/* An update with only the row's rule set, which is ignored if the player already has one. */
+static struct command update_of(const struct row *row)
+{
+    return (struct command){
+        COMMAND_PLAYER_UPDATE, .player = row->update.player, .rule_set = row->update.rule_set,
+        .sets = SET_TIGHTEN_ONLY | (row->update.rule_set.len > 0 ? SET_RULE_SET : 0U)};
+}
+
+static int append_limits(struct exchange *x, struct bytes *frames, const struct row *row)
+{
+    struct command c = update_of(row);
+
+    c.n_limits = row->update.n_limits;
+    memcpy(c.limits, row->update.limits, sizeof c.limits);
+    return append(x, frames, &c);
+}
+
+/* The status is a command of its own, so that a rejected limit leaves no excluded player free to
+ * play. It names the rule set too, because the set can make an exclusion outlast its `until`. */
+static int append_status(struct exchange *x, struct bytes *frames, const struct row *row)
+{
+    struct command c = update_of(row);
+
+    c.sets |= SET_STATUS;
+    c.status = row->update.status;
+    c.until_ms = row->update.until_ms;
+    if (c.status == PLAYER_SELF_EXCLUDED && c.until_ms != 0) {
+        c.sets |= SET_KEEPS_BLOCK;
+    }
+    return append(x, frames, &c);
 }
 
 /* The link is a command of its own, so that the restrictions apply even if the link is refused. */
@@ -231,14 +268,14 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
         problem_of_verdict(&x->problem, VERDICT_ALLOWANCE_EXCEEDED);
         return -1;
     }
-    bool restricts = row.update.status != PLAYER_ACTIVE || row.update.n_limits > 0 ||
-                     row.update.rule_set.len > 0;
+    bool bars = row.update.status != PLAYER_ACTIVE;
+    bool limits = row.update.n_limits > 0 || (row.update.rule_set.len > 0 && !bars);
     bool credits = row.balance.digits > 0 || row.debt.digits > 0;
     bool links = row.same_person_as.len > 0 && !slice_equal(row.same_person_as, row.update.player);
     const struct value *usage = value_get(value, "usage");
 
     im->n_links += links;
-    im->steps[im->n_rows] = STEP_CREATE | (restricts ? STEP_RESTRICT : 0) |
+    im->steps[im->n_rows] = STEP_CREATE | (limits ? STEP_LIMITS : 0) | (bars ? STEP_STATUS : 0) |
                             (links ? STEP_LINK : 0) | (credits ? STEP_CREDIT : 0) |
                             (usage != NULL ? STEP_USAGE : 0);
     command_init(&create);
@@ -247,7 +284,8 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
     create.segment = row.segment;
     if ((row.time_zone.len > 0 && set_time_zone(x, im, row.time_zone, &create) != 0) ||
         append(x, &im->players->in, &create) != 0 ||
-        (restricts && append(x, &im->planned, &row.update) != 0) ||
+        (limits && append_limits(x, &im->planned, &row) != 0) ||
+        (bars && append_status(x, &im->planned, &row) != 0) ||
         (links && append_link(x, &im->planned, &row) != 0) ||
         (credits && append_credit(x, &im->planned, &row) != 0)) {
         return -1;
@@ -285,7 +323,7 @@ static int select_changes(struct exchange *x, struct import *im)
         }
         bool accepted = verdict_is_success(o.verdict) || o.verdict == VERDICT_ALREADY_EXISTS;
 
-        for (unsigned step = STEP_RESTRICT; step <= STEP_USAGE; step <<= 1) {
+        for (unsigned step = STEP_LIMITS; step <= STEP_USAGE; step <<= 1) {
             if ((im->steps[i] & step) != 0 && frame_next(&planned, &frame) && accepted) {
                 frame_append(&im->changes->in, frame.base, frame.len);
                 im->changes->n_commands++;

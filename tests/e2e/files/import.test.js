@@ -195,3 +195,34 @@ for (const [level, row] of [
     assert.equal((await old.request('platform', 'GET', '/v1/players/ann')).status, 404);
   });
 }
+
+test('a row whose limit is rejected still gets its status', async () => {
+  const limit = { kind: 'deposit', period: 'day', currency: 'EUR', amount: '5' };
+  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'waits', return_wait_s: 86400 });
+  const players = [
+    { id: 'outlasted', status: 'self_excluded', until: '2020-01-01T00:00:00Z', rule_set: 'waits', limits: [{ ...limit, currency: 'XYZ' }] },
+    { id: 'excluded', status: 'self_excluded', limits: [{ ...limit, currency: 'XYZ' }] },
+    { id: 'barred', status: 'blocked', limits: [{ ...limit, currency: 'JPY', amount: '0.5' }] },
+    { id: 'both', status: 'self_excluded', until: '2099-01-01T00:00:00Z', limits: [limit] },
+  ].map((row) => ({ ...row, currency: 'EUR', balance: '100' }));
+  const { results } = await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+  assert.deepEqual(results.map((r) => r.code !== undefined), [true, true, true, false]);
+  for (const { id, status } of players) assert.equal((await get(id)).status, status, id);
+  assert.equal((await get('both')).limits.length, 1);
+});
+
+test('a full request takes rows that use every field', async () => {
+  const limit = { kind: 'deposit', period: 'day', amount: '5' };
+  const players = Array.from({ length: 2048 }, (_, i) => ({
+    id: `full-${i}`,
+    currency: 'EUR',
+    balance: '1',
+    status: 'blocked',
+    same_person_as: `full-${i - (i % 2)}`,
+    limits: [{ ...limit, currency: 'EUR' }],
+    usage: { at: new Date(Date.now() - 1000).toISOString(), used: [limit] },
+  }));
+  const { results } = await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+  assert.deepEqual(results.filter((r) => r.code !== undefined), []);
+  assert.equal((await get('full-2047')).status, 'blocked');
+});

@@ -114,7 +114,8 @@ test('an import keeps higher limits and unended exclusions, and stops at an unkn
   const { status: still, returns_at: returns } = await update('cat', { status: 'active' });
   await home.ctlOk('import', 'players', home.path('players.csv'));
   assert.deepEqual([still, (await read('cat')).returns_at], ['self_excluded', returns]);
-  const { events: [, request] } = await home.ok('platform', 'GET', '/v1/players/cat/timeline');
+  // The repeated import has two events, one for the status and one for the limits.
+  const { events: [, , request] } = await home.ok('platform', 'GET', '/v1/players/cat/timeline');
   assert.equal(request.returns_at, returns);
   assert.equal(Date.parse(returns) - Date.parse(request.at), 604800_000);
   const { restriction } = await update('cat', { status: 'closed' });
