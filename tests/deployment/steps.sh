@@ -227,7 +227,7 @@ step_reboot() {
 }
 
 step_replace() {
-    local lost slot new
+    local lost slot new listed=$home/$site/secrets/node-hosts
     # shellcheck disable=SC2046 # words
     draw $(node_hosts) && lost=$drawn slot=${drawn:3:3}
     draw disk system host
@@ -244,7 +244,15 @@ step_replace() {
     esac
     # shellcheck disable=SC2046 # words
     install_refuses "$([ -n "${new:-}" ] && echo 'Add its host' || echo 'has an empty disk')" $(all_hosts)
+    # An address that the host's name once had stays listed only if the name stays in use.
+    sed -i "s/^$lost\$/& 10.9.9.9/" "$listed"
     play replace -e "florin_lost=$lost" ${new:+-e "florin_new=$new"}
+    if [ -n "${new:-}" ]; then
+        ! grep -w "^$lost" "$listed" || fail "node-hosts still lists the lost host"
+    else
+        grep -qx "$lost 10.9.9.9" "$listed" || fail "node-hosts lacks the earlier address of $lost"
+    fi
+    sed -i 's/ 10.9.9.9$//' "$listed"
 }
 
 step_switchover() {

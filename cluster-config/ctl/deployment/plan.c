@@ -100,6 +100,20 @@ static const json_t *member_at(const struct shard *s, const char *host)
     return NULL;
 }
 
+static const json_t *member_with_id(const struct shard *s, json_int_t id)
+{
+    const json_t *member;
+    size_t i;
+
+    json_array_foreach(json_object_get(s->leader, "members"), i, member)
+    {
+        if (number(member, "id") == id) {
+            return member;
+        }
+    }
+    return NULL;
+}
+
 static const json_t *host_of(const struct shard *s, const json_t *member)
 {
     const json_t *host;
@@ -350,11 +364,18 @@ static void plan_replacement(struct planner *p, struct shard *s, const json_t *h
     bool resumes = number(note, "replaces") != 0;
     bool is_added = resumes && number(own, "id") == number(facts_of(host), "node_id");
     json_int_t old = resumes ? number(note, "replaces") : number(lost, "id");
-    bool is_removed = number(lost, "id") != old;
+    const json_t *old_member = member_with_id(s, old);
+    bool is_removed = old_member == NULL;
+    bool is_lost_host = is_removed ? lost == NULL || lost == own : lost == old_member;
     bool votes = is_removed ? flag(note, "votes") : ctl_text_is(lost, "role", "voter");
 
     if (old == 0) {
         say(p->refusals, "The shard %s has no member on %s.", s->id, lost_host);
+    } else if (!is_lost_host) {
+        say(p->refusals,
+            "The node on %s has begun to replace node %lld, whose host was not %s. Repeat the "
+            "playbook with the same florin_lost as before.",
+            name, old, lost_host);
     } else if (!is_removed && flag(lost, "connected")) {
         say(p->refusals, "Node %lld on %s still runs. Stop it first.", old, lost_host);
     } else if (!is_added && own != NULL && own != lost) {

@@ -476,6 +476,34 @@ static void an_archiver_runs_on_one_host_unless_it_was_disabled(void **state)
            "a second archiver");
 }
 
+/* Node 3 on the host n is the unfinished replacement of node 2. */
+static char *repeat_replace(const char *lost, const char *further_members)
+{
+    char shards[512], action[64];
+
+    snprintf(shards, sizeof shards,
+             HOME("{'state':'leader','node':1,'members':[{'id':1,'address':'h:7001',"
+                  "'connected':true}%s]}"),
+             further_members);
+    /* The two further facts follow the action's name. */
+    snprintf(action, sizeof action, "replace','new':'n','lost':'%s", lost);
+    return plan_for(action, "'home'", shards,
+                    HOST(NODE) ",{'name':'n','shard':'home','facts':{'cluster_id':'c','secret':'s',"
+                               "'box':'b','node_id':3,'data':true,'newcomer':{'replaces':2}}}");
+}
+
+static void a_repeated_replace_must_name_the_same_lost_host(void **state)
+{
+    const char *old_node = ",{'id':2,'address':'old:7001'}";
+
+    (void)state;
+    expect_in(repeat_replace("old", old_node), "cluster replace 2 3 n:7001");
+    expect_in(repeat_replace("old", ""), "cluster add 3 n:7001");
+    expect_in(repeat_replace("h", old_node), "same florin_lost");
+    expect_in(repeat_replace("h", ""), "same florin_lost");
+    expect_in(repeat_replace("typo", old_node), "same florin_lost");
+}
+
 static void renewing_needs_no_leader(void **state)
 {
     (void)state;
@@ -498,6 +526,7 @@ int main(void)
         cmocka_unit_test(adoption_takes_nothing_from_clients),
         cmocka_unit_test(an_upgrade_skips_only_a_standby_that_is_down),
         cmocka_unit_test(an_archiver_runs_on_one_host_unless_it_was_disabled),
+        cmocka_unit_test(a_repeated_replace_must_name_the_same_lost_host),
         cmocka_unit_test(renewing_needs_no_leader),
     };
 

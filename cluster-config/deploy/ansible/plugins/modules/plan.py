@@ -194,26 +194,16 @@ def prepare_drill(module: AnsibleModule, directory: Path, facts: Any) -> dict[st
     return {"secrets": secrets, "request": request, "asked": asked, "clusters": clusters}
 
 
-def begins_move(request: dict[str, Any]) -> bool:
-    """Whether this is the first run of a `replace` onto another host.
-
-    Only in a first run does the planner check that the lost host has the member, and that the
-    member is disconnected. A name that stays keeps its old addresses until the next `install`.
-    """
-    if request["action"] != "replace" or request["new"] == request["lost"]:
-        return False
-    return not any(host.get("facts", {}).get("newcomer") for host in request["hosts"])
-
-
 def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, Any]) -> str:
     """The content of node-hosts. Only `install` has seen every member, and may drop any host.
 
-    `replace` drops its lost host. A later restore would otherwise need a fence for that host.
+    A `replace` onto another host drops the lost host, for which a later restore would otherwise
+    need a fence. A name that stays in use keeps its old addresses until the next `install`.
     """
     action = request["action"]
     names = plan["restore"]["remembered"] if action == "restore" else list(plan["nodes"])
     earlier = {} if action == "install" else old_hosts.read_list(directory)
-    if begins_move(request):
+    if action == "replace" and request["new"] != request["lost"]:
         earlier.pop(request["lost"], None)
     return old_hosts.render_list(names, earlier)
 
