@@ -1,7 +1,7 @@
 /* Ordinary calls avoid an endpoint that seems hung, so only a probe can show that the endpoint
- * works again. The thread looks ten times a second, and runs at most one probe for each endpoint.
- * Each probe has a thread of its own, so that a hung endpoint delays no other probe. A probe waits
- * 5 s, a request's default timeout, because a shard that answers within that time is not hung.
+ * works again. At most one probe runs for each endpoint. Each probe has a thread of its own, so
+ * that a hung endpoint delays no other probe. A probe waits up to 5 s, a request's default timeout,
+ * because a shard that answers within that time is not hung.
  *
  * A waiting call normally needs evidence that the shard works elsewhere before it leaves its
  * endpoint. A call without that evidence asks for probes of all the shard's endpoints, including

@@ -3,8 +3,8 @@
  *
  * A probe is a linearizable read, so it fails on a frozen node and on hung disks alike. A hung
  * endpoint gets a new probe soon after the last one has ended. So a probe is nearly always waiting
- * there, and the endpoint's recovery is noticed at once. While every endpoint answers, nothing is
- * sent. */
+ * there, and the endpoint's recovery is soon noticed. While every endpoint answers promptly,
+ * nothing is sent. */
 #ifndef FLORIN_MONITOR_WATCH_H
 #define FLORIN_MONITOR_WATCH_H
 

@@ -8,8 +8,8 @@
 
 #include "api/request/submit.h"
 
-/* Selects the shard of `other`, unless that is empty. 0, or -1 with the problem set if there is no
- * such player, or if the request has selected another shard. */
+/* Selects the shard of `other`, unless that is empty or the cluster is unsharded. 0, or -1 with the
+ * problem set if there is no such player, or if the request has selected another shard. */
 int person_follow(struct exchange *x, struct slice other);
 
 /* Corrects x->problem after a link has been rejected. A shard reports an account on another shard
@@ -20,8 +20,8 @@ int person_explain(struct exchange *x, struct slice other);
 int person_refuse_link(struct problem *problem);
 
 /* For an import of players, whose rows must be valid. Checks that each same_person_as names an
- * existing player or another row. In a sharded cluster, it then places each row's player on the
- * shard of that account. 0, or -1 with the problem set. */
+ * existing player or another row. In a sharded cluster, it then places the rows' players in the
+ * directory. 0, or -1 with the problem set. */
 int person_place_rows(struct exchange *x, const struct value *list);
 
 #endif

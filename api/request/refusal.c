@@ -1,12 +1,12 @@
-/* Besides logging, this file says which errors are worth a retry, and each dialect translates that
- * into its protocol. A provider that gives up on a win of 25 leaves the player unpaid, so the error
- * of a win or rollback is not final if the operator can remove its cause. No request's error is
- * final if the outcome is unknown.
+/* Besides logging, this file says which errors are worth a retry, for the dialects and for plays
+ * under /v1. An unknown outcome is always worth a retry. A provider that gives up on a win of
+ * 25 leaves the player unpaid, so a win or rollback is also worth a retry after some errors that
+ * the operator can remedy, such as a missing currency.
  *
- * The log keeps less than the request had. Nothing of an unauthenticated body is kept, and at most
- * eight elements of a list. An error's detail loses its subject and the value that it quotes after
- * "got", because either may be a token in the wrong field. The rest of the detail is kept as it is,
- * so no other part of a detail may quote a secret. Logging never changes the response. */
+ * The log keeps less than the request had. Nothing of an unauthenticated body is kept, and at
+ * most eight elements of a list. An error's detail loses its subject and the value that it quotes
+ * after "got", because either may be a token in the wrong field. The rest of the detail is not
+ * filtered, so no other part of a detail may quote a secret. Logging never changes the response. */
 #include "api/request/refusal.h"
 
 #include <inttypes.h>

@@ -2,9 +2,8 @@
  * so that staff can see the failures that left no ledger entry. That log is bounded and only in
  * this node's memory, so it is not a complete record.
  *
- * A request can carry secrets and session tokens. So only the fields that a protocol names as safe
- * are kept, and never a whole body, a header or the query. Call these functions on the request's
- * worker thread, once the response is in x->out. */
+ * A request can carry secrets and session tokens. So the log never keeps a whole body, but only
+ * the fields that a protocol names as safe. Call these functions on the request's worker thread. */
 #ifndef FLORIN_REQUEST_REFUSAL_H
 #define FLORIN_REQUEST_REFUSAL_H
 
@@ -31,16 +30,18 @@ struct refused_request {
     const struct safe_fields *safe;
 };
 
-/* True if the refusal belongs in the log: it has no ledger entry, and is not a dry run's answer. */
+/* True if the refusal belongs in the log: it names no ledger entry, and is not a dry run's
+ * answer. */
 bool refusal_is_unrecorded(const struct problem *problem);
 
 /* True if a bet that is rejected with this problem always gets a ledger entry. This is for plays,
  * whose outcome does not say whether an entry was made. */
 bool refusal_records_bet(const struct problem *problem);
 
-/* True if the request may succeed later as it is, or may have succeeded already. */
+/* True for a 5xx, a 429 or `upgrade_required`. The request may then succeed later as it is, or may
+ * have succeeded already. */
 bool refusal_is_temporary(const struct problem *problem);
-/* Whether a change of settings or funds can make the same win or rollback of a play succeed.
+/* If true, a change of settings or funds may let the same win or rollback of a play succeed.
  * `names_original` says that the request refers to an earlier transaction. */
 bool refusal_has_remedy(const struct problem *problem, bool names_original);
 
@@ -48,8 +49,8 @@ bool refusal_has_remedy(const struct problem *problem, bool names_original);
  * rollback or payment, and `read` that it only reads. */
 enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bool read);
 
-/* Logs the request with x->problem. If there is no problem, the request is logged as a gateway's
- * event that was acknowledged and ignored. */
+/* Logs the request with x->problem, once the response is in x->out. If there is no problem, the
+ * request is logged as a gateway's event that was acknowledged and ignored. */
 void refusal_note(const struct exchange *x, const struct refused_request *request);
 
 /* Appends the transaction ids in a body, which may be NULL, as fields for refusal_field_take. */
@@ -63,12 +64,12 @@ void refusal_native_ids(const struct exchange *x, struct bytes *out);
  * and are then not owed. */
 unsigned refusal_count_owed(const struct value *body);
 
-/* Logs a failed request of a provider or gateway under /v1, unless it has a ledger entry or is a
- * dry run's answer. This function and the next two also count the failed wins and rollbacks in
- * x->unpaid. */
+/* Logs a failed request of a provider or gateway under /v1, unless it is known to have a ledger
+ * entry or is a dry run's answer. This function and the next two also count the failed wins and
+ * rollbacks in x->unpaid. */
 void refusal_note_native(struct exchange *x);
 /* Both log one item of a batch: the first an item that could not be read, and the second an item
- * that the ledger has rejected. */
+ * that was rejected, if refusal_is_unrecorded holds for it. */
 void refusal_note_item(struct exchange *x, const struct value *item, const struct problem *problem);
 void refusal_note_command(struct exchange *x, const struct command *c,
                           const struct problem *problem);

@@ -3,8 +3,8 @@
  * still send it to any node.
  *
  * The client's credential does not travel. The other node trusts the caller, role and rights that
- * this node has authenticated, because the call is encrypted with the secret box key. Of the
- * client's headers, only Accept, Content-Type and Last-Event-ID arrive.
+ * this node has authenticated, because the call is encrypted with the secret box key. The handler
+ * there sees only the headers Accept, Content-Type and Last-Event-ID.
  *
  * Once the other node has accepted the request, it may outlast the deadline. If the call breaks
  * after the response has begun, the client gets a response that is cut short, because its status

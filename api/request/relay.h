@@ -1,4 +1,4 @@
-/* Has a node of another shard run a whole request, for routes that need that node's files or
+/* Has a node of another shard run a whole request, as for a route that needs that node's files or
  * membership. The request travels with its authenticated caller and the client's address.
  *
  * The first data frame of the response is a u16 status and the HTTP response as the client is to

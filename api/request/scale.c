@@ -4,9 +4,9 @@
  *
  * The ledger rejects more decimal places than the scale, even zeros, so a limit of 10.500 is
  * trimmed before it is submitted. Neither function changes an amount's value, or a verdict that the
- * ledger has given. A scale never changes, so it is read from this node's own state, and from the
- * leader only for a currency that this node does not know yet. If the scale cannot be read,
- * scale_trim_limits removes every trailing zero.
+ * ledger has given. A scale never changes, so it is read from this node's own state first, and from
+ * the leader only if that fails. If the scale cannot be read, scale_trim_limits removes every
+ * trailing zero.
  *
  * Only this node's own shard is read. If a command's currency follows from an original that another
  * shard has, the rejection stays without the detail. */

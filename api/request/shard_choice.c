@@ -1,17 +1,16 @@
 /* This node's shard map may lag. So a shard's name or number that the map lacks makes the node
  * fetch the home shard's map before it gives up. A node without any map takes itself for the home
  * shard. That can be wrong only while its ledger is empty, because only an empty cluster can join
- * as another shard. A node with an empty ledger therefore first asks its leader for a map, except
- * for a stale read, a request that omits its route's parameter `shard`, or a route that defaults to
- * this node. The time of each look-up is deducted from the request's timeout.
+ * as another shard. A node with an empty ledger therefore asks its leader for a map before most
+ * requests (must_check_map).
  *
  * One shard's answer must not pass for that of all shards. So a route that states no scope fails in
  * a sharded cluster. With several shards, a route that is about one shard is refused unless the
  * request names that shard or a player of it, or the route defaults to this node.
  *
  * A stale read of the catalogue is answered from this node's own copy, so it works while the home
- * shard is down, but may lag. A catalogue change that some shards have not received still succeeds,
- * and the response names those shards. */
+ * shard is down, but may lag. A catalogue change that some shards have not received still
+ * succeeds. */
 #include "api/request/shard_choice.h"
 
 #include "api/codec/time.h"

@@ -1,7 +1,7 @@
-/* The ledger's outcome has only the verdict, so the value is inferred from the verdict and the
- * request. The verdict and the status never change. The rejection of a play does not say which step
- * caused it, so a play of several steps names no transaction. Some rejections of keys and bonuses
- * also get a more exact detail or advice.
+/* The ledger's outcome does not name the value at fault, so that value is inferred from the verdict
+ * and the request. The verdict and the status never change. The rejection of a play does not say
+ * which step caused it, so a play of several steps names no transaction. Some rejections of keys
+ * and bonuses also get a more exact detail or advice.
  *
  * Only a valid id is quoted, which bounds the subject and keeps it printable. That id may be a
  * session, or a token that was sent in the wrong field, so the refusal log leaves the subject

@@ -1,13 +1,12 @@
-/* Handlers submit single commands through this file, so that they cannot forget what a command must
- * carry: its origin, by which the ledger tells a node's resend from a client's retry; its sender,
- * if the audit log records it; and a staff member's key, by which the ledger finds the allowance.
- * Batches, imports and other tickets of many commands are built elsewhere, and get none of this
- * from here.
+/* This file adds what a single command must carry, so that a handler need not remember it: its
+ * origin, by which the ledger tells a node's resend from a client's retry; its sender, if the audit
+ * log records it; and a staff member's key, by which the ledger finds the allowance. Batches,
+ * imports and other tickets of many commands are built elsewhere, and get none of this from here.
  *
  * A failure does not always mean that nothing happened: after a 504, the command may still be
- * applied. An operator's requests skip admission control, so that an operator can act on an
- * overloaded node. So do the reads of a request that has already changed something, so that the
- * client gets its result. Both are still refused if the submission queue is full, or if too many
+ * applied. An operator's commands and reads skip admission control here, so that an operator can
+ * act on an overloaded node. So do the reads that follow a change by commands_run, so that the
+ * client gets its result. Both can still be refused if the submission queue is full, or if too many
  * calls already wait for their shard.
  *
  * In commands_run, a command of staff that would not record its sender gets an audit event first,

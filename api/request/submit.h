@@ -19,9 +19,9 @@ int commands_run(struct exchange *x, struct command *c, struct ticket **held,
 /* The same, for a caller that does not read the outcome. Nothing is held. */
 int commands_apply(struct exchange *x, struct command *c);
 
-/* The steps of commands_run before and after routing_submit. commands_ask completes the command,
- * chooses its shard and encodes it into a new ticket. The caller releases that ticket, and so can
- * still read the outcome after commands_outcome has reported a rejection. */
+/* Two steps of commands_run, for use before and after routing_submit. commands_ask completes the
+ * command, chooses its shard and encodes it into a new ticket. The caller releases that ticket, and
+ * so can still read the outcome after commands_outcome has reported a rejection. */
 int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket);
 int commands_outcome(const struct ticket *t, struct outcome *outcome, struct problem *problem);
 

@@ -1,8 +1,8 @@
 /* A mount is a path prefix with its own routes, and may have its own authentication and error
  * format. That lets a provider's protocol share a listener with /v1. The first mount whose prefix
  * matches serves the request, and /v1 takes all other paths, except that a browser's GET of / goes
- * to the console. The numbers of the routes are fixed at build time, so the metrics have one series
- * for each route, however many paths clients invent.
+ * to the console. The numbers of the routes are fixed at build time, so clients cannot add series
+ * to the metrics by inventing paths.
  *
  * This file also serves GET /metrics, which needs no key. A scrape waits at most 3 s for the main
  * loop, and then goes without the cluster's status, so that a node whose loop hangs can still be

@@ -12,9 +12,9 @@
  * when it was cut off. RPC_DECLINED and RPC_NO_LEADER carry a reason in words, in which "it" means
  * this node or its cluster.
  *
- * A call that passes is fully trusted: no API key or role is checked for a ticket, because the
- * calling node has done that. A recorded call can be replayed for as long as its time is within 60
- * s of this node's clock, and a command then acts as a retry.
+ * This file checks no API key or role for a ticket, because it trusts the calling node to have
+ * done that. A recorded ticket can be replayed for as long as its time is within 60 s of this
+ * node's clock, and a command then acts as a retry.
  *
  * A ticket for players may still be declined because this shard is closed, replaced or awaits a
  * repair. A command that this release cannot decode is refused before it reaches the log, where it

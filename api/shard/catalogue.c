@@ -1,12 +1,12 @@
-/* Every shard checks keys, currencies and policies against its own copy of the catalogue, so
- * that bets do not depend on the home shard. A copy can therefore be behind: a key that was
- * disabled at the home shard works on another shard until the change arrives there.
- * catalogue_push returns such shards, so that the response can name them.
+/* Every shard checks keys, currencies and policies against its own copy of the catalogue, so that
+ * bets do not depend on the home shard. A copy can therefore be behind: a key that was disabled at
+ * the home shard works on another shard until the change arrives there. catalogue_push returns such
+ * shards, so that a response can name them.
  *
  * A push or poll stops before two kinds of shard map, and the shard then gets no later entry:
- * - A map that would admit a restored shard. That shard may have lost transactions, so it must
- *   not serve players until a repair has compared it with the other shards.
- * - A map that replaces the shard's cluster with another. If a node finds such a map for its own
+ * - A map that would admit a restored shard. That shard may have lost transactions, so it must not
+ *   serve players until a repair has compared it with the other shards.
+ * - A map that replaces the shard's cluster with another. If a poll finds such a map for its own
  *   cluster, it raises the fence (fence.h), so that the two clusters do not both take bets. */
 #include "api/shard/catalogue.h"
 

@@ -2,12 +2,13 @@
  * currencies, providers, gateways, keys, policies and the shard map. The home shard appends each
  * changed row to a log, and the other shards apply that log through their own Raft logs.
  *
- * The node that takes a change pushes it to every shard before it responds. In addition, each
- * shard's leader polls the home shard, which covers the pushes that failed.
+ * The node that takes a change tries to push it to every shard before it responds. In addition,
+ * each shard's leader polls the home shard, which covers the pushes that failed.
  *
  * Pushes and polls give the same guarantees:
- * - They extend a shard's log only if the home shard's log continues it. A shard that has entries
- *   which the home shard lacks has diverged, and gets nothing until a repair.
+ * - They do not extend the log of a shard that has diverged, which needs a repair. A shard counts
+ *   as diverged if the home shard lacks its last entry at that version, or if its map has a later
+ *   epoch than the home shard's. Earlier entries are not compared.
  * - They never give a restored shard a map that would admit it again. Only a repair may do that.
  *
  * Conventions are those of shards.h. */
@@ -31,12 +32,12 @@ int catalogue_write(const struct shard_call *call, unsigned shard, struct slice 
 int catalogue_copy(const struct shard_call *call, unsigned shard, const struct shard_status *status,
                    bool admits);
 
-/* Returns 1 if the shard has entries that the home shard lacks. Unless the shard is SHARD_LOCAL,
- * call->topology must come from the home shard. */
+/* Returns 1 if the shard has diverged. Unless the shard is SHARD_LOCAL, call->topology must come
+ * from the home shard. */
 int catalogue_diverged(const struct shard_call *call, unsigned shard,
                        const struct shard_status *status);
 
-/* Brings every shard up to date. Returns the set that may still be behind; sets no problem. */
+/* Tries to update every shard. Returns the set that may still be behind; sets no problem. */
 uint64_t catalogue_push(const struct shard_call *call);
 
 /* Brings this node's shard up to date. */
