@@ -6,9 +6,9 @@
  * evicts a connection that is waiting for the web server's response, nor one whose handshake is
  * waiting for the relay itself.
  *
- * A reload changes only new connections; open connections keep the old certificate. Every failed
- * handshake is counted in the metrics, but the log gets at most one line in 10 s, which names only
- * the latest client. At shutdown, output that a client has not read within 2 s is dropped. */
+ * A reload changes only new connections; open connections keep the old certificate. Failed
+ * handshakes are counted in the metrics, but the log gets at most one line in 10 s, which names
+ * only the latest client. At shutdown, output that a client has not read within 2 s is dropped. */
 #define _GNU_SOURCE 1 /* accept4, pthread_setname_np */
 #include "api/tls/https.h"
 

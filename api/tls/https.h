@@ -4,11 +4,11 @@
  *
  * Guarantees:
  * - Clients use TLS 1.2 or later, and the certificate can be reloaded under load.
- * - Bytes and half-closes pass unchanged. At most one TLS record is buffered in each direction.
+ * - Bytes pass unchanged. At most one TLS record is buffered in each direction.
  * - A connection takes no worker before the first byte of its first request. From then on,
  *   api/seats.h deals with incomplete requests.
  * - At the connection limit, a new connection evicts one whose client is slow: in its handshake,
- *   silent, or not reading. If there is none, the new connection waits.
+ *   before its first byte, or in reading. If there is none, the new connection waits.
  * - Handshakes run in slices of a few milliseconds, and open connections are served between the
  *   slices. So a flood of handshakes does not stall the open connections. */
 #ifndef FLORIN_HTTPS_H
@@ -23,7 +23,7 @@ struct https;
 
 struct https_files {
     const char *certificate; /* PEM, followed by any intermediate certificates */
-    const char *key;         /* its key, PEM, mode 600, no passphrase */
+    const char *key;         /* its key, PEM, private (private_file.h), no passphrase */
 };
 
 /* 0 if the files hold a certificate and its key, even an expired one; otherwise -1 with the error.

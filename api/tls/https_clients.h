@@ -6,9 +6,9 @@
  * the entry before it sends the first byte. It then keeps its socket open until the web server has
  * taken the entry or has closed the connection, so the port cannot be reused in between.
  *
- * Guarantee: on the port that is reserved for the relay, a connection is accepted only if it comes
- * from a socket that the relay holds, and only for the client for which the relay opened that
- * socket. So no other local process can pass for a client.
+ * Guarantee: on the port that is reserved for the relay, a connection gets a client's address only
+ * if the relay holds a socket with that connection's address and port, and each entry is given out
+ * only once. This keeps other local processes from posing as clients.
  *
  * Any thread. */
 #ifndef FLORIN_HTTPS_CLIENTS_H

@@ -1,8 +1,8 @@
 /* A record is changed only if it names a person or principal other than the reader (record_person).
  * Its reason, actor, key and approver are then replaced, and a provider also gets no metadata. A
- * gateway still gets the metadata, so staff must write nothing confidential there. Amounts, ids and
- * times are never hidden. The record's `principal` is not replaced either, so a route must not show
- * it to a counterpart.
+ * gateway still gets the metadata, so staff must write nothing confidential there. Amounts,
+ * transaction ids and times are never hidden. The record's `principal` is not replaced either, so a
+ * route must not show it to a counterpart.
  *
  * Only the response changes. The ledger keeps the true texts, and readers with any other role get
  * them. This file does not decide which records a counterpart may read; each route does that. */

@@ -9,8 +9,8 @@
  * shard after another.
  *
  * Some lists need an index that data from feature level 1 lacks. Adding that data to the index is
- * called the backfill. A listing drives the backfill for up to half of the request's time, and then
- * fails with 503.
+ * called the backfill. A listing that needs the index fails with 503 if the backfill does not end
+ * in time, unless the listing is `optional`.
  *
  * A handler calls listing_init, sets the query's filters, and runs the listing with a visitor.
  * Worker threads. Functions that return int return 0, or -1 with the problem set. */

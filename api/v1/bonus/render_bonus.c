@@ -1,10 +1,10 @@
 /* Balances, transactions, ledger entries and approvals all show bonuses, and share these functions
- * so that a member means the same everywhere. Amounts are exact decimal strings. A balance without
- * an active bonus gets no bonus member, so a casino without bonuses sees none.
+ * so that their members agree. Amounts are exact decimal strings. A balance without an active bonus
+ * gets no bonus member, so a casino without bonuses sees none.
  *
- * `playable` is what the player can stake on a bet that qualifies for the bonus, and is not what
- * the player can withdraw. It leaves out the bonus funds while the player has a debt. A term that
- * is not set, such as max_bet, is left out instead of being written as zero. */
+ * `playable` is the available cash, plus the bonus funds if the player has no debt. It is not what
+ * the player can withdraw, and not every bet may use all of it. An optional term that is not set,
+ * such as max_bet, is left out instead of being written as zero. */
 #include "api/v1/bonus/render_bonus.h"
 
 #include "statemachine/types/bonus/weights.h"

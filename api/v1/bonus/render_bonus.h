@@ -8,7 +8,7 @@
 void render_bonus_balance(struct writer *w, struct bonus_balance bonus, int64_t available_minor,
                           int64_t debt_minor, uint8_t scale);
 
-/* The members about its bonus that every view of a transaction has. `r` must have a bonus. */
+/* The basic members about a transaction's bonus. `r` must have a bonus. */
 void render_bonus_part(struct writer *w, const struct record *r);
 /* The remaining bonus members that the record's hash covers, for a full ledger entry. */
 void render_bonus_details(struct writer *w, const struct record *r);

@@ -6,9 +6,9 @@
  * limit holds until the cooling-off period has passed. The event names the principal, but never the
  * request's reason, key, address or metadata.
  *
- * There is no event for a refused change of a player, for a block or self-exclusion that reaches
- * its end, or for an approval that expires or is superseded without a decision. Nor is there one
- * for an update of only a player's currencies, time zone, metadata or reminder. */
+ * There is no event when a change of a player is refused, when a block or self-exclusion reaches
+ * its end, or when an approval expires or is superseded without a decision. Nor is there one for an
+ * update of only a player's currencies, time zone, metadata or reminder. */
 #include "api/v1/events/event.h"
 
 #include <sodium.h>

@@ -1,19 +1,19 @@
 /* Reads one shard's events, as a page or as server-sent events.
  *
  * Both read the feed in bounded steps, and advance a cursor past each event that they write. A
- * client that resumes at its last cursor therefore gets no event twice, and misses none but the
- * expiries described below. The cursor has a check value of the history, so a cursor whose events a
- * restore has lost gets history_changed. docs/integrating/events.md describes the events.
+ * client that resumes at its last cursor therefore continues where it stopped. The cursor has a
+ * check value of the history, so a cursor whose events a restore has lost gets history_changed.
+ * docs/integrating/events.md describes the events.
  *
  * A page does a bounded amount of work, so it can be empty and still have `more`. A stream ends if
  * its key changes or expires, or if the node falls behind or loses its cluster. The client then
  * resumes at its last cursor. A drill copy serves no events.
  *
  * Reading can submit a log entry, because a withdrawal expires only when an entry moves ledger time
- * past its expiry. That event waits while the cluster refuses writes, while a restored cluster is
- * not open yet, and until the data of feature level 1 has been indexed. It may then arrive after
- * later events. A merge of duplicate players can add an expiry in the past, which a client misses
- * if its cursor is already beyond that time (statemachine/types/event_feed.h). */
+ * past its expiry. That event can be delayed, as while the cluster refuses writes or a restored
+ * cluster is not open yet, and can arrive after later events. A merge of duplicate players can add
+ * an expiry in the past, which a client misses if its cursor is already beyond that time
+ * (statemachine/types/event_feed.h). */
 #include "api/v1/events/handlers.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * settings are read linearizably and not from the cache, so no new request calls a provider that
  * has just been disabled or given another URL. With shards, the settings may come from a shard's
  * copy of the catalogue, and a change then holds only once it has reached that shard
- * (api/shard/catalogue.h). A drill copy has the real credentials, and calls nobody, so that a
+ * (api/shard/catalogue.h). A drill copy has the real credentials, and calls no provider, so that a
  * rehearsal cannot launch real games or issue real free rounds.
  *
  * A provider that cannot be called gives launch_unavailable with the reason, and an unknown one

@@ -40,7 +40,7 @@ struct issuing {
 
     struct offers offers;
     const struct offer *offer;    /* for these rounds, or NULL */
-    uint64_t end_ms;              /* when the provider ends them; set with `offer` */
+    uint64_t end_ms;              /* for struct rounds_order; set with `offer` */
     char provider_id[ID_MAX + 1]; /* from the last reply that had one */
     struct fault fault;           /* why the last call proved nothing */
 };
@@ -50,15 +50,15 @@ void issuing_release(struct issuing *job);
 /* Reads job->rounds from the ledger. If `player` is empty, the id alone finds the shard. */
 int issuing_read(struct issuing *job, struct slice id, struct slice player);
 
-/* Finds the provider, and takes a slot for calls to it; a second call does nothing. This function
- * and the next three need the provider, game and currency of job->rounds. */
+/* Finds the provider, and takes a slot for calls to it, unless the job has one. This function and
+ * the next three need at least the provider, game and currency of job->rounds. */
 int issuing_connect(struct issuing *job);
 /* Makes one call to the provider. The caller releases *response. job->fault is always set, for the
  * caller to report if the response proves nothing. */
 void issuing_call(struct issuing *job, provider_request_fn *build, struct slice cursor,
                   struct provider_response *response);
 int issuing_fetch_offers(struct issuing *job);
-/* Sets job->offer to an offer with the rounds' stake and number, and sets job->end_ms. */
+/* Sets job->offer to an offer that allows the rounds' stake and number, and sets job->end_ms. */
 int issuing_choose_offer(struct issuing *job);
 
 /* Issues the rounds, unless that has been done. After 0, job->rounds are issued or cancelled. */

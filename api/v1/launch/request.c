@@ -1,11 +1,12 @@
-/* Validates a request to launch a game. launch_request_read checks what holds for every provider,
- * and gives the language and country their standard form. launch_request_check then refuses what
- * the provider's dialect cannot do, such as a demo, with an error that names the dialect.
+/* Validates a request to launch a game. launch_request_read checks what holds for every provider.
+ * launch_request_check then refuses what the provider's dialect cannot do, such as a demo, with an
+ * error that names the dialect.
  *
- * Both checks run before a session is opened or the provider is called, so a bad request leaves
- * nothing behind. The texts are passed on to the provider, so each must be printable and of bounded
- * length, and an empty one counts as absent. The provider's page sends the player to return_url and
- * deposit_url, so those must be http or https. The language defaults to "en". */
+ * Both checks run before a session is opened or the provider is called, so a request that they
+ * refuse leaves nothing behind. The optional texts, such as names and links, may be passed on to
+ * the provider, so each must be printable and of bounded length, and an empty one counts as absent.
+ * The provider's page sends the player to return_url and deposit_url, so those must be http or
+ * https. The language defaults to "en". */
 #include "api/v1/launch/request.h"
 
 #include <ctype.h>

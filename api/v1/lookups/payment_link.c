@@ -1,7 +1,7 @@
-/* An unallocated payment is money that a gateway has collected, but that could not be credited
- * to a player. It leaves several entries: the rejected deposit, the house's entries, and the
- * deposit that assigns it to a player. Each of these gets the payment's id, so that staff can
- * get from any of them to the payment.
+/* An unallocated payment is money that a gateway has collected, but that could not be credited to a
+ * player. It can leave several entries: the rejected deposit, the house's entries, and the deposit
+ * that assigns it to a player. Each of these gets the payment's id, so that staff can get from any
+ * of them to the payment.
  *
  * A deposit's record does not store that link, so it costs one more read for each deposit. */
 #include "api/v1/lookups/payment_link.h"
