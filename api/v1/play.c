@@ -1,6 +1,6 @@
 /* A provider that sends from queues may deliver a win before its bet. /v1/wins can record that
- * rejection for good, but a play records no rejection of a win or rollback, so the same play
- * succeeds once the bet has arrived. Each step is idempotent by its own id.
+ * rejection for good, but a play does not, so the same play can succeed once the bet has arrived.
+ * Each step is idempotent by its own id.
  *
  * An error's `retry` says whether the provider must send the play again, so a sidecar needs no
  * table of Florin's errors. Every play gets `retry` after a temporary failure, a 401 or a 403,
@@ -8,8 +8,8 @@
  * `retry` after a rejection that may end, because that money is owed. A play with a bet does not,
  * because its wins are not owed unless the whole play is accepted.
  *
- * `retry` does not promise success: a win whose bet was rejected or rolled back gets it every time,
- * so the sender must limit its retries.
+ * `retry` does not promise success: a win whose bet was rejected or rolled back can get it every
+ * time, so the sender must limit its retries.
  *
  * A play has at most 64 steps, each with a different id. A provider with a dialect may not use this
  * route, because its dialect decides what a rollback may undo. */

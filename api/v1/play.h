@@ -1,9 +1,8 @@
 /* POST /v1/plays: a list of bets, wins and rollbacks for one player, applied all or none.
  *
  * The built-in dialects turn a provider's calls into plays. This route gives the same command to a
- * sidecar, which translates a provider's protocol outside Florin. It reads the body with the
- * dialects' own functions, so both follow the same rules. docs/integrating/sidecar.md has those
- * rules. Worker threads. */
+ * sidecar, which translates a provider's protocol outside Florin. docs/integrating/sidecar.md has
+ * the rules of a play. Worker threads. */
 #ifndef FLORIN_V1_PLAY_H
 #define FLORIN_V1_PLAY_H
 

@@ -1,13 +1,12 @@
 /* Writes the API's objects for a player, a player's limits and a rule set. Reads, lists and updates
- * share these functions, so that a player looks the same in each.
+ * share these functions, so that a member has the same form in each.
  *
  * The answer already has the status and limits as of the time of its query, so nothing here reads a
  * clock or decides what is in force. A limit's `amount` is the one that binds now. A change that is
  * still cooling off appears under `pending`, where a null amount means that the limit will be
  * removed.
  *
- * A member that does not apply is left out, and so is the whole profile if the answer has none. A
- * password shows only as has_password. */
+ * The whole profile is left out if the answer has none. A password shows only as has_password. */
 #include "api/v1/player_view.h"
 
 #include "api/v1/render.h"

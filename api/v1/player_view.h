@@ -6,7 +6,7 @@
 #include "statemachine/types/query.h"
 
 void render_player(struct writer *w, struct slice player, const struct answer *a);
-/* Without the limits, for lists. */
+/* Without the limits and linked accounts, for lists. */
 void render_player_summary(struct writer *w, struct slice player, const struct answer *a);
 /* Writes `status` and `until`, and the terms of a self-exclusion that does not end by itself. */
 void render_player_status(struct writer *w, const struct answer *a);

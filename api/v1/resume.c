@@ -1,5 +1,5 @@
-/* Each ledger entry and audit event has a hash that covers all earlier ones, so one matching hash
- * shows that the reader has followed this history up to that point.
+/* Each ledger entry and audit event has a hash that covers all earlier ones in the same log, so one
+ * matching hash shows that the reader has followed this history up to that point.
  *
  * Without a hash, resume_check_ledger shows only that the seq exists. Once a restored cluster has
  * booked new entries past that seq, such a reader is accepted and continues in another history

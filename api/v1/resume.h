@@ -1,6 +1,7 @@
 /* Checks that the position at which a reader resumes is part of this cluster's history. After a
  * restore, the position may be beyond the end, or may name a different record. A reader that
- * continued there would silently miss records, so it gets history_changed instead.
+ * continued there would silently miss records, so it gets history_changed instead, provided that it
+ * sends the hash of its last record.
  *
  * Both functions return 0, or -1 with the problem. A position is rejected as missing only after a
  * linearizable read, so a lagging node never rejects a valid position. Worker threads. */

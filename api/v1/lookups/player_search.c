@@ -1,7 +1,6 @@
 /* The players whose id begins with the text come first. At most 100 other matches follow, because
- * each costs a read of the ledger. Those are taken from each shard in turn, so that one shard's
- * partial matches do not crowd out another shard's exact matches. There is no cursor: a caller who
- * gets `more` must narrow the text.
+ * each costs a read of the ledger. Those are taken from each shard in turn, because each shard
+ * lists its exact matches first. There is no cursor: a caller who gets `more` must narrow the text.
  *
  * A read model is given up to 2 s to index its shard's latest audit event. If it is still behind,
  * the search may miss a player or find one by old metadata, and is marked as incomplete. A shard
@@ -34,8 +33,7 @@ struct search {
     uint32_t n_written;
 };
 
-/* The query has the number of this shard's newest audit event, for which the read model waits. The
- * search thus reflects every change that the shard has acknowledged. */
+/* The query has the number of this shard's newest audit event, for which the read model waits. */
 static int prepare_query(struct listing *l, struct slice text, struct player_query *query)
 {
     const struct query newest = {.type = QUERY_ACTIONS_BEFORE, .limit = 1};
@@ -164,8 +162,7 @@ static int write_match(struct listing *l, struct slice player)
     return 0;
 }
 
-/* Takes one match from each shard in turn, so that one shard's partial matches do not crowd out
- * another shard's exact matches. */
+/* Takes one match from each shard in turn. */
 static int write_matches(struct search *s, bool *more, bool *complete)
 {
     unsigned count = routing_shard_count(s->listing->x);

@@ -1,7 +1,7 @@
 /* Finds players by part of their id or metadata.
  *
- * The ledger can list players only by a prefix of their id. Other matches come from the read model
- * of each shard, which yields only ids. Each such player is then read from the ledger, which
+ * The ledger can match the text only as a prefix of a player's id. Other matches come from the read
+ * model of each shard, which yields only ids. Each such player is then read from the ledger, which
  * supplies the player's details. A read model that is behind or turned off does not fail the
  * search, but marks it as incomplete. Worker threads. */
 #ifndef FLORIN_PLAYER_SEARCH_H

@@ -1,4 +1,5 @@
-/* Lists the requests of providers and gateways that were refused without a ledger entry.
+/* Lists refusals: failed requests of providers and gateways for which the node knew of no ledger
+ * entry. A listed request that timed out may still have been applied.
  *
  * Each node keeps its own refusals in memory (api/metrics/refusal_log.h), and a sender may have
  * reached any node. So this module asks every member of every shard, and merges the repeats of one

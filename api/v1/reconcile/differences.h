@@ -12,8 +12,8 @@ enum differences_format { DIFFERENCES_JSON, DIFFERENCES_CSV, DIFFERENCES_XLSX };
 /* Checks the parameter `format`, which may be empty. */
 int differences_format(struct exchange *x, const char *text, enum differences_format *out);
 
-/* Opens an empty temporary file for the CSV, which the exchange owns and closes. Returns NULL with
- * the problem on failure. */
+/* Opens a temporary file for the CSV, which the exchange owns and closes. Returns NULL with the
+ * problem on failure. */
 FILE *differences_open(struct exchange *x, bool bom);
 
 /* Responds with what has been written to that file, as it is or as a workbook. */

@@ -8,9 +8,8 @@
  *
  * The result is a summary, a file of the differences or, with `save`, a saved reconciliation
  * (saved.h). A save is idempotent: the same id with the same file, options and counterparty returns
- * the saved result without comparing again, and the same id with any other is rejected. Any reader
- * may compare, but saving needs a platform key, with the scope payments or corrections if the key
- * has scopes.
+ * the saved result without comparing again, and the same id with any other is rejected. Saving
+ * needs a platform key, with the scope payments or corrections if the key has scopes.
  *
  * A preview lets the user check the options before comparing. It shows how the statement's columns
  * are read, reads no ledger and saves nothing. It tries only the first rows, so a statement that
@@ -194,7 +193,7 @@ static int compare(struct exchange *x, struct job *job, const struct local_ledge
     return 0;
 }
 
-/* The id is a digest of all that determines the result: statement, query and ledger position. */
+/* The id is a digest of the statement, the query and the ledger position. */
 static int respond_with_summary(struct exchange *x, struct job *job,
                                 const struct local_ledger *ledger)
 {

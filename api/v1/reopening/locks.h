@@ -3,7 +3,7 @@
  * After a restore, providers resend the lost transactions in any order. With a bonus, the order
  * decides whether a stake and its win are cash or bonus funds: a win of 500 may come out as cash
  * although it first went into the bonus. The lock keeps the player from withdrawing such cash until
- * finance has checked it.
+ * staff lift the lock, which they should do only after finance has checked the cash.
  *
  * The ledger lists each resent transaction that a bonus may have affected, and each one that was
  * booked although a check failed (`florinctl cluster waived`). That list gives only one cause for a

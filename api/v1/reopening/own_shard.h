@@ -1,4 +1,4 @@
-/* Reads of this node's own shard. They need no other shard, and are not refused under load.
+/* Reads of this node's own shard. They need no other shard, and are exempt from admission control.
  *
  * The leader answers a linearizable read, so on a follower a later stale read may still return
  * older data. Worker threads. Functions that return int return 0, or -1 with the problem set. */
@@ -20,8 +20,8 @@ struct event_filter {
 /* The event is valid during the call. */
 typedef void event_visit_fn(void *context, const struct action *event);
 
-/* Reads up to QUERY_RECORDS_MAX matching audit events by a stale read, newest first, and visits
- * those that were applied. The filter must have a principal or a subject. Needs feature level 3. */
+/* Reads one page of matching audit events by a stale read, newest first, and visits those that were
+ * applied. The filter must have a principal or a subject. Needs feature level 3. */
 int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
                          void *context);
 

@@ -8,9 +8,9 @@
  * (api/backend/conversion.h).
  *
  * An empty cell means that the figure is not known or does not apply, and differs from zero. RTP is
- * empty without bets, and a threshold's sum is empty if it could not be converted. A figure is also
- * empty if a shard of an older release could not supply its share, because the rest would look like
- * the whole.
+ * empty without bets, and a threshold's sum is empty if it could not be converted. Some figures,
+ * such as open stakes, are also empty if a shard of an older release could not supply its share,
+ * because the rest would look like the whole.
  *
  * GGR is bets minus wins, and leaves out promotional wins. NGR also deducts those and the cost of
  * bonuses. Neither deducts what was written off. A bonus belongs to no provider, so a report that

@@ -38,8 +38,8 @@ struct report_definition {
     unsigned default_groups;
     unsigned filters;
     unsigned default_limit;
-    /* Each list ends with a column without a name. Programs read released columns by position, so
-     * add new columns at the end. */
+    /* Each list ends with a column without a name. Programs read released columns by position, so a
+     * new column must follow all other columns of its report. */
     const struct report_column *figures[REPORT_FIGURE_LISTS];
     unsigned required_filters;
     bool converts; /* it takes the parameter `in` */

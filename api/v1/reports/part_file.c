@@ -4,8 +4,8 @@
  *
  * Shards may run different releases, so sums have fixed positions, to which a release may only
  * append. A sum that the sender lacks reads as zero, and rows in the old format are marked by
- * SUM_ROWS_OF_0_2, so that such a zero is not shown as a figure. A malformed or partial row is an
- * error. A part has no end mark, so its transfer must detect a cut between two rows.
+ * SUM_ROWS_OF_0_2, so that a column can tell such a zero from a real one. A malformed or partial
+ * row is an error. A part has no end mark, so its transfer must detect a cut between two rows.
  *
  * A reader does not skip a sum that it does not know. A row in which such a sum is not zero counts
  * as malformed, and so does a row of more than 16 KiB. */

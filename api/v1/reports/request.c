@@ -1,12 +1,14 @@
 /* Turns a report's query string into a struct report_request.
  *
  * A report that silently ignored a parameter would give figures that mean something other than the
- * reader thinks. So a filter, grouping or criterion that the report lacks is an error. A parameter
- * that is accepted without its apparent effect, such as `from` in a trial balance, gives a warning.
+ * reader thinks. So a filter, grouping or criterion that the report lacks is an error. Some
+ * parameters that are accepted without their apparent effect, such as `from` in a trial balance,
+ * give a warning.
  *
  * A period consists of whole days in the request's time zone. Without `from` it begins with the
- * ledger, and without `to` it ends today. Rows are always grouped by currency too. Only JSON has
- * pages: a download holds every row, and so refuses `limit` and `after`.
+ * ledger, and without `to` it ends today. Rows are grouped by currency too, unless `in` converts
+ * them to one currency. Only JSON has pages: a download holds every row, and so refuses `limit` and
+ * `after`.
  *
  * A page's cursor has the keys of its last row, and no ledger position. The pages of one report are
  * thus no snapshot, and the figures may change between them. */
