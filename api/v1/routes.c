@@ -7,10 +7,8 @@
  * A role implies no other role: an operator's key cannot post a bet or a correction. A route for
  * ANYBODY needs no key, so its handler must make any check itself.
  *
- * A key with scopes needs any one of a row's `needs`. A row without `needs` asks a GET for the
- * scope read, and is closed to such a key for any other method. A row is only the first check, and
- * a handler or the ledger may refuse more. For example, any reader may post a reconciliation, but
- * only a platform key may save one. */
+ * A row is only the first check, and a handler or the ledger may refuse more. For example, any
+ * reader may post a reconciliation, but only a platform key may save one. */
 #include "api/v1/routes.h"
 
 #include "api/v1/bonus/handlers.h"

@@ -3,14 +3,15 @@
  *
  * A node encrypts with the first key of its secret_box_file, and decrypts with any of them. GET
  * /v1/secret-box tells which keys are still needed. POST /v1/secret-box/reencrypt encrypts the
- * stored secrets again with the first key. It is refused unless every node encrypts with that key,
- * because another node might be unable to read the result, or might store new secrets under an old
- * key.
+ * stored secrets again with the first key. It changes nothing unless every node has reported that
+ * it encrypts with that key, because another node might be unable to read the result, or might
+ * store new secrets under an old key.
  *
- * A successful response does not mean that the rotation is complete. The request stops after half
- * of its time, and skips any secret that this node cannot decrypt. It also skips the secrets that
- * already use the first key, so it can be repeated until the old key is no longer `needed`. Earlier
- * backups and archives still need the old key. docs/operating/secret-box.md has the procedure. */
+ * A successful response does not mean that the rotation is complete. The request stops encrypting
+ * after about half of its time, and skips any secret that this node cannot decrypt. It also skips
+ * the secrets that already use the first key, so it can be repeated until the old key is no longer
+ * `needed`. Earlier backups and archives still need the old key. docs/operating/secret-box.md has
+ * the procedure. */
 #include "api/v1/secret_box/handlers.h"
 
 #include "api/auth/signature.h"

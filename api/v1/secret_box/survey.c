@@ -1,13 +1,14 @@
 /* Tells an operator who rotates the secret box key whether an old key can be removed.
  *
  * The nodes' keys come from each shard's roster, and the stored secrets are counted on each shard.
- * A key is `needed` if a node encrypts with the key, or a stored secret is encrypted with it. In
- * doubt, a key counts as needed too: while any node has not reported its keys, or if this node
- * lacks the key and has met a required secret that it cannot decrypt.
+ * If an unsharded cluster has no roster and this node has at most one key, the survey covers no
+ * other node. A key is `needed` if a node encrypts with the key, or a stored secret is encrypted
+ * with it. In doubt, a key counts as needed too: while any surveyed node has not reported its keys,
+ * or if this node lacks the key and has met a required secret that it cannot decrypt.
  *
- * The deployment is `consistent` if every needed key is on every node, and this node can decrypt
- * every required secret. The secret of a disabled API key and a dialect's previous secret are not
- * required. Such a secret makes its key needed only if this node can decrypt it.
+ * The deployment is `consistent` if every needed key is on every surveyed node, and this node can
+ * decrypt every required secret. The secret of a disabled API key and a dialect's previous secret
+ * are not required. Such a secret makes its key needed only if this node can decrypt it.
  *
  * The survey covers only the running deployment. A key that is not `needed` must still be kept for
  * as long as any backup or archive from before the re-encryption is kept. */

@@ -1,10 +1,10 @@
 /* The check that a sharded deployment may activate feature level 4.
  *
- * Level 4 prevents new duplicate players and conflicts, so it must begin without any. The check
- * blocks the upgrade if a restored shard has not been repaired yet, if a duplicate player is not
- * merged, or if two players have the same payment or grant. The check writes nothing. It has to
- * read every shard, so each request does a part and returns a cursor. Worker threads; calls
- * block. */
+ * Level 4 is meant to begin without duplicate players and conflicts. The check blocks the upgrade
+ * if a restored shard has not been repaired yet, if a duplicate player is not merged, or if the
+ * walk of conflicts.h finds two players with the same payment or grant. The check writes nothing.
+ * It has to read every shard, so each request does a part and returns a cursor. Worker threads;
+ * calls block. */
 #ifndef FLORIN_V1_SHARD_ACTIVATION_H
 #define FLORIN_V1_SHARD_ACTIVATION_H
 

@@ -6,8 +6,8 @@
  * shard map before it. Each repair begins a higher epoch. The merge guarantees:
  * - Every row that any shard has survives. Of several forms of a row, the one that changed last
  *   wins, by epoch and then by version.
- * - A revocation is not lost. A key or principal that any shard has disabled stays disabled, unless
- *   the winning log shows it disabled too, and enabled again later.
+ * - A key or principal that is disabled on any shard stays disabled, unless the winning log shows
+ *   it disabled too, and enabled again later.
  * - If the winning log has never had another shard's form of a key, the key keeps only the rights
  *   that both forms give.
  * - No entry is overwritten. The merged rows are appended to the home shard's log.
@@ -30,9 +30,10 @@ struct catalogues {
 int catalogues_read(const struct shard_call *call, struct catalogues *all);
 void catalogues_release(struct catalogues *all);
 
-/* Appends the merged rows to the home shard's log, with `map` before them if there are any. Also
- * pads that log until no other log is longer. Each shard continues copying from its own version, so
- * the padding ensures that every shard gets the whole epoch that the caller begins next. */
+/* Appends to the home shard's log the merged rows that differ from its own, with `map` before them
+ * if there are any. Also pads that log until no other log is longer. Each shard continues copying
+ * from its own version, so the padding ensures that every shard gets the whole epoch that the
+ * caller begins next. */
 int catalogues_merge(const struct shard_call *call, const struct catalogues *all,
                      const struct shard_map *map);
 

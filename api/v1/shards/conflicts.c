@@ -1,17 +1,17 @@
 /* The walk of conflicts.h, and GET /v1/shards/conflicts.
  *
  * Each shard's books balance even if a deposit of 100 was credited on two shards, so only a
- * comparison of the shards reveals it. The walk itself changes nothing, and fails if any shard does
- * not answer. Two copies of one player are no conflict, because a merge counts their transactions
- * once.
+ * comparison of the shards reveals it. The walk itself changes nothing, and fails if a shard that
+ * it asks does not answer. Two copies of one player are no conflict, because a merge counts their
+ * transactions once.
  *
  * A response ends after the first page of ids that has a conflict, or when half of its time is
  * used. It can thus be empty and still have a `next`. Only a null `next` ends the search.
  *
- * The walk covers grants, unallocated payments, deposits that staff have entered, and the deposits
- * of gateways with shared_ids. The other payment ids of a gateway are unique only within a shard,
- * and are not compared. A payment that was rejected or retracted is no conflict, and neither is a
- * cancelled grant. */
+ * The walk covers grants, unallocated payments, and the deposits whose ids need a claim (claim.h),
+ * such as those of a gateway with shared_ids. The ids of other deposits are unique only within a
+ * shard, and are not compared. A payment that was rejected or retracted is no conflict, and neither
+ * is a cancelled grant. */
 #define _GNU_SOURCE 1 /* memmem */
 #include "api/v1/shards/conflicts.h"
 

@@ -1,11 +1,10 @@
 /* Because the client holds the state, any node can continue a walk, also after a restart. A cursor
  * comes back as untrusted input and is not signed. Parsing therefore bounds every length and shard
- * number, and accepts only positions at which the stage can continue. It cannot tell whether the
- * earlier stages were really run, so a client that edits a cursor can skip a part of a walk.
+ * number. It cannot tell whether the earlier stages were really run, so a client that edits a
+ * cursor can skip a part of a walk.
  *
- * A valid cursor may still be outdated. A repair detects that by the epoch and the fingerprint, and
- * starts over (repair.c). Nodes of different releases may continue each other's walks, so the
- * stages of level 4 have later numbers, and only those stages carry a finding. */
+ * Nodes of different releases may continue each other's walks, so the stages of level 4 have later
+ * numbers, and only those stages carry a finding. */
 #include "api/v1/shards/cursor.h"
 
 #include <sodium.h>

@@ -19,7 +19,7 @@ enum stage {
     STAGE_PLAYERS,
     STAGE_PAYMENTS,
     STAGE_ADMISSION,
-    STAGE_CONFLICTS, /* reads every ledger, so the shards do not wait for it */
+    STAGE_CONFLICTS, /* can read every ledger, so the shards do not wait for it */
     STAGE_DONE,
     /* From level 4 on, these stages come between STAGE_CATALOGUE and STAGE_PLAYERS. The catalogues
      * are then merged only in STAGE_CHECKED, once the check has passed. */
@@ -40,7 +40,7 @@ enum { FINGERPRINT_BYTES = 16, CURSOR_TEXT_MAX = 2 * (2 * ID_MAX + SHORT_ID_MAX 
 
 struct repair_cursor {
     enum stage stage;
-    uint32_t epoch;                         /* the epoch that the first stage began */
+    uint32_t epoch;                         /* the repair's epoch; 0 until it has begun one */
     uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
     bool home_unreachable;
     struct position at;

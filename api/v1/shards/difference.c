@@ -1,8 +1,8 @@
-/* A duplicate player has two copies: the owner, which stays, and the stray. If the two have
+/* A merge keeps one copy of a duplicate player, the owner. If the owner and a stray copy have
  * different outcomes under one id, no rule can tell which one the provider or gateway acted on, so
- * the merge leaves that item to staff. Staff also decide a bet or win in which the stray's bonus
- * had a part, because the owner would book that part as cash. Each difference is written with the
- * choices that it allows.
+ * the merge leaves that item to staff. Staff also decide a bet or win that the owner lacks and in
+ * which the stray's bonus had a part, because the owner would book that part as cash. Each
+ * difference is written with the choices that it allows.
  *
  * A decision can be an amount alone, which may be negative or zero. The owner then does not adopt
  * the item, and corrects the player's balance by that amount. If the owner has another report of a

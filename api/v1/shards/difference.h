@@ -1,8 +1,9 @@
 /* The differences that the merge of a duplicate player lists, and staff's decisions about them.
  *
- * A difference is an item of the stray for which the owner has another outcome (merge.c). The
- * response names each difference by an `entry`, which is the start of the item's digest. The digest
- * is the same in every pass, so staff can send their decisions with a later request.
+ * A difference is an item of the stray that the merge leaves to staff, for example because the
+ * owner has another outcome for it (merge.c). The response names each difference by an `entry`,
+ * which is the start of the item's digest. The digest is the same in every pass, so staff can send
+ * their decisions with a later request.
  *
  * All functions are pure, and run on any thread. Slices borrow from the request. */
 #ifndef FLORIN_SHARDS_DIFFERENCE_H

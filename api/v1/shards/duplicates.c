@@ -1,13 +1,13 @@
 /* Containment is a series of commands to several shards, and is not atomic. Each step can be
- * repeated, and the marks come last, so an interrupted attempt does not count as contained and the
- * next repair finishes it. At feature level 2 nothing is suspended, and the frozen owner still
- * takes wins and rollbacks. From level 4 on, a repair contains no duplicate, and fails instead
- * (overlap.h).
+ * repeated, so the next repair finishes an interrupted attempt. The marks come last, because a
+ * duplicate counts as contained once its strays are frozen and marked. At feature level 2 nothing
+ * is suspended, and the frozen owner still takes wins and rollbacks. From level 4 on, a repair
+ * contains no duplicate, and fails instead (overlap.h).
  *
  * The owner's restrictions only get stricter. A closed stray gives the owner a block and not a
  * closure, because the owner may hold money. At level 2, a stray's block may be rejected while the
  * owner is self-excluded. Containment then goes on without the block, and the merge sends it again.
- * An owner that has to be created gets a stray's profile, but no password.
+ * An owner that has to be created gets no password.
  *
  * A player counts as merged only while the set of strays and each stray's last record are as the
  * merge left them. If a restore changes a stray, the player must be merged again. */
@@ -469,7 +469,6 @@ static int redirect(const struct shard_call *call, struct duplicate *d)
     return rc == 0 ? duplicate_read(call, d->player, d) : allow_level_2(call, rc);
 }
 
-/* The marks are set last. An interrupted attempt thus does not count as contained. */
 int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d)
 {
     int rc = (d->marked & SHARD_BIT(d->owner)) != 0 ? redirect(call, d) : 0;

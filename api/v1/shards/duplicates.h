@@ -6,10 +6,11 @@
  * **contains** the duplicate:
  * 1. It suspends all copies, so that their money requests get 503. This needs level 3.
  * 2. It freezes all copies.
- * 3. It gives the owner each stray's restrictions, so that no self-exclusion or limit is lost.
+ * 3. It gives the owner each stray's restrictions, such as a self-exclusion or a limit.
  * 4. It marks each stray on the stray's own shard, which takes the stray out of routing.
  *
- * Staff then merge the strays' transactions into the owner (merge.c), which ends the suspension.
+ * Staff then merge the strays' transactions into the owner (merge.c), which ends the owner's
+ * suspension.
  *
  * Worker threads; calls block. Functions that return int return 0, or -1 with the call's problem
  * set. */
@@ -33,7 +34,7 @@ struct player_walk {
     uint64_t n_players;
 };
 
-/* Continues the walk for up to half of the call's time. */
+/* Continues the walk, and pauses after about half of the call's time. */
 int players_walk(struct shard_call *call, struct player_walk *walk);
 
 /* The 64-bit members are sets of shards. */
@@ -45,7 +46,7 @@ struct duplicate {
     uint64_t marked; /* copies that a repair has found to be strays */
 
     /* From the owner's merge_status. */
-    uint32_t pass; /* 0 if no pass of a merge has begun */
+    uint32_t pass; /* 0 until the owner is first suspended */
     bool merged;   /* a merge has ended with the strays as they are now */
     char undecided[RECORD_ID_MAX + 1], blocked[RECORD_ID_MAX + 1];
 };
@@ -74,8 +75,9 @@ int duplicate_read(const struct shard_call *call, struct slice player, struct du
 int duplicates_list(struct shard_call *call, struct position *at, struct writer *w, unsigned *n);
 
 /* Contains the duplicate, unless it is merged already. If the owner's shard has no copy, the player
- * is created there without money. If the directory names a marked stray, the player gets another
- * owner. The caller must then begin an epoch, which invalidates cached placements. */
+ * is created there without money. From level 3 on, if the directory names a marked stray, the
+ * player gets another owner. The caller must then begin an epoch, which invalidates cached
+ * placements. */
 int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d);
 
 /* Makes all copies answer money requests with 503. Needs feature level 3. */
@@ -86,8 +88,8 @@ int duplicate_suspend(const struct shard_call *call, const struct duplicate *d);
 int duplicate_step(const struct shard_call *call, unsigned shard, struct command *c,
                    enum merge_step step, struct slice data, struct bytes *reply);
 
-/* Replaces `player` with the next id, on any shard, of an owner that has had a merge pass. Leaves
- * `player` empty at the end. */
+/* Replaces `player` with the next id, on any shard, of an owner that has ever been suspended.
+ * Leaves `player` empty at the end. */
 int duplicate_next_merged(const struct shard_call *call, char player[static ID_MAX + 1]);
 
 /* Gives the owner each stray's self-exclusion, block and limits, where they are stricter. */

@@ -3,9 +3,8 @@
  * stop following the catalogue.
  *
  * The checks therefore fail closed. A member that is not connected counts as supporting level 0,
- * and a shard that does not answer fails the request. Every shard has at least level 2, so
- * requiring that level asks nobody. A result is one node's view and may lag, which can only make an
- * active level look too low. */
+ * and a shard that does not answer fails the request. A result is one node's view and may lag,
+ * which can make an active level look too low. */
 #define _GNU_SOURCE 1 /* memmem */
 #include "api/v1/shards/levels.h"
 

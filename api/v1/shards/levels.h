@@ -18,8 +18,9 @@ struct shard_levels {
  * its own shard. Other shards may run any release. Returns 0, or -1 with the problem. */
 int shard_levels_read(struct exchange *x, unsigned shard, struct shard_levels *levels);
 
-/* Returns 0 if every shard has activated `level`, or else -1 with the problem. Every shard copies
- * the catalogue, so a change of the catalogue must wait until all of them can apply it. */
+/* Returns 0 if every shard has activated `level`, or else -1 with the problem. Levels up to 2 pass
+ * without a check. Every shard copies the catalogue, so a change of the catalogue must wait until
+ * all of them can apply it. */
 int shard_levels_require(struct exchange *x, unsigned level);
 
 #endif

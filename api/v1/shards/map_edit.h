@@ -21,8 +21,8 @@ struct map_edit {
  * `repairing`. */
 int map_edit_begin(struct map_edit *edit, struct exchange *x, bool repairing);
 
-/* Stores the draft with an audit event about `subject`, and pushes it to the other shards. The
- * caller may then change the draft and commit again. */
+/* Stores the draft with an audit event about `subject`, and tries to push it to the other shards.
+ * The caller may then change the draft and commit again. */
 int map_edit_commit(struct map_edit *edit, struct slice subject, const char *note);
 
 /* Writes a shard's configuration into the open map. */

@@ -1,14 +1,15 @@
 /* The check reads every player outside the home shard, and then the payment and grant ids of the
- * restored shards. It lets two cases pass: a duplicate player who has been merged, and a conflict
- * between two shards that were not restored. Such a conflict is not the restore's doing, and staff
- * resolve it by retracting a payment or grant. If the shards continue histories that were admitted
- * together, only the newest records are read (repair_limit_to_tail).
+ * restored shards. It lets a conflict pass if neither of the two shards was restored. Such a
+ * conflict is not the restore's doing, and staff resolve it by retracting a payment or grant. If
+ * the shards continue histories that were admitted together, only the newest records are read
+ * (repair_limit_to_tail).
  *
- * The check continues after its first finding, so that the point that it names precedes all of that
- * shard's overlaps. It names only one shard, so the next repair may name another.
+ * The check continues after its first finding, so that the point that it names precedes all the
+ * overlaps that it finds for that shard. It names only one shard, so the next repair may name
+ * another.
  *
- * The check takes no snapshot. A duplicate player who appears after it fails the repair in a later
- * stage, when the catalogue has been written but no shard has been admitted. */
+ * The check takes no snapshot. If STAGE_PLAYERS later meets a new duplicate player, the repair
+ * fails there, when the catalogue has been written but no shard has been admitted. */
 #include "api/v1/shards/overlap.h"
 
 #include <inttypes.h>

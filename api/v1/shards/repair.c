@@ -14,9 +14,9 @@
  *   STAGE_ADMISSION   begins an epoch whose map has every shard's cluster_id
  *   STAGE_CONFLICTS   freezes the players who share a payment or grant (conflicts.h)
  *
- * Every repair runs all stages, because no shard can tell what another has lost. Each request does
- * a bounded part of one stage and returns a cursor. The cursor has a fingerprint of the cluster
- * ids, so the repair starts over if a shard is restored in the middle.
+ * Every repair runs all stages, because no shard can tell what another has lost. Each request works
+ * on one stage and returns a cursor. The cursor has a fingerprint of the cluster ids, so the repair
+ * starts over if a restore changes one of those ids in the middle.
  *
  * Every shard must answer, and nothing runs between requests: a repair advances only while its
  * client sends the cursor back. A repair does not bring back lost transactions. The search for

@@ -16,8 +16,8 @@ struct repair {
     struct catalogues catalogues;
     struct shard_map newest; /* the newest map in any shard's catalogue */
 
-    struct repair_cursor cursor; /* it starts over if a shard is restored in the middle */
-    bool tail_only;              /* see repair_limit_to_tail; kept in the fingerprint */
+    struct repair_cursor cursor;
+    bool tail_only; /* see repair_limit_to_tail; kept in the fingerprint */
     uint64_t n_players, n_frozen;
     struct bytes conflicts; /* texts: the ids of payments and grants */
 };
@@ -27,15 +27,15 @@ struct repair {
  *
  * The next stage is STAGE_CATALOGUE again if this call has learned of further shards, or has raised
  * a shard's level, which may have changed the map. From level 4 on, STAGE_CATALOGUE only leads to
- * the check of overlap.h, and the writes follow in STAGE_CHECKED. */
+ * the check of overlap.h, and the catalogues are merged in STAGE_CHECKED. */
 int repair_catalogue(struct repair *r);
 
 /* Decides, before the check, whether the search for conflicts can skip all but the newest records.
  * `levels` is indexed by shard.
  *
  * It can if a shard was restored, all shards are at level 4 or later, and their own maps have the
- * same epoch. The shards then continue histories that were admitted together, and those histories
- * gave no id to two players. */
+ * same epoch. The shards then continue histories that were admitted together, and the search
+ * assumes that those histories gave no id to two players. */
 void repair_limit_to_tail(struct repair *r, const struct shard_levels *levels);
 
 /* The `since_ms` for conflicts_walk: 0 unless r->tail_only. */
