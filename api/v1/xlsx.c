@@ -1,12 +1,12 @@
 /* A text cell is stored as a string, so a player's text is never run as a formula, and an id such
  * as 007 keeps its zeros. A character that XML cannot hold is escaped. In a text that is not valid
- * UTF-8, every byte outside ASCII becomes "?".
+ * UTF-8, bytes outside ASCII become "?".
  *
  * A figure that is written as text is exact, but a spreadsheet's SUM leaves it out.
  *
  * Rows go to temporary files, so memory does not grow with the table. libxlsxwriter does not check
- * its writes of the rows, so this file does, and a full disk gives an error instead of a short
- * sheet. The library copies the rows once more when it closes the workbook. For that copy, this
+ * its writes to those files, so this file looks for a write error at the end of each of the table's
+ * sheets. The library copies the rows once more when it closes the workbook. For that copy, this
  * file only checks beforehand that there is room. After a failure, the caller must discard the
  * file. */
 #include "api/v1/xlsx.h"

@@ -8,7 +8,7 @@
 
 #include "statemachine/base/report.h"
 
-enum { CHILD_MESSAGE_BYTES = 340 }; /* age ends with 90 bytes of advice, which is dropped */
+enum { CHILD_MESSAGE_BYTES = 340 }; /* includes age's closing advice, which is dropped */
 
 struct child {
     const char *name; /* for messages */

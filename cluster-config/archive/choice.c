@@ -1,6 +1,6 @@
 /* A restore from the wrong history succeeds, and silently has other transactions than production
- * had. So where the archive leaves a doubt, the choice is refused, and the operator must name a
- * history.
+ * had. So a point that an overlapping history puts in doubt (history.h) is refused, and the
+ * operator must name a history.
  *
  * A result can still have a warning in r->warning, which the caller must show. For example, an idle
  * shard writes no log entries, so its archive may end before the target's time. That end is

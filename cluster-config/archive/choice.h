@@ -24,14 +24,15 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
  * backup, r->warning says so. */
 int choice_check_point(struct replay *r, struct fault *fault);
 
-/* Prints each history of the target's shard on stderr, with the time at which it ends. */
+/* Prints on stderr each history of the target's shard that has a base backup, with the time at
+ * which the history ends. */
 void choice_list_histories(const struct archive_target *target);
 
 /* Guards against restoring a mistaken restore. Fails, and lists the histories on stderr, if all of
  * these hold: the finished replay ends in a restored cluster that had not been opened yet, the
- * archive has a history of an earlier cluster, and the target names no history. The operator may be
- * restoring again because the first restore chose a wrong point, and the default history would
- * repeat that point unnoticed. */
+ * archive has a base backup of an earlier cluster, and the target names no history. The operator
+ * may be restoring again because the first restore chose a wrong point, and the default history
+ * would repeat that point unnoticed. */
 int choice_check_opened(struct replay *r, struct fault *fault);
 
 #endif

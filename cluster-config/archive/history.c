@@ -1,7 +1,7 @@
-/* The rules know only what the archive shows, which limits the guarantee of history.h. An overlap
- * is seen only if the older generation has an archived log entry at least a minute after the newer
- * history began. If production was idle or was not being archived from then on, a rehearsal passes
- * for a real restore. A history without a base backup is not compared at all.
+/* The rules know only what the archive shows, which limits the guarantee of history.h. A rehearsal
+ * is noticed only if production's archive goes on for at least a minute after the rehearsal's
+ * history began. If production was idle or was not being archived from then on, the rehearsal
+ * passes for a real restore. A history without a base backup is not compared at all.
  *
  * Histories of one generation never count as overlapping, because they are parts of the same
  * cluster's log. An operator who names a history overrides all of these checks (choice.h). */

@@ -1,10 +1,10 @@
 /* Decides which history of a shard's archive a point comes from, and whether that is beyond doubt.
  *
- * Guarantee: Florin never chooses between two generations that were live at the same time. That
- * happens when someone rehearses a restore with production's secrets, so that the rehearsal uploads
- * to production's remote. The rehearsal is the newer history, and has the later generation, just as
- * a real restore would. Only one thing tells them apart: after a real restore, the old cluster
- * books nothing more.
+ * Guarantee: if the archive shows that two generations were live at the same time, Florin does not
+ * choose between their histories. Such an overlap happens when someone rehearses a restore with
+ * production's secrets, so that the rehearsal uploads to production's remote. The rehearsal is the
+ * newer history, and has the later generation, just as a real restore would. Only one thing tells
+ * them apart: after a real restore, the old cluster books nothing more.
  *
  *   production   |-------------------------------------|
  *   rehearsal                |----------|
@@ -46,14 +46,15 @@ const struct archive_file *history_base(const struct archive_bases *bases,
 bool history_needs_end(const struct histories *list, const struct history *h, bool wants_latest);
 
 /* Returns a history of another generation that overlaps the chosen history and puts the point at
- * `point_ms` in doubt, or NULL. Of two overlapping histories, every point of the newer history is
- * in doubt. A point of the older history is in doubt from the newer history's start on. */
+ * `point_ms` in doubt, or NULL. If the chosen history is the newer of the two, or has the later
+ * generation, all of its points are in doubt. Otherwise its points are in doubt from the other
+ * history's start on. */
 const struct history *history_overlapping(const struct histories *list, uint64_t point_ms);
 
 /* Returns an older history that has entries after `end_ms`, the end of the chosen history, or NULL.
  * `same_generation` selects either the histories of the chosen one's generation or all the others.
- * A result within one generation means that a second archiver has uploaded to the same place for a
- * while. */
+ * A result within one generation can mean that a second archiver has uploaded to the same place for
+ * a while. */
 const struct history *history_outlasting(const struct histories *list, uint64_t end_ms,
                                          bool same_generation);
 

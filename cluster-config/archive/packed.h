@@ -1,8 +1,8 @@
 /* The encoding of every archive file: one zstd frame with a checksum, optionally encrypted by the
  * program age. `age -d -i KEY FILE | zstd -d` therefore reads one without Florin.
  *
- * Each function returns 0, or -1 with the fault. They stream, so memory does not grow with the
- * file. Any thread. A process that encrypts must ignore SIGPIPE. */
+ * Each function returns 0, or -1 with the fault. Content in a file is streamed, so memory does not
+ * grow with its size. Any thread. A process that encrypts must ignore SIGPIPE. */
 #ifndef FLORIN_ARCHIVE_PACKED_H
 #define FLORIN_ARCHIVE_PACKED_H
 

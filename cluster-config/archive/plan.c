@@ -6,13 +6,12 @@
  *
  * A plan is accepted whole or not at all. Its generation must be later than that of every point, so
  * a restored cluster never takes the name of the history that it starts from. The plan knows
- * nothing of generations that began after it was made. node/datadir/restore_planned.c refuses a
- * used or outdated plan, but only on a node whose old data still shows that generation.
+ * nothing of generations that began after it was made. The checks against a used or outdated plan
+ * depend on a node's old data (node/datadir/restore_planned.c).
  *
- * Parsing checks only the form, and a plan is not signed. A node that starts from the backup that
- * `verified` names skips its own audit of the books, so the file must come from a trusted source.
- * Each point is that of one shard; the plan does not make the shards agree, which is left to a
- * repair. */
+ * A plan is not signed. A node that starts from the backup that `verified` names skips its own
+ * audit of the books, so the file must come from a trusted source. Each point is that of one shard;
+ * the plan does not make the shards agree, which is left to a repair. */
 #include "cluster-config/archive/plan.h"
 
 #include <errno.h>

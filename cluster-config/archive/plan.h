@@ -1,5 +1,5 @@
 /* A restore plan: the point to which each shard goes back, and the generation that begins there.
- * Every node is restored from the same plan, so all get the same state.
+ * Every node is restored from the same plan, so all nodes of a shard start from the same point.
  *
  * The file is JSON; see docs/internals/formats.md. Functions that return int give 0, or -1 with the
  * fault. Any thread. */
@@ -17,7 +17,7 @@ enum { PLAN_BYTES_MAX = 64 << 10 };
 struct plan_point {
     char shard[SHORT_ID_MAX + 1];
     char from[ARCHIVE_NAME_BYTES]; /* the archive's history, or the backup's file name */
-    struct backup_seal seal;       /* only cluster_id, applied_index, seq, clock_ms and digest */
+    struct backup_seal seal;       /* parsing sets cluster_id, applied_index, seq and digest */
     uint8_t verified[HASH_BYTES];  /* point_backup_digest if the books were verified, else zeros */
     uint64_t base_index;           /* of the base backup to fetch from a remote; 0: the newest */
 };

@@ -1,17 +1,18 @@
-/* Reads an archive from an rclone remote on demand, so that a restore downloads only the base
- * backup and the segments that its point needs.
+/* Reads an archive from an rclone remote on demand, so that a restore need not download the whole
+ * archive.
  *
  * A local directory mirrors the remote with placeholders: it has every history, an empty file for
  * each base backup, and an empty directory for each bucket of segments. A reader can therefore list
  * the whole archive, and fetches a base backup or a bucket when it gets there.
  *
- * A placeholder never passes for the end of the archive:
+ * Three rules keep a placeholder from passing for the end of the archive, provided that the reader
+ * fetches each path before reading it, and checks `failure` afterwards:
  *  - A placeholder is replaced whole or not at all.
- *  - The file ARCHIVE_DOWNLOAD_NOTE marks the directory as a partial download. A later reader that
- *    has no remote fails when it gets to a placeholder.
+ *  - The file ARCHIVE_DOWNLOAD_NOTE marks the directory as a partial download. If a later reader
+ *    uses archive_remote_of_download, its fetch of a placeholder fails.
  *  - The first failure is kept, and every later fetch fails with it.
  *
- * A full `rclone copy` fills every placeholder, and so makes the directory whole.
+ * A full `rclone copy` fills the placeholders of the files that the remote still has.
  *
  * Functions give 0, or -1 with the fault. A struct belongs to one thread. */
 #ifndef FLORIN_ARCHIVE_REMOTE_H

@@ -2,10 +2,9 @@
  * currency, and shows at most five matches. Rejected requests, reversed wins and voided settles are
  * left out, because they have paid nothing.
  *
- * Nothing is searched for an operation that the ledger can apply only once to its transaction or
- * round, because a second request for it does no harm. For a settle, `voids` lists the wins and
- * settles of the round that staff have taken back, so that the approver does not pay one of them
- * again unawares.
+ * An operation such as a void gets no search, because the ledger applies it only once to its
+ * transaction or round. For a settle, `voids` lists the wins and settles of the round that staff
+ * have taken back, so that the approver does not pay one of them again unawares.
  *
  * Only the request's own player is searched, and not a linked account. A request without a player
  * gets no search.

@@ -9,9 +9,9 @@
  * requested, before its cooling-off period. A block or self-exclusion that reaches its end leaves
  * no entry.
  *
- * An audit event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
- * reason can contain spaces, and it comes last. Only known words get a member, so a new word is not
- * shown by accident. The events of /v1/events use the same functions. */
+ * The detail of these audit events is words of the form NAME=VALUE (action_describe). The reason
+ * can contain spaces, so it comes last. Only known words get a member, so a new word is not shown
+ * by accident. The events of /v1/events use the same functions. */
 #include "api/v1/staff/timeline.h"
 
 #include "api/request/shard_choice.h"
