@@ -2,8 +2,8 @@
  * That is usually a typing error, but it is valid, so it gets only a warning. The search runs
  * after the creation has succeeded, and a failed search therefore never fails the request.
  *
- * The search reads this node's own copy, which may lag, so the lack of a warning proves nothing. A
- * principal is compared with providers and gateways only, and not with the principals of staff. */
+ * The search is a stale read, so the lack of a warning proves nothing. A principal is compared with
+ * providers and gateways only, and not with the principals of staff. */
 #include "api/v1/similar_name.h"
 
 #include <stdio.h>

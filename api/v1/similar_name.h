@@ -1,4 +1,4 @@
-/* Warns when a new currency or principal differs from an existing one only in case. */
+/* Warns when a new currency, provider or gateway differs from an existing one only in case. */
 #ifndef FLORIN_SIMILAR_NAME_H
 #define FLORIN_SIMILAR_NAME_H
 

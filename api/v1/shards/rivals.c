@@ -1,12 +1,12 @@
 /* Every endpoint is probed by itself, because an ordinary call stops at the first one that answers,
- * and a rival may be behind any other. A rival has another cluster_id. Two restores of one backup
- * have the same id, and are told apart only once one of them has been repaired.
+ * and a rival may be behind any other. A rival is recognized by its cluster_id. Two restores of one
+ * backup have the same id, and are told apart only while exactly one of them has been repaired.
  *
  * Silence counts as no rival, because a lost cluster never answers, and a repair must be possible
  * without it. So this check misses a rival that is cut off, is at none of the given endpoints, or
  * declines the call, for example because of its clock. It also misses a slow rival: the endpoints
- * share half of the call's time, and none gets more than 3 s. The fence (api/shard/fence.h) stops
- * such a cluster once it reaches another shard. */
+ * share half of the call's time, and none gets more than 3 s. See api/shard/fence.h for a replaced
+ * cluster that comes back. */
 #include "api/v1/shards/rivals.h"
 
 #include <sys/param.h>

@@ -1,7 +1,7 @@
 /* Finds rivals. A rival is a second cluster that answers as a shard, such as the original of a
  * restored copy. If both stayed in service, each would book the same players' money, so a repair
- * fails while a rival answers. So does a change of endpoints that leads to a restored copy or to
- * another cluster. Worker threads; the call blocks. */
+ * fails while a rival answers. A change of endpoints that leads to a restored copy or to another
+ * cluster fails while a rival answers at the former endpoints. Worker threads; the call blocks. */
 #ifndef FLORIN_V1_SHARD_RIVALS_H
 #define FLORIN_V1_SHARD_RIVALS_H
 

@@ -1,6 +1,6 @@
 /* Gives every request of a sign-on the same limits: those of api/http/outbound.h, the deadline, and
- * a response of at most 256 KiB. Each request has a new connection, so nothing is shared between
- * sign-ons. Unlike a call to a game provider, it uses the environment's proxy, except on loopback.
+ * a response of at most 256 KiB. Each request has a new connection, and uses the environment's
+ * proxy, except on loopback.
  *
  * The caller must have checked the URL, and judges the status. A request without a response gives a
  * problem that names the endpoint and quotes no credential. It adds that API keys still work, so

@@ -1,6 +1,6 @@
-/* A person's groups decide their access, and identity providers send groups in different shapes.
- * A name must match exactly, in case too. A claim that is missing or has an unknown shape names
- * no group, so a wrong setting denies access instead of granting it.
+/* A person's groups decide their access, and identity providers send groups in different shapes. A
+ * name must match exactly, in case too. A claim that is missing or has an unknown shape names no
+ * group, and so gives no access.
  *
  * Such a denial is hard to trace from outside. So the refusal says whether the claim was
  * missing, empty, left out because the person has too many groups, or had only other groups. */

@@ -13,9 +13,9 @@
  * session, because each sign-on replaces the secret. The ledger accepts only a sign-on that began
  * after the previous one, which bars a replay: see statemachine/rules/staff/rules_sign_on.h.
  *
- * A session lasts for session_s, 8 hours by default, and its rights are fixed at the sign-on.
+ * A session expires after session_s, 8 hours by default, and its rights are fixed at the sign-on.
  * Removing a person from a group, or disabling the person at the identity provider, does not end
- * the session. To end it at once, an operator disables the key.
+ * the session. To end it early, an operator disables the key.
  *
  * A subject without a link is refused, whatever its groups. Only an operator can tell whether that
  * person already has keys, and under a second name the person could approve their own requests. */

@@ -119,7 +119,7 @@ static int request(const struct provider *p, struct fetch f, struct oidc_respons
 }
 
 /* Reads an endpoint's URL from the discovery document. A loopback URL is accepted only if the
- * issuer is on loopback too, so a remote provider cannot direct requests to the node's own host. */
+ * issuer is on loopback too. */
 static int read_url(const struct provider *p, const struct value *metadata, const char *name,
                     char url[static URL_SIZE])
 {

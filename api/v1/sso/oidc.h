@@ -6,8 +6,8 @@
  * have passed. The discovery document and the signing keys are fetched for each sign-on, so the
  * provider may change either at any time.
  *
- * Worker threads. Both steps block until deadline_us (time_steady_us) at most, and return 0, or -1
- * with the problem. */
+ * Worker threads. Both steps block, and give up at about deadline_us (time_steady_us). They return
+ * 0, or -1 with the problem. */
 #ifndef FLORIN_SSO_OIDC_H
 #define FLORIN_SSO_OIDC_H
 

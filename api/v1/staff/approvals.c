@@ -7,12 +7,12 @@
  * An approval's id has the number of its shard, so any node can find it. The list reads one shard
  * after another, and shows only pending approvals by default. Approved free rounds are issued at
  * their provider only after the decision is committed. If that call fails, the approval still
- * succeeds, and the rounds' status shows that they need a retry.
+ * succeeds, so the caller must read the rounds' status.
  *
- * The requester cannot decide their own request. A pending approval reserves no id, and is
- * superseded if its operation's id gets an outcome by another way. It expires after its term, and
- * at any restore, because it may have been decided in the entries that were lost.
- * statemachine/features/approval/approve.c lists the results of a decision. */
+ * The requester cannot decide their own request. A pending approval reserves no id: if another
+ * request gives the operation's id an outcome first, approving applies nothing. A pending approval
+ * expires after its term, and at any restore, because it may have been decided in the entries that
+ * were lost. statemachine/features/approval/approve.c lists the results of a decision. */
 #include "api/v1/staff/approvals.h"
 
 #include <inttypes.h>

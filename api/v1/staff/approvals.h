@@ -1,10 +1,10 @@
 /* The routes under /v1/approvals. Handlers follow api/request/route.h.
  *
- * An operation above a person's allowance is not applied, but stored as an approval on its shard,
- * where it waits for a colleague's decision. A bulk operation cannot wait, and is rejected instead.
- * The ledger enforces those rules. These routes list approvals and submit decisions. An approval
- * that is read by its id also shows what it seems to repeat while it is pending (repeats.h), and
- * what it has posted once it is approved (posted.h). */
+ * An operation that exceeds what is left of a person's daily allowance is not applied, but stored
+ * as an approval on its shard, where it waits for a colleague's decision. A bulk operation cannot
+ * wait, and is rejected instead. The ledger enforces those rules. These routes list approvals and
+ * submit decisions. An approval that is read by its id also shows what it seems to repeat while it
+ * is pending (repeats.h), and what it has posted once it is approved (posted.h). */
 #ifndef FLORIN_V1_APPROVALS_H
 #define FLORIN_V1_APPROVALS_H
 

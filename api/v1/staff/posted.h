@@ -1,6 +1,6 @@
 /* What an approved request has posted, which can differ from what it asked for. For example, the
- * void of a win of 500 takes only 50 in cash from a player who has spent the rest. Worker threads.
- */
+ * void of a win of 500 may take only 50 in cash from a player who has spent the rest. Worker
+ * threads. */
 #ifndef FLORIN_STAFF_POSTED_H
 #define FLORIN_STAFF_POSTED_H
 

@@ -1,11 +1,11 @@
-/* Shows staff what an operation would do before they confirm it, because the result can differ
- * from the amount that they ask for. The void of a win of 500 takes only 50 in cash from a
- * player who has spent the rest.
+/* Shows staff what an operation would do before they confirm it, because the result can differ from
+ * the amount that they ask for. The void of a win of 500 may take only 50 in cash from a player who
+ * has spent the rest.
  *
- * For each currency, the response has the funds before the operation, the change of each, and what
- * would be written off. The figures come from the ledger's dry run of the real rule. The dry run
- * omits the cash of an expired withdrawal that is about to repay a debt, so this file adds that
- * cash to the funds that were held before the operation.
+ * For each currency that the operation affects, the response has the funds before the operation,
+ * the change of each, and what would be written off. The figures come from the ledger's dry run of
+ * the real rule. The dry run omits the cash of an expired withdrawal that is about to repay a debt,
+ * so this file adds that cash to the funds that were held before the operation.
  *
  * A preview books and reserves nothing, and holds only for the state of its moment. If the player
  * bets before staff confirm, the real operation can have other figures. Staff can bound the amount

@@ -4,8 +4,9 @@
 
 #include "api/request/submit.h"
 
-/* Writes `effects` and `needs_approval` if the outcome is a preview's. It may read the balances of
- * the player whom the preview concerns. Returns 0, or -1 with the problem set. */
+/* Writes `effects` and `needs_approval` if the outcome is a dry run's and has those figures. It may
+ * read the balances of the player whom the preview concerns. Returns 0, or -1 with the problem
+ * set. */
 int preview_write(struct exchange *x, struct slice player, const struct outcome *o);
 
 #endif
