@@ -1,6 +1,5 @@
-/* Every command that reads a table opens it here, so that all accept the same kinds of file. The
- * result is always seekable, because a reader may need several passes, for example to survey the
- * amounts before it judges a row.
+/* Turns a file, a pipe or a workbook into a CSV file that can be read more than once, because a
+ * reader may need several passes, for example to survey the amounts before it judges a row.
  *
  * A workbook is recognized by its first bytes, so a wrong extension or a pipe makes no difference.
  * Its conversion fixes the encoding and the separator, so --encoding and --separator are ignored

@@ -3,21 +3,20 @@
  * Each rate is stored as the price of one unit of a base currency, to nine decimal places. A file
  * may instead give the price of several units, or the price of the currency in the base. The reader
  * converts such rates, but stops where it would have to guess which of the two currencies the units
- * count. Currencies that the ledger lacks are skipped. Two different rates for one pair and day are
- * an error, but a rate is not compared with that of the opposite direction.
+ * count. A rate is skipped if the ledger lacks its currency. Two different rates to be stored for
+ * one pair and day are an error, but a rate is not compared with that of the opposite direction.
  *
  * An inverted or misscaled rate is still a plausible number, and would falsify every report that
  * converts with it. That is why a doubt is an error. The reader sends nothing, so the caller can
  * refuse the whole file before any rate is stored.
  *
- * The base is EUR unless the file or --base names another. Rates are rounded half up. If that would
- * leave fewer than five digits, the pair is swapped: 0.0000012345 BTC for a krona is kept as about
- * 810,044.55 kronor for a bitcoin. A cell that is empty, or has ".", NA, ND or NaN, gives no rate
- * and no error.
+ * The base is EUR unless the file or --base names another. Rates are rounded half up. If a rate
+ * would be cut to fewer than five digits, the pair is swapped: 0.0000012345 BTC for a krona is kept
+ * as about 810,044.55 kronor for a bitcoin. A cell that is empty, or has ".", NA, ND or NaN, gives
+ * no rate and no error.
  *
  * The reader never compares a rate with the stored rates, so a file that is inverted throughout,
- * and shows no sign of that, passes. The node stores such rates too, and only warns of one that is
- * over twice or under half the previous rate. */
+ * and shows no sign of that, passes. */
 #include "cluster-config/ctl/files/rates_file.h"
 
 #include <strings.h>

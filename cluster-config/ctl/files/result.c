@@ -1,7 +1,7 @@
 /* A new reconciliation and a saved one are printed here, so that both read alike. A list of
- * differences may be incomplete, and must not pass for the whole, so the output then says how to
- * get the rest. The exit code of result_show says only whether printing worked, and not whether the
- * statement agrees with the ledger.
+ * differences may be incomplete, and must not pass for the whole, so a line below such a list says
+ * how to get the rest. The exit code of result_show says only whether printing worked, and not
+ * whether the statement agrees with the ledger.
  *
  * A file for --output appears only when it is complete, and replaces another file only with
  * --force. result_choose_format checks that early, so that a long comparison is not made in

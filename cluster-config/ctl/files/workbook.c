@@ -4,8 +4,8 @@
  *
  * A cell can display 000123 and store 123, and the two would be different players. A whole number
  * whose format is such a pattern of digits is therefore written as displayed, in whichever column
- * it stands. The conversion also lists these cells, for the import of players. Any other amount is
- * the stored value, even if the cell displays it rounded.
+ * it stands. The conversion also lists these cells, for the import of players. A format that
+ * displays an amount rounded does not round it in the CSV.
  *
  * Hidden rows are converted too. A formula is not calculated, but gives the result that was saved
  * with it. A formula without a saved result is marked, so that a reader can refuse the cell. */

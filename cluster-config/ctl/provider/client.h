@@ -99,8 +99,8 @@ struct provider *provider_open(const struct ctl *ctl, const struct provider_conf
                                struct fault *fault);
 void provider_close(struct provider *p);
 
-/* Sends up to PROVIDER_CALLS_MAX calls concurrently and waits for all results. A call with an
- * unknown outcome is retried until florinctl's --timeout. */
+/* Sends up to PROVIDER_CALLS_MAX calls concurrently and waits for all results. By default, a call
+ * with an unknown outcome is retried until florinctl's --timeout. */
 void provider_send(struct provider *p, const struct provider_call *calls, size_t n,
                    struct provider_result *results);
 

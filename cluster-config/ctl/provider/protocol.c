@@ -1,7 +1,7 @@
 /* A protocol only turns a call into a request, and a response into a result. client.c does the
  * sending and the retries, so a new dialect needs no network code, and all dialects retry alike.
  *
- * The client exists to test the wallet, so a response that lacks what the protocol prescribes is
+ * The client exists to test the wallet, so a protocol can judge a malformed response as
  * PROVIDER_INVALID, which is neither a success nor a rejection. A balance is read from the
  * response's digits, because a floating-point number could hide an error in its last place. */
 #include "cluster-config/ctl/provider/protocol.h"

@@ -55,7 +55,7 @@ bool protocol_copy(const json_t *object, const char *name, char out[static PROVI
 /* Reads the response's `balance` if it is a JSON number in the currency's main unit, such as 12.5.
  * Digits beyond the fifth decimal place are dropped. A sign or an exponent gives no balance. */
 void protocol_read_balance(const struct attempt *a, struct provider_result *r);
-/* The `decode` of a gateway, which reads only the HTTP status. */
+/* The `decode` of a gateway, whose outcome depends only on the HTTP status. */
 enum provider_outcome protocol_decode_webhook(const struct attempt *a, struct provider_result *r);
 /* Describes what the response lacks, and returns PROVIDER_INVALID. */
 enum provider_outcome protocol_expected(const struct attempt *a, struct provider_result *r,

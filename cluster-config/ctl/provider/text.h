@@ -12,7 +12,7 @@ struct provider_text {
 /* A random UUID of version 4. */
 struct provider_text provider_uuid(void);
 
-/* Whole units without trailing zeros, such as "2.5" or "-3". */
+/* The amount in the currency's main unit, without trailing zeros, such as "2.5" or "-3". */
 struct provider_text provider_decimal(int64_t amount);
 
 /* Parses digits with an optional fraction, rounding down. False on other text or on overflow. */

@@ -19,7 +19,8 @@ struct event_page {
     bool more;
 };
 
-/* False, with no events, if the text is not a page or exceeds the sizes above. */
+/* False, with no events, if the text is not a page, has too many events, or lacks a usable cursor,
+ * id or type. An unusable timestamp is left empty. */
 bool event_page_parse(struct slice text, struct event_page *page);
 
 #endif

@@ -3,8 +3,8 @@
  * - The directory is locked, so that two publishers cannot advance one position.
  * - position.json is replaced whole, so that a crash leaves either the old or the new position.
  *   After the old one, some events are delivered again.
- * - A damaged position.json is an error, and never a fresh start. Only the operator knows which
- *   event arrived last.
+ * - A position.json that cannot be read or parsed is an error, and not a fresh start. Only the
+ *   operator knows which event arrived last.
  *
  * A missing position.json does count as a fresh start, so the directory must be on a disk that
  * lasts. The lock is an flock: on a file system that offers none, the publisher runs unlocked. The

@@ -15,7 +15,7 @@ struct publish_state {
      *    delivered_s   the Unix time before which every event has been delivered. A new shard
      *                  starts with the current time instead, which understates the lag of a backlog
      *    rewound       the last --rewind with which the shard was read. That option gives the time
-     *                  at which to continue after a restore, and each value works only once */
+     *                  at which to continue after a restore, and is ignored if it has this value */
     json_t *shards;
 };
 

@@ -1,4 +1,5 @@
-/* Opens the file of an import: reads the options, finds the columns, and judges the unread columns.
+/* Opens the file of an import: reads the options, finds the columns, and judges the unread columns,
+ * which are those that are neither imported nor named by --ignore.
  *
  * A column that is left out can cost money or drop an exclusion. An unread column is therefore an
  * error if its name suggests such content, or if it casts doubt on which column has the id, the

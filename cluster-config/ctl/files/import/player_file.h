@@ -95,7 +95,7 @@ struct import_currency {
 };
 
 struct player_row {
-    bool is_total; /* a total row, of which only currency and balance are set */
+    bool is_total; /* a total row, whose status and limits are not read */
     /* The id reads like a total's label, but a cell before the id has a value. */
     bool resembles_total;
     bool has_placeholder; /* until_ms stands for a missing date, as 1970-01-01 does */
@@ -116,7 +116,7 @@ struct player_file {
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
     int dropped[IMPORT_FIELDS];                 /* by csv_table_find_dropped */
-    const char *pending_words[CSV_COLUMNS_MAX]; /* of each unread column, or NULL */
+    const char *pending_words[CSV_COLUMNS_MAX]; /* of each column that is not imported, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
     /* The cache of player_file_known: for each path, the response, or null if not found. */
@@ -135,8 +135,8 @@ struct player_file {
     struct slice other_case[IMPORT_FIELDS];
     unsigned case_look_ups;
     bool has_unread; /* some column is neither read nor ignored */
-    /* Whether any amount so far was above zero, and whether any such amount had a fraction. Only
-     * currencies with decimal places count. */
+    /* Whether any balance or transaction's amount so far was above zero, and whether any of those
+     * had a fraction. Only currencies with decimal places count. */
     bool has_amount, has_fraction;
     int request_error; /* the exit code of a failed look-up, already printed */
 };
@@ -158,10 +158,10 @@ static inline struct slice player_file_text(const struct player_file *f, int fie
 /* Like csv_id, but applies the options for UUIDs in capitals. */
 int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
 
-/* Fails if the ledger has the row's own id with its UUID in the other letter case, as after an
- * earlier import with another option. The row would otherwise be booked twice. `role` is "provider"
- * or "gateway" for a transaction, and NULL for a player. Only the first 32 such ids of a file are
- * looked up. Call this once for a row, after player_file_id. */
+/* For a row whose own id has a UUID in capitals: fails if the ledger has the spelling that was not
+ * chosen, as after an earlier import with another option. The row would otherwise be booked twice.
+ * `role` is "provider" or "gateway" for a transaction, and NULL for a player. Only the first 32
+ * such ids of a file are looked up. Call this once for a row, after player_file_id. */
 int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
                            struct slice player, struct fault *fault);
 

@@ -3,11 +3,11 @@
  * rule set, or if it stands among the other rows and has no rare trait. The control totals that the
  * import prints must therefore still be compared with the old wallet's.
  *
- * A row with a known label, such as Total or Summe, is a total without this check. In a file with
- * no such row, `--last-row total` learns the label from those last rows of the currencies that are
- * exact sums, and skips each last row with that label. For example, a,50 and b,70 and Razem,120
- * make Razem the label. If no label can be learnt, the import fails, because rows may be missing.
- * The option also refuses a file whose last row is neither a total nor a balance.
+ * A row that is already known as a total by its label, such as Total or Summe, is not checked. In a
+ * file with no such row, `--last-row total` learns the label from those last rows of the currencies
+ * that are exact sums, and skips each last row with that label. For example, a,50 and b,70 and
+ * Razem,120 make Razem the label. If no label can be learnt, the import fails, because rows may be
+ * missing. The option also refuses a file whose last row is neither a total nor a balance.
  *
  * `--last-row player` turns the check off. Nothing is checked while the file has an invalid row,
  * which stops the import anyway. */

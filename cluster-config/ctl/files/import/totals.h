@@ -30,8 +30,8 @@ struct totals {
     bool surveyed; /* every row is valid, and --last-row is not player */
     uint64_t rows, with_trait[TOTALS_TRAITS], rare_traits;
     struct totals_currency {
-        /* All of the currency's rows; all but its last row; and those above the row being
-         * checked. */
+        /* The currency's rows that have a balance and are no known total: all of them; all but the
+         * last; and those above the row being checked. */
         struct totals_tally all, before_last, above;
         struct totals_tally group; /* the rows above, since the latest unusual one */
         /* Some earlier row is the exact sum of the rows above that row. */
@@ -47,8 +47,8 @@ struct totals {
     } of[IMPORT_CURRENCIES_MAX];
 };
 
-/* Reads the file to its end; the caller rewinds it. Under --last-row total, sets the total_line of
- * its currencies. */
+/* Reads rows, so the caller must rewind the file afterwards. Under --last-row total, sets the
+ * total_line of its currencies. */
 int totals_survey(struct totals *t, struct player_file *f, struct fault *fault);
 
 /* Call this after the survey, for each valid row in the file's order. Fails if the row could be a

@@ -11,7 +11,7 @@
  * A pending credit is recognized by English words in a column that is not imported, even an ignored
  * one. A file without such a sign passes, so the operator must leave pending and rejected rows out.
  * An unread column that may say how a transaction ended, such as `status` or `payout`, is an error
- * until --ignore names it. --literal-ids turns off the checks of an id's form. Each row is judged
+ * until --ignore names it. --literal-ids accepts an id that looks reformatted. Each row is judged
  * alone here; transaction_check.c checks the links between rows. */
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
