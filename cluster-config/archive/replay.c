@@ -11,10 +11,10 @@
  * it, the clock was wrong, and the replay continues.
  *
  * A seq inside a transaction of several ledger entries is refused, because a command is applied
- * whole. If the target's seq is reached but the log after it is unusable, the replay succeeds with
- * a warning: changes without a seq, such as exclusions, may be missing at the end. A chain head
- * that differs from the replay's own counts as unusable log too. So if the difference is found at
- * exactly the target's seq, only that warning shows that the state is not the leader's.
+ * whole. If the target's seq is reached but the next segment is missing or unreadable, the replay
+ * succeeds with a warning: changes without a seq, such as exclusions, may be missing at the end. A
+ * chain head that differs from the replay's own is treated in the same way. So if the difference is
+ * found at exactly the target's seq, only that warning shows that the state is not the leader's.
  *
  * The replay does not audit the books. The chain heads and the seal's digest cover the ledger's
  * entries, and not the balances in the base backup, so the caller must verify the state. */

@@ -1,10 +1,12 @@
 /* Rebuilds a state from an archive: unpacks a base backup, then applies the later log entries with
  * the production state machine. The archive is only read.
  *
- * A replay that succeeds without a warning has the state that the cluster had at the target. It
- * checks that each file holds what its name says, that the log has no gap, and that its own hash
- * chain contains the chain heads that the leader put into the log. Missing segments at the end of a
- * history leave no gap, so they look like an earlier end. The target decides where a replay stops:
+ * The state machine is deterministic, so the replay has the state that the cluster had at the point
+ * reached, provided that the base backup is sound and this program decides as the cluster did. The
+ * replay checks that each file holds what its name says, that the log has no gap, and that its own
+ * hash chain contains the chain heads that the leader put into the log. Missing segments at the end
+ * of a history leave no gap, so they look like an earlier end. The target decides where a replay
+ * stops:
  *   a time        before the first log entry with a later time, unless its clock was wrong
  *   a seq         before the first command that would book a ledger entry beyond that seq
  *   a log index   after that entry
@@ -43,8 +45,8 @@ struct replay {
     struct fault failure;       /* empty, or why that command cannot be applied */
     uint64_t stop_ms;           /* of the first entry beyond the target's time */
     uint64_t wrong_clock_until; /* an index; the times of the entries up to it do not count */
-    struct fault warning;       /* empty, or what the archive has that could not be used */
-    bool unreadable;            /* a segment is missing or unusable; the state before it is sound */
+    struct fault warning;       /* empty, or a doubt about the result, for the operator */
+    bool unreadable;            /* the log cannot be followed beyond the position in `seal` */
     bool idle_until_target; /* set by the caller: the history may end before the target's time */
     struct divergence divergence; /* from the chain heads in the log; it also sets `unreadable` */
     struct bytes segment;
@@ -57,9 +59,9 @@ struct replay {
 int replay_open(struct replay *r, const struct archive_target *target,
                 const struct archive_file *base, struct fault *fault);
 
-/* Tries the target's private key on up to three segments from that base backup on, and fails if it
- * can read none of them. Segments are small, so a wrong key is found before a large base backup is
- * downloaded in vain. */
+/* Tries the target's private key on up to three segments from that base backup on, and fails if
+ * there are segments but it can read none of those tried. Segments are small, so a wrong key is
+ * found before a large base backup is downloaded in vain. */
 int replay_try_identity(const struct archive_target *target, const struct archive_file *base,
                         struct fault *fault);
 

@@ -7,7 +7,7 @@
 #include "statemachine/log_page.h"
 
 enum {
-    SEGMENT_BYTES_FULL = 16 << 20, /* no page is added beyond this */
+    SEGMENT_BYTES_FULL = 16 << 20, /* a segment of at least this size gets no further page */
     SEGMENT_BYTES_MAX = SEGMENT_BYTES_FULL + 2 * LOG_PAGE_BYTES_MAX,
 };
 

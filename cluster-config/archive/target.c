@@ -1,6 +1,5 @@
-/* `verify` and `restore` read their options here, so that the point which an operator has
- * verified is the point that the same options restore. Without a seq or a time, the target is
- * the latest point.
+/* `verify` and `restore` read their options here, so that the options mean the same in both
+ * commands. Without a seq or a time, the target is the latest point.
  *
  * A wrong point loses transactions, so an unclear target is refused instead of guessed: a date
  * without a time of day, or both a seq and a time. A target is in one shard, so a command that

@@ -12,14 +12,14 @@
  * found separately, so restored shards may disagree with each other until `florinctl shard repair`
  * is run. A point below feature level 4 is refused, because such a state has no generations.
  *
- * Where --history names no history for a shard, choice.h chooses one. The plan refuses that choice
- * in two more cases. First, the history is of an earlier restore that had not been opened by the
- * point, so the plan might repeat that restore's mistake. Second, the operator has rejected the
- * history's generation for another shard, by naming an earlier one. That generation may be a
- * rehearsal's, because a rehearsal gives all shards the same generation.
+ * Where --history names no history for a shard, choice.h chooses one. That choice must pass
+ * choice_check_opened, so that the plan does not repeat an earlier restore's mistake. The choice is
+ * also refused if the operator has rejected the history's generation for another shard, by naming
+ * an earlier one. That generation may be a rehearsal's, because a rehearsal gives all shards the
+ * same generation.
  *
- * In a directory of backups, a file that is no whole backup is skipped with a warning, and two
- * backups of one shard are refused.
+ * In a directory of backups, a file that cannot be opened as a backup is skipped with a warning,
+ * and two backups of one shard are refused.
  *
  * Most functions that return int give 0, or -1 with the planner's fault. write_plan, conclude and
  * the command itself return an exit code. */

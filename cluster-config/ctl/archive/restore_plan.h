@@ -1,5 +1,5 @@
-/* florinctl restore-plan: verifies an archive or backups, and writes a plan
- * (cluster-config/archive/plan.h). The command calls no node. */
+/* florinctl restore-plan: chooses the points to restore from an archive or from backups, and writes
+ * a plan (cluster-config/archive/plan.h). The command calls no node. */
 #ifndef FLORIN_CTL_RESTORE_PLAN_H
 #define FLORIN_CTL_RESTORE_PLAN_H
 

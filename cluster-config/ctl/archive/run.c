@@ -5,10 +5,10 @@
  * upload does not hold up the copying of the log. The calling thread then only looks for new
  * shards.
  *
- * A job of --follow that keeps failing is reported once a minute, and never stops the other jobs.
- * The log is copied about every two seconds, so a disaster can lose that much, plus the time of an
- * upload. While uploads lag, that interval grows to ten seconds, because fewer files let the
- * uploads catch up.
+ * A job of --follow that keeps failing is reported at most once a minute, and never stops the other
+ * jobs. While the jobs keep up, the log is copied about every two seconds, so a disaster can lose
+ * that much, plus the time of an upload. While uploads lag, that interval grows to as much as ten
+ * seconds, because fewer files let the uploads catch up.
  *
  * If the cluster does not answer, --follow still starts the jobs of the shards that the directory
  * has, because those shards may have uploads to finish. Without --follow, a failing job is retried

@@ -2,14 +2,14 @@
  *
  * With --to-seq or --to-time, only the restore of that point is checked. Otherwise every base
  * backup is unpacked and the log is replayed. The check then goes on after a damaged file, so that
- * it finds each range that can still be restored. In both cases the books are verified at the final
- * point, but only if the last replay succeeds. If it fails, the ranges are listed although no books
- * were verified. Each shard is checked by itself.
+ * it also finds later ranges that can still be restored. In both cases the books are verified at
+ * the final point, but only if the last replay succeeds. If it fails, the ranges are listed
+ * although no books were verified. Each shard is checked by itself.
  *
  * A checksum cannot show that a log entry is missing, or that the entries lead to other books than
  * the cluster had. Only a replay can, so a verification takes at least as long as the replay of a
- * restore. The archive is only read. A check of the whole archive fails for any damaged file that
- * it reads, even if a later range can be restored.
+ * restore. The archive is only read. A check of the whole archive fails if any base backup or
+ * replay fails, even if a later range can be restored.
  *
  * The books are not verified at earlier points. A base backup that a replay has already passed is
  * only unpacked, and is not compared with the replayed state. Shards are not compared with each

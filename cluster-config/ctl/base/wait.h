@@ -3,8 +3,8 @@
  * progress.
  *
  * The wait ends when the job has made no progress for --max-idle, or when the total time of an
- * explicit --wait is over. Once a job has started again more than three times, its advances no
- * longer count as progress, because such a job might never finish.
+ * explicit --wait is over. Once a job has been seen to start again more than three times, its
+ * advances no longer count as progress, because such a job might never finish.
  *
  * A struct ctl_wait belongs to one thread. */
 #ifndef FLORIN_CTL_WAIT_H
@@ -23,7 +23,7 @@ struct ctl_work {
 struct ctl_wait {
     uint64_t deadline_ms, idle_ms;
     uint64_t moved_ms, stage_began_ms;
-    struct ctl_work first, last; /* the first and the latest sample of the current stage */
+    struct ctl_work first, last; /* the samples between which the rate is measured */
     int64_t opening_done;        /* `done` at the last sample of stage 1, to detect a restart */
     unsigned restarts;
     char left[40]; /* such as ", about 5 min left" for the stage; or empty */

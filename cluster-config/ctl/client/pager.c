@@ -1,7 +1,7 @@
 /* This loop keeps a command from taking a part of a list for the whole. A list ends only with a
  * response that has no `next`. A short or empty page does not end it, because a node examines only
  * so many rows for one request. A response that lacks the list is an error. So is a `next` that
- * does not advance, which would otherwise be followed forever.
+ * repeats the request's cursor, which would otherwise be followed forever.
  *
  * Each page is a request of its own, so the pages are not a snapshot of one moment. */
 #include "cluster-config/ctl/client/pager.h"

@@ -8,9 +8,8 @@
 
 #include "cluster-config/ctl/base/ctl.h"
 
-/* Prints rows of GET /v1/held-wins as a table. A win that is still held gets the member `settle` in
- * `wins`, if its round has a settle. Finding that out takes up to three requests a row. Returns an
- * exit code. */
+/* Prints rows of GET /v1/held-wins as a table. Each row of `wins` for which a settle is found gets
+ * the member `settle`. The search takes up to three requests a row. Returns an exit code. */
 int ctl_show_held_wins(struct ctl *ctl, const json_t *wins);
 
 #endif

@@ -1,8 +1,8 @@
-/* A pending request is described by a dry run, which changes nothing and binds nobody: if the
- * player bets before the approval, the effect can differ. An approved request is described by what
- * it posted. The description is the net change of the player's cash, bonus and held money, less new
- * debt. Withdrawals get no such sum, because it would mislead: a payout of 30 does not take 30 from
- * the player.
+/* The figures of a pending request come from a dry run, which changes nothing and binds nobody: if
+ * the player bets before the approval, the effect can differ. The figures of an approved request
+ * come from what it posted. They give the net change of the player's cash, bonus and held money,
+ * less new debt. Withdrawals get no such sum, because it would mislead: a payout of 30 does not
+ * take 30 from the player.
  *
  * The warnings never stop an approval. The search for write-offs reads one page of up to 1,000 of
  * the player's rollbacks in the withdrawal's currency. If there are more, or a read fails, the
