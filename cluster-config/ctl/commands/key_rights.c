@@ -2,7 +2,7 @@
  *
  * An option that is absent adds no member, so `key set` leaves that right unchanged. The values
  * `any` and `never` become null, which lifts the restriction. `--allowance none` is the opposite:
- * an empty list, with which the person moves nothing without approval.
+ * an empty list, which allows no amount without approval.
  *
  * A list replaces the key's earlier list, and does not add to it. A preset is expanded here, so the
  * key stores scopes and not the preset's name. A time without an offset is in UTC, and a date means

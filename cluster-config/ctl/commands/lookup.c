@@ -8,9 +8,9 @@
  * goes to stderr, so that stdout has only the table.
  *
  * `search`, `round show` and `transaction show` send only one request. --format csv, where a
- * command has it, prints all rows and not one page. A page that took several requests is no
- * snapshot of one moment. With --stale a node answers from its own state, even without a majority,
- * so recent transactions may be missing. */
+ * command has it, prints all rows, or fails if the list is too large for one download. A page that
+ * took several requests is no snapshot of one moment. With --stale a node answers from its own
+ * state, even without a majority, so recent transactions may be missing. */
 #include "cluster-config/ctl/commands/lookup.h"
 
 #include "cluster-config/ctl/client/path.h"

@@ -1,6 +1,6 @@
-/* `provider requests` and `gateway requests`. A request that is malformed or names an unknown
- * player leaves no ledger entry, and one that times out may leave none, so staff could not
- * otherwise see why a win is missing.
+/* `provider requests` and `gateway requests`. They list refused requests, so that staff can see why
+ * a win is missing: a malformed request leaves no ledger entry, and one that times out may leave
+ * none.
  *
  * Each node keeps only the newest of these requests, in memory. A request that is not listed may
  * therefore still have been sent. A table comes with a warning if a node did not answer, or if more

@@ -1,12 +1,13 @@
-/* In two cases a drill can pass although the restored point was not compared with the live site
- * (drill.h), and a note then says so. If the operator has chosen a time or a history, the age of
- * the archive is not checked at all. If a shard does not answer, its point must only be no older
- * than `due`, so the current archive of an idle shard can fail as stale.
+/* A drill compares the restored point with the live site, because a stale archive restores as well
+ * as a current one (drill.h). In two cases a drill can pass without that comparison, and a note
+ * then says so. If the operator has chosen a time or a history, the age of the archive is not
+ * checked at all. If a shard does not answer, its point must only be no older than `due`, so the
+ * current archive of an idle shard can fail as stale.
  *
- * The drill also fails where a real restore would: if the secrets lack a shard's authority or
- * cluster secret, if a shard refuses operator.key, or if the inventory and the archive have
- * different shards. A host of the site, or any host with a node or an archiver, is refused as the
- * drill's host, because the drill installs a package and fills a disk. */
+ * The drill also fails if the secrets lack a shard's authority or cluster secret, if a shard
+ * refuses operator.key, or if the inventory and the archive have different shards. A host of the
+ * site, or any host with a node or an archiver, is refused as the drill's host, because the drill
+ * installs a package and fills a disk. */
 #include "cluster-config/ctl/deployment/drill.h"
 
 #include "cluster-config/ctl/deployment/facts.h"

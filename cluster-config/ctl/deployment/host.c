@@ -4,8 +4,7 @@
  * - The cluster's id does not prove that a host is ours, because two clusters can have the same
  *   id. The cluster secret must match too, and so must the key that decrypts the stored secrets.
  * - A host with data but no florin.conf is refused, because nothing says whose ledger that is.
- * - A member that was set up by hand must keep its listeners and its proxy's rules, or else its
- *   clients would be cut off.
+ * - A member that was set up by hand must keep its listeners, or else its clients would be cut off.
  * - A host in an unfinished restore may still have the old ledger, or only a part of the new
  *   one.
  * - A restore of only some of the archive's shards would leave the other shards' players out.

@@ -7,13 +7,14 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* The host must either have no configuration and no data, or belong to this shard and have the same
- * secrets as the workstation. */
+/* The host must either have no configuration and no data, or belong to this shard and have the
+ * workstation's cluster secret and secret box key. */
 void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
                             json_t *refusals);
 
-/* A playbook may take over a member that was set up by hand only if the member would lose neither a
- * listener nor its proxy's rules. */
+/* A playbook may take over a member that was set up by hand only if the member would lose no
+ * listener. If the member has its own haproxy.cfg, the operator must name the file that replaces
+ * it. */
 void deployment_check_adoption(const json_t *host, json_t *refusals);
 
 /* Refuses a host with an unfinished restore, which only the playbook `restore` may continue. */

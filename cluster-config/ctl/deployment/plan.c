@@ -15,14 +15,15 @@
  * note /etc/florin/newcomer.json, by which a repeated playbook continues with the same node id.
  *
  * Raft trusts a node to remember its votes and its log. An empty disk under a used node id breaks
- * that trust, and a second founding would begin a second ledger. So an empty disk or a silent shard
- * leads to a refusal wherever it could be taken for a new one. The playbooks only gather facts and
- * carry out the plan, so that these decisions can be tested without hosts.
+ * that trust, and a second founding would begin a second ledger. So a member with an empty disk is
+ * not formatted under its old id, and a shard does not count as new just because it is silent. The
+ * playbooks only gather facts and carry out the plan, so that these decisions can be tested without
+ * hosts.
  *
  * A refusal for one shard empties the plan of every shard. Install and upgrade refuse while a
- * member is down or damaged, except that upgrade skips a standby that is down. Replace refuses
- * while the lost node is still connected. Renew needs no leader, because an expired certificate may
- * be why there is none.
+ * member other than a newcomer is stopped or damaged, but upgrade skips a standby whose whole host
+ * is down. Replace refuses while the lost node is still connected. Renew needs no leader, because
+ * an expired certificate may be why there is none.
  *
  * A shard counts as new if the workstation has neither its certificate authority nor its cluster
  * secret, or has marked its founding as unfinished. So if both the workstation's secrets and the
@@ -280,9 +281,8 @@ static void plan_founding(struct planner *p, struct shard *s)
 
 /* --- a shard that runs --- */
 
-/* Plans an existing member. A member that is down or damaged makes install and upgrade refuse,
- * except that upgrade skips a standby that is down. For replace, which is the remedy, such a member
- * gets only a note. */
+/* Plans an existing member. Trouble that makes install and upgrade refuse is only a note for
+ * replace, which is the remedy. */
 static void plan_member(struct planner *p, struct shard *s, const json_t *member)
 {
     json_t *trouble = does(p, "replace") ? p->notes : p->refusals;

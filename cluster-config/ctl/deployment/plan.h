@@ -1,8 +1,9 @@
 /* Decides what a playbook of the collection florin.cluster may do.
  *
- * Guarantees: a node id that may have run is never formatted again; a cluster is founded only while
- * none of its nodes has ever run; a node is started only if a playbook formatted it and has not
- * finished with it; only `replace` changes a role. A plan with a refusal has no steps.
+ * Guarantees: as long as the hosts or the workstation's secrets still show what has run, a node id
+ * that may have run is never formatted again, and no shard is founded a second time. A stopped node
+ * is started only if a playbook formatted it and has not finished with it. Only `replace` changes a
+ * role. A plan with a refusal has no steps.
  *
  * The facts, which the collection's modules gather:
  *

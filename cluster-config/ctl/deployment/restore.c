@@ -2,7 +2,7 @@
  * has not given up. restore.h has the guarantees. These are their conditions:
  *
  * A host is fenced if the operator names it in florin_fenced, to say that its power or network is
- * cut. That is not tested. A fenced host that the playbook cannot read is taken to be stopped, and
+ * cut. That is not tested. A fenced host that does not answer at all is taken to be stopped, and
  * any later transactions on its disk go unnoticed.
  *
  * Without florin_restore_time, the restore is refused if a host's stopped node or its local archive

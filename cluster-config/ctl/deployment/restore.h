@@ -5,12 +5,12 @@
  *
  * Guarantees:
  * - Nothing is planned while an old node runs, or an old host is unread and not fenced. An old
- *   address that does not answer needs no fence of its own. The secrets remember every old host
- *   until the restore has finished.
- * - No old data is set aside until every voter has staged the same point, and the remote has stayed
- *   as it was when that point was planned.
- * - A record on the hosts never replaces a check. It only keeps a repeat from needing
- *   florin_restore_over, and fixes the voters and their ids.
+ *   address that does not answer needs no fence of its own. The secrets forget no old host until
+ *   the restore has finished.
+ * - No old data is set aside unless every voter has staged the same point, and no other generation
+ *   has uploaded since that point was planned.
+ * - A record on the hosts never replaces the check that the old nodes are stopped. It lets a repeat
+ *   go on without florin_restore_over, and with the same voters and ids.
  * - Until a restored node may have started, a repeat plans again. From then on nothing is staged
  *   again, because a voter would forget what it has acknowledged. A repeat then only continues if
  *   no other generation has uploaded since the plan.
@@ -29,7 +29,7 @@
  * The plan is that of plan.h, in which `format` puts a staged node in its place, and:
  *
  *   restore       {step: as asked; or `list`, which only lists the remote; or `finish`;
- *                  closed: bool; old: [each HOST that does not have this restore's node yet];
+ *                  closed: bool; old: [each HOST that was read, and lacks this restore's node];
  *                  remembered: [each HOST that the secrets must go on listing];
  *                  record: struct restore_record of restore_facts.h}
  *

@@ -33,7 +33,7 @@ struct restore_host {
     const char *shard, *site; /* the shard is "" unless the inventory gives the host a node */
     bool for_reports;
     bool is_remembered;     /* the secrets list it as a host of the cluster */
-    const char *address_of; /* if it is only an address: the name that led there at `install` */
+    const char *address_of; /* if it is only an address: the name that once led there */
     bool is_fenced;
     bool runs; /* by its own word, or because a node answers at its ports */
 

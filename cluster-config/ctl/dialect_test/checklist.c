@@ -1,7 +1,7 @@
-/* A run fails only if a check fails. A check that does not apply is skipped, so a passed run may
- * not have tried everything. Each check starts from the ledger's present balance, so a failure does
- * not spoil the later checks. But a failed check is not undone, and may leave money moved. Nothing
- * else may use the player meanwhile, because a step compares exact balances.
+/* Runs the checks of a list, and fails if any check fails. A check that does not apply is skipped,
+ * so a passed run may not have tried everything. Each check starts from the ledger's present
+ * balance, because a failed check is not undone, and may leave money moved. Nothing else may use
+ * the player meanwhile, because a step compares exact balances.
  *
  * A pass shows that the wallet agrees with florinctl's own reading of the protocol. The real
  * provider or gateway takes no part. */

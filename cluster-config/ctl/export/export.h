@@ -37,12 +37,12 @@ struct export_feed {
     bool follow;   /* wait for new entries, and outlast outages */
 };
 
-/* Sets the range from --from, --to, --tz, --shard and --follow. */
+/* Sets the range from --month, --from, --to, --tz, --shard and --follow. */
 int export_feed_open(struct export_feed *feed, struct ctl *ctl);
 
 /* Sets *entries to the next page of one ledger, and advances that ledger's position. The caller
- * releases the page. *entries is NULL at the end and after an error. CTL_REFUSED means that the
- * hash chain is broken, or that the ledger has diverged. */
+ * releases the page. *entries is NULL at the end and after an error. A broken hash chain or a
+ * diverged ledger gives CTL_REFUSED. */
 int export_feed_next(struct export_feed *feed, json_t **entries);
 
 /* These two are for a reader that fetches its own pages. Each makes a shard current, and addresses
@@ -71,7 +71,7 @@ struct export_column {
 extern const struct export_column export_entry_columns[], export_detail_columns[],
     export_posting_columns[];
 
-/* The column's text, or {NULL, 0} if the member is absent. May borrow from `scratch`. */
+/* The column's text, or {NULL, 0} if it has no value. May borrow from `scratch`. */
 struct slice export_value(const json_t *object, const char *name, struct bytes *scratch);
 void export_append_json(struct bytes *out, const json_t *value);
 

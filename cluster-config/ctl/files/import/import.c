@@ -1,7 +1,7 @@
 /* `florinctl import players` and `florinctl import transactions`, which move a casino's data in
  * from another wallet. docs/reference/imports.md has the columns and the rules.
  *
- * Guarantees: if the file has an error, nothing is sent. An interrupted import can be repeated,
+ * Guarantees: if the file has an error, no row is sent. An interrupted import can be repeated,
  * because the server books each opening balance and transaction at most once. The command therefore
  * keeps no state between runs. A repeat needs a key of the same principal, and the same options
  * that decide the ids, such as `--map player=` and --encoding. With other ids, each player would be
@@ -10,7 +10,7 @@
  *
  *   1. Find the columns. An unread column that seems to matter is an error (player_file.c).
  *   2. Validate every row, and then the file as a whole (player_check.c, transaction_check.c). The
- *      rows go to a temporary file, the spool, so that memory does not grow with the file.
+ *      rows go to a temporary file, the spool, so that they need not fit in memory.
  *   3. Unless this is a dry run, send the spool in batches (spool.c). The ledger may still reject
  *      single rows, which does not stop the others.
  *   4. Print each currency's control totals, for comparison with the old wallet.

@@ -18,7 +18,7 @@ struct import {
     uint64_t errors, rows, players, self_excluded, blocked, ended, limits, sent, created;
     uint64_t other_segments; /* how many of `errors` are segment_fixed, which the ledger causes */
     struct totals totals;
-    /* A temporary file with each validated row: a struct spooled_row, followed by the row's
+    /* A temporary file with the rows to send. Each is a struct spooled_row, followed by the row's
      * JSON. */
     FILE *spool;
     uint64_t spool_bytes;
@@ -26,8 +26,8 @@ struct import {
     struct bytes batch; /* a struct spooled_row for each row of that request */
 };
 
-/* Each function validates the whole file, writes the rows to the spool, and counts the rows' errors
- * in im->errors. `keys` is an empty sorter for the function's own use. `formatted` is as in struct
+/* Each function validates the whole file, spools the rows to send, and counts the rows' errors in
+ * im->errors. `keys` is an empty sorter for the function's own use. `formatted` is as in struct
  * input, and may be NULL. Returns 0 even if rows have errors, or -1 with im->fault set if the check
  * could not finish. */
 int import_check_players(struct import *im, struct sorter *keys, FILE *formatted);
