@@ -3,9 +3,9 @@
  * whose work grows with its data, so the I/O counters let a caller give up only when all these
  * processes have stalled.
  *
- * The walk is not atomic, and follows only the children of each process's main thread. It misses a
- * process that starts during the walk, or whose parent has ended. The counters of a process that
- * the caller may not inspect count as zero. */
+ * The search for descendants is not atomic, and follows only the children of each process's main
+ * thread. It can miss a process that starts during the search, or whose parent has ended. The
+ * counters of a process that the caller may not inspect count as zero. */
 #include "cluster-config/os/process.h"
 
 #include <fcntl.h>

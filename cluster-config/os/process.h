@@ -8,13 +8,14 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Waits for about `ms`. If it returns true, the child is reaped, and *status is waitpid's. It also
- * returns true if waitpid fails, and then leaves *status unchanged. */
+/* Waits until the child ends, or for about `ms`. If it returns true, the child is reaped, and
+ * *status is waitpid's. It also returns true if waitpid fails, and then leaves *status
+ * unchanged. */
 bool process_ends_within(pid_t child, unsigned ms, int *status);
 
-/* Sends `signal`, unless that is 0, to the process and its descendants. Returns the sum of their
- * I/O counters, which changes whenever one of the processes reads or writes. A caller compares two
- * sums to see whether there was progress. */
+/* Sends `signal`, unless that is 0, to the process and the descendants that it finds. Returns the
+ * sum of their counters in /proc/PID/io. A caller compares two sums to see whether there was
+ * progress. */
 uint64_t process_visit(pid_t pid, int signal);
 
 #endif

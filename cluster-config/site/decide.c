@@ -7,12 +7,12 @@
  * Each is a list of refusals and steps in order of priority, joined by ||. `refuse` and `take`
  * return false for an empty set of nodes, so the first that applies to some node is the move.
  *
- * The guarantee has two limits. A fence is only the operator's statement. A fenced voter is stopped
- * if its host answers after all, but an unreachable one may still be taking bets. And a
- * failover can lose acknowledged transactions, because a standby may lag. The new generation has
- * the lead's log, then any later entries from the archive of --archive, and then the tail of one
- * old member. That member must answer, must not be fenced, and needs a log that reaches back to the
- * lead's end. The decision never refuses because of a lost tail.
+ * A fence is only the operator's statement. A fenced voter is stopped if its host is reached after
+ * all, but an unreachable one may still be taking bets. A failover can lose acknowledged
+ * transactions, because a standby may lag. The new generation has the lead's log, then any later
+ * entries from the archive of --archive, and then the tail of one old member. That member must
+ * answer, must not be fenced, and needs a log that reaches back to the lead's end. The decision
+ * never refuses because of a lost tail.
  *
  * A failover needs at least two named standbys of each shard that it moves, at feature level 4 or
  * above. An undo needs all standbys but one to be readable, as proof that no new generation has

@@ -1,18 +1,19 @@
 /* Decides the next step of a failover or of its undo from the hosts' facts, or refuses and says
  * what to do instead. Pure; any thread.
  *
- * A failover makes the standbys of a second site the voters of a new generation. Its guarantee is
- * that two clusters never take bets for the same players, wherever a run is interrupted and
- * whichever hosts answer. Three rules give that guarantee:
- *  - A failover begins only from standbys of the newest generation that any reached host knows.
+ * A failover makes the standbys of a second site the voters of a new generation. Provided that the
+ * hosts which the operator declares "fenced" are really cut off, two clusters never take bets for
+ * the same players, wherever a run is interrupted. Three rules give that guarantee:
+ *  - A failover begins only from standbys of the newest generation that has or may have committed,
+ *    as far as the reached hosts know.
  *  - Every member that is left behind must be stopped or fenced first. One standby may be neither,
  *    because a generation needs two nodes to commit.
  *  - A recovery can be taken back until the new generation has had a leader. From then on the
  *    generation may have taken bets, so only a majority of its own voters can finish the failover.
  *
- * A node is "named" if its host is on the command line. The "lead" is the standby with the latest
- * log. It is recovered first, and the other standbys "follow" by taking its log, the "lead log". A
- * "tail" is the entries that an old member has beyond the end of the lead's log.
+ * A node is "named" if its host is on the command line. The "lead" is the named standby with the
+ * latest log. It is recovered first, and the other standbys "follow" by taking its log, the "lead
+ * log". A "tail" is the entries that an old member has beyond the end of the lead's log.
  * docs/reference/failover.md has all rules and facts.
  *
  * The decision keeps no state, so any run can be repeated. The caller surveys the hosts, runs the
@@ -64,15 +65,15 @@ struct site_group {
     node_set serving;   /* runs, and knows a leader */
     node_set stopped;   /* by a STEP_STOP, and neither enabled nor started since */
     node_set committed; /* knows that its generation has committed an entry */
-    node_set pending;   /* stopped, and has seen no leader since its recovery */
+    node_set pending;   /* does not run, and has seen no leader since its recovery */
     node_set lead_log;  /* keeps the lead log of its generation */
-    node_set low_level; /* is below feature level 4, which brought generations */
+    node_set low_level; /* is not known to have feature level 4, which brought generations */
     struct site_node nodes[SITE_NODES_MAX];
 };
 
 struct site {
     bool undo;
-    bool new_archive;   /* --archive is given, and this failover did not begin with it */
+    bool new_archive;   /* --archive is given, but the failover may have begun without it */
     bool admitted;      /* this run has done STEP_ADMIT */
     bool unknown_host;  /* a named host did not say which node it has */
     bool missing_shard; /* a shard has no named host, and does not serve */
@@ -113,7 +114,7 @@ enum site_refusal {
     REFUSAL_UNFENCED,
     REFUSAL_COMMITTED, /* this and the following refusals are those of an undo */
     REFUSAL_UNPROVEN,
-    REFUSAL_INCOMPLETE, /* all is undone, except on the nodes that did not answer */
+    REFUSAL_INCOMPLETE, /* all is undone, except on nodes that could not be inspected */
     REFUSALS,
 };
 
@@ -126,13 +127,13 @@ struct site_move {
     node_set source;
     /* The nodes to name after a refusal; empty if the reached nodes are not enough. */
     node_set instead;
-    node_set old;        /* the members that this failover leaves behind */
-    node_set unsaved;    /* the old members with entries that STEP_LEAD cannot append */
+    node_set old;        /* the members that a failover leaves behind, or an undo cannot restore */
+    node_set unsaved;    /* the old members whose logs end later than the lead's with the tail */
     uint64_t generation; /* the newest generation that has or may have committed */
 };
 
 struct site_plan {
-    enum site_refusal refusal; /* the groups' refusal that comes first in the enum */
+    enum site_refusal refusal; /* of those that apply, the one that comes first in the enum */
     enum site_step step;       /* valid if nothing is refused; only the groups with this step act */
     struct site_move archivers, shards[SITE_SHARDS_MAX];
 };

@@ -1,7 +1,6 @@
-/* florin-site asks nodes about themselves while their cluster may be down, so a request must
- * neither hang nor need a leader. It is one attempt, to that URL alone, and ends after at most ten
- * seconds. A node without a leader answers from its own data after two seconds, so an answer may be
- * behind the cluster. A body of over 1 MiB is an error.
+/* florin-site asks nodes about themselves while their cluster may be down, so a request must not
+ * hang. It is one attempt, to that URL alone, with a time-out of ten seconds. A node may answer
+ * from its own data, which can be behind the cluster. A body of over 1 MiB is an error.
  *
  * NULL says only that there was no usable answer. It does not prove that the node is stopped. */
 #include "cluster-config/site/fetch.h"
@@ -21,7 +20,7 @@ static size_t collect(char *data, size_t size, size_t n, void *context)
 
 json_t *site_fetch(const char *url, const char *path, const char *key, struct fault *fault)
 {
-    /* A node without a leader answers from its own data once this time is up. */
+    /* Limits the node's own waiting, so that it can answer before the time-out here. */
     struct curl_slist *headers = xcheck(curl_slist_append(NULL, "Florin-Timeout-Ms: 2000"));
     json_t *whole = json_sprintf("%s%s", url, path);
     CURL *curl = xcheck(curl_easy_init());

@@ -16,16 +16,16 @@
 
 #include "statemachine/base/report.h"
 
-/* A step writes this byte to stderr whenever it has made progress. The workstation gives up on a
- * step whose stderr stops growing, and removes the byte from the messages that it shows. */
+/* A step writes this byte to stderr when it sees progress. The workstation gives up on a step whose
+ * stderr stops growing, and removes the byte from the messages that it shows. */
 #define HOST_BEAT "\006"
 
 /* Prints the facts. With an operator's `key`, a running node is asked too. Returns 0, or -1 with
  * the fault. */
 int host_facts(const char *config, const char *key, struct fault *fault);
 
-/* Runs one step. `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. Each program that the
- * step starts is killed after SECONDS without reading or writing. Returns 0, or -1 with the fault.
+/* Runs one step. `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. A program that the
+ * step starts is killed after SECONDS without progress. Returns 0, or -1 with the fault.
  *
  * Three steps print the facts, and read an operator's key from their input: `peek` belongs to no
  * run, `claim` gives the host to RUN, and `look` is an ordinary step of RUN. Their ARGUMENT, if

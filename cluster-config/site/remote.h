@@ -5,8 +5,8 @@
  *
  * With --fenced, the operator states that hosts have no power or no network. A "bare" --fenced
  * lists no hosts, and this module decides which it covers: those that give no answer at all during
- * 30 s of attempts. A host that refuses a connection or a login is alive, so it never counts as
- * silent over ssh. One thread. */
+ * 30 s of attempts. Over ssh, a refused connection or login counts as an answer, because such a
+ * host is alive. One thread. */
 #ifndef FLORIN_SITE_REMOTE_H
 #define FLORIN_SITE_REMOTE_H
 
@@ -26,14 +26,14 @@ enum remote_state {
 };
 
 struct remote {
-    /* User "": the user of the first named host. */
+    /* If `user` is "", a host that is not named takes the user of the first named host. */
     char name[REMOTE_NAME_BYTES], user[REMOTE_NAME_BYTES];
     bool named, archiver, fenced; /* on the command line */
     enum remote_state state;
-    char error[REMOTE_ERROR_BYTES]; /* the end of the last command's messages */
+    char error[REMOTE_ERROR_BYTES]; /* the end of the last command's messages, or why it failed */
     json_t *facts;                  /* owned; NULL if the host has not given its facts */
     json_t *replay;                 /* owned; what this run knows of its log (replay.h), or NULL */
-    bool changed;                   /* a step has run on the host since it gave its facts */
+    bool changed;                   /* a step may have changed the host since it gave its facts */
 
     /* The host's next command, which remotes_run runs and then clears. If empty, the host is
      * skipped. */

@@ -1,11 +1,11 @@
 /* One run of `florin-site failover` or `undo`. It has two phases:
- *  1. run_prepare inspects the hosts without changing them, shows the plan, and asks the operator.
- *  2. run_steps claims the hosts, which cancels the steps of earlier runs (host.h). It then
- *     repeats: ask site_decide, run that step on the hosts, and get their facts again.
+ *  1. run_prepare inspects the hosts without changing them. For a failover it shows the plan, and
+ *     asks the operator unless --yes is given.
+ *  2. run_steps claims the hosts that answer, which cancels the steps of earlier runs (host.h). It
+ *     then repeats: ask site_decide, run that step on the hosts, and get their facts again.
  *
- * The run ends when nothing is left to do, or at the first refusal or failed step. Every decision
- * is made in decide.h from the hosts' facts, so a run that has failed can simply be repeated. One
- * thread. */
+ * The run ends when nothing is left to do, or at the first refusal or failed step. Each step is
+ * chosen from the hosts' facts (decide.h), so a run that has failed can be repeated. One thread. */
 #ifndef FLORIN_SITE_RUN_H
 #define FLORIN_SITE_RUN_H
 
@@ -34,7 +34,7 @@ int run_prepare(struct run *run, bool *proceed);
 /* Phase 2. Returns an exit code. */
 int run_steps(struct run *run);
 
-/* Releases what the run owns, including its hosts, but not *run itself. */
+/* Releases the run's hosts and `other_shards`, but not *run itself. */
 void run_release(struct run *run);
 
 #endif

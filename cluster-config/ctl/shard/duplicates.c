@@ -1,8 +1,7 @@
 /* A duplicate or conflict means that money may have been booked twice, and only a comparison of the
- * shards can show it. `verify` therefore fails until each is resolved. The exception is a restored
- * shard that still awaits `shard repair`: `verify` then succeeds, and says that it has not looked
- * for duplicates. Nor does `verify` look if --shard or --replicas is given, or if a shard has
- * failed its own verification.
+ * shards can show it. A `verify` of all shards, without --replicas, therefore fails until each is
+ * resolved. While a restored shard still awaits `shard repair`, `verify` can succeed without this
+ * comparison, and then says so.
  *
  * `shard merge` can be repeated after an interruption, and fails while any difference lacks a
  * decision. It leaves the player frozen, so that staff review the account first. `shard retract`

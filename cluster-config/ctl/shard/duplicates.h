@@ -17,8 +17,9 @@
 ctl_command_fn ctl_shard_duplicates, ctl_shard_merge, ctl_shard_conflicts, ctl_shard_retract;
 
 /* The part of `verify` that concerns all shards together. Fails if a shard's catalogue differs from
- * the home shard's, if another cluster has replaced a shard, or if a duplicate or conflict is
- * unresolved. `shards` is the list of GET /v1/shards. */
+ * the home shard's, if another cluster has replaced a shard, or if it finds a duplicate or
+ * conflict. It looks for those only if no restored shard awaits a repair. `shards` is the list of
+ * GET /v1/shards. */
 int ctl_shard_verify_players(struct ctl *ctl, const json_t *shards);
 
 #endif

@@ -13,7 +13,7 @@
  *     The result is the first failure.
  *   - Commands that read one ledger, such as `backup`, keep all endpoints, and name the shard in
  *     their requests.
- *   - A command that covers all shards refuses --shard. */
+ *   - A command that has no use for --shard refuses it. */
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args);
 
 /* CTL_UNKNOWN if a catalogue change's response lists a shard that has not applied it. */
