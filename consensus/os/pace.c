@@ -1,12 +1,12 @@
 /* Pressure measures this node against its own recent best, and not against a fixed latency. A disk
- * that is always slow therefore causes no pressure. Nodes do not share their pressure, and only a
- * leader measures commits.
+ * that is slow but steady therefore causes no pressure. Nodes do not share their pressure, and only
+ * a leader measures commits.
  *
- * Pacing is cooperative: a job rests only when it calls pace_yield or pace_rest_us, and report
- * indexing does not rest while a request waits for it or while it is far behind. One rest lasts at
- * most PACE_REST_MAX_US, so a job whose steps take over 33 ms gets more than its quarter. No job is
- * stopped altogether, so background work ends even under lasting pressure. A snapshot transfer does
- * not rest, but sends at a quarter of its rate limit. Without such a limit, it does not yield. */
+ * Pacing is cooperative: a job rests only when it calls pace_yield or pace_rest_us. One rest lasts
+ * at most PACE_REST_MAX_US, so a job whose steps take over 33 ms gets more than its quarter. Pacing
+ * stops no job altogether, so a job makes progress even under lasting pressure. A snapshot transfer
+ * does not rest, but sends at a quarter of its rate limit. Without such a limit, it does not
+ * yield. */
 #include "consensus/os/pace.h"
 
 #include <sys/param.h>

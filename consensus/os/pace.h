@@ -2,16 +2,16 @@
  * and snapshot transfers. Thread priorities alone are not enough, because they do not apply to the
  * disk, and a worker that wakes up does not preempt a running thread.
  *
- * The quiet latency of log writes, and that of commits, is the shortest one of the last minute or
- * two. A write or commit is slow if it takes more than twice the quiet latency plus
+ * The quiet latency of log writes, and that of commits, is the shortest recent one (struct
+ * quiet_latency). A write or commit is slow if it takes more than twice the quiet latency plus
  * PRESSURE_MARGIN_US. The node is then "under pressure" for PRESSURE_FACTOR times the excess. For
  * example, with a quiet latency of 1 ms, a write of 15 ms has an excess of 10 ms and causes 200 ms
  * of pressure. These periods add up, but never reach further than PRESSURE_MS into the future. A
  * node that has been idle for PRESSURE_IDLE_MS is not under pressure.
  *
- * Under pressure, each background job gets a quarter of the time: after about a millisecond of
- * work, the job rests three times as long. Without pressure, pacing adds no rest, so a machine with
- * capacity to spare is not slowed down.
+ * Under pressure, a job that paces itself gets about a quarter of the time: after about a
+ * millisecond of work, the job rests three times as long. Without pressure, pacing adds no rest, so
+ * a machine with capacity to spare is not slowed down.
  *
  * High pressure follows the same rule with PRESSURE_HIGH_MARGIN_US. A snapshot transfer yields only
  * to high pressure, because the cluster has one copy fewer until the transfer ends. */

@@ -32,7 +32,7 @@ struct resolved {
 
 struct resolver;
 
-/* A name in use is looked up again once its addresses are `refresh_ms` old. The reporter is
+/* A name in use is looked up again once its last look-up is `refresh_ms` old. The reporter is
  * borrowed, may be NULL, and is told when a name's look-ups become slow, fail or recover. */
 struct resolver *resolver_new(uint32_t refresh_ms, struct reporter *reporter);
 

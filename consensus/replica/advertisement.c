@@ -3,7 +3,7 @@
  * cluster's status.
  *
  * Nodes of different releases exchange this frame during an upgrade, so it grows only at its end. A
- * missing or malformed optional group never fails the frame: that group and the later ones read as
+ * missing or malformed optional group never fails the frame: what cannot be decoded reads as
  * unknown or zero, and the peer's level still arrives.
  *
  * The groups have no tags, so the encoder writes an empty URL or a zero `archived_ms` if a later

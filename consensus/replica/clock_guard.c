@@ -2,10 +2,10 @@
  * a clock that was wrong from the start, and a restart accepts a step that the guard was ignoring.
  * Other checks compare the voters' clocks; see docs/operating/clocks.md.
  *
- * A step back is always followed, because it ends nothing early. The guard cannot tell a wrong step
- * forward from a right one, such as after the machine was suspended, so both need a confirmation.
- * With a CLOCK_STEP_MAX_MS of 60 s, one step of 40 s is accepted, but a second one just after it is
- * ignored until the baseline has risen by 20 s, which takes 2,000 s. */
+ * A step back from the offset in use is followed, because it ends nothing early. The guard cannot
+ * tell a wrong step forward from a right one, such as after the machine was suspended, so it treats
+ * both alike. With a CLOCK_STEP_MAX_MS of 60 s, one step of 40 s is accepted, but a second one just
+ * after it is ignored until the baseline has risen by 20 s, which takes 2,000 s. */
 #include "consensus/replica/clock_guard.h"
 
 #include <sys/param.h>

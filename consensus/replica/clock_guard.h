@@ -1,5 +1,5 @@
-/* Keeps a forward step of the system clock out of ledger time, by checking the system clock against
- * the monotonic clock. Ledger time does not go back by itself, so one wrong step would end
+/* Keeps a large forward step of the system clock out of ledger time, by checking the system clock
+ * against the monotonic clock. Ledger time does not go back by itself, so one wrong step would end
  * sessions, holds and exclusions early.
  *
  * The guard works on offsets: Unix time minus monotonic time, in ms. A healthy clock's offset is

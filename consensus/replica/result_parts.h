@@ -1,6 +1,7 @@
-/* Sends the result of a forwarded request in parts if it exceeds a peer frame.
+/* Sends the result of a forwarded request in parts if it is too large for one peer frame. The
+ * transport would never accept such a result whole, and the result would block the later results
+ * for the same follower.
  *
- * Only records of feature level 2 or later, with long ids and metadata, make a result that large.
  * Each part is a result with the status FORWARD_PART, whose bytes are u32 total length, u32 offset
  * and data. If one part is lost, the follower never completes the result, and acts as if the whole
  * result were lost. Loop thread. */

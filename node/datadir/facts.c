@@ -1,12 +1,11 @@
 /* A failover cannot ask a cluster that is down, and may be interrupted and repeated. So each step
  * is decided from what the data directories say now.
  *
- * A running node has its log locked, so its facts have its generation, but nothing of its log's end
- * or its members. A stopped node's log is replayed in a trial, which shows whether the node could
- * start. Its store and books are not verified. A recovery ends the node's log with an entry of its
- * own, and is "pending" while that entry is still the last (recover_undo.h). The reported end of
- * the log then leaves that entry out, so that the end can be compared with the logs of nodes that
- * have not taken part. */
+ * A running node has its log locked, so its facts have its generation, but not that log's end or
+ * members. A stopped node's log is replayed in a trial, which shows whether the log applies. Its
+ * store and books are not verified. A recovery ends the node's log with an entry of its own. While
+ * the recovery is pending (recover_undo.h), the reported end of the log leaves that entry out, so
+ * that the end can be compared with the logs of nodes that have not taken part. */
 #include "node/datadir/facts.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * florin-site decides each step of a failover from these facts. docs/reference/failover.md lists
  * the fields.
  *
- * Reading the facts changes nothing but what a start of the node would change. The log of a stopped
+ * Reading the facts may repair the end of a log, as a start of the node would. The log of a stopped
  * node is locked meanwhile. The process must have only one thread, because the replay of the log
  * forks (trial.h). */
 #ifndef FLORIN_FACTS_H
@@ -18,7 +18,8 @@ struct facts_options {
     uint64_t replayed_term, replayed_index;
 };
 
-/* Prints to stdout. What cannot be read is left out, and the field `error` says why. */
+/* Prints to stdout. If the node's lineage, log or state cannot be read, the facts end early, and
+ * the field `error` says why. */
 void node_print_facts(const struct florin_config *config, const struct facts_options *options);
 
 /* `florind --log-files`: prints a line for each file in `raft` that `recover --tail` needs to

@@ -2,8 +2,8 @@
  * read that fails is no error: the node then builds the filter anew. These functions only move
  * bytes, and saved_filter.h decides whether a copy is whole and belongs to the store.
  *
- * A save writes and syncs the spare file, and then exchanges the two names. A crash or a stop at
- * any point thus leaves the previous copy or the new one in place. The price is disk space for two
+ * A save writes and syncs the spare file, and then exchanges the two names. If the process ends at
+ * any point, the previous copy or the new one is thus in place. The price is disk space for two
  * copies. */
 #define _GNU_SOURCE /* renameat2 */
 

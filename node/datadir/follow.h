@@ -2,14 +2,14 @@
  * --lead` and `recover --follow`.
  *
  * 1. The lead is the survivor with the best log. It writes its own new log, and then the end of
- *    that log a second time, as the "lead log". The lead log begins where the shortest log of the
- *    other survivors ends.
+ *    that log a second time, as the "lead log". The lead log reaches back far enough to meet the
+ *    logs of the other survivors.
  * 2. Each follower gets a copy of the lead log, and joins it to its own entries.
  * 3. The follower replays the joined log in a trial, and goes on only if it reaches the lead's
- *    chain head. That proves that both nodes will have the same ledger.
+ *    chain head. That proves that both nodes will have the same records.
  *
  * All these nodes are voters, and their logs end with the same entry. So the new generation serves
- * only once a majority has followed.
+ * only once the lead and those that have followed are a majority.
  *
  * The process must have only one thread (trial.h). Functions return 0, or -1 with the fault. */
 #ifndef FLORIN_FOLLOW_H

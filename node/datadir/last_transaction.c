@@ -1,6 +1,6 @@
 /* The store has only the last checkpoint, so the log after it is searched too. Its commands are
  * decoded but not applied, because one of them may be the reason for the restore. A money command
- * there thus counts even if it was rejected or never committed. Dry runs, sessions and
+ * there thus counts even if it was rejected or never committed. In the log, dry runs, sessions and
  * administrative commands do not count. The merge of a duplicate player is administrative, although
  * it moves money. An approval does count, whatever it approves.
  *

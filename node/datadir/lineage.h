@@ -3,8 +3,8 @@
  * keep a node from before a restore or recovery from working with the nodes from after it.
  *
  * The file `committed` beside it says that a majority of the generation's voters has committed an
- * entry. Only such a generation stops the nodes of earlier ones, so a single node that was restored
- * by mistake cannot stop a running cluster.
+ * entry. Only such a generation stops the nodes of earlier ones, so a restore by mistake cannot
+ * stop a running cluster before a majority of the restored voters has started.
  *
  * One thread at a time. Functions return 0, or -1 with the fault. */
 #ifndef FLORIN_LINEAGE_H

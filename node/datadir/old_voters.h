@@ -1,6 +1,6 @@
-/* Checks that the cluster which a recovery would replace has stopped. Florin has no lease, so an
- * old cluster with a majority would go on taking bets beside the new one. One thread; the check
- * blocks. */
+/* Refuses `recover --lead` if the cluster that it would replace still seems to run. Florin has no
+ * lease, so an old cluster with a majority would go on taking bets beside the new one. One thread;
+ * the check blocks. */
 #ifndef FLORIN_OLD_VOTERS_H
 #define FLORIN_OLD_VOTERS_H
 

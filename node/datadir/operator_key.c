@@ -1,7 +1,7 @@
 /* A restore takes the keys back to its point too, so the operator's present key may not exist
  * there, or may have had another secret. The restored cluster starts closed, and only an operator's
- * key can open it. Finding that out afterwards would leave the old data moved aside and the new
- * cluster unusable.
+ * key can open it. Without this check, the operator would learn that the key does not work only
+ * after the old data was moved aside.
  *
  * The key's expiry is judged by the present time, and not by the time of the point. The credential
  * is tried as a bearer key, so an HMAC key never passes. The check changes nothing, and its fault
