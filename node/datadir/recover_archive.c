@@ -1,8 +1,9 @@
 /* An entry that replaces one of the survivor's also drops all the survivor's later entries. That is
- * safe for an archive, which has only committed entries. It is safe for a tail because a tail is
- * used only if it ends later than the log, by term and then by index. The tail's uncommitted
- * entries are taken too, because each may have been acknowledged (recover.h). A tail that is
- * damaged, or of another generation, fails the recovery.
+ * safe for an archive, which has only committed entries. A tail is used only if it ends later than
+ * the log, by term and then by index, which is the rule that also chooses the survivor
+ * (recover_choice.h). The tail's uncommitted entries are taken too, because each may have been
+ * acknowledged (recover.h). A tail that cannot be read, or is of another generation, fails the
+ * recovery.
  *
  * Only the archive's histories of the survivor's own generation are read. A change of members is
  * appended as an empty entry, so neither source changes the members. A survivor whose state is
@@ -245,9 +246,8 @@ static void say_taken(const struct search *s, const struct survivor *tail)
            tail->config->node_id, tail->last_index);
 }
 
-/* The tail is used only if it ends later than the survivor's log, by term and then by index. Such a
- * log has every committed entry of the other, so its entries may replace the survivor's as an
- * archive's do. */
+/* The tail is used only if it ends later than the survivor's log, by term and then by index. Its
+ * entries then replace those of the survivor that differ. */
 static int read_tail(struct search *s, const struct recover_options *o, struct fault *fault)
 {
     uint64_t index = s->survivor->last_index, term = s->survivor->last_term;

@@ -15,9 +15,9 @@
  * made in the new `folder` and opened on *copy. The node's own log stays as it is. Whatever the
  * result, release *copy after survivor_close if its `impl` is set.
  *
- * Returns 0, or -1 with the fault. It also fails if the archive does not continue the log, or is of
- * a later generation or of another cluster. A tail that does not continue the log is only
- * reported. */
+ * Returns 0, or -1 with the fault. It also fails if the archive has later entries that do not
+ * continue the log, or is of a later generation or of another cluster. A tail that does not
+ * continue the log is only reported. */
 int recover_append(struct survivor *s, const struct recover_options *o, const char *folder,
                    struct disk *copy, struct fault *fault);
 

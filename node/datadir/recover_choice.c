@@ -10,8 +10,8 @@
  * agreeing. This node counts for its own chain, so a single node that contradicts it does not stop
  * the recovery.
  *
- * A node that differs from its leader is recovered only with --overrule-leader, because it would
- * otherwise stop at the same entry again. That option is refused for any other node. */
+ * Choosing a node that differs from its leader needs --overrule-leader, because that node would
+ * otherwise stop at the same entry again. */
 #include "node/datadir/recover_choice.h"
 
 #include <inttypes.h>

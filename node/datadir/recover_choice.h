@@ -1,9 +1,10 @@
 /* Which survivor to recover: compares this node with the others, and prints the result to stdout.
  *
  * The best survivor is the one whose log ends last, by term and then by index, as in a Raft
- * election. Its log has every committed entry that any of the others has. Nodes whose hash chains
- * differ are not compared that way: a recovery is refused if more nodes contradict this node's
- * chain than have it. One thread at a time. */
+ * election. If the compared nodes include a majority of the voters, that log has every committed
+ * entry. With fewer nodes it can lack some. Nodes whose hash chains differ are not compared that
+ * way: a recovery is refused if more nodes contradict this node's chain than have it. One thread at
+ * a time. */
 #ifndef FLORIN_RECOVER_CHOICE_H
 #define FLORIN_RECOVER_CHOICE_H
 

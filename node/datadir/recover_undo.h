@@ -1,10 +1,10 @@
 /* A pending recovery, whose generation has not committed anything: how to recognize one, and how
  * `recover --undo` takes it back.
  *
- * A leader appends an entry of its own before it commits anything. So if the log of every voter
- * still ends with the entry that the recovery wrote, the generation has never committed, and an
- * undo loses nothing. A node can prove that only for its own log; the caller must check the other
- * voters. One thread. */
+ * Every transaction of the new generation comes after the entry that the recovery wrote. So if the
+ * log of every voter still ends with that entry, the generation has booked nothing that an undo
+ * could lose. A node can prove that only for its own log; the caller must check the other voters.
+ * One thread. */
 #ifndef FLORIN_RECOVER_UNDO_H
 #define FLORIN_RECOVER_UNDO_H
 
@@ -12,7 +12,8 @@
 
 #define KEPT_LOG "before-recovery/raft"
 
-/* Whether the node's log still ends with the recovery's entry, and the log from before is kept. */
+/* Whether the node knows of no commit in its generation, its log still ends with the recovery's
+ * entry, and the log from before is kept. */
 bool recovery_is_pending(const struct survivor *s);
 
 /* Puts the kept log back in one rename, and removes before-recovery. 0, or -1 with the fault. */

@@ -1,5 +1,5 @@
 /* Restores one stopped node into a new generation, from a plan (cluster-config/archive/plan.h).
- * Each node restores itself from the same plan, so all begin with the same state.
+ * Each node restores itself from the same plan, so all begin at the same point.
  *
  * Guarantees:
  * - The node gets exactly the plan's point, which the plan's digest proves, and starts closed.
@@ -7,8 +7,8 @@
  * - Its old data is moved to a folder before-restore.* in the data directory, and only once the
  *   point has been staged and checked.
  * - A node that runs, or that has seen a later plan, is not touched. Nor is a node that has a
- *   transaction from after the plan was made, unless the restore is forced or the node is a
- *   drill copy. */
+ *   transaction from after the plan was made, unless the restore is forced or the node is a drill
+ *   copy. Damaged data can hide such a plan or transaction. */
 #ifndef FLORIN_RESTORE_PLANNED_H
 #define FLORIN_RESTORE_PLANNED_H
 

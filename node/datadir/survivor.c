@@ -1,15 +1,15 @@
 /* A recovery makes one node's data the whole cluster's, so damage that the other replicas would
  * have covered must be found first. Opening therefore checks the store's pages and recomputes the
- * books, unless the caller postpones that. It always fails if the node runs, or if the log has a
+ * books, unless the caller postpones that. Even then it fails if the node runs, or if the log has a
  * gap after the state.
  *
  * The store is only read, and the log after it is applied only in a trial. A state that came as a
  * snapshot can be ahead of the log. The state's last entry then counts as the survivor's end, and
- * the log's entries are not used.
+ * the log's entries are not replayed.
  *
- * Opening the log may repair its end, as a start of the node would. survivor_open_log looks at no
- * state. Another survivor that is read for a comparison (recover_read_other) is replayed, but its
- * books are not recomputed. If its state cannot be opened, the end of its log still counts. */
+ * Opening the log may repair its end, as a start of the node would. Another survivor that is read
+ * for a comparison (recover_read_other) is replayed, but its books are not recomputed. If its state
+ * cannot be opened, the end of its log still counts. */
 #include "node/datadir/survivor.h"
 
 #include <errno.h>

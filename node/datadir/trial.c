@@ -1,16 +1,14 @@
 /* A trial runs this release's rules, so it says nothing about what another release would do. It
  * replays uncommitted entries too. An entry that takes over 30 s counts as hung.
  *
- * A command must not be blamed for a fault of the host, because skipping that command could lose an
- * acknowledged transaction. So a damaged store fails the trial, and so does SIGKILL, which may come
- * from a lack of memory. For a long log, the child first loads caches
- * (statemachine/replay_caches.h). If that child crashes, the caches may have taken too much memory,
- * so the trial is run again without them.
+ * Skipping a command for a fault of the host could lose an acknowledged transaction. So the trial
+ * fails, and blames no command, if it finds damage in the store or ends by SIGKILL, which may come
+ * from a lack of memory. Other faults of the host, such as a stalled disk, can still pass for a
+ * fault of the command.
  *
  * A skip is refused if a later entry shows, by its chain head, that the leader got past the
  * command. The log may end before such an entry, and --overrule-leader removes those heads. The
- * proof then cannot rule out that the leader applied and acknowledged the command. The proof
- * replays the log once for each skipped command, and once more at the end. */
+ * proof then cannot rule out that the leader applied and acknowledged the command. */
 #include "node/datadir/trial.h"
 
 #include <errno.h>

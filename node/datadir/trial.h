@@ -27,13 +27,14 @@ struct trial_findings {
     uint8_t shards[TRIAL_SHARDS_BYTES];
 };
 
-/* A log that does not apply is a finding, and not a failure. A damaged store is a failure. */
+/* A log that does not apply is a finding, and not a failure. Damage that the replay finds in the
+ * store is a failure. */
 int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
                   struct trial_findings *found, struct fault *fault);
 
-/* Proves that the skipped commands are exactly those that stop a node, and prints each. Any other
- * command may have been acknowledged, and so must not be skipped. Does nothing if no command is
- * skipped. */
+/* Proves that the skipped commands are exactly those that stop this node, and prints each. Any
+ * other command may have been acknowledged, and so must not be skipped. Does nothing if no command
+ * is skipped. */
 int trial_prove_skips(const struct skips *skips, struct machine *machine, struct log *log,
                       uint64_t last_index, struct fault *fault);
 

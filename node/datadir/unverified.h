@@ -1,10 +1,10 @@
-/* The file `unverified` in a data directory marks a state whose books nobody has recomputed, as
- * after `--verify-later`. The mark survives restarts and travels with snapshots, so that no node
- * takes such a state for verified.
+/* The file `unverified` in a data directory marks a state whose books are not known to be in order,
+ * as after `--verify-later`. The mark survives restarts and travels with snapshots, so that the
+ * verification is not forgotten.
  *
- * The file is empty while the verification is pending, and holds the cause once it has failed.
- * Write the mark before the node can start with such a state. One thread at a time. Functions that
- * return int give 0 when the change is durable, or -1 with the fault. */
+ * The file is empty at first, and holds the cause once a verification has failed. Write the mark
+ * before the node can start with such a state. One thread at a time. Functions that return int give
+ * 0, or -1 with the fault. Writing or clearing the mark is durable on success. */
 #ifndef FLORIN_UNVERIFIED_H
 #define FLORIN_UNVERIFIED_H
 

@@ -3,7 +3,7 @@
  *
  * Use node_now_ms for timeouts and intervals. It never goes back, but its values mean nothing after
  * a reboot or on another host. node_wall_ms is the system's clock, unguarded, and can step either
- * way. Neither is ledger time, which the leader puts into each log entry. */
+ * way. Neither is ledger time, which comes from the log. */
 #include "node/os/clocks.h"
 
 #include <uv.h>

@@ -1,6 +1,6 @@
 /* The store cannot outgrow its map, and a larger map needs a restart. All nodes hold the same data,
- * so they would reach that limit together and stop taking writes. A map takes only address space,
- * and neither memory nor disk, so the automatic size is generous.
+ * so nodes with equal maps would stop taking writes at about the same time. A map takes only
+ * address space, and neither memory nor disk, so the automatic size is generous.
  *
  * The size is halved until three such maps fit the address space. Two stores are mapped while a
  * snapshot is installed, and the third share is for the rest of the process. The floor of 64 GiB is

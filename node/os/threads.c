@@ -1,5 +1,5 @@
 /* The measurement reserves nothing. If other processes later use up a shared limit, the node can
- * still fail to start a thread. The numbers of threads that a node needs are constants in this
+ * still fail to start a thread. The numbers of threads that a node needs are estimates in this
  * file, so a new thread elsewhere must be counted here.
  *
  * Only `http_threads = auto` is reduced. It then gets three quarters of the workers that would fit,
