@@ -11,7 +11,7 @@
 enum { ITEM_NO_TIME = -1 };
 
 struct amounts {
-    nanos net; /* positive towards the player */
+    nanos net; /* positive towards the player; in a row, only after statement_orient */
     nanos bet; /* only in a comparison by round: the stakes, so that the wins are net + bet */
 };
 
@@ -24,10 +24,10 @@ struct item {
     uint32_t pair_hash;
     enum verdict verdict;
     enum item_type type;
-    bool no_amount;    /* a rollback row that leaves the amount to the ledger */
+    bool no_amount;    /* the row gives no amount; a rollback then takes that of its record */
     bool in_progress;  /* a round that a later row may replace */
     bool continues;    /* a further step of a rollback that the provider sent as one list */
-    bool unknown_type; /* a row that moves money, but whose type its profile does not know */
+    bool unknown_type; /* a row that may move money, but whose type its profile does not know */
     bool paid_twice;   /* a final settle has paid this win too, and still stands */
 
     bool in_file;

@@ -1,8 +1,6 @@
 /* Without `from` and `to`, the period is the whole days, in the zone `tz`, from the statement's
  * first time to its last. So days that are missing at either end of the file go unnoticed. A
- * statement whose rows have no times is compared with the whole ledger. A statement that has no
- * transactions to take the days from needs a period, because every record would otherwise count as
- * missing.
+ * statement whose transactions have no times is compared with the whole ledger.
  *
  * An id is matched together with its player if the statement has a player column, and either the
  * comparison is by round or the provider's ids are unique only per player. The whole statement is
@@ -10,7 +8,7 @@
  * result.
  *
  * Transactions that were imported from a previous wallet are left out of the ledger's side, so a
- * row that lists one counts as missing in the ledger.
+ * row that lists one can show up as a difference.
  *
  * A preview compares nothing, and validates only the first 20 rows, so a file that passes can still
  * fail a run. Once the header has been found, an error in the columns or rows is part of the

@@ -9,7 +9,7 @@
  * 3. All items are sorted on disk by transaction id or round.
  * 4. match.c pairs the items of each id, and result.c collects the differences.
  *
- * Memory use does not depend on the size of the statement or the ledger. Threads, ownership and
+ * Memory use is bounded, however large the statement or the ledger is. Threads, ownership and
  * errors are as in api/backend/reconciler.h. docs/integrating/reconciliation.md has the rules as
  * users see them. */
 #ifndef FLORIN_RECONCILE_H

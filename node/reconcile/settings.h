@@ -39,8 +39,7 @@ struct settings {
         enum item_type type;
     } aliases[TYPE_ALIASES_MAX];
     size_t n_aliases;
-    /* A row of an unknown type is a difference, and not an error, because a gateway may add types
-     * to its report. */
+    /* A row of an unknown type is not an error, because a gateway may add types to its report. */
     bool reports_unknown_types;
     bool has_foreign_types; /* an alias is not ASCII */
     struct csv_options csv;

@@ -1,11 +1,13 @@
-/* A misread statement would give false differences, or hide real ones. So the file is refused if
- * two columns could be the same field and differ, or if an unread column contradicts the assumed
- * currency or unit. A row that cannot be read fails the whole statement, with its line.
+/* A misread statement would give false differences, or hide real ones. So the file is refused if a
+ * field's column must be guessed, and two candidates differ. It can also be refused for an unread
+ * column that puts the assumed currency or unit in doubt (api/files/csv/unused.h). A row that
+ * cannot be read fails the whole statement, with its line.
  *
- * There are three exceptions. A row that is not compared, such as a fee, needs no readable amount.
- * A row that has the shape of a total or of a trailer, such as "(12 rows)", is skipped, and its
- * figures are not checked. And under a gateway's built-in profile, a row of an unknown type is no
- * error, because gateways add types. It becomes a difference if it has an id and an amount.
+ * Some rows are treated more leniently. A row that is not compared, such as a fee, needs no
+ * readable amount. A row that has the shape of a total or of a trailer, such as "(12 rows)", is
+ * skipped, and its figures are not checked. And under a gateway's built-in profile, a row of an
+ * unknown type is no error, because gateways add types. It becomes a difference if it has an id and
+ * an amount other than zero.
  *
  * If the request names no profile, a built-in one is recognized by its columns.
  *

@@ -26,7 +26,7 @@ struct statement {
     bool has_round_totals; /* a row is a whole round, with its bet and win */
 
     /* These describe the rows that have been read so far. */
-    int64_t first_ms, last_ms; /* INT64_MAX and 0 without times */
+    int64_t first_ms, last_ms; /* of the compared rows; INT64_MAX and 0 without times */
     /* For each type, the rows with a positive amount less those with a negative amount. */
     int64_t sign_votes[ITEM_TYPES];
     bool guessed_zone; /* a time had no zone, so it was read in tz */
@@ -70,7 +70,8 @@ void statement_orient(const struct statement *s, struct item *item);
 /* times.c. Sets the item's time from the current row. 0 or -1. */
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault);
 
-/* True if times were read as UTC from a column whose zone the user chose when exporting it. */
+/* True if times in a column named `created` were read as UTC for want of a zone. The user may have
+ * chosen another zone when exporting that column. */
 bool statement_guesses_zone(const struct statement *s);
 
 #endif

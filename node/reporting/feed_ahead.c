@@ -2,9 +2,9 @@
  * idle node. They change no result, because the owner still indexes every entry in order. Each
  * thread has a page in memory, and there are SPARE_PAGES more.
  *
- * Any write to the log counts as a bet, also on a follower or standby, and ends the reading unless
- * it comes within the first `patience_us` (meets_bets). A reading that has ended never resumes: the
- * owner must start another. */
+ * The threads give up when they notice bets, because they would delay those bets (meets_bets). Any
+ * write to the log counts as a bet, also on a follower or standby. A reading that has ended never
+ * resumes: the owner must start another. */
 #define _GNU_SOURCE /* pthread_setname_np */
 #include "node/reporting/feed_ahead.h"
 

@@ -5,7 +5,7 @@
  *
  * The first page that is not complete ends the reading. That happens at the end of the checkpoint,
  * when the source detaches, when the node takes bets (pressure_is_busy), and after an error. The
- * owner then reads on by itself, and meets such an error again.
+ * owner then reads on by itself, and so meets an error that persists.
  *
  * All functions belong to the owner's thread. */
 #ifndef FLORIN_FEED_AHEAD_H
@@ -28,8 +28,9 @@ struct feed_ahead_options {
     uint64_t patience_us;
 };
 
-/* Whether the node has not written to its log for 10 s. Threads that start on a busier node would
- * soon end, and the pages that they have begun would be wasted. `now_us` is of monotonic_us. */
+/* Whether the node has not written to its log for about 10 s. Threads that start on a busier node
+ * would soon end, and the pages that they have begun would be wasted. `now_us` is of
+ * monotonic_us. */
 bool feed_ahead_is_worth_starting(const struct pressure *pressure, uint64_t now_us);
 
 struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options);

@@ -47,7 +47,7 @@ int feed_source_view(struct feed_source *source, feed_view_fn *read, void *conte
 int feed_source_ask(struct feed_source *source, struct machine *view, const struct query *query,
                     struct bytes *buffer, struct answer *answer, struct fault *fault);
 
-/* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
+/* Visits up to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
  * visitor must be brief, and a long scan must not proceed while the source is `detaching`. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
@@ -81,7 +81,7 @@ int feed_source_history(struct feed_source *source, struct feed_history *history
                         struct bytes *seqs, struct fault *fault);
 
 /* Estimates the time by which the player has `n_entries` entries in any currency, counted from
- * history->from_ms. It is UINT64_MAX if the player has fewer. 0 or -1. */
+ * history->from_ms. It is UINT64_MAX if the player seems to have fewer. 0 or -1. */
 int feed_source_history_ahead(struct feed_source *source, const struct feed_history *history,
                               uint32_t n_entries, uint64_t *at_ms, struct fault *fault);
 

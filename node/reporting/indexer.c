@@ -1,11 +1,12 @@
-/* An entry counts at its own time, but never before the previous entry. So a rollback in April of a
- * bet from March lowers April's bets, and leaves March as it was. Bonus funds have measures of
- * their own, which come from bonus_flows_of.
+/* An entry counts at its own time (effective_ms), but never before the previous entry. So a
+ * rollback in April of a bet from March lowers April's bets, and leaves March as it was. Bonus
+ * funds have measures of their own, which come from bonus_flows_of.
  *
  * Only applied entries count as movements of money. Of the others, a tombstone or a rejected
- * chargeback is listed as an exception. An imported entry adds only its open stake, because the
- * previous wallet has reported it. A player's entry that a merge has adopted counts as a
- * correction, because the shard that it came from counts the movement.
+ * chargeback can be listed as an exception. An imported entry counts as no movement, because the
+ * previous wallet has reported it, but its bet can still be an open stake. A player's entry that a
+ * merge has adopted counts as a correction, because the shard that it came from counts the
+ * movement.
  *
  * A pending withdrawal stays in SUM_HELD after its expiry, which has no entry. Reports subtract
  * such holds (expired.c). An entry that moves money which no measure counts invalidates the

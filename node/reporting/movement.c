@@ -1,6 +1,6 @@
-/* Reports and reconciliation share this table, so that they cannot disagree on what a record is. A
- * rollback or COMMAND_REVERSAL has no measure of its own, so the rollback of a bet of 10 lowers the
- * bets by 10, and is not counted as a win.
+/* Reports and reconciliation share this table, so that both classify a type of record in one place.
+ * A rollback or COMMAND_REVERSAL has no measure of its own, so the rollback of a bet of 10 lowers
+ * the bets by 10, and is not counted as a win.
  *
  * A new type of record needs a row here. If a record moves money that no measure counts, the
  * indexer fails instead of reporting figures that do not add up. The totals are stored, so changing

@@ -17,9 +17,9 @@ enum item_type {
     ITEM_REFUND,
     ITEM_CHARGEBACK,
     ITEM_REVERSAL,
-    ITEM_UNCAPTURED, /* a row that lowers its deposit from the authorized to the captured amount */
+    ITEM_UNCAPTURED, /* lowers its deposit from the authorized to the captured amount */
     ITEM_ROUND,
-    ITEM_SKIP, /* a row without a counterpart in a wallet, such as a fee */
+    ITEM_SKIP, /* is not compared, such as a fee */
     ITEM_TYPES,
 };
 
@@ -28,7 +28,7 @@ struct movement {
      * its "subject" (statemachine/types/feed.h). The grant and the end of a bonus have it too,
      * because bonus funds have measures of their own. */
     enum measure measure;
-    enum item_type item; /* ITEM_SKIP: no statement lists it */
+    enum item_type item; /* ITEM_SKIP: a reconciliation leaves the record out */
 };
 
 #define NO_MEASURE MEASURES

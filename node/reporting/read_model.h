@@ -5,7 +5,8 @@
  * A background thread, the "follower", indexes applied entries in batches, and at once when a
  * request is waiting. A request names a seq, waits until the database has committed that entry, and
  * then reads one snapshot. The follower rebuilds a database that is missing, corrupt or from
- * another ledger, and retries after any other error. No error reaches the rest of the node.
+ * another ledger, and retries after any other error. An error of the database does not stop the
+ * node.
  *
  * These functions belong to the main loop. They accept NULL, for a node with reports turned off. */
 #ifndef FLORIN_READ_MODEL_H

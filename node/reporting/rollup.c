@@ -1,6 +1,7 @@
 /* The buffered series are in a hash table with linear probing. Each has a few "terms", which are
- * the changes of single measures in its latest bucket. When the bucket ends, the terms move to a
- * list of the series' earlier buckets. All of this lives in one arena, which a flush empties. */
+ * the changes of single measures in its latest bucket. When the series changes in a later bucket,
+ * the terms move to a list of its earlier buckets. The series and their terms live in one arena,
+ * which a flush empties. */
 #include "node/reporting/rollup.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
-/* The write buffer of the indexer. It collects the changes of many buckets in memory, so that each
- * series is read and written once for a whole batch, and not once for each entry. It also buffers
- * the events of bets and results, so that most bets end before they are written.
+/* The write buffer of the indexer. It collects the changes of many buckets in memory, so that a
+ * series is usually read and written once for a whole batch, and not once for each entry. It also
+ * buffers the events of bets and results, so that most bets end before they are written.
  *
  * The buffer takes about 54 MiB. Writing it out is slow, and the indexer runs inside a scan of the
  * feed, which must be brief. So the indexer reserves room before each entry. If that fails, the
@@ -36,8 +36,8 @@ void rollup_add_round_event(struct rollup *rollup, struct round_event event,
 /* Buffers an event for stakes_update, and copies its key. This uses one of the reserved series. */
 void rollup_add_stake_event(struct rollup *rollup, struct stake_event event);
 
-/* Drops the buffered bets that have ended, and writes the others if many are left. Writes the
- * series only if the last reservation found no room for them. */
+/* Drops the buffered bets that have ended, and may write the others. Flushes the whole buffer if it
+ * has no room for as many series as the last reservation asked for. */
 void rollup_make_room(struct rollup *rollup);
 
 /* Writes everything. */

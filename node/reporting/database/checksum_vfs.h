@@ -1,10 +1,10 @@
 /* An SQLite VFS that keeps a CRC32C at the end of each database page.
  *
  * SQLite detects only structural damage, so a flipped bit in an amount would otherwise end up in a
- * report. Reading a page with a wrong checksum fails with SQLITE_IOERR_DATA.
+ * report. Reading a page with a wrong checksum from the main file fails with SQLITE_IOERR_DATA.
  *
- * The VFS also keeps the database from delaying bets. It syncs the database and its WAL after every
- * 2 MiB written, so that the Raft log's syncs never queue behind a whole batch. */
+ * The VFS also syncs the main file and the WAL, each after every 2 MiB written to it. One large
+ * sync at the end of a batch would keep the Raft log's syncs waiting, and so delay bets. */
 #ifndef FLORIN_CHECKSUM_VFS_H
 #define FLORIN_CHECKSUM_VFS_H
 

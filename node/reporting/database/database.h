@@ -1,10 +1,12 @@
-/* The read model's SQLite database. Everything in it is derived from this node's ledger and audit
- * log, so a damaged file is rebuilt, and never repaired. See docs/internals/reporting.md.
+/* The read model's SQLite database. Everything in it can be derived again from the node's
+ * replicated state, so a damaged file is rebuilt, and never repaired. See
+ * docs/internals/reporting.md.
  *
  * A series is one set of running totals: of a provider, a game, a player and so on, in one currency
  * and segment. Its totals are kept as of the end of every 15-minute bucket in which they changed.
- * The figures of any period are thus the difference of two rows, however long the period is. If a
- * provider's bets total 900 at the start of March and 1,000 at its end, March had bets of 100.
+ * The figures of a period of whole buckets are thus the difference of two rows, however long the
+ * period is. If a provider's bets total 900 at the start of March and 1,000 at its end, March had
+ * bets of 100.
  *
  * Besides the series, the database has rows for exceptions, which are entries that staff should
  * look at, for bets that wait for a result, and for the text in which players are searched.
@@ -22,7 +24,7 @@ enum { BUCKET_MS = 15 * 60 * 1000 };
 
 #define DATABASE_FILE "reports.db"
 
-/* A file of another version is rebuilt, which takes hours. Raise this only if the tables or a
+/* A file of another version is rebuilt, which can take hours. Raise this only if the tables or a
  * stored enum change, or an ordinary month's totals were wrong. */
 enum { SCHEMA_VERSION = 15 };
 
@@ -66,7 +68,7 @@ bool database_proceeds(struct database *db);
 /* Whether the error is an interruption, which says nothing about the file. */
 bool database_was_interrupted(const struct database *db);
 
-/* The steps of SQLite's virtual machine since the connection was opened. */
+/* A measure of the connection's work so far, in steps of SQLite's virtual machine. */
 uint64_t database_steps(const struct database *db);
 
 /* Sets the error if the file has been deleted or replaced since it was opened. */
@@ -158,8 +160,8 @@ void series_scan_named(struct database *db, enum series_kind kind, struct slice 
 bool series_next_named(struct database *db, struct series *series);
 
 /* Retires the series that have long been idle, so that scans of recent periods skip them (see
- * series.c). It does that work once in each week of ledger time. `previous_ms` is the position's
- * last_ms at the previous call. */
+ * series.c). It does that work at most once in each week of ledger time. `previous_ms` is the
+ * position's last_ms at the previous call. */
 void series_retire(struct database *db, int64_t previous_ms);
 
 /* Steps *series back to its totals at the start of `bucket`. If the series had no change before
@@ -246,10 +248,11 @@ size_t open_bets_update(struct database *db, struct round_event *events, size_t 
 /* Returns false to end the scan. */
 typedef bool exception_visitor(void *context, const struct exception *exception);
 
-/* Appends to `holds` a struct exception for each hold that has expired by now_ms, oldest first. If
- * `series` names a player, these are all of that player's expired holds in its currency. Otherwise
- * they are the holds of its currency and segment that SERIES_EXPIRED does not have yet, or of all
- * currencies and segments if it has no currency. */
+/* Appends to `holds` a struct exception for each hold whose stored expiry is at or before now_ms,
+ * oldest first. Such a hold need not have expired (see expired_holds_check). If `series` names a
+ * player, these are all such holds of that player in the series' currency. Otherwise they are the
+ * holds of its currency and segment that SERIES_EXPIRED does not have yet, or of all currencies and
+ * segments if it has no currency. */
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
                        struct bytes *holds);
 
@@ -269,9 +272,9 @@ struct exception_range {
                   struct slice segment);
 };
 
-/* Visits the wanted exceptions in order of time, seq and kind. Without a player, it reads no row
- * that is not wanted. A stuck round is visited once, with its opening time, the seq of its first
- * open bet, and the total of its open bets. */
+/* Visits the wanted exceptions in order of time, seq and kind. Without a player, it reads no
+ * exception that is not wanted. A stuck round is visited once, with its opening time, the seq of
+ * its first open bet, and the total of its open bets. */
 void exception_scan(struct database *db, struct exception_range range, exception_visitor *visit,
                     void *context);
 
