@@ -47,12 +47,11 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
 int dormancy_find(const struct player_scan *scan, struct series series,
                   struct player_finding *finding);
 
-/* Returns the oldest bucket in which a player must have a change to be listed. Older changes alone
- * list nobody. */
+/* A player can be listed only with a change in the returned bucket or a later one. */
 int64_t threshold_oldest_bucket(const struct player_scan *scan);
 
-/* Waits until this node has every check of a player that the cluster has acknowledged (checks.c).
- * Returns 0 or -1. */
+/* Unless the query is `stale`, waits until this node has the checks of players that the cluster has
+ * acknowledged (checks.c). Returns 0 or -1. */
 int checks_await(const struct player_scan *scan);
 /* Sets the finding's checked_at_ms. Returns 1, 0 if the report wants only unchecked players and
  * this player is checked, or -1. */

@@ -1,11 +1,11 @@
 /* The line names one of three causes, each with its own remedy: this node cannot reach a majority
- * of the voters; it reaches a majority, but those have not connected back; or a majority is
- * connected both ways and still elects nobody.
+ * of the voters; it reaches a majority, but too few have connected back; or a majority is connected
+ * both ways and still elects nobody.
  *
  * This is one node's view, so the rest of the cluster may be serving. The watch logs nothing while
- * the node is connected to a leader, even if that leader commits nothing. Nor does a node log
- * anything while it waits to join. Once a loss has been logged, the return of a leader is logged
- * too. */
+ * the node is connected to a leader, even if that leader commits nothing. Nor does the watch log
+ * while the node knows no voters, as when it waits to join. Once a loss has been logged, the return
+ * of a leader is logged too. */
 #include "node/runtime/quorum_watch.h"
 
 #include <inttypes.h>

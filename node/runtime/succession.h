@@ -4,13 +4,13 @@
  *
  * Nodes of different generations exchange no frame. When a node meets a later generation:
  *  - A node with data records its successor (node/datadir/lineage.h) and exits with EXIT_REMOVED.
- *    It refuses every later start too.
+ *    While that record exists, the node refuses to start.
  *  - An empty node that waits to join takes the later generation, and starts again.
  *
- * A generation stops no node, shard or archiver before it has committed its first entry. So a
- * restore by mistake cannot stop a running cluster until a majority of the restored voters has
- * started. A drill copy, which is restored with --drill for practice, neither stops production nor
- * is stopped by it. Loop thread. */
+ * A handshake stops no node before the later generation has committed its first entry. So a restore
+ * by mistake cannot stop a running cluster until a majority of the restored voters has started. A
+ * drill copy, which is restored with --drill for practice, neither stops production nor is stopped
+ * by it. Loop thread. */
 #ifndef FLORIN_SUCCESSION_H
 #define FLORIN_SUCCESSION_H
 
@@ -33,7 +33,7 @@ uint64_t succession_shown(const struct node *n);
  * Call this once before the loop runs, and after each pump. */
 void succession_observe(struct node *n);
 
-/* False, after a log line, if a later generation has replaced the node. */
+/* False, after a log line, if the node knows of a successor. */
 bool succession_may_serve(const struct node *n);
 
 /* The callback peer_options.on_generation: `peer` has shown another generation. If that is a later

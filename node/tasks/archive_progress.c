@@ -3,8 +3,8 @@
  *
  * A node that is cut off or behind cannot know what the archive lacks. So the time follows the
  * clock only while the node is current (log_server.c). The time also stands still if the first
- * missing entry can no longer be read. It survives a restart, but may then be up to 10 s older, or
- * more after a power loss. The index does not survive. */
+ * missing entry can no longer be read. It survives a restart, but may then be older
+ * (node/os/time_mark.h). The index does not survive. */
 #include "node/tasks/archive_progress.h"
 
 #include <sys/param.h>

@@ -3,7 +3,7 @@
  *
  * The archive is complete up to the time of the first command that it lacks. If it lacks no
  * command, it is complete up to the time of the report. So the time follows the clock on an idle
- * cluster, and stands still once the archiver dies or its uploads fail. Any thread. */
+ * cluster, and stands still if the archiver dies or cannot upload the next command. Any thread. */
 #ifndef FLORIN_ARCHIVE_PROGRESS_H
 #define FLORIN_ARCHIVE_PROGRESS_H
 

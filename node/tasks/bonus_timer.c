@@ -1,10 +1,10 @@
-/* No bonus expires while a restored cluster is closed, or lets providers resend the transactions
- * that the restore has lost, so the timer does nothing then. Nor can a bonus expire without a
+/* No expiry is booked while a restored cluster is closed, or lets providers resend the transactions
+ * that the restore has lost, so the timer does nothing then. Nor is an expiry booked without a
  * leader.
  *
- * This node's clock only decides when to submit the command. Ledger time decides what expires, so a
- * command that comes early or twice does no harm. Nobody waits for the outcome: if the expiry is
- * still due, the timer submits again after a second. */
+ * The command names no bonus. Ledger time decides what expires, so a command that comes early or
+ * twice does no harm. Nobody waits for the outcome: if the expiry is still due, the timer submits
+ * again. */
 #include "node/tasks/bonus_timer.h"
 
 #include "statemachine/types/command.h"

@@ -1,9 +1,9 @@
-/* The watch sees only the writes of the Raft log. A hung read, or a hung write of the store or the
- * reports, does not end the node. Nor does a disk that is slow but finishes each write within the
- * timeout.
+/* The watch sees only the writes of the Raft log. It does not notice a hung read, or a hung write
+ * of the store or the reports. Nor does it end a node whose disk is slow but finishes each write
+ * within the timeout.
  *
- * The first warning comes after 2 s, and is repeated every 10 s. Time in which the whole process
- * was frozen does not count, because the disk has not hung then. The exit waits at most 5 s for its
+ * The first warning comes after 2 s, and is repeated every 10 s. A freeze of the whole process
+ * counts as at most 250 ms, because the disk has not hung then. The exit waits at most 5 s for its
  * log line, and flushes nothing, because an orderly stop would wait for the same disk. */
 #define _GNU_SOURCE /* pthread_setname_np, sem_clockwait */
 

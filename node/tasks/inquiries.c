@@ -3,9 +3,9 @@
  * API address, no leader and no log entry. Only the main loop may use those links, hence the
  * hand-over.
  *
- * A worker waits until every member has replied, or its time is up. It does not wait for a member
- * to which the question could not be sent. A late reply is dropped, and so is one that exceeds a
- * frame. The callback `reply` runs on the main loop, and so must be brief. */
+ * A worker waits until the members that it asked have replied, or its time is up. It does not wait
+ * for a member to which the question could not be sent. A late reply is dropped, and so is one that
+ * exceeds a frame. The callback `reply` runs on the main loop, and so must be brief. */
 #include "node/tasks/inquiries.h"
 
 #include <pthread.h>

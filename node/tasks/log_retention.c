@@ -1,6 +1,6 @@
-/* A node has one hold, which each request of an archiver replaces. Of two archivers that read from
- * one node, the slower one is therefore not protected. The hold is this node's alone, so another
- * node may already have removed the entries.
+/* A node has one hold, which each call of log_retention_hold replaces. Of two archivers that read
+ * from one node, the slower one is therefore not protected. The hold is this node's alone, so
+ * another node may already have removed the entries.
  *
  * A warning is logged if held entries were removed, such as for `max_bytes` or a low disk. A hold
  * that ends because the archiver is silent logs nothing. */

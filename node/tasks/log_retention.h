@@ -2,9 +2,8 @@
  * archiver leaves no gap in the archive.
  *
  * The entries stay until the archiver has been silent for `hold_ms`, they exceed `max_bytes`, or
- * the disk runs low. A dead archiver therefore cannot fill the disk. Raft does not see the retained
- * entries: only the removal of their segment files is delayed. If the node falls so far behind that
- * a copy of the state replaces its log, the retained entries are removed too. */
+ * the disk runs low. A dead archiver therefore cannot fill the disk. If the node falls so far
+ * behind that a copy of the state replaces its log, the retained entries are removed too. */
 #ifndef FLORIN_LOG_RETENTION_H
 #define FLORIN_LOG_RETENTION_H
 
@@ -25,9 +24,9 @@ struct log_retention {
     bool disk_low;
 };
 
-/* The caller fills in the constant fields first. `idle_ms` is the time since an archiver was last
- * known to be current. After a restart the archiver's position is unknown, so the whole log is held
- * for what is left of `hold_ms` after `idle_ms`. */
+/* The caller fills in the constant fields first. `idle_ms` is the archive's lag, as far as this
+ * node knows. After a restart the archiver's position is unknown, so the whole log is held for what
+ * is left of `hold_ms` after `idle_ms`. */
 void log_retention_init(struct log_retention *r, uint64_t idle_ms);
 void log_retention_release(struct log_retention *r);
 

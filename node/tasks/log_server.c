@@ -8,8 +8,8 @@
  * been cut off can count as current until it gives up on that leader.
  *
  * A page has the payloads of commands only. Any other entry, such as a change of members, has just
- * its index and term. The server also remembers the time of the last backup that this node has
- * sent. It knows nothing of backups from other nodes. */
+ * its index and term. The server also keeps the time of the last backup, but knows nothing of
+ * backups from other nodes. */
 #include "node/tasks/log_server.h"
 
 #include <assert.h>

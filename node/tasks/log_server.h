@@ -1,10 +1,9 @@
 /* Serves this node's committed Raft log to archivers (api/backend/log_feed.h).
  *
  * An archiver gets only entries that are committed and durable on this node. HTTP workers read the
- * segment files themselves, and the main loop only publishes how far they may read, so an archiver
- * does not delay the loop. A request also renews the hold on the entries that the archiver still
- * needs, if this node has them (log_retention.h), and can report how far its uploads have come
- * (archive_progress.h). */
+ * segment files themselves, and the main loop only publishes how far they may read, so the loop
+ * does none of that reading. A request can also renew the hold on the entries that the archiver
+ * still needs (log_retention.h), and report how far its uploads have come (archive_progress.h). */
 #ifndef FLORIN_LOG_SERVER_H
 #define FLORIN_LOG_SERVER_H
 
@@ -30,8 +29,8 @@ struct log_feed log_server_feed(struct log_server *s);
 uint64_t log_server_archived_ms(const struct log_server *s);
 
 /* `committed` is the last entry that is committed and durable here. `leader_commit` is the commit
- * index that the leader last announced, or 0 without a leader. Main loop, at least once a second.
- */
+ * index that the leader last announced, or 0 if none is known. Main loop, at least once a
+ * second. */
 void log_server_publish(struct log_server *s, uint64_t committed, uint64_t leader_commit);
 
 /* Applies the limits of retention. True if the log has segments to remove (driver_continue_cut).

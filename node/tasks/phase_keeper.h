@@ -1,5 +1,5 @@
-/* Keeps the API's view of a restored cluster's phase (api/backend/phase_view.h) up to date, and the
- * file `restored` in step with that view.
+/* Keeps the API's view of a restored cluster's phase (api/backend/phase_view.h) up to date, and
+ * keeps a node that is to start closed from opening by a mere restart.
  *
  * The phase is normally replicated state. But a state below feature level 3 has no phase, so a node
  * that was restored with --closed also records in the file `restored` that it is closed. The node

@@ -4,7 +4,8 @@
  * Only store reads that were slow count, so a query on a warm store runs to its end. A slice ends
  * once such reads have taken QUERY_SLICE_US. But each slice starts the query again from its
  * beginning (statemachine/store/slow_reads.h), so a slice also goes on until it has waited as long
- * as it has computed. That keeps repeated work below half of the query's time.
+ * as it has computed. So at most about half of the query's time goes into computing that must be
+ * repeated.
  *
  * Main loop. Times are microseconds of a monotonic clock. */
 #ifndef FLORIN_QUERY_SLICE_H
@@ -14,7 +15,7 @@
 
 enum {
     QUERY_SLICE_US = 2000,
-    QUERY_SLOW_READ_US = 40, /* above a read from memory, and below one from the fastest disks */
+    QUERY_SLOW_READ_US = 40, /* a read that takes this long is taken to have waited for the disk */
 };
 
 struct query_slice {
