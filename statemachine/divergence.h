@@ -14,15 +14,14 @@
 enum { DIVERGENCE_HASH_DIGITS = 16 };
 
 struct divergence {
-    uint64_t index; /* of the first entry whose head this replica lacks; 0: there is none */
+    uint64_t index; /* of the machine's next entry when a check failed; 0: none has failed */
     uint64_t seq;   /* this replica's head before that entry, and the start of its hash in hex */
     char hash[DIVERGENCE_HASH_DIGITS + 1];
     uint64_t agreed_seq; /* both chains are known to be equal up to here */
 };
 
-/* Checks whether the machine's chain contains `head`, which is from the machine's next entry or
- * from an earlier one. If so, raises d->agreed_seq and returns 0. If not, fills in the rest of *d
- * and returns 1. Returns -1 if the store fails. */
+/* Checks whether the machine's chain contains `head`. If so, raises d->agreed_seq and returns 0. If
+ * not, fills in the rest of *d and returns 1. Returns -1 if the store fails. */
 int divergence_check(struct machine *m, const uint8_t head[MACHINE_CHECK_BYTES],
                      struct divergence *d, struct fault *fault);
 

@@ -1,10 +1,10 @@
 /* Reads the node's whole store in the background, so that damage is found while the other replicas
  * are intact.
  *
- * A scrub begins every `interval_ms`. It reads one part a second: at least 2 MiB, and up to 64 MiB
- * if that is needed to finish within the interval. Each part has its own short snapshot, so LMDB
- * keeps reusing pages. The position is saved beside the store after each part, and a restart
- * continues from there.
+ * A scrub is due `interval_ms` after the previous one began. It reads at most one part a second. A
+ * part has about 2 MiB, or up to 64 MiB if that is needed to finish within the interval. Each part
+ * has its own short snapshot, so LMDB keeps reusing pages. The position is saved beside the store,
+ * and a restart continues from there.
  *
  * Damage is logged and shown in the status, but the node keeps running, so that its vote still
  * counts. That is safe, because the node stops by itself before it would use the damaged page. The
@@ -41,7 +41,7 @@ struct scrubber {
     char path[PATH_MAX];
     struct scrub_progress progress;
     uint64_t next_part_ms; /* monotonic */
-    bool failed, damaged;  /* the result of the last part */
+    bool failed, damaged;  /* the last part failed; damage was found since the last success */
 
     struct errand part; /* while a part runs, its thread owns the fields below */
     struct store_scrub_position position;
@@ -53,7 +53,7 @@ struct scrubber {
 void scrubber_open(struct scrubber *s, const struct scrubber_options *options,
                    const struct machine *machine, const char *folder);
 
-/* Before the machine is closed. Waits for the page that is being read. */
+/* Before the machine is closed. Stops the thread and waits for it. */
 void scrubber_close(struct scrubber *s);
 
 /* On each turn of the loop, at least once a second. */

@@ -1,8 +1,7 @@
-/* The node serves from unverified books, so a wrong balance can be used until the verification
- * ends. If the verification fails, the node exits as soon as another voter reports that its own
- * books are in order, which means that it has no verification pending or failed
- * (node/runtime/node_loop.c). Without such a voter the node keeps serving, because stopping would
- * help nobody.
+/* Verifying a large ledger takes hours, so a restored node may serve first and verify meanwhile.
+ * The price is that the node can use a wrong balance. If the verification fails, the node exits as
+ * soon as another voter reports that its own books are in order (node/runtime/node_loop.c). Without
+ * such a voter the node keeps serving, because stopping would help nobody.
  *
  * A failed verification is not repeated before the next start or snapshot. An attempt that could
  * not read the store, such as for lack of memory, says nothing about the books, and is repeated

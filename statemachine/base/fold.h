@@ -4,9 +4,9 @@
 
 #include "statemachine/base/bytes.h"
 
-/* Appends the text without letter case, accents, apostrophes and character width, and with Latin
- * letters and punctuation in ASCII: "MÜßIG" becomes "mussig", and "Łukasz O’Dea" becomes "lukasz
- * odea". Appends nothing unless the text is UTF-8 without NUL.
+/* Appends the text without letter case, accents, apostrophes and character width. Latin letters and
+ * punctuation become ASCII where the C library has a spelling for them: "MÜßIG" becomes "mussig",
+ * and "Łukasz O’Dea" becomes "lukasz odea". Appends nothing unless the text is UTF-8 without NUL.
  *
  * The result does not depend on the process's locale. It does depend on the versions of GLib and
  * the C library, which can differ between replicas, so no replicated rule may use it. */

@@ -1,8 +1,12 @@
-/* The order of generations depends on the clock of whoever plans the restore or runs the recovery.
- * A new number always exceeds the generations that the caller knows. It exceeds the unknown ones
- * only if that clock is not behind theirs.
+/* A restored cluster may keep its `cluster_id`, so the id alone cannot tell it from the cluster
+ * that it replaces. The generation tells them apart, so that an old node cannot bring its abandoned
+ * data into the restored cluster.
  *
- * A name is read by its form alone: whatever ends in ".gen-" and 13 digits has a generation. A
+ * The order of generations depends on the clock of whoever plans the restore or runs the recovery.
+ * If that clock is behind, a new number can be lower than that of a generation which the caller
+ * does not know.
+ *
+ * The generation in a name is recognized only by its form, ".gen-" and 13 digits at the end. A
  * `cluster_id` of over 46 characters is shortened in such names, so compare names with
  * generation_same_cluster, and not by their prefixes. */
 #include "statemachine/base/generation.h"

@@ -1,8 +1,8 @@
 /* Generations: each restore or recovery that keeps the `cluster_id` begins a new one.
  *
- * A cluster starts with generation 0. The number of a later generation is the Unix time in ms at
- * which the restore was planned. Unlike a counter, that time also exceeds the generations that
- * began after the backup was taken, of which the backup knows nothing.
+ * A cluster starts with generation 0. The number of a later generation is normally the Unix time in
+ * ms at which the restore was planned. A counter would not do, because a backup knows nothing of
+ * the generations that began after it was taken.
  *
  * Backups, archives and shard maps name a cluster with its generation, as in
  * "my-florin.gen-1798361234567". Generation 0 has no suffix. Pure; any thread. */
@@ -28,7 +28,7 @@ bool generation_same_cluster(struct slice a, struct slice b);
 bool generation_is_later(struct slice name, struct slice than);
 
 /* The number for a new generation: `now_ms`, but at least one more than `known`, which is the
- * latest generation that the caller has seen. */
+ * latest generation that the caller has seen. The result is capped at GENERATION_MAX. */
 uint64_t generation_next(uint64_t known, uint64_t now_ms);
 
 #endif

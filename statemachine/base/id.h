@@ -5,8 +5,8 @@
 #include "statemachine/base/bytes.h"
 
 enum {
-    SHORT_ID_MAX = 64, /* characters of a name, and of any id at feature level 1 */
-    ID_MAX = 128,      /* bytes of any id or name: the size for buffers */
+    SHORT_ID_MAX = 64, /* characters of an id that passes id_valid */
+    ID_MAX = 128,      /* bytes of an id that passes long_id_valid */
 };
 
 /* The two rules, for error messages. */

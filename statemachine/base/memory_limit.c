@@ -1,5 +1,6 @@
-/* The filter of known ids (store/seen.h) takes at most a share of this limit. The host's memory
- * alone would mislead in a container, where the kernel kills or throttles the process much earlier.
+/* By default, this limit decides how large the filter of known ids (store/seen.h) may grow. The
+ * host's memory alone would mislead in a container, where the kernel can kill or throttle the
+ * process much earlier.
  *
  * The result is a limit, and not the memory that is free. A cgroup file that cannot be read counts
  * as no limit, so the call never fails. Under cgroup v1, only the limit at the root of the mounted

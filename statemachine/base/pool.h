@@ -1,8 +1,8 @@
 /* A thread pool for work that reads the whole ledger: a verification, or a rebuild of the reports.
  *
- * Jobs start in the order of their submission. The pool allocates nothing for a job, and its queue
- * has no limit. The pool's owner bounds the memory in use by submitting only so many jobs before it
- * waits for the oldest.
+ * Threads take the jobs in the order of their submission. The pool allocates nothing for a job, and
+ * its queue has no limit. The pool's owner bounds the memory in use by submitting only so many jobs
+ * before it waits for the oldest.
  *
  * Only the owner's thread may call these functions. The pool's threads inherit that thread's
  * priority and signal mask. */

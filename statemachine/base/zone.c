@@ -4,8 +4,7 @@
  * "UTC" works even without tzdata.
  *
  * The rules are fixed when the zone is opened, so an open zone does not see an update of tzdata. A
- * day need not have 24 hours, so callers take its bounds from zone_day_start_ms, and do not add
- * ZONE_DAY_MS to a time. */
+ * local day need not have 24 hours, so take its bounds from zone_day_start_ms. */
 #include "statemachine/base/zone.h"
 
 #include <glib.h>
