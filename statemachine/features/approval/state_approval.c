@@ -1,15 +1,15 @@
 /* Stores approvals, which are operations that wait for a second person (types/staff/approval.h).
  *
- * An approval keeps its row after it has ended, and can be found by its operation's name, a hash
- * that is the same for all of the principal's retries. So a repeated request finds the approval
- * that it has already caused. The queue lets a search for pending approvals skip the history. An
- * approval expires by ledger time without any write, so a reader must use approval_status_at, and
- * must not take every number in the queue for pending.
+ * An approval keeps its row after it has ended. An operation's newest approval can be found by the
+ * operation's name, a hash that is the same for all of the principal's retries. So a repeated
+ * request finds the approval that it has already caused. The queue lets a search for pending
+ * approvals skip the history. An approval expires by ledger time without any write, so a reader
+ * must use approval_status_at, and must not take every number in the queue for pending.
  *
  * Two events bring an expiry forward, through state_expire_approvals (state/hooks.h). A restore
  * expires every pending approval, because the approval may have been paid or rejected in the
  * entries that were lost. A clock reset leaves each pending approval at most APPROVAL_TTL_MS from
- * the new time, so that none outlives its term by the size of the reset. */
+ * the new time. */
 #include "statemachine/features/approval/state_approval.h"
 
 #include <endian.h>

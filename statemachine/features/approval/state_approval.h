@@ -5,8 +5,8 @@
  *   'q'                                 the queue: u64 last number, then u64 numbers, ascending
  *   'u', u32 day, text principal, currency    i64 minor units
  *
- * The queue has every pending approval, and some that have ended since the last request.
- * Return values, borrowing and threads are as in state.h. */
+ * The queue has every pending approval, and may have some that have ended. Return values, borrowing
+ * and threads are as in state.h. */
 #ifndef FLORIN_STATE_APPROVAL_H
 #define FLORIN_STATE_APPROVAL_H
 

@@ -3,16 +3,16 @@
  * that is rejected later leaves the bonus as it was. An amount that would overflow rejects the
  * command.
  *
- * A win is split between cash and bonus funds by the stakes of its leg (rules/hooks_bonus.h), so
- * the reversal of a stake splits the later wins again. It does that for at most the newest 256
- * wins, which bounds the time of one rollback, and older wins keep their split. So does a win that
- * has taken over the split of a settle. If the player must return cash and lacks it, the rest
- * becomes debt, or for a rollback follows the shortfall policy.
+ * If the stakes of a leg (rules/hooks_bonus.h) have split a win between cash and bonus funds, the
+ * reversal of an earlier stake of that leg splits the win again. It does that for at most the
+ * newest 256 wins, which bounds the time of one rollback, and older wins keep their split. So does
+ * a win that has taken over the split of a settle. If the player must return cash and lacks it, the
+ * rest becomes debt, or for a rollback follows the shortfall policy.
  *
- * An active bonus converts only in a command that adds wagering, and not once the bonus has
- * expired. If the rollback of a stake takes a converted bonus's wagering below the requirement, the
- * bonus stays converted, and the record only gets the exception BONUS_UNDERWAGERED. A bet cannot
- * spend the cash that its own stake converts. */
+ * An active bonus converts only in a command that adds wagering, and not once its expiry counts as
+ * past (state_is_past). If the rollback of a stake takes a converted bonus's wagering below the
+ * requirement, the bonus stays converted, and the record only gets the exception
+ * BONUS_UNDERWAGERED. A bet cannot spend the cash that its own stake converts. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/plan.h"

@@ -5,12 +5,10 @@
  * example, if an active bonus with funds of 80 and a max_conversion of 50 converts, 50 go to the
  * player and 30 return to house:bonus.
  *
- * A command takes these steps:
- * 1. bonus_plan plans the postings towards the player. It comes before any debit of the player, so
- *    that the debit can use that money.
- * 2. The rule plans its own postings and holds.
- * 3. bonus_collect plans the postings from the player, whose remaining cash is known by then.
- * 4. bonus_book stores the result. The earlier steps write nothing.
+ * bonus_plan plans the postings towards the player, so it must come before a debit that is to use
+ * that money. bonus_collect plans the postings from the player. It comes after the rule's own
+ * postings and holds, when the player's remaining cash is known. Neither writes anything:
+ * bonus_book stores the result.
  *
  * Amounts are in minor units. Loop thread. */
 #ifndef FLORIN_BONUS_PLAN_H

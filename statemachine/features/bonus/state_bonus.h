@@ -5,7 +5,7 @@
  *   'n' text player, id    u64 seq of the grant
  *   'p' player             u64 seq of the player's newest grant
  *   'r' text player, provider, reference    u64 seq of the grant of those free spins, or SPINS_CASH
- *   'u' text player, provider    u64 how many free rounds still await the provider's id
+ *   'u' text player, provider    u64 count of unconfirmed free rounds with wins_lack_reference
  *   'd' seq of the grant   u64 seq of the deposit that it names
  *   'f' text id            free_rounds_append
  *   'g' text player        the id of the player's newest free rounds
@@ -18,8 +18,8 @@
  * The queue is a binary heap, because the store cannot delete and a scan walks the memtables. An
  * item stays in it until it is due, even if its bonus ends earlier.
  *
- * Getters return 1, 0 if there is no such row, or -1 if the replica is broken. They borrow as those
- * of state.h do. Loop thread. */
+ * Unless their comment says otherwise, getters return 1, 0 if there is no such row, or -1 if the
+ * replica is broken. They borrow as those of state.h do. Loop thread. */
 #ifndef FLORIN_STATE_BONUS_H
 #define FLORIN_STATE_BONUS_H
 
@@ -51,16 +51,18 @@ int state_find_spins(const struct state *s, struct slice player, struct slice pr
                      struct slice reference, uint64_t *seq, struct fault *fault);
 void state_put_spins(struct state *s, struct slice player, struct slice provider,
                      struct slice reference, uint64_t seq);
+/* A missing row reads as 0. Returns 0 or -1. */
 int state_unnamed_rounds(const struct state *s, struct slice player, struct slice provider,
                          uint64_t *n, struct fault *fault);
 void state_put_unnamed_rounds(struct state *s, struct slice player, struct slice provider,
                               uint64_t n);
+/* A missing row reads as 0. Returns 0 or -1. */
 int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
                         struct fault *fault);
 void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq);
 
 /* Enters a new bonus under its id and its reference, as its player's newest and, if it is active,
- * in the queue. */
+ * in the queue. Returns 0 or -1. */
 int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault);
 
 /* Reads the leg of bet `seq`. *leg is all zero if the bet is in no leg. *is_late says that the bet

@@ -43,7 +43,8 @@ int state_merge_status(const struct state *s, struct slice player, struct merge_
                        struct fault *fault);
 void state_put_merge_status(struct state *s, struct slice player,
                             const struct merge_status *status);
-/* Appends the name of the first player after `after` who has a merge status, if there is one. */
+/* Appends the name of the first player after `after` who has a merge status, if there is one.
+ * Returns 0 or -1. */
 int state_next_merged(const struct state *s, struct slice after, struct bytes *player,
                       struct fault *fault);
 
@@ -59,11 +60,12 @@ int state_counted(const struct state *s, struct slice player, struct slice diges
 void state_put_counted(struct state *s, struct slice player, struct slice digest,
                        struct counted_item counted);
 /* Appends the digests of up to `most` of the player's counted items, beginning after the digest
- * `after`, which may be empty. */
+ * `after`, which may be empty. Returns 0 or -1. */
 int state_list_counted(const struct state *s, struct slice player, struct slice after, size_t most,
                        struct bytes *digests, struct fault *fault);
 
-/* A decision of staff that has moved money, or has accepted a free bet. */
+/* A decision of staff that has moved money, or has accepted a free bet. A stray's payout that the
+ * owner has booked as a correction is stored in the same way. */
 struct decided {
     int64_t minor; /* what the player has gained by it; 0 once it is reversed */
     struct slice item;

@@ -14,8 +14,8 @@
 #include "statemachine/rules/rules.h"
 
 /* Returns VERDICT_APPLIED if c->player may be linked to c->same_person_as, or if the command names
- * no such account. A new account cannot be created for a person who is frozen or not active on any
- * account. */
+ * no such account. A new account cannot be created for a person who has a frozen, blocked or
+ * self-excluded account. */
 enum verdict person_check_link(const struct state *s, const struct command *c);
 
 /* Call the next three after c->player's row has been stored. They may replace that row. */

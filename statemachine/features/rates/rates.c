@@ -1,7 +1,7 @@
 /* Rates are replicated state of the home shard, so that every node converts a report with the same
  * figures. A later command may correct the rate of any day. That changes no balance, but it changes
- * every report that uses the rate, including those of later days that have no rate of their own.
- * The audit event is then the only trace of the former rate.
+ * every report that uses the rate, which may include those of later days that have no rate of their
+ * own.
  *
  * A command sets all of its rates, or none if one of its currencies is unknown. Setting the same
  * rates again changes nothing, so an interrupted import can be repeated. */

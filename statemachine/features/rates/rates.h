@@ -1,10 +1,9 @@
 /* Stores and reads exchange rates (types/rate.h), which only reports use. TABLE_RATE has each rate
  * under its rate_key.
  *
- * From level 6, a pair of currencies has one rate a day: setting a rate removes that day's rate in
- * the other direction, so that the two cannot disagree. The store cannot delete, so a removed rate
- * is an empty row. The audit event lists each rate that has changed, with its former value. Loop
- * thread. */
+ * From level 6, setting a rate removes that day's rate in the other direction, so that the two
+ * cannot disagree. The store cannot delete, so a removed rate is an empty row. The audit event
+ * lists each rate that has changed, with its former value. Loop thread. */
 #ifndef FLORIN_FEATURES_RATES_H
 #define FLORIN_FEATURES_RATES_H
 
@@ -12,7 +11,7 @@
 
 rule_fn rules_rates_set;
 
-/* QUERY_RATES. The payload is appended to `out`. 0, or -1 if the store has failed. */
+/* QUERY_RATES. The payload replaces the contents of `out`. 0, or -1 if the store has failed. */
 int query_rates(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
                 struct fault *fault);
 

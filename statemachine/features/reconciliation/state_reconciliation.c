@@ -6,9 +6,9 @@
  * other. The count of bytes stored today reads as zero on any other UTC day, so no command has
  * to reset it.
  *
- * No row is ever removed, so a saved reconciliation stays in the store for good, and so do the
- * staged rows of an abandoned save. state_reconciliation also finds a reconciliation that is only
- * staged, so a reader must check that the save has finished. */
+ * No row is ever removed, so a saved reconciliation stays in the store for good, and abandoning a
+ * save frees no space. state_reconciliation also finds a reconciliation that is only staged, so a
+ * reader must check that the save has finished. */
 #include "statemachine/features/reconciliation/state_reconciliation.h"
 
 #include "statemachine/state/state_private.h"

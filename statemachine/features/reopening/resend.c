@@ -1,6 +1,6 @@
-/* Not every rejection is deferred. A verdict that no other resent transaction could change, such as
- * idempotency_conflict or bad_amount, reaches the caller unchanged and is not listed. So does the
- * verdict of a dry run, and of the few commands that are never deferred, such as an import.
+/* Not every rejection is deferred. Some verdicts, such as idempotency_conflict and bad_amount,
+ * reach the caller unchanged and are not listed, because no other resent transaction could change
+ * them. A dry run is never deferred either, and nor are a few commands, such as an import.
  *
  * Until the resend phase begins (types/reopening/phase.h), a provider's or gateway's transaction
  * gets cluster_closed, and is not listed. During the resend phase, a withdrawal that is not marked

@@ -7,13 +7,14 @@
  * retry.
  *
  * In the resend phase, the money rules also skip the checks that they cannot repeat, such as that
- * of the session. Each of those rules asks mode_is_late.
+ * of the session.
  *
  * Waiting does not always help: a later bet may have taken the money of an earlier bet, and a
  * rollback may never have had an original. Once everything has been resent, staff therefore give
  * the listed transactions a waiver. Their next attempts have mode.has_waiver, which sets aside the
- * checks that depend on order: missing money, for example, becomes debt. A waiver covers only what
- * was listed when it was given, so a new bet never gets credit unless staff have seen it.
+ * checks that depend on order: missing money, for example, becomes debt. A waiver covers only the
+ * ids that were listed when it was given, so a bet that first arrives later gets no credit from
+ * that waiver.
  *
  * Return values and threads are as in rules.h. */
 #ifndef FLORIN_RESEND_H
@@ -21,13 +22,13 @@
 
 #include "statemachine/rules/shard/rules_shard.h"
 
-/* Decides a money command by rules_on_shard in MODE_RESENT. Adds a rejected command to the list,
- * and removes a command that now has an outcome. */
+/* Decides a money command by rules_on_shard in MODE_RESENT. Keeps the list up to date; resend.c
+ * says which rejections stay off it. */
 void resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d);
 
 /* Notes which of the player's linked accounts are active. Call this before an update of the player.
- * If staff then repeat a lost restriction, it does not reject the resent transactions that had
- * preceded it. */
+ * If staff then repeat a lost block or self-exclusion, it does not reject the resent transactions
+ * that had preceded it. */
 void resend_note_player(struct state *s, struct slice player);
 
 #endif

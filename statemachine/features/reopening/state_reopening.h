@@ -3,7 +3,7 @@
  *   "phase"                         a struct reopening, cached in s->reopening
  *   'r', u32 closing, u64 number    a struct rejection
  *   'n', u32 closing, its name      u64 the rejection's number
- *   'p', u32 closing, player        u8 1: staff changed the player, who was active before
+ *   'p', u32 closing, player        u8 1: see state_was_unrestricted
  *   'w', u32 closing, u64 seq       u16 the check that this record failed; the seq is big-endian
  *   'a', u32 zero, a payment's name u64 seq of another principal's record of that payment
  *
@@ -60,8 +60,7 @@ int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *o
  * alias. */
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
-/* Whether the player was active before a change that staff have made since the cluster closed: 1, 0
- * or -1. */
+/* Whether resend_note_player has found the player active since the cluster closed: 1, 0 or -1. */
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);
 

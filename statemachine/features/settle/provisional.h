@@ -1,6 +1,6 @@
 /* Provisional wins: what staff have paid with a settle, in place of a win that is missing.
  *
- * A later win for the same round or bet (match.c) *replaces* the settle: the win is booked in full,
+ * A later win that matches the settle (match.c) *replaces* the settle: the win is booked in full,
  * and the same record returns the settle to the provider, up to the win's amount. The player
  * therefore ends with the larger of the settle and the sum of those wins, in whatever order the
  * wins and their rollbacks arrive. After a settle of 100, a win of 60 changes the balance by
@@ -63,7 +63,7 @@ int state_held_minor(const struct state *s, const struct record *r, const struct
 /* The settles of one provider, player and currency. */
 struct settles {
     uint64_t n_standing;    /* not voided */
-    uint64_t n_open;        /* not yet replaced, voided or final */
+    uint64_t n_open;        /* not fully replaced, voided or final */
     uint64_t last_seq;      /* the newest */
     uint64_t unmatched_seq; /* the newest credit that could not be matched with them, or 0 */
 };
@@ -84,8 +84,8 @@ int state_recount_settle(struct state *s, const struct record *settle, struct pr
 /* The newest credit that may be the money of this settle, or 0. */
 int state_last_unmatched(const struct state *s, const struct record *settle, uint64_t *seq,
                          struct fault *fault);
-/* Notes that record `seq` may be the money of these settles. Writes nothing if there are
- * none. */
+/* Notes that record `seq` may be the money of these settles. Writes nothing if there have never
+ * been any. */
 int state_note_unmatched(struct state *s, const struct record *r, uint64_t seq,
                          int64_t amount_minor, struct fault *fault);
 
