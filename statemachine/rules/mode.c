@@ -1,18 +1,17 @@
-/* The answers to the questions of mode.h that several modes share. Where only one mode has a
- * special answer, that mode's feature defines the function.
+/* The answers to the questions of mode.h that several modes share.
  *
  * A reopening is the time after a restore in which senders resend what may have been lost. A resent
  * command still meets the checks that can be repeated, but its rejection is not recorded, so its id
- * stays free for a retry. An adopted or rebooked command is exempt from policies, statuses,
- * sessions and limits. Its rejection is recorded only if the other shard had recorded the same one.
+ * stays free for a retry. The rejection of an adopted or rebooked command is recorded only if
+ * another shard had recorded the same one.
  *
  * Staff can give a *waiver* to the resent commands that are still being rejected
  * (features/reopening/resend.h). Missing money then becomes debt. A waiver lets a win pass the
  * check of its bet only if the order of arrival can explain the failure, as when the bet's rollback
  * was resent before the win. It does not help a resent win whose named bet is missing, or that is
  * rejected with round_closed. A resent record that needed a waiver is listed for staff. From level
- * 4, so is any record of a reopening that meets a bonus, because the lost order of the transactions
- * decided how their money was split. */
+ * 4, so is an applied resent record that meets a bonus, because the lost order of the transactions
+ * may have decided how their money was split. */
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"

@@ -1,9 +1,9 @@
 /* The mode in which a money command is booked.
  *
- * Nearly all commands are ordinary. A command in another mode was decided once before: by the
- * cluster before a restore, by another shard, or by this ledger. Its first outcome may have been
- * acted on, so some checks cannot or must not be repeated. For example, a bet that is resent after
- * a restore must not fail because its session has ended since.
+ * Nearly all commands are ordinary. A command in another mode may have been decided once before: by
+ * the cluster before a restore, by another shard, or by this ledger. Its first outcome may have
+ * been acted on, so some checks cannot or must not be repeated. For example, a bet that is resent
+ * after a restore must not fail because its session has ended since.
  *
  * A rule asks the mode the six questions below, so that restores and merges mostly stay out of the
  * rules. A few rules, such as those of holds and settles, also test for a reopening or a mode
@@ -71,8 +71,8 @@ struct claim_back;
 
 /* ---- 1. Is the command eligible? ---- */
 
-/* Whether the command is exempt from policies, statuses, sessions and limits. mode_check_exempt
- * then replaces all those checks. */
+/* Whether the command is exempt from the checks of eligibility, such as those of statuses, sessions
+ * and limits. mode_check_exempt then takes their place. */
 static inline bool mode_is_exempt(const struct state *s)
 {
     return mode_kind(s) >= MODE_ADOPTED;
@@ -102,7 +102,7 @@ static inline void mode_check_player(const struct state *s, const struct player 
 }
 
 /* These take the verdict of a failed check: of the player's status, or of a win's bet. They return
- * that verdict, or VERDICT_APPLIED if the mode waives the check and notes the failure for staff. */
+ * that verdict, or VERDICT_APPLIED if the mode waives the check. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed);
 enum verdict mode_waive_bet(struct money *m, enum verdict failed);
 
@@ -143,7 +143,7 @@ bool mode_redirect(struct money *m, struct account *debit, struct account *credi
 
 /* ---- 4. Which limit periods count? ---- */
 
-/* Bit `1 << period` for each limit period that has begun since an exempt command was made. */
+/* Bit `1 << period` for each limit period that has begun since an adopted command was made. */
 uint8_t mode_past_periods(const struct money *m);
 
 /* Whether a payout lowers the player's net deposits. */
@@ -157,7 +157,7 @@ static inline bool mode_counts_payout(const struct state *s)
 /* For a payment whose id is free: finds another sender's record of the same payment. */
 bool mode_find_payment(struct money *m, struct entry_ref *first);
 
-/* Whether a withdrawal was booked by someone who did not know how long its sender held it. */
+/* Whether a withdrawal was booked by someone who may not have known how long its sender held it. */
 bool mode_is_restated(const struct money *m, const struct record *withdrawal);
 
 /* ---- 6. Is a rejection recorded? ---- */

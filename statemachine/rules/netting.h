@@ -1,5 +1,5 @@
 /* Decides the steps of one operation (an atomic command, a play or a round void) by their net
- * effect, so that the final balance, debt and shortfall do not depend on the order of the steps.
+ * effect, so that the shortfall policy does not write off or reject what a later step repays.
  *
  * For example, a player with nothing left has a bet of 100 and its win of 130 rolled back in one
  * request. The shortfall policy must see 30, even if the win's rollback comes first and finds all
@@ -17,8 +17,9 @@
  * The operation also links the wins that it rolls back ("old wins") to the wins that it pays. A new
  * win corrects an old win if both have the same names: bet (or else round), kind and spins. But a
  * win that names no bet and follows a bet of the operation is that bet's result, and corrects
- * nothing. A correcting win takes the old win's place in a bonus and beside a settle, and no stake
- * can use the money of both wins. See docs/reference/money-laws.md#holds-and-corrections.
+ * nothing. A correcting win takes the old win's place in a bonus and beside a settle, and an
+ * ordinary stake cannot use the money of both wins. See
+ * docs/reference/money-laws.md#holds-and-corrections.
  *
  * Loop thread. */
 #ifndef FLORIN_NETTING_H
@@ -82,8 +83,8 @@ bool netting_corrects_void(const struct netting *n, const struct state *s);
  * of zero has none, unless it has kept the split of a win that it corrected. */
 bool netting_has_split(const struct state *s, uint64_t seq);
 
-/* The money that a stake must leave alone. Once the operation has paid a credit, that is the sum of
- * the old wins which it has yet to roll back. */
+/* The money that a stake must leave alone. Once the operation has booked a credit, that is the sum
+ * of the old wins which it has yet to roll back. */
 wide_sum netting_reserved_minor(const struct netting *n, const struct state *s);
 
 /* Adds to the uncovered amount in the first pass. Does nothing in the second. */

@@ -1,5 +1,5 @@
-/* A round's row has only a summary. Some commands, such as the void of a round, need the round's
- * records themselves, and find them here without reading the player's whole history.
+/* A round's row has only a summary. Some commands, such as a settle, need the round's records
+ * themselves, and find them here without reading the player's whole history.
  *
  * The index has only hashes, and all providers share it. related_next checks each record's
  * provider, player and name, so a collision never yields a foreign record. The result is complete

@@ -1,7 +1,7 @@
 /* The feature level and ledger time decide the outcomes of later commands. They therefore change
- * only by commands in the log, at the same point on every replica. An upgrade, a reindex and a
- * clock reset are each safe to repeat. None of them rejects, so a success does not show that
- * anything has changed.
+ * only through the log, at the same point on every replica. An upgrade, a reindex and a clock reset
+ * are each safe to repeat. None of them rejects, so a success does not show that anything has
+ * changed.
  *
  * An upgrade notes the first seq of levels 3 and 4, because the rules must still tell older records
  * from newer ones. It indexes only a bounded part of the old data (state/backfill.h). An upgrade to

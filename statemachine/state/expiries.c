@@ -3,10 +3,10 @@
  * full drops its latest expiries, which a reader then gets from another pass. Readers that are far
  * behind share one window, so they can slow each other down, but miss nothing because of that.
  *
- * Unless it has just moved, a window begins a new pass at most once a second, because opening a
- * scan walks the memtables. A new hold lasts at least that long, so it is listed by the time it
- * expires. But a hold that a merge adopts from another shard keeps its expiry, so a reader that has
- * already passed that time never gets it. Withdrawals that never expire are not listed. */
+ * On a busy ledger, a window that has not moved waits up to a second between passes, because
+ * opening a scan walks the memtables. A new hold lasts at least that long, so it is listed by the
+ * time it expires. But a hold that a merge adopts from another shard keeps its expiry, so a reader
+ * that has already passed that time never gets it. Withdrawals that never expire are not listed. */
 #include "statemachine/state/expiries.h"
 
 #include <stdlib.h>

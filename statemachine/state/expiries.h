@@ -47,9 +47,9 @@ struct expiry_windows {
 /* Whether the window's range includes the expiry that follows `last`. */
 bool expiries_cover(const struct expiries *e, struct hold_expiry last);
 
-/* Returns the window to update for a reader whose last expiry was `last`. A window does not move
- * during a pass, so it may not cover `last` yet. The caller then helps to finish that pass, and
- * asks again. */
+/* Returns the window to update for a reader whose last expiry was `last`. A window that is in the
+ * middle of a pass may not cover `last` yet. The caller then helps to finish that pass, and asks
+ * again. */
 struct expiries *expiries_window(struct expiry_windows *all, const struct state *s,
                                  uint64_t ledger_ms, struct hold_expiry last);
 

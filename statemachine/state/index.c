@@ -1,7 +1,7 @@
-/* The ledger is ordered by seq alone, so without these entries a search for a round or for a
- * player's withdrawals would read all of it. An entry is written by the same command as its record,
- * so an index is never behind the ledger once the backfill is complete. Before that, a missing
- * entry proves nothing, and a reader must check index_is_complete.
+/* Without these entries, a search for a round or for a player's withdrawals would read the player's
+ * whole history. An entry is written by the same command as its record, so an index is never behind
+ * the ledger once the backfill is complete. Before that, a missing entry proves nothing, and a
+ * reader must check index_is_complete.
  *
  * Entries are never removed. For example, a withdrawal stays in its index after it is confirmed, so
  * a reader must look up the current state. */

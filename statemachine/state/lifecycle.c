@@ -1,13 +1,13 @@
-/* A lifecycle describes the present, so it can go back: a settled bet is open again if its only win
- * is rolled back. "Settled" does not mean that a win was paid. A bet without a round stays open
+/* A lifecycle describes the present, so it can go back: a settled bet can be open again if its only
+ * win is rolled back. "Settled" does not mean that a win was paid. A bet without a round stays open
  * until a win names it or it is reversed.
  *
  * A round is played in *legs*. A leg is a run of bets and the wins that follow them, and the next
  * bet after such a win normally begins a new leg. A bet in a round also counts as settled once its
  * leg has a win, once a later leg has begun, or once the round is closed. An open round is waiting
- * while its current leg has a bet but no win, and otherwise counts as settled. A jackpot or
- * promotional win that names no bet does not count, because it can arrive at any time. Nor does the
- * correction of an earlier leg's win. */
+ * while its current leg has an unreversed bet but no win, and otherwise counts as settled. Staff's
+ * payment of a missing win counts as a win. A jackpot or promotional win that names no bet does
+ * not, because it can arrive at any time. Nor does the correction of an earlier leg's win. */
 #include "statemachine/state/lifecycle.h"
 
 enum lifecycle lifecycle_of_round(const struct round *round)

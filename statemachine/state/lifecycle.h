@@ -1,6 +1,6 @@
 /* The lifecycle of a bet, a round or a payment: the one word, such as "settled", that describes its
- * state. A lifecycle is never stored. It is derived from the rows that the rules keep, so every
- * reader shows the same word.
+ * state. A lifecycle is derived from the rows that the rules keep, so every reader shows the same
+ * word.
  *
  * A round that was opened below level 3 has no leg (rows.h), so nothing says whether it waits for a
  * result. While such a round is open, the round and its unsettled bets have LIFECYCLE_NONE. Pure;

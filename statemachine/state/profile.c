@@ -1,10 +1,10 @@
-/* Every bet reads the player's row. What only some commands need is kept in these rows instead, and
- * a missing row means the default. Metadata is outside the hash chains so that it can be erased.
+/* Every bet reads the player's row. What only some commands need is kept in these rows instead.
+ * Metadata is outside the hash chains so that it can be erased.
  *
  * A self-exclusion must end all of a player's sessions, however many there are, so that is done by
  * an epoch and rewrites no session. A session's stored row may therefore look open although it has
  * ended, and must be read through state_session. The visits remember at most 32 live sessions for
- * one player and provider. A bet in an older session must name that session.
+ * one player and provider. A bet in an older session may have to name that session.
  *
  * Erasing metadata only replaces its row. Earlier backups and the archive keep their copies, the
  * log keeps its copy until that space is reused, and the store keeps the old row until a compaction
@@ -28,7 +28,7 @@ enum row {
 };
 
 /* The most live sessions that are remembered for one player and provider. A bet in an older session
- * must name that session. */
+ * may have to name that session. */
 enum { VISITS_MAX = 32 };
 
 static struct slice row_key(enum row row, struct slice name, struct slice suffix,

@@ -8,7 +8,7 @@
  *   'c' player, u64 seq   no value: that entry closed a round, since reopened or voided (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
- *   'v' player, provider  the "visits": ids of the sessions that may be live, newest first
+ *   'v' player, provider  the "visits": ids of the sessions that may be live
  *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_PROFILE_H
@@ -26,7 +26,7 @@ int state_player_segment(const struct state *s, struct slice player, struct slic
                          struct fault *fault);
 void state_put_player_segment(struct state *s, struct slice player, struct slice segment);
 
-/* Returns 0, with the default terms in *p, for a player who was never under a rule set. */
+/* Returns 0, with the default terms in *p, if the player has no such row. */
 int state_protection(const struct state *s, struct slice player, struct protection *p,
                      struct fault *fault);
 void state_put_protection(struct state *s, struct slice player, const struct protection *p);
@@ -61,7 +61,8 @@ void state_put_zone_rules(struct state *s, struct slice zone, struct slice rules
 /* Ends all of a player's sessions in constant time. Each session carries the player's epoch from
  * when it was opened, and this starts a new epoch. The caller must put *p. */
 void state_end_sessions(struct state *s, struct slice player, struct player *p);
-/* Marks a decoded session as closed if its epoch has ended. state_session does this. 0 or -1. */
+/* Closes a decoded session if its epoch ended while the session was live. state_session does this.
+ * 0 or -1. */
 int state_apply_epoch(const struct state *s, struct session *session, struct fault *fault);
 
 /* Adds a session to the visits of its player and provider, for the two lookups below. Idempotent. 0
@@ -71,8 +72,8 @@ int state_note_session(struct state *s, const struct session *session, struct fa
  * still being indexed the answer is yes, so that no rightful win is rejected. */
 int state_had_session(const struct state *s, struct slice player, struct slice provider,
                       struct fault *fault);
-/* Whether the player has a live session with the provider that allows the currency. The answer is
- * also yes while sessions from level 1 are being indexed. */
+/* Whether the player's visits to the provider have a live session that allows the currency. The
+ * answer is also yes while sessions from level 1 are being indexed. */
 int state_has_live_session(const struct state *s, struct slice player, struct slice provider,
                            struct slice currency, struct fault *fault);
 /* Reads the rows that the three functions above may read, to prefetch them (fetch.h). */

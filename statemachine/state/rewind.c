@@ -6,10 +6,10 @@
  * change, because their times are in the hash chain. The state instead remembers the last
  * CLOCK_RESETS_MAX resets, by which readers cap the times of earlier records.
  *
- * A reset undoes no transaction. A self-exclusion that the wrong clock had ended applies again
- * until its date, but the bets that the player has placed meanwhile stand. A hold that expired
- * early stays expired, so staff must review those withdrawals. A bonus's expiry is not moved, so a
- * bonus that was granted while the clock was a year ahead lasts a year longer. */
+ * A reset undoes no transaction. A self-exclusion that the wrong clock had ended can apply again,
+ * but the bets that the player has placed meanwhile stand. A hold that expired early stays expired,
+ * so staff must review those withdrawals. A bonus's expiry is not moved, so a bonus that was
+ * granted while the clock was a year ahead can last a year longer. */
 #include "statemachine/state/rewind.h"
 
 #include "statemachine/state/hooks.h"

@@ -1,17 +1,17 @@
-/* No transaction spans shards, so each rule is safe to repeat, and to run for a sender whose view
- * is out of date:
+/* No transaction spans shards, so a sender may repeat a command, or act on a view that is out of
+ * date. The rules therefore make these checks:
  * - A shard map is accepted only as the next revision, and never with fewer shards. Of two
  *   concurrent changes, one is rejected.
- * - The first placement of a player stands, and every later sender is told that shard. So two nodes
- *   that create one player at once create that player on the same shard.
- * - Catalogue entries apply in order. An entry that would leave a gap is rejected, but the entries
- *   before it in the command stay applied.
+ * - rules_place never changes a placement, and tells a later sender the player's shard. So two
+ *   nodes that create one player at once create that player on the same shard.
+ * - A catalogue entry that would leave a gap is rejected, but the entries before it in the command
+ *   stay applied. The sender must check that its log continues this shard's log.
  * - Only an empty cluster can join, because its own rows could clash with the catalogue.
  *
  * Only the home shard has the directory. Another shard rejects changes of the catalogue, and the
  * creation of a player that does not name that shard, but cannot tell where a player that it lacks
- * belongs. A change of the catalogue reaches the other shards only later, so they may briefly
- * decide by the old row.
+ * belongs. A change of the catalogue reaches the other shards only later, so they may still decide
+ * by the old row.
  *
  * The map has an *epoch*, and a new epoch makes nodes drop the placements that they have cached. If
  * rules_shard_update gets a map with a new epoch, it publishes the whole catalogue again. If that

@@ -39,8 +39,8 @@ int rules_check_placement(const struct state *s, struct slice player, enum verdi
 void rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
                              struct decision *d);
 
-/* Runs any rule. In a sharded deployment it also logs catalogue changes, and rejects a command
- * that a node with an outdated shard map has sent to the wrong shard. */
+/* Runs any rule. In a sharded deployment it also logs catalogue changes, and gives
+ * VERDICT_WRONG_SHARD where it can tell that the command belongs on another shard. */
 static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct command *c,
                                   struct decision *d)
 {

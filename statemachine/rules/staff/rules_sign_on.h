@@ -1,6 +1,6 @@
 /* Single sign-on (feature level 3). A person is one key of kind KEY_SSO, which binds the identity
  * provider's subject to a principal. Each sign-on replaces its secret and its rights, so a person
- * has one session at most. Without a session the key has expired and no secret matches it.
+ * has one session at most. Without a session the key has expired.
  *
  * COMMAND_SSO_LINK: name (the key), id (the subject), principal, role, by.
  * COMMAND_SIGN_ON: name, principal, role, secret_hash, rights (with an expiry), until_ms (when the
