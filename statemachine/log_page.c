@@ -2,9 +2,8 @@
  * files. A page has only committed entries, so no later leader can replace what was archived. It
  * includes the entries without commands, so that a gap in the indexes always means a loss.
  *
- * A page names its cluster and its position, so a reader can tell whether the page continues what
- * the reader has. log_page_decode checks the whole page before any entry is used, but does not
- * decode the commands. */
+ * log_page_decode checks the whole page before any entry is used, but does not decode the
+ * commands. */
 #include "statemachine/log_page.h"
 
 #include "statemachine/base/id.h"

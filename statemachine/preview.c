@@ -5,9 +5,9 @@
  * approval is never refused by the limit, so that the sender learns that the request still waits.
  *
  * If the request would need approval, the preview says so, and shows what the approval would do.
- * While a restored cluster reopens, a real request that fails is only told to retry (`deferred`),
- * but a preview shows the cause. A command is previewed in this way only from level 8, and only if
- * types/command_spec.c marks its type with `has_preview`. */
+ * While a restored cluster reopens, a real request that fails is often just told to retry
+ * (`deferred`). Its preview shows the cause instead. A command is previewed in this way only from
+ * level 8, and only if types/command_spec.c marks its type with `has_preview`. */
 #include "statemachine/preview.h"
 
 #include "statemachine/features/approval/approval.h"

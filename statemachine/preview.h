@@ -2,8 +2,7 @@
  *
  * A preview must show what the same request would do if it came next. So the whole real decision is
  * made in a draft, the player's funds are compared with and without the draft, and the draft is
- * dropped. No rule needs to know about previews, and no id, allowance, approval or audit event
- * remains.
+ * dropped. No id, allowance, approval or audit event remains.
  *
  * A command with max_write_off is previewed in the same way first. If house:shortfall would pay
  * more than that limit, the command is rejected; otherwise it is decided again, for real. For

@@ -11,7 +11,7 @@
  * bet by bet. The ledger does not record that setting, so the feed uses the current one. After a
  * change of the setting, nodes that read an entry at different times can therefore disagree.
  *
- * Otherwise the effect on the open stakes never depends on when an entry is read. See
+ * The open stakes are reported as changes, so that a report can add them up to a past time. See
  * docs/internals/reporting.md#stuck-rounds. types/feed.h defines a record's subject. */
 #ifndef FLORIN_FEED_ROUND_H
 #define FLORIN_FEED_ROUND_H

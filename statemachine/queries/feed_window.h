@@ -2,8 +2,7 @@
  *
  * Rounds and players have random keys, and each lookup misses the CPU cache in every sorted run of
  * the store. A window instead reads each row once, in key order, at a fraction of that cost. For a
- * record outside the window, the functions here read the state directly, so their results never
- * depend on the window's range.
+ * record outside the window, the functions here read the state directly.
  *
  * A window takes about 250 bytes per record, and belongs to the state's thread. It borrows from the
  * state, which must not change while the window exists. */

@@ -1,7 +1,8 @@
-/* QUERY_WALLET decides what a provider may learn about a player. A provider whose policy has
- * require_session sees only the players who have had a session with that provider. Any other
- * provider sees every player. A token is optional, but a token that is sent must be the current
- * token of a live session of this player and this provider.
+/* QUERY_WALLET decides what a provider may learn about a player. Once the sessions from level 1 are
+ * indexed, a provider whose policy has require_session sees only the players who have had a session
+ * with that provider. A provider without require_session sees every player. A token is optional,
+ * but a token that is sent must be the current token of a live session of this player and this
+ * provider.
  *
  * The checks run in this order, and the first that fails gives the answer:
  *   no such provider                               unknown_provider
@@ -17,9 +18,9 @@
  * session must all allow that currency. The answer leaves out held money, which cannot be staked: a
  * balance of 100 with a pending withdrawal of 30 is reported as 70.
  *
- * An unallocated payment that was handed over to another shard is not listed here, so that two
- * shards do not both show the payment. A page of payments scans at most PAYMENTS_SCANNED_MAX rows,
- * because queries run on the main loop. A short or empty page therefore need not be the last. */
+ * An unallocated payment that now belongs to another shard is not listed here, so that two shards
+ * do not both show the payment. A page of payments scans at most PAYMENTS_SCANNED_MAX rows, because
+ * queries run on the main loop. A short or empty page therefore need not be the last. */
 #include "statemachine/queries/queries_dialect.h"
 
 #include <sodium.h>

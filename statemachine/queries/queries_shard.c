@@ -1,14 +1,14 @@
-/* Answers the queries of sharding. Most of them only encode a row.
+/* Answers the queries of sharding.
  *
- * QUERY_OWNER needs more. A request that names only an id, such as a gateway's refund, must go to
- * the shard that has that id, and several shards may know the id: by a tombstone, another sender's
- * report, a handover or a restore. Each shard therefore answers with how well it matches (enum
- * owner_match), and the caller chooses the best.
+ * QUERY_OWNER serves routing. A request that names only an id, such as a gateway's refund, must go
+ * to the shard that has that id, and several shards may know the id: by a tombstone, another
+ * sender's report, a handover or a restore. Each shard therefore answers with how well it matches
+ * (enum owner_match), and the caller chooses the best.
  *
  * An answer describes this shard alone, and changes nothing. The catalogue and the directory are
  * answered in bounded pages, because queries run on the main loop. If two shards have the same
- * player, a repair marks one copy as a stray. The directory reports that copy as absent, so that no
- * request is routed to it. */
+ * player, a repair marks one copy as a stray. The directory reports that copy as absent, so that a
+ * search for the player does not find it. */
 #include "statemachine/queries/queries_shard.h"
 
 #include <sys/param.h>

@@ -1,9 +1,9 @@
 /* The commands by which staff pay a settle and mark it final.
  *
- * A settle is paid from the provider's account under the rules of any win. Its round must exist and
- * have no standing settle. With if_seq, nothing is paid if the round has changed since staff read
- * it, for example because the win has arrived. Without if_seq, the settle is rejected as stale if
- * the round has already paid a win, or is too long to search for one. A rejection leaves no record.
+ * A settle is paid from the provider's account. Its round must exist and have no standing settle.
+ * With if_seq, nothing is paid if the round has changed since staff read it, for example because
+ * the win has arrived. Without if_seq, the settle is rejected as stale if the round has a paid win
+ * that still stands, or is too long to search for one. A rejection leaves no record.
  *
  * Marking a settle final records that the provider will never send the win. No win replaces the
  * settle from then on, so a win that arrives after all is held for review (match.c). A settle that

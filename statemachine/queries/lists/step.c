@@ -1,6 +1,6 @@
-/* A list runs on the main loop, where bets wait for it. So a step ends when it has the query's
- * limit of items, has examined LIST_STEP_ROWS rows, or has LIST_STEP_BYTES of items. Rows that a
- * filter rejects count too, so a step may end without any item.
+/* A list runs on the main loop, where bets wait for it. So step_scan ends a step when the step has
+ * the query's limit of items, has examined LIST_STEP_ROWS rows, or has LIST_STEP_BYTES of items.
+ * Rows that a filter rejects count too, so a step may end without any item.
  *
  * The cursor of step_scan is the last key that was examined, and is empty only at the end of the
  * list. The node keeps nothing between steps, so any node can continue a list, and no key is

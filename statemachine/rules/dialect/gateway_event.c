@@ -20,13 +20,13 @@
  * 5. amend.c corrects the amount that a platform has reported.
  *
  * Not every failed deposit becomes unallocated. One with an unknown currency or a bad amount is
- * rejected without a record. While a restored cluster reopens, a rejected deposit must be resent,
- * because the payment was probably credited before the restore. Until the cluster opens, the
- * deposit becomes unallocated only if it still fails after staff have given it a waiver
+ * rejected without a record. While a restored cluster reopens, a deposit that the money rules
+ * reject must normally be resent, because the payment was probably credited before the restore. The
+ * deposit becomes unallocated if it still fails after staff have given it a waiver
  * (features/reopening/resend.h).
  *
  * A later event of an unallocated payment gets handed_over while the payment is moving to another
- * shard, or has moved there. An event of an assigned payment gets `merging` while a merge has
+ * shard, or has moved there. A later event of an assigned payment gets `merging` while a merge has
  * suspended the player. A gateway whose ids are scoped by player cannot send events at all. */
 #include <sys/param.h>
 

@@ -64,7 +64,8 @@ bool event_find_deposit(struct event *e, struct slice id, struct entry_ref *depo
 /* Whether the gateway has used the id, here or on the payment's former shards. */
 bool event_is_booked(struct event *e, struct slice id);
 
-/* Whether the entry is an applied refund or chargeback of the event's payment. */
+/* Whether the entry is an applied refund or chargeback that names the event's payment, or that
+ * takes from the player to whom that payment was assigned. */
 bool event_concerns(const struct event *e, const struct entry_ref *entry);
 
 /* Reads the event's amount, or rejects the event. */
@@ -111,7 +112,7 @@ void replace_payment(struct event *e);
 void refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes);
 
 /* Decides a level 3 event with `rule`. With PAYMENT_KEEP, an event that gets a final rejection is
- * stored for a later attempt, and the gateway gets a success. */
+ * stored for a later attempt if there is room, and the gateway then gets a success. */
 void kept_decide(struct event *e, event_rule *rule);
 
 /* Moves money between the gateway and house:unallocated, and stores the payment. That invalidates

@@ -8,7 +8,7 @@
 /* Copies an id out of the state, so that it survives later puts and the end of a draft. */
 struct slice id_copy(struct slice id, char out[static ID_MAX]);
 
-/* The id "ID:WORD:SEQ" of record `seq`, or of the next record. */
+/* The ledger id (foreign_id.h) for "ID:WORD:SEQ" of record `seq`, or of the next record. */
 struct slice id_for_record(uint64_t seq, struct slice id, const char *word,
                            char out[static ID_MAX + 1]);
 struct slice id_for_next_record(const struct state *s, struct slice id, const char *word,
