@@ -6,8 +6,9 @@
  * policy, and the backfill adds the wins of level 1, so an existing provider can be switched to
  * `once`. The switch is rejected until that backfill is complete.
  *
- * From level 3 on, a win may arrive before its bet. TABLE_REFERENCE counts such early wins under
- * the provider, player, bet and currency, and the bet takes over that count when it arrives.
+ * An *early* win is one that is applied before its bet. From level 3 on, TABLE_REFERENCE counts
+ * early wins under the provider, player, bet and currency, and the bet takes over that count when
+ * it is applied.
  *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_SETTLEMENT_H

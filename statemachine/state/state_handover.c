@@ -1,10 +1,10 @@
 /* Stores what a shard knows of handovers, which move an unallocated payment to the shard of its
  * player (types/shard/handover.h).
  *
- * A payment's latest handover stays on the shard that it has left, so that a later event, such
- * as a refund, can be sent on to the shard that has the payment now. The ids of the payment's
- * records say which entries must travel with it. The new shard keeps those entries, so that it
- * recognizes the repeat of an event that the old shard has booked.
+ * The shard that a payment has left keeps the handover, so that a later event, such as a refund,
+ * can be forwarded. The ids of the payment's records say which entries must travel with it. The new
+ * shard keeps those entries, so that it recognizes the repeat of an event that the old shard has
+ * booked.
  *
  * Each change of a handover's state adds the payment to the list again, so a payment can stand at
  * several positions, and each of them gives the latest state. A payment with more than

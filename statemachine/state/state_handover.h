@@ -1,10 +1,10 @@
 /* The state of handovers (feature level 3), in TABLE_DIALECT with the keys of state_dialect.h:
  *
- *   'h' gateway, payment   u8 state, and the latest handover
- *   'n' gateway, payment   the ids of the payment's records on all shards, except the records
- *                          that move it between shards
+ *   'h' gateway, payment   u8 state, and the latest handover that this shard knows of
+ *   'n' gateway, payment   the ids of the payment's records, booked here or brought by a handover,
+ *                          except the records that move it between shards
  *   'e' gateway, id        the payment's id, and an entry that a handover has brought
- *   'l' u64                gateway and payment of the shard's nth handover; for 0, their number
+ *   'l' u64                gateway and payment at this position of the list; for 0, its length
  *   'i'                    struct handover_index
  *
  * An unsharded cluster has only 'n'. Return values, borrowing and threads are as in state.h. */
@@ -36,7 +36,8 @@ struct carried_entry {
 };
 
 /* Finds an entry that a handover has brought. If a payment has left this shard and come back, the
- * shard also has its own record under that id. The carried entry is then the newer of the two. */
+ * shard may also have its own record under that id. The carried entry is then the newer of the
+ * two. */
 int state_carried(const struct state *s, struct slice gateway, struct slice id,
                   struct carried_entry *carried, struct fault *fault);
 void state_put_carried(struct state *s, struct slice gateway, const struct carried_entry *carried);
@@ -45,7 +46,7 @@ void state_put_carried(struct state *s, struct slice gateway, const struct carri
  * reading the ledger backwards as far as that payment. This is the progress of that search. */
 struct handover_index {
     uint64_t from_seq;   /* the records from here on are covered */
-    uint64_t wanted_seq; /* of the oldest payment that was to be reserved */
+    uint64_t wanted_seq; /* the search goes back as far as this record */
 };
 
 /* 0 or -1. */

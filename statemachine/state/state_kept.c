@@ -1,5 +1,5 @@
-/* Stores kept events: events of a gateway that the ledger has rejected but acknowledged, and
- * that Florin must therefore retry itself. types/dialect/kept.h says when an event is kept.
+/* Stores kept events: events of a gateway that the ledger has rejected but acknowledged.
+ * types/dialect/kept.h says when an event is kept.
  *
  * - An event waits until it is applied or staff dismiss it. A full queue refuses a new event, and
  *   never drops a waiting one, because the gateway will not send that one again. Only a merge may

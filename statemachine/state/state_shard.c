@@ -1,6 +1,6 @@
-/* Stores the shard map, the directory and the catalogue log (types/shard/shard.h). A bet reads only
- * its own shard's copy of the catalogue, so it needs no call to the home shard. That copy may be
- * behind.
+/* Stores the shard map, the directory and the catalogue log (types/shard/shard.h). The rules read
+ * only their own shard's copy of the catalogue, so they need no call to the home shard. That copy
+ * may be behind.
  *
  * A catalogue entry has the whole row and not the change, so a shard needs no rule to apply it. An
  * entry that the shard's log already has is skipped, so a repeated entry cannot bring back an old

@@ -9,7 +9,8 @@
  *                    other letters             see features/merge/state_merge.h
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
- *                    a duplicate_mark          likewise, on any shard
+ *                    a mark                    likewise, on any shard; see duplicate_mark and
+ *                                              api/shard/fence.c
  *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_STATE_SHARD_H
@@ -24,7 +25,7 @@ void state_put_shard(struct state *s, struct slice name, struct slice map);
 /* Gets the encoded roster. If there is none, *roster is empty and the result is 0. */
 int state_roster(const struct state *s, struct slice *roster, struct fault *fault);
 void state_put_roster(struct state *s, struct slice roster);
-/* 1 if the cluster holds nothing but operators and their keys. */
+/* 1 if the cluster has no record, currency, rule set or weights, and no principal but operators. */
 int state_is_empty(const struct state *s, struct fault *fault);
 
 /* *shard is SHARD_HERE for a local player, else the directory's entry, else SHARD_NONE. Players
@@ -49,7 +50,7 @@ int state_shard_identity(const struct state *s, struct shard_identity *identity,
 
 /* Returns 1 if the principal is a gateway whose payment ids need a claim (types/shard/claim.h). */
 int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault);
-/* The same for one payment. A deposit by staff needs a claim even without shared_ids. */
+/* The same for one payment. For a deposit by staff, shared_ids makes no difference. */
 int state_claims_payment(const struct state *s, struct slice principal, bool by_staff,
                          struct fault *fault);
 /* Finds the owner of an id. *shard is the directory's entry, else `self` if this shard has the id,

@@ -6,7 +6,7 @@
  * compares a row only with the previous row.
  *
  * For speed, the code reads and copies whole words and vectors, which may pass the end of the data.
- * Both kinds of buffer have BLOCK_SLACK spare bytes for that.
+ * The writer's and the reader's own buffers have BLOCK_SLACK spare bytes for that.
  *
  * A block has no checksum of its own. The reader stays within its buffers whatever the bytes are,
  * but a damaged block may expand to wrong rows without an error. The store therefore verifies the

@@ -1,6 +1,4 @@
-/* A checkpoint writes each table in key order, and a memtable is not kept in that order. The
- * entries of TABLE_LEDGER are the exception: they are passed on unsorted, so the caller must give
- * them in the order of their seqs.
+/* A checkpoint writes each table in key order, and a memtable is not kept in that order.
  *
  * This is an MSD radix sort that finishes short ranges by insertion. Each item caches eight bytes
  * of its key, because reading a key is a cache miss. The next eight are loaded only when all items

@@ -2,10 +2,9 @@
  * to snapshot instead of being built again. The pages of the lists that have gone are cleared
  * before those of the new lists are set, because a page can be in both.
  *
- * The main loop and the checkpointer each keep a bitmap. Other readers, such as the prefetch, the
- * feed of the reports and the verification of a running node, read through a view of the store,
- * which uses only free_pages_count. A view's lookups therefore notice a page outside the file, but
- * not an old copy of a page. A scrub and a copy of the store read the free list for themselves. */
+ * The main loop and the checkpointer each keep a bitmap. A snapshot from the store's `view`
+ * (store.h) uses only free_pages_count, so its lookups do not notice an old copy of a page. After a
+ * start, balances are read into the cache through such a snapshot (statemachine/recall.c). */
 #include "statemachine/store/lmdb/free_pages.h"
 
 #include <stdlib.h>

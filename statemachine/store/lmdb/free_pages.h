@@ -25,8 +25,7 @@ struct free_pages {
     uint8_t *bits;   /* a bit for each page, set if free; NULL: no page counts as free */
 };
 
-/* Sets only `n`, without reading the free list, so every page of the file counts as in use. It is
- * for a short-lived reader on which no command's outcome depends. */
+/* Sets only `n`, without reading the free list, so every page of the file counts as in use. */
 int free_pages_count(struct free_pages *f, MDB_env *env);
 
 /* Updates the bitmap from the snapshot of `from` (NULL on the first call) to the snapshot of `to`.

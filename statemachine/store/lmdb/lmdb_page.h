@@ -13,7 +13,7 @@
 #include "statemachine/base/bytes.h"
 
 enum {
-    PAGE_BRANCH = 1, /* a page's kind; every other bit is for pages that are being changed */
+    PAGE_BRANCH = 1, /* a page's kind */
     PAGE_LEAF = 2,
     PAGE_OVERFLOW = 4,
     PAGE_META = 8,

@@ -3,8 +3,8 @@
  * The store is mapped without the kernel's read-ahead, which would waste memory on random lookups.
  * A walk over pages that are not cached would then wait for the disk once for every 4 KiB. Trees
  * that were written in key order lie almost contiguously in the file, so this asks for the pages
- * that follow. The window doubles while the walk stays in it, so a short or scattered walk reads
- * little in vain. */
+ * that follow. The window grows with the length of the contiguous walk, so a short or scattered
+ * walk reads little in vain. */
 #ifndef FLORIN_READ_AHEAD_H
 #define FLORIN_READ_AHEAD_H
 

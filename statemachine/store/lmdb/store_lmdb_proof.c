@@ -5,12 +5,12 @@
  * Not every read needs them (store_lmdb_tree.c). A record of a sorted run is not checked for being
  * current, because it never changes, so an old copy is as good. A run that waits to be folded into
  * its table's tree numbers its records, and proves a key's absence by consecutive numbers instead.
- * A view of the store, which is a snapshot for another reader than the main loop's, does not load
- * the free list, so it cannot tell an old copy of a page from the current one (free_pages.h).
+ * A snapshot from the store's `view` (store.h) does not load the free list, so it cannot tell an
+ * old copy of a page from the current one (free_pages.h).
  *
- * Nor is every write guarded. No page is checked before an append to a run that waits to be folded,
- * before a whole tree is emptied, or before a write to LMDB's unnamed database, which has the lists
- * of runs. */
+ * Nor is every write guarded. For example, no page is checked before an append to a run that waits
+ * to be folded, before a whole tree is emptied, or before a write to LMDB's unnamed database, which
+ * has the lists of runs. */
 #include "statemachine/store/lmdb/store_lmdb_proof.h"
 
 #include "statemachine/store/changes.h"
