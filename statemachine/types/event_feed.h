@@ -13,9 +13,9 @@
  * in the past, which a reader misses if its position is already beyond that time.
  *
  * The query's payload is a u8 with the wanted sources (bits 1 << enum event_source), and the
- * position to continue after. A `seq` other than 0 replaces that position, and starts the feed at
- * that Unix time in ms. One query advances by at most LIST_STEP_ROWS items, wanted or not. Slices
- * borrow. Pure; any thread. */
+ * position to continue after. If the query's own `seq` is not 0, the feed starts at that Unix time
+ * in ms instead. One query returns at most LIST_STEP_ROWS items. Slices borrow. Pure; any
+ * thread. */
 #ifndef FLORIN_EVENT_FEED_H
 #define FLORIN_EVENT_FEED_H
 

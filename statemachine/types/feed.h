@@ -1,11 +1,10 @@
 /* The ledger feed (QUERY_FEED), from which the reports are built. See docs/internals/reporting.md.
  *
  * A record alone does not say all that a report needs. For example, a rollback must count under the
- * game of its original, and a win may end the wait of its round's bets. The feed therefore gives
- * each record a context that it looks up in the state. Most of the context depends only on the
- * ledger. A field that depends on the time of the query says so. Searches of a player's earlier
- * records are bounded (queries/feed_round.c). Beyond the bound, a bet counts as waiting for its
- * result, and a free spin's win as promotional.
+ * game of its original, and a win may end the wait of its round's bets. So the feed gives each
+ * record a context that it looks up in the state. Parts of the context depend on when the entry is
+ * read. Searches of a player's earlier records are bounded (queries/feed_round.c). Beyond the
+ * bound, a bet counts as waiting for its result, and a free spin's win as promotional.
  *
  * A node asks only itself for the feed, so the encoding is private and works at every feature
  * level. A query reads a range of the ledger, or the entries whose u64 seqs its payload lists.
@@ -32,24 +31,24 @@ struct feed_round {
         STAKE_REMOVED,
     } change;
     bool had_settle; /* not encoded */
-    /* As of the time of the query. So is `change`, if the round was opened at level 3 or later. */
+    /* As of the time of the query, like the total of STAKES_SET. */
     bool closed;
 };
 
 /* What an entry does to the open stakes of a round that was opened at level 3 or later. Unlike
- * feed_round, this does not depend on when the entry is read, so its sum gives the open stakes at
- * any past time. */
+ * feed_round, this is a change and never the round's current total, so a report can add the changes
+ * up to a past time. */
 struct feed_stake {
     struct slice round;
     uint64_t opened_ms; /* 0: no effect */
     uint64_t bet_seq;
-    int64_t amount_minor;      /* the cash part */
+    int64_t amount_minor;      /* the cash part of an added stake */
     enum stakes_change change; /* STAKE_ADDED, STAKE_REMOVED or STAKES_SETTLED */
 };
 
-/* The context of a record. The "subject" of an applied record that reverses, ends or releases a
- * transaction is that transaction: the subject of a bet's rollback is the bet. Any other record is
- * its own subject. */
+/* The context of a record. The "subject" of an applied rollback, reversal, release of a win, or
+ * confirmation or cancellation of a withdrawal is the transaction that it goes back to: the subject
+ * of a bet's rollback is the bet. Any other record is its own subject. */
 struct feed_context {
     uint64_t effective_ms; /* the record's time, capped by later clock resets */
     uint64_t subject_seq;
@@ -64,12 +63,12 @@ struct feed_context {
     struct feed_stake closes; /* a round that ends with this entry; applies after `stake` */
     bool in_old_round;        /* the subject's round was opened below level 3 */
     struct slice segment;     /* of the player */
-    bool early_win;           /* the record names a bet that has not arrived */
-    uint64_t hold_expires_ms; /* of an applied withdrawal, at the time of the query */
+    bool early_win;           /* the record names a bet that had not arrived before it */
+    uint64_t hold_expires_ms; /* if the subject is a withdrawal; as of the time of the query */
     int64_t freed_minor;      /* what was held of the subject, if this record ends that hold */
     /* The seq of the settle that the record replaces, restores, voids or makes final. */
     uint64_t settle_seq;
-    bool settle_held; /* that settle was held when the record was booked */
+    bool settle_held; /* the record replaced, restored or voided that settle while it was held */
     /* As of the time of the query, the player may have got this money twice. See
      * describe_double_payment in queries/queries_feed.c. */
     bool is_paid_twice;

@@ -1,6 +1,6 @@
 /* The feature level that a request needs. A request above the cluster's level is refused before it
- * is logged or run, so handlers need no check of their own. A query that a node asks only of itself
- * needs just level 1. Pure; any thread. */
+ * is logged or run. A query that is marked as `local` never reaches another node, and needs just
+ * level 1. Pure; any thread. */
 #ifndef FLORIN_LEVEL_H
 #define FLORIN_LEVEL_H
 

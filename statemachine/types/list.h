@@ -12,7 +12,7 @@
 #include "statemachine/types/outcome.h"
 
 enum {
-    LIST_STEP_ROWS = 2000,     /* rows that one query examines */
+    LIST_STEP_ROWS = 2000,     /* about the most rows that one step examines */
     LIST_STEP_BYTES = 1 << 20, /* a step ends with the item that passes this */
     LIST_CURSOR_MAX = ID_MAX,
 };

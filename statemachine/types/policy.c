@@ -1,8 +1,8 @@
 /* Providers and gateways differ in what they expect, for example when a rollback finds too little
  * money. A policy holds those choices, so that one set of rules serves them all. It is replicated
  * state, so a change takes effect between two commands, and decides no earlier transaction again.
- * The API enforces rate_per_s and ip_allow, before a command is made. rate_per_s applies to each
- * key on each node, and not to the cluster.
+ * The API enforces rate_per_s and ip_allow, before a command is made. Each node counts rate_per_s
+ * by itself, for each key or dialect endpoint.
  *
  * A policy that uses only the choices of level 1 is encoded as at level 1, so that older nodes can
  * read it during an upgrade. An unknown flag is an error, because a node that ignored a rule would

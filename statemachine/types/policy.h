@@ -21,8 +21,9 @@ struct policy {
     enum ids_scope ids_scope;
     enum settlement settlement;
     uint32_t rate_per_s; /* 0: no limit */
-    /* A bet needs a live session with the provider. A read, an adjustment, or a win without an
-     * accepted bet needs one too, but that session may have ended. */
+    /* A bet or a negative adjustment needs a live session with the provider. A read, any other
+     * adjustment, or a win without an accepted bet needs one too, but that session may have
+     * ended. */
     bool require_session;
     bool deny_adjust;
     /* Level 3: no new win replaces a settle by itself. Staff compare each credit with the open

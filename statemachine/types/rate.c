@@ -1,6 +1,6 @@
 /* A pair has one rate for each day. A later command may replace the rate of any day, which changes
- * that day's converted reports but no balance. From level 6, setting a rate also removes the same
- * day's rate in the other direction (features/rates/rates.c).
+ * converted reports but no balance. From level 6, setting a rate also removes the same day's rate
+ * in the other direction (features/rates/rates.c).
  *
  * A rate is checked only for its form, so an inverted or misscaled value is valid here.
  * RATE_DAYS_AHEAD_MAX and RATES_PER_REQUEST are limits of the API, and not of the command. */

@@ -4,7 +4,8 @@
  * shards would then copy years of rates again.
  *   COMMAND_RATES_SET  `name` is the base; the payload is 1 to RATES_PER_COMMAND rates of that base
  *   QUERY_RATES        answers with up to `limit` rates in the order of their keys: those after the
- *                      key or date in `id`, up to the date in `name`. Both are optional.
+ *                      key in `id`, or from the date in `id`, up to and including the date in
+ *                      `name`. Both are optional.
  *
  * All functions are pure. Slices borrow. */
 #ifndef FLORIN_TYPES_RATE_H

@@ -3,9 +3,9 @@
  * name, because another dialect would map the retries of old transactions to other ids.
  *
  * There is only one previous key, so a second rotation ends the first key at once, even within its
- * overlap. No change revives a key whose overlap has ended. An expired key stays in the row until
- * the next change, so a reader must compare previous_until_ms with the time. The secrets of the
- * launch settings have no overlap. */
+ * overlap. A new overlap does not revive a key whose overlap has ended. An expired key stays in the
+ * row until the next change, so a reader must compare previous_until_ms with the time. The secrets
+ * of the launch settings have no overlap. */
 #include "statemachine/types/dialect/settings.h"
 
 #include "statemachine/base/feature_level.h"

@@ -52,7 +52,7 @@ static inline bool dialect_credits_each_bet(const struct dialect_settings *setti
 }
 
 struct dialect_change {
-    struct dialect_settings to; /* empty and zero members stay as they are */
+    struct dialect_settings to; /* an empty merchant_id, key or deadline_ms changes nothing */
     uint32_t options_mask;      /* the bits of to.options that apply */
     /* A bit for each text of to.launch that applies, then for each number. */
     uint8_t launch_mask;

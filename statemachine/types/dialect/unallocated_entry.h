@@ -17,11 +17,11 @@ struct unallocated_entry {
      * payment itself or, with `internal`, its assignment or handover. A record that undoes a refund
      * by staff acts as COMMAND_REFUND too, although its money moves the other way. */
     enum command_type acts_as;
-    bool internal; /* staff booked it, or it undoes their booking; the gateway does not list it */
+    bool internal; /* it is no event of the gateway, so the gateway's statement lacks it */
     /* The amount that the gateway reported for a refund or chargeback, as text. The record moves
      * less if staff had already booked a part. */
     struct slice full_amount;
-    /* The id that a reversal undoes. Empty in a record of level 2 if that id exceeds 120 bytes. */
+    /* The id that a reversal undoes. It may be empty if that id exceeds 120 bytes. */
     struct slice reversed;
 };
 

@@ -1,8 +1,8 @@
 /* Which commands wait depends on their traffic (command_spec.h). A closed cluster refuses sessions
  * and the money of providers and gateways. Staff and gateways share the commands that end a
  * withdrawal, so for those the rule also looks at the caller's role
- * (features/reopening/rules_phase.c). In the resend phase only sessions and dry runs of that money
- * wait. A new bet cannot be told from a resent one, and is booked too.
+ * (features/reopening/rules_phase.c). In the resend phase, sessions and dry runs of that money
+ * still wait. A new bet cannot be told from a resent one, and is booked too.
  *
  * A cluster that has opened cannot return to the resend phase; only another restore closes it
  * again. A plain opening is rejected while the list of rejections has an unresolved entry, or once

@@ -1,11 +1,11 @@
 /* The phases in which a restored cluster returns to service (feature level 3).
  *
  * A restore loses the last transactions. Providers and gateways can resend them, but in any order,
- * and an open cluster's rejections are final: a bet that overtook its deposit would be rejected for
- * good. A restored cluster can therefore pass through three phases:
- *   closed   only staff can act, for example to repeat their own lost changes
+ * and an open cluster would reject a bet for good if the bet overtook the deposit that paid for it.
+ * A restored cluster can therefore pass through three phases:
+ *   closed   providers and gateways cannot book money, but staff can repeat their lost changes
  *   resend   money is booked again, but players cannot log in. A transaction that fails is not
- *            recorded but listed (rejection.h), so that a later attempt can succeed
+ *            recorded, so that a later attempt can succeed (rejection.h)
  *   open     normal service
  * See docs/reference/reopening.md.
  *
@@ -13,11 +13,12 @@
  * and `recover` write it as the first new entry of the log, so it is applied before any request.
  *
  * COMMAND_OPEN has `name` (this cluster's id), a payload (u8 enum opening) and `by`. With a bonus,
- * the order of resent transactions can change a player's cash. So before opening, the sender locks
- * the withdrawals of each player who has had a bonus and is on the list of waived transactions,
- * which were booked although a check failed (QUERY_WAIVED). From level 5 on, a u64 seq may follow
- * in the payload: the first record that the sender has not checked for such locks. If the list has
- * an unlocked player from that seq on, the verdict is `stale`, and the sender must check again.
+ * the order of resent transactions can change a player's cash. So from level 4 on, before opening,
+ * the sender locks the withdrawals of each player who has had a bonus and is on the list of waived
+ * transactions, which were booked although a check failed (QUERY_WAIVED). From level 5 on, a u64
+ * seq may follow in the payload: the first record that the sender has not checked for such locks.
+ * If the list has an unlocked player from that seq on, the verdict is `stale`, and the sender must
+ * check again.
  *
  * QUERY_REOPENING answers with a struct reopening.
  *
@@ -54,7 +55,7 @@ struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
     uint32_t closings;              /* how often it has left the open phase */
-    /* The ledger's last seq when the cluster last entered or left the open phase. */
+    /* The ledger's last seq when the cluster last opened or, from level 4 on, last closed. */
     uint64_t opened_seq;
 
     /* The rejections (rejection.h) since the cluster last left the open phase. These four fields

@@ -1,6 +1,6 @@
 /* The ledger has no record of such a rejection, so that the transaction's id stays free for the
- * next attempt. The list is thus the only place where staff can see what is still missing, and a
- * plain opening is refused while any entry is unresolved.
+ * next attempt. The list shows staff which transactions still wait, and a plain opening is refused
+ * while any entry is unresolved.
  *
  * An entry describes the latest attempt, for a person to read. It lacks the rest of the command, so
  * Florin cannot retry the transaction from it: the sender must send the transaction again.
