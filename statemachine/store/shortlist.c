@@ -1,8 +1,8 @@
 /* A shortlist only saves time. A scan uses the list only while it is whole, and otherwise reads the
- * whole table, so a lost or overflowed list changes no answer. A full list is emptied instead of
+ * whole table, so a lost or overflowed list hides no open row. A full list is emptied instead of
  * growing, because an addition moves the later keys while bets wait.
  *
- * A voided list becomes whole again from a scan of a checkpoint. A checkpoint from before the
+ * A voided list can become whole again from a scan of a checkpoint. A checkpoint from before the
  * voiding could lack rows whose keys were just dropped, which is why `whole_seq` rules it out. */
 #include "statemachine/store/shortlist.h"
 

@@ -3,7 +3,7 @@
  * keys (see queries/queues.c).
  *
  * A list may have keys too many. It may also lack keys, unless `is_whole` is set. Replicas differ
- * in their shortlists, so no rule may read one. A list starts as {0}, and belongs to one thread. */
+ * in their shortlists, so no rule may read one. A list starts as {0}, and has no lock. */
 #ifndef FLORIN_SHORTLIST_H
 #define FLORIN_SHORTLIST_H
 

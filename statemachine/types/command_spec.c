@@ -2,7 +2,7 @@
  * docs/internals/adding-a-command.md says how to add a row.
  *
  * Validation, feature levels, allowances and the phases of a reopening all read this table, so that
- * a property of a command is stated once, and no list elsewhere can miss a new type.
+ * a property of a command is stated once.
  *
  * Replicas of different releases must accept the same commands, and old logs must still replay. So
  * a released row keeps its fields and its level. A new optional field goes under `since`, at a new

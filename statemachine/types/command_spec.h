@@ -9,7 +9,8 @@
 /* One bit for each key of enum field_key. */
 typedef unsigned __int128 field_set;
 
-/* The direction in which a record moves the player's money, debt repayment aside. */
+/* The direction in which a record's amount moves. Bonus postings and the repayment of debt are not
+ * part of that amount. */
 enum flow {
     FLOW_UNRECORDED = 0, /* no ledger record has this type */
     FLOW_NONE,
@@ -45,7 +46,7 @@ struct command_spec {
     const char *name;
     unsigned level; /* the feature level that introduced the type */
     enum traffic traffic;
-    bool (*valid)(const struct command *c); /* checks the payload, if the type has one */
+    bool (*valid)(const struct command *c); /* a further check, usually of the payload; or NULL */
     /* The error if `valid` fails. NULL stands for "the payload is malformed". */
     const char *invalid;
     bool catalogue;   /* only the home shard accepts it; the others copy its effect */
@@ -63,14 +64,15 @@ struct command_spec {
     bool bulk;           /* above the allowance it is rejected, and does not wait for an approval */
     bool acts_on_round;  /* the id in its route's path is a round's */
     bool needs_backfill; /* it reads indexes that an upgrade fills in the background */
-    unsigned roles;      /* bit `1 << role` for each role that may send it */
+    unsigned roles;      /* bit `1 << role` for each role that money_principal accepts by default */
     unsigned limits;     /* bit `1 << kind` for each kind of limit that may reject it */
     enum flow flow;
     enum charge_kind charge;
     enum account_kind counterparty;
     const char *house_account; /* with ACCOUNT_HOUSE */
-    /* Set if the command has no id of its own, and can happen only once for its original. The id of
-     * its record is then the original's id, a colon and this word, as in "w1:confirm". */
+    /* Set if the id of the command's record is derived, normally from the original's id, so that
+     * the command happens only once for that id. A colon and this word are appended, as in
+     * "w1:confirm". */
     const char *id_suffix;
 };
 

@@ -18,8 +18,8 @@
  *   COMMAND_BONUS_END      a platform, player, original (the bonus's id), reason; forfeits it
  *   COMMAND_BONUS_EXPIRE   changes nothing itself. Every log entry that has a command first books
  *                          up to EXPIRIES_PER_ENTRY due expiries, so an idle leader submits this
- *                          command to create such an entry. No expiry is booked while a restored
- *                          cluster is not open
+ *                          command to create such an entry. That booking pauses while a
+ *                          restored cluster is not open
  *   COMMAND_WEIGHTS_CREATE see weights.h
  *
  * QUERY_BONUSES takes a player. With `id` it returns that bonus, or unknown_bonus. With `limit` it
@@ -48,7 +48,7 @@ enum bonus_state {
     BONUS_EXPIRED = 4,
 };
 
-/* Zero is each term's default. */
+/* Zero is the default of each term but `expires_s`. */
 struct bonus_terms {
     uint32_t expires_s;       /* 1 to BONUS_EXPIRES_S_MAX */
     uint8_t wagering;         /* a multiple of the amount; 0 converts at once */
@@ -62,8 +62,8 @@ struct bonus_terms {
     struct slice campaign;       /* a label for reports */
     struct slice spins_provider; /* empty: no free spins */
     struct slice spins_game;     /* empty: any game of that provider */
-    /* Level 4: the provider's id of the free spins. If it is set, only wins that name this id
-     * match. */
+    /* Level 4: an id by which wins name the free spins. If it is set, a win does not match by its
+     * provider and game alone. */
     struct slice spins_reference;
     /* Level 4: a refund or chargeback of this deposit forfeits the bonus. */
     struct slice deposit_gateway, deposit_id;
@@ -118,7 +118,7 @@ static inline int64_t bonus_cash(enum bonus_state state, int64_t value_minor, in
 
 /* A player's bonus funds in one currency, as balances and money responses show them. */
 struct bonus_balance {
-    bool active;         /* there is an active bonus that has not reached its expiry */
+    bool active;         /* there is an active bonus that does not count as expired */
     int64_t funds_minor; /* zero otherwise */
 };
 

@@ -1,7 +1,7 @@
 /* bonus_tally_add needs only the records of one bonus, in order from its grant. So the node's
  * verification and the check of an exported ledger (cluster-config/verify/ledger_verify.c) share
- * it. It proves that each record's postings follow from the bonus's value, state and cap, that an
- * ended bonus stays ended, and that a conversion had its full wagering.
+ * it. It proves that each record's bonus postings follow from the bonus's value, state and cap,
+ * that an ended bonus stays ended, and that a conversion had its full wagering.
  *
  * The tally takes the bonus part of a bet or win, and the amounts wagered and required, as the
  * record states them. It does not recompute them from the terms or the game weights, and it does

@@ -2,19 +2,19 @@
  * concerns at most one bonus. From these parts, reports derive the bonus liability, and
  * verification recomputes the value of each bonus.
  *
- * Bets, wins and rollbacks post in full between player and provider, so that their amounts match
- * the provider's books. Further postings name bonus:PLAYER, and are not part of the record's
- * amount. A record has at most one net posting for each of these pairs:
+ * The bonus part of a bet or win is posted between player and provider like cash, so that the
+ * record's amount matches the provider's books. Further postings name bonus:PLAYER, and are not
+ * part of the record's amount. A record has at most one net posting for each of these pairs:
  *   house:bonus <-> bonus:PLAYER
  *   bonus:PLAYER <-> player:PLAYER
- * In a record that debits the player, they precede the debit. For example, a bet of 10 that takes 6
- * from a bonus first moves 6 from bonus:PLAYER to the player, and then 10 to the provider.
+ * For example, a bet of 10 that takes 6 from a bonus first moves 6 from bonus:PLAYER to the player,
+ * and then 10 to the provider.
  *
  * A win is normally split between cash and bonus funds by the stakes of its *leg*, the run of bets
- * in a round that the win answers. Reversing a stake splits the later wins of its leg again, which
- * can take cash from the player. If the player no longer has that cash, debt:PLAYER or
- * house:shortfall pays bonus:PLAYER in the player's place. Reinstating the bet returns the house's
- * part.
+ * in a round that the win answers. Reversing a stake can split the later wins of its leg again, and
+ * so take cash from the player. If the player no longer has that cash, debt:PLAYER or
+ * house:shortfall pays bonus:PLAYER in the player's place. If the bet is reinstated, the house is
+ * repaid before the player.
  *
  * All functions are pure. */
 #ifndef FLORIN_TYPES_BONUS_ENTRY_H
@@ -24,11 +24,11 @@
 
 struct record;
 
-/* The cases in which bonus play can yield cash too early. The rules allow them, and the report of
+/* Cases in which bonus play can yield cash too early. The rules allow them, and the report of
  * exceptions lists them. Stored: never renumber. */
 enum bonus_exception {
     BONUS_NO_EXCEPTION = 0,
-    BONUS_UNMATCHED_WIN = 1, /* the win pays cash that may belong to the bonus */
+    BONUS_UNMATCHED_WIN = 1, /* the win's split between cash and bonus funds is uncertain */
     BONUS_UNDERWAGERED = 2,  /* the record leaves a converted bonus further below `required` */
 };
 
@@ -70,8 +70,8 @@ struct bonus_tally {
     int64_t value_minor, cap_minor, required_minor, wagered_minor;
 };
 
-/* Advances the tally by the next record of its bonus. Returns NULL if the record states the
- * resulting value, and posts exactly what follows from that value. Otherwise returns the error. */
+/* Advances the tally by the next record of its bonus. Returns NULL if the record's state, value and
+ * net bonus postings agree with the tally. Otherwise returns the error. */
 const char *bonus_tally_add(struct bonus_tally *tally, const struct record *r);
 
 /* Texts id and campaign, u8 state, u8 exception, then i64 value, amount, won, wagered, required and

@@ -4,11 +4,12 @@
  *
  * Only a step to issued or cancelled can be proven. A proven step skips the compare-and-set, so a
  * late confirmation still counts, unless the rounds are cancelled. The status says what Florin
- * knows of its request, and not whether the rounds have been played or have expired. Cancelling the
- * rounds does not end their bonus, because a win may be held or still on its way.
+ * knows of its request, and not whether the rounds have been played or have expired.
+ * COMMAND_FREE_ROUNDS_CANCEL does not end their bonus, because a win may be held or still on its
+ * way.
  *
- * free_rounds_terms_equal tells a retry from a conflict. It compares what the caller has asked for,
- * and leaves out the two flags that describe the provider's protocol. */
+ * free_rounds_terms_equal tells a retry from a conflict. It therefore compares only what the caller
+ * has asked for. */
 #include "statemachine/types/bonus/free_rounds.h"
 
 #include "statemachine/types/texts.h"

@@ -66,7 +66,7 @@ struct free_rounds {
     uint32_t attempts;  /* the number of steps to ROUNDS_UNCONFIRMED */
     uint64_t bonus_seq; /* of the grant of their bonus, or 0 */
     uint64_t granted_at_ms, changed_at_ms;
-    uint64_t origin; /* of the last step, so that a resent step changes nothing */
+    uint64_t origin; /* of the last step, so that resending that step changes nothing */
     struct free_rounds_terms terms;
 };
 
@@ -79,7 +79,7 @@ static inline uint64_t free_rounds_end_ms(const struct free_rounds *f)
  * another attempt has been made since its sender read them. */
 struct free_rounds_step {
     enum free_rounds_status status;
-    bool is_proven;    /* by the provider's response, or by staff */
+    bool is_proven;    /* the status is certain, so the step needs no compare-and-set */
     uint32_t attempts; /* as the sender has seen them */
     struct slice provider_id;
 };

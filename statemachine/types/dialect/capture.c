@@ -3,7 +3,7 @@
  * be the release.
  *
  * The row is bounded. With CAPTURE_REFUNDS_MAX notes, an earlier refund displaces the latest
- * candidate, because a release is the payment's earliest refund. A refund that gets no note is
+ * candidate, because a release is the payment's earliest refund. A refund that finds no room is
  * decided as an ordinary refund. With CAPPED_REFUNDS_MAX capped refunds, a further one is rejected
  * for staff to review. */
 #include "statemachine/types/dialect/capture.h"

@@ -54,11 +54,11 @@ struct capture_note {
 /* What is remembered of a refund with PAYMENT_CAPPED. See rules/dialect/refund_cap.c. */
 struct capped_refund {
     struct slice id;
-    int64_t amount_minor, taken_minor; /* as reported, and what the ledger holds under its id */
+    int64_t amount_minor, taken_minor; /* as reported, and as the gateway's events have booked it */
     bool failed, uncaptured;
 };
 
-/* All that is remembered of a payment's refunds. It moves with the payment between shards. */
+/* The row of one payment. It moves with the payment between shards. */
 struct capture {
     struct capture_note payment; /* zero until the gateway reports a partial capture */
     struct capture_note refunds[CAPTURE_REFUNDS_MAX];

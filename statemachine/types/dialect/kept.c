@@ -1,4 +1,4 @@
-/* A kept event has moved no money, although its gateway has had a success and will not send it
+/* The ledger has rejected a kept event, but its gateway has had a success and need not send it
  * again. The row therefore has the fields from which the API rebuilds the command. A second
  * delivery of an event that is still waiting is recognized by kept_events_equal, and is not kept
  * twice.

@@ -2,8 +2,8 @@
  *
  * Some gateways deliver all events from one queue, so one event that keeps failing would hold up
  * all the others. The events of such a gateway have the flag PAYMENT_KEEP. If the ledger rejects
- * such an event, it stores ("keeps") the event, and the gateway gets a success. An example is a
- * refund that arrives before its payment.
+ * such an event, it normally stores ("keeps") the event, and the gateway gets a success. An example
+ * is a refund that arrives before its payment.
  *
  * If the event lacked a transaction or a currency, the API submits it again once that exists
  * (api/shard/kept.h). Events are idempotent, so the event counts once however often that happens.

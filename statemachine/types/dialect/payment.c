@@ -1,9 +1,9 @@
 /* This file checks only a command's form. rules/dialect/gateway_event.c says how each event is
  * decided, and when a payment that cannot be credited is rejected instead of becoming unallocated.
  * For example, the ledger cannot express a payment whose currency is unknown, or whose amount does
- * not fit that currency's scale. And while a restored cluster reopens, a payment that cannot be
- * credited was probably credited before the restore. It stays rejected until a retry succeeds, or
- * until staff give it a waiver (features/reopening/resend.h).
+ * not fit that currency's scale. And while a restored cluster reopens, a payment whose deposit is
+ * rejected was probably credited before the restore, so it normally does not become unallocated
+ * (features/reopening/resend.h).
  *
  * An unallocated payment's status is derived from its amounts, and is not stored. So a refunded
  * payment is open again once a failed refund has returned money to it. "Refunded" means only that

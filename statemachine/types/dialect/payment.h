@@ -1,8 +1,8 @@
 /* The payload of COMMAND_PAYMENT, and unallocated payments.
  *
- * A gateway such as Stripe reports money that has already moved, so the ledger cannot decline a
- * payment. If 50 arrive for an unknown player, they are booked to house:unallocated. They stay
- * there until staff assign the payment to a player, or refund it.
+ * A gateway such as Stripe reports money that has already moved, so a payment that cannot be
+ * credited is normally booked all the same. If 50 arrive for an unknown player, they are booked to
+ * house:unallocated. Staff can then assign the payment to a player, or refund it.
  *
  * The payload is one byte, an enum payment_event. From level 3, either a byte of flags or a hint
  * (capture.h) may follow. All functions are pure; decoded slices borrow. */
@@ -13,7 +13,7 @@
 #include "statemachine/types/dialect/capture.h"
 #include "statemachine/types/verdict.h"
 
-/* Values are in the log. Each comment lists the command's fields besides `principal`. */
+/* Values are in the log. Each comment lists the command's main fields besides `principal`. */
 enum payment_event {
     PAYMENT_RECEIVED = 1,     /* id, currency, amount, optional player */
     PAYMENT_REFUNDED = 2,     /* id of the refund, original (the payment), currency, amount */
@@ -33,7 +33,7 @@ enum payment_event {
  * with flags, `reason` is either empty or the gateway's name for the event, which must be a valid
  * id. */
 enum payment_flag {
-    PAYMENT_KEEP = 1 << 0,       /* a rejected event is kept and acknowledged: see kept.h */
+    PAYMENT_KEEP = 1 << 0,       /* a rejected event may be kept and acknowledged: see kept.h */
     PAYMENT_CAPPED = 1 << 1,     /* the refunds that stand never take more than the payment */
     PAYMENT_UNCAPTURED = 1 << 2, /* with PAYMENT_CAPPED: the refund is a failed capture */
     PAYMENT_OF_DISPUTE = 1 << 3, /* with PAYMENT_KEEP: `original` is a dispute of the payment */
@@ -64,12 +64,12 @@ enum unallocated_status {
 struct unallocated {
     struct slice gateway, id, currency;
     struct slice named_player;    /* as the gateway reported it; may be empty or unknown */
-    struct slice player, deposit; /* of the latest assignment, or empty */
+    struct slice player, deposit; /* its owner and its latest assignment; each may be empty */
     enum verdict cause;           /* why it was not credited */
     uint8_t scale;
     uint64_t seq, at_ms;
     int64_t amount_minor;
-    /* The payment's share of house:unallocated. Negative if a chargeback exceeded the payment. */
+    /* The payment's share of house:unallocated. Negative if more was taken back than was paid. */
     int64_t remaining_minor;
     /* Refunds that staff have booked and the gateway has not reported yet. */
     int64_t unconfirmed_minor;

@@ -10,7 +10,7 @@
  * Payload: u8 flags, then steps up to the end. A step is u8 type, u8 kind, the texts id, target,
  * reference and amount (u8 length each), and the metadata with a u16 length.
  * Result: a wallet, then a step result for each step. After a rejection, a u8 kind of limit follows
- * the wallet instead.
+ * the wallet instead. The result is empty if the play is rejected before its wallet is found.
  *
  * All functions are pure. Decoded slices borrow from their input. */
 #ifndef FLORIN_DIALECT_PLAY_H
@@ -34,7 +34,7 @@ enum play_flag {
     PLAY_FIRST_BALANCE = 1 << 3,      /* a replay reports the first balance, not the current one */
     PLAY_CLOSES_EMPTY_ROUND = 1 << 4, /* a rollback or prize closes a round without bets */
     PLAY_PAYS_GRANT = 1 << 5,    /* the first step's reference is a grant, which names the wallet */
-    PLAY_SETTLES_ROUND = 1 << 6, /* level 3: one win settles all bets, and a second is rejected */
+    PLAY_SETTLES_ROUND = 1 << 6, /* level 3: a round may have only one win that settles bets */
     PLAY_FLAGS_ALL = (1 << 7) - 1,
 };
 
@@ -55,10 +55,10 @@ struct play_step {
 
 /* What QUERY_WALLET checks and returns, as bits in the query's `seq`. The query also has a
  * principal, a player, an optional currency as `name`, and an optional `id`: the hash, in hex, of a
- * session token that must be live. The answer's payload starts with a wallet. */
+ * session token that must be live. The answer's payload, if there is one, starts with a wallet. */
 enum wallet_flag {
     WALLET_BALANCE = 1 << 0,
-    WALLET_ACTIVE_PLAYER = 1 << 1, /* reject a player who may not bet */
+    WALLET_ACTIVE_PLAYER = 1 << 1, /* reject a player who is frozen or not active */
     WALLET_PROFILE =
         1 << 2, /* instead of the balance: u64 creation time in ms, and the player's metadata */
 };
@@ -72,7 +72,7 @@ struct wallet {
 };
 
 struct step_result {
-    uint64_t seq;        /* of the step's record */
+    uint64_t seq;        /* of the record that answers the step */
     uint64_t first_seq;  /* the same, or that of an earlier rollback of the same original */
     bool repeated;       /* an earlier request had this effect already */
     bool tombstone;      /* a rollback whose original was never applied */
