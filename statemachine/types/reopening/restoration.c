@@ -1,7 +1,7 @@
-/* A restored cluster has lost its last transactions, and an auditor must be able to see where its
- * ledger was cut. A restoration is the payload of COMMAND_RESTORE (phase.h), which takes that fact
- * and the choice to start closed to every replica. The node also keeps it in a file beside its log
- * (node/datadir/restored.h).
+/* A restored cluster may have lost its last transactions, and an auditor must be able to see where
+ * its ledger was cut. A restoration is the payload of COMMAND_RESTORE (phase.h), which tells every
+ * replica where the cut is, and whether to start closed. The node also keeps it in a file beside
+ * its log (node/datadir/restored.h).
  *
  * Decoding refuses an unknown flag, so that a node cannot start while ignoring how it was asked to
  * start. Decoding also needs a `source`, so "not restored" has no encoding.

@@ -4,8 +4,8 @@
  *
  * A claim books no money. It binds the id to a shard, whose ordinary rules then apply the command,
  * replay it or report a conflict. So a claim whose command was lost does no harm to a retry. But
- * the id stays bound, so a request with that id for a player of another shard gets a conflict,
- * although nothing was booked.
+ * the id stays bound, so a request with that id does not credit a player of another shard, although
+ * nothing was booked.
  *
  * A page of claims counts only in its own epoch, because a sweep of an earlier epoch may have
  * missed ids. */

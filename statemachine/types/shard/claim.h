@@ -6,9 +6,9 @@
  * gateway with shared_ids, and the ids of deposits by staff. A gateway whose ids are unique only
  * per player needs no claims.
  *
- * Ids that were used before they needed a claim have no entry. A *sweep* goes through each shard
- * and claims those ids for it. Until a shard has been swept, the lack of an entry proves nothing,
- * and that shard must be asked too. Each new epoch of the shard map restarts the sweeps. See
+ * Ids that were used before they needed a claim have no entry. A *sweep* goes through a shard and
+ * claims those ids for it. Until a shard has been swept, the lack of an entry proves nothing, and
+ * that shard must be asked too. Each new epoch of the shard map restarts the sweeps. See
  * docs/internals/sharding.md#claims.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */

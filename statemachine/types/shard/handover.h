@@ -7,7 +7,7 @@
  * 3. The old shard commits it too, books the money out, and keeps the handover as a pointer.
  *
  * No step depends on the player, so a handover is never aborted, and an interrupted one is resumed.
- * Steps can be repeated, because a shard ignores a generation that it has passed. See
+ * A commit can be repeated, because a shard ignores a generation that it has passed. See
  * docs/internals/sharding.md#handovers.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */

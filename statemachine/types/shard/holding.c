@@ -1,13 +1,10 @@
-/* A higher standing does not always win (api/shard/directory.c). In a search for an id, each shard
- * also reports a *match*, which says how well its transaction fits the request. A *stray* is the
- * extra copy of a player who is on two shards. A stray's match gives way to any match of another
- * copy of its player. Once the stray has been merged, its match gives way to any other match. Among
- * the rest, the better enum owner_match wins. The standing breaks a tie only between copies of one
- * player, or if one of the two is retracted. If two different players each have a deposit of 100
- * under one id, neither wins: a request without `player` gets shard_conflict.
+/* A holding lets a search for an id (api/shard/directory.c) tell the transaction that counts from
+ * one that was retracted, or that belongs to a *stray*, the extra copy of a player who is on two
+ * shards. A higher standing does not always win, because the search also weighs how well each
+ * shard's transaction fits the request (enum owner_match).
  *
- * Reading a holding changes nothing. Both deposits stay credited until staff retract one, and
- * api/v1/shards/conflicts.c lists such ids. */
+ * Reading a holding changes nothing. If two shards have each credited one payment of 100 to a
+ * different player, both credits stand until one is taken back. */
 #include "statemachine/types/shard/holding.h"
 
 #include "statemachine/types/texts.h"

@@ -1,7 +1,7 @@
 /* A holding says what one shard has under an id: for which player, and with what standing.
  *
  * Restoring shards from backups of different times can leave two shards with the same id. Each
- * shard then reports its holding, and the caller compares the standings to choose between them.
+ * shard then reports its holding, which helps the caller to choose between them.
  *
  * All functions are pure. Decoded slices borrow; holding_take sets in->failed on bad input. */
 #ifndef FLORIN_TYPES_HOLDING_H

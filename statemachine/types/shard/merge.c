@@ -5,9 +5,9 @@
  * A command is malformed if one of its records or grants belongs to another player. The two steps
  * that staff answer for, MERGE_RETIRE and MERGE_DECIDE, need a principal and a reason.
  *
- * A merge keeps each transaction, and not each balance: money that both copies have spent becomes
- * debt. If both have a deposit of 100, and each has lost a different bet of 80, the player ends
- * with a debt of 60. features/merge/merge.h has the guarantees in full. */
+ * A merge joins transactions, and not balances: money that both copies have spent becomes debt. If
+ * both have the same deposit of 100, and each has lost a different bet of 80, the player ends with
+ * a debt of 60. features/merge/merge.h has the guarantees in full. */
 #include "statemachine/types/shard/merge.h"
 
 #include <sodium.h>

@@ -2,12 +2,12 @@
  *
  * Below level 4, restoring shards from different histories can leave one player on two shards. The
  * copy that the directory names is the *owner*, and the other is a *stray*. A merge gives the owner
- * each transaction that only the stray has. If both have a deposit of 100, the owner a bet of 10
- * and the stray a bet of 30, the player ends with 60.
+ * the transactions that only the stray has. If both have the same deposit of 100, the owner a bet
+ * of 10 and the stray a bet of 30, the player ends with 60.
  *
  * 1. The owner is suspended, and the stray is sealed, so that its history stays as it is.
  * 2. The stray exports its history as items, and the owner adopts them by the ordinary rules.
- * 3. Staff decide each item for which the owner has another outcome.
+ * 3. Staff decide the items that differ, such as one for which the owner has another outcome.
  * 4. The stray is emptied, and the owner resumes.
  *
  * Every step can be repeated, so an interrupted merge is run again. Each run is a *pass*. A *twin*
@@ -25,7 +25,7 @@
 
 /* The first byte of the payload. Values are in the log. */
 enum merge_step {
-    /* At the owner. Between these two, the player's money requests get VERDICT_MERGING. */
+    /* At the owner. Between these two, the player's new money requests get VERDICT_MERGING. */
     MERGE_SUSPEND = 1, /* begins a pass; merge_status.undecided may follow */
     MERGE_RESUME = 2,  /* merge_status.histories may follow */
     /* At a stray. Suspends the stray for good, so that the history which it exports cannot
@@ -99,8 +99,8 @@ struct merge_status {
 
 enum adoption_result {
     ADOPTION_KNOWN,   /* the owner has the item already, or nothing is left to book */
-    ADOPTION_BOOKED,  /* this command has booked the item */
-    ADOPTION_DIFFERS, /* the owner has another outcome, and staff have not decided yet */
+    ADOPTION_BOOKED,  /* this command has adopted or decided the item */
+    ADOPTION_DIFFERS, /* the item needs a decision by staff */
     ADOPTION_WAITS,   /* the item waits for a decision about the payment that it follows */
     ADOPTION_RESULTS,
 };
@@ -137,7 +137,7 @@ struct merge_record {
     bool closes_round;
     bool is_pending;     /* it is a pending withdrawal */
     bool replaced;       /* an entry by staff that a gateway's event has replaced, or its undo */
-    struct slice offset; /* the category of its offset; empty without a provider or gateway */
+    struct slice offset; /* the category of its offset; may be empty */
     uint64_t hold_expires_ms; /* of a withdrawal */
     /* For a bet, its bonus part. For a win or settle, the bonus part as it was last split; a settle
      * that a bonus's win may have replaced counts in full. For an earlier merge's decision, the
@@ -194,9 +194,8 @@ struct merge_item merge_item_take(struct cursor *in, struct record *r);
 /* Identifies an item from merge_item_take. The digest is the same in every export of that history,
  * so the owner can recognize the item in a later pass. */
 void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_DIGEST_BYTES]);
-/* Whether a decision about the record may move money. A decision about an undo or a settle may not,
- * because the same effect can come again under another id. Nor may a decision about the grant of a
- * bonus. */
+/* False for an undo, a settle or the grant of a bonus: a decision about those must not move money.
+ * The effect of an undo or a settle can come again under another id. */
 bool merge_takes_amount(const struct record *r);
 /* Whether the stray's bonus has or had a part in this bet, win or settle. The owner would book that
  * part as cash, so staff must decide the record. An undo needs no such decision, because it follows

@@ -25,8 +25,8 @@ struct roster_node {
 
 struct roster {
     uint32_t revision; /* grows by one with each change; 0: there is no roster yet */
-    /* A member with a higher id is new, and has yet to be added to the shard's endpoints. 0 if this
-     * has not been set. */
+    /* A member with a higher id is new, and may still be missing from the shard's endpoints. 0 if
+     * this has not been set. */
     uint64_t followed_id;
     unsigned count;
     struct roster_node nodes[ROSTER_MAX]; /* oldest first */

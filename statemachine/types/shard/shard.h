@@ -112,8 +112,7 @@ enum owned_kind {
     OWNED_UNALLOCATED = 2,
     OWNED_PAYMENT = 3, /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
 };
-/* The answer to QUERY_OWNER, as a byte. The values ascend from the weakest match to the best, and
- * the shard with the best match owns the id. */
+/* The answer to QUERY_OWNER, as a byte. The values ascend from the weakest match to the best. */
 enum owner_match {
     MATCH_NONE,
     MATCH_TOMBSTONE,
@@ -131,7 +130,7 @@ enum owner_match {
 
 /* True if the shard map, catalogue entries, placements or roster in the payload are well formed. */
 bool shard_command_valid(const struct command *c);
-/* True for the commands that only the home shard accepts. */
+/* If true, only the home shard accepts the command, and the other shards copy its effect. */
 static inline bool command_changes_catalogue(enum command_type type)
 {
     return command_spec(type)->catalogue;

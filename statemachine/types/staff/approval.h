@@ -12,8 +12,8 @@
  *
  * QUERY_APPROVALS with `name` returns that approval. Otherwise it lists approvals, newest first,
  * with these optional filters: below the number `seq`, in the status that `id` names, of
- * `principal`, and for `player`. The payload is the u32 count of pending approvals, the u64 `seq`
- * of the next page or 0, and then the approvals. */
+ * `principal`, and for `player`. A list's payload is the u32 count of pending approvals, the u64
+ * `seq` of the next page or 0, and then the approvals. */
 #ifndef FLORIN_TYPES_APPROVAL_H
 #define FLORIN_TYPES_APPROVAL_H
 

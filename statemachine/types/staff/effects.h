@@ -1,8 +1,8 @@
 /* What a command would do to its player's money: the payload of a preview's outcome.
  *
  * The payload is a u8 needs_approval, followed by one effect for each currency in which the command
- * would book a record. Only a preview that succeeds has this payload, and only from feature level
- * 8. Pure; any thread. */
+ * would book a record for the player. Only a preview that succeeds has this payload, and only from
+ * feature level 8. Pure; any thread. */
 #ifndef FLORIN_EFFECTS_H
 #define FLORIN_EFFECTS_H
 

@@ -1,14 +1,14 @@
 /* After a restore, the shards can have different rows of one key, and the older row may have rights
  * that were taken away since. A repair must not give those rights back. So the merged row has only
  * the scopes that both rows grant, the lower allowance, and the earlier expiry. The price is that a
- * right which was added on only one side must be granted again.
+ * right which was added on only one side may have to be granted again.
  *
- * All other bytes of *row stay as they are, including its secret and whether the key is
- * disabled.
+ * The bytes of *row outside its rights stay as they are, including its secret and whether the key
+ * is disabled.
  *
- * The repair starts from the latest row (api/v1/shards/catalogue_merge.c). It does not narrow that
- * row by an older row which the same shard's catalogue log also has, because the shard has replaced
- * the older row knowingly. A right that was added in such a change stays. */
+ * The repair (api/v1/shards/catalogue_merge.c) does not narrow the latest row by an older row that
+ * the latest row's shard has knowingly replaced, so a right that was added in such a change
+ * stays. */
 #include "statemachine/types/staff/key_row.h"
 
 #include "statemachine/types/staff/rights.h"

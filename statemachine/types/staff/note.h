@@ -26,7 +26,7 @@ enum note_kind { NOTE_PLAIN = 0, NOTE_CHECK = 1, NOTE_KINDS };
 struct note {
     uint32_t number; /* from 1 for each player */
     enum note_kind kind;
-    bool by_compliance; /* level 6: the author's key had the scope `compliance` */
+    bool by_compliance; /* level 6: the author's key listed the scope `compliance` */
     uint64_t at_ms;
     uint64_t erased_at_ms; /* 0: it is not erased */
     struct slice id, author;

@@ -6,8 +6,8 @@
  * Resolving a difference moves no money. It stores who resolved the difference, when and why, and
  * cannot be changed or undone. One command resolves all of its differences or none.
  *
- * A save with other differences takes over an id that is only staged, and the earlier save then
- * fails with VERDICT_SAVE_INTERRUPTED. */
+ * A save with other differences takes over an id that is only staged, and so interrupts the earlier
+ * save. */
 #include "statemachine/types/staff/reconciliation.h"
 
 #include "statemachine/types/texts.h"

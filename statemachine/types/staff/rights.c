@@ -1,5 +1,5 @@
-/* A role alone would let every member of staff do all that a platform can. Rights only ever narrow
- * a role. Zero restricts nothing, so that keys from before level 3 keep working.
+/* A role alone would let every member of staff do all that a platform can, so rights narrow the
+ * role. Zero restricts nothing, so that keys from before level 3 keep working.
  *
  * An empty list is the opposite of no list: a scoped key without scopes is granted none, and a
  * limited key may move nothing alone in a currency that it does not list. Decoding refuses an
