@@ -1,8 +1,9 @@
 /* Runs a stage of the audit in pieces, on the audit's pool.
  *
- * The number of threads changes no result. The pieces depend only on the state, and their results
- * count in the order in which they were planned. So the first fault is that of the earliest piece,
- * whichever piece fails first. On a pool, each piece is read through a new view of the store. */
+ * The size of the pool changes no result. It does not affect how the pieces are cut, and their
+ * results count in the order in which they were planned. So the first fault is that of the earliest
+ * piece, whichever piece fails first. On a pool, each piece is read through a new view of the
+ * store. */
 #ifndef FLORIN_AUDIT_PIECES_H
 #define FLORIN_AUDIT_PIECES_H
 
