@@ -19,9 +19,9 @@
  * person. The commands of the second batch are decided separately, so a row whose limits are
  * rejected still gets its status and its balance, and its result has the rejection. */
 #include <stdio.h>
-#include <string.h>
 #include <strings.h>
 
+#include "api/codec/time.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
@@ -144,34 +144,33 @@ static int append(struct exchange *x, struct bytes *frames, struct command *c)
     return commands_append(c, frames, &x->problem);
 }
 
-/* An update with only the row's rule set, which is ignored if the player already has one. */
-static struct command update_of(const struct row *row)
-{
-    return (struct command){
-        COMMAND_PLAYER_UPDATE, .player = row->update.player, .rule_set = row->update.rule_set,
-        .sets = SET_TIGHTEN_ONLY | (row->update.rule_set.len > 0 ? SET_RULE_SET : 0U)};
-}
-
 static int append_limits(struct exchange *x, struct bytes *frames, const struct row *row)
 {
-    struct command c = update_of(row);
+    struct command c = row->update;
 
-    c.n_limits = row->update.n_limits;
-    memcpy(c.limits, row->update.limits, sizeof c.limits);
+    c.type = COMMAND_PLAYER_UPDATE;
+    c.sets = SET_TIGHTEN_ONLY | (c.rule_set.len > 0 ? SET_RULE_SET : 0U);
+    c.status = PLAYER_ACTIVE;
+    c.until_ms = 0;
     return append(x, frames, &c);
 }
 
 /* The status is a command of its own, so that a rejected limit leaves no excluded player free to
- * play. It names the rule set too, because the set can make an exclusion outlast its `until`. */
+ * play. An exclusion whose `until` has passed still holds only under a rule set, so it names the
+ * row's set again. No other status does, because the set's default limits would then stay in place
+ * of the higher limits of a corrected row. */
 static int append_status(struct exchange *x, struct bytes *frames, const struct row *row)
 {
-    struct command c = update_of(row);
+    struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player,
+                        .sets = SET_STATUS | SET_TIGHTEN_ONLY, .status = row->update.status,
+                        .until_ms = row->update.until_ms};
 
-    c.sets |= SET_STATUS;
-    c.status = row->update.status;
-    c.until_ms = row->update.until_ms;
     if (c.status == PLAYER_SELF_EXCLUDED && c.until_ms != 0) {
         c.sets |= SET_KEEPS_BLOCK;
+        if (c.until_ms <= time_now_ms() && row->update.rule_set.len > 0) {
+            c.sets |= SET_RULE_SET;
+            c.rule_set = row->update.rule_set;
+        }
     }
     return append(x, frames, &c);
 }
@@ -269,7 +268,7 @@ static int append_row(struct exchange *x, struct import *im, const struct value 
         return -1;
     }
     bool bars = row.update.status != PLAYER_ACTIVE;
-    bool limits = row.update.n_limits > 0 || (row.update.rule_set.len > 0 && !bars);
+    bool limits = row.update.n_limits > 0 || row.update.rule_set.len > 0;
     bool credits = row.balance.digits > 0 || row.debt.digits > 0;
     bool links = row.same_person_as.len > 0 && !slice_equal(row.same_person_as, row.update.player);
     const struct value *usage = value_get(value, "usage");

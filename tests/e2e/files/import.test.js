@@ -211,6 +211,18 @@ test('a row whose limit is rejected still gets its status', async () => {
   assert.equal((await get('both')).limits.length, 1);
 });
 
+test('a corrected row replaces the default limit of its rule set', async () => {
+  const limit = { kind: 'deposit', period: 'month', currency: 'EUR' };
+  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'capped', return_wait_s: 86400, default_limits: [{ ...limit, amount: '1000' }] });
+  const row = { id: 'corrected', status: 'self_excluded', until: '2099-01-01T00:00:00Z', rule_set: 'capped' };
+  const post = (...limits) => cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ ...row, limits }] });
+  await post({ ...limit, amount: '5000' }, { ...limit, currency: 'XYZ', amount: '1' });
+  assert.equal((await get('corrected')).status, 'self_excluded');
+  await post({ ...limit, amount: '5000' });
+  const { limits, rule_set: set, return_wait_s: wait } = await get('corrected');
+  assert.deepEqual([limits.map((l) => l.amount), set, wait], [['5000.00000'], 'capped', 86400]);
+});
+
 test('a full request takes rows that use every field', async () => {
   const limit = { kind: 'deposit', period: 'day', amount: '5' };
   const players = Array.from({ length: 2048 }, (_, i) => ({
