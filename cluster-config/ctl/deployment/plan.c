@@ -354,6 +354,20 @@ static void plan_outsider(struct planner *p, const struct shard *s, json_t *host
     }
 }
 
+static bool is_in_other_shard(const struct planner *p, const struct shard *s, const char *name)
+{
+    const json_t *host;
+    size_t i;
+
+    json_array_foreach(json_object_get(p->facts, "hosts"), i, host)
+    {
+        if (ctl_text_is(host, "name", name)) {
+            return ctl_text(host, "shard")[0] != '\0' && !ctl_text_is(host, "shard", s->id);
+        }
+    }
+    return false;
+}
+
 /* Plans the node on `host` as the successor of the lost node. An earlier `cluster replace` may have
  * been interrupted after it removed the lost node. The newcomer's note then still has the lost
  * node's id, and says whether that node voted. */
@@ -371,7 +385,7 @@ static void plan_replacement(struct planner *p, struct shard *s, const json_t *h
 
     if (old == 0) {
         say(p->refusals, "The shard %s has no member on %s.", s->id, lost_host);
-    } else if (!is_lost_host) {
+    } else if (!is_lost_host || (is_removed && is_in_other_shard(p, s, lost_host))) {
         say(p->refusals,
             "The node on %s has begun to replace node %lld, whose host was not %s. Repeat the "
             "playbook with the same florin_lost as before.",

@@ -487,9 +487,10 @@ static char *repeat_replace(const char *lost, const char *further_members)
              further_members);
     /* The two further facts follow the action's name. */
     snprintf(action, sizeof action, "replace','new':'n','lost':'%s", lost);
-    return plan_for(action, "'home'", shards,
-                    HOST(NODE) ",{'name':'n','shard':'home','facts':{'cluster_id':'c','secret':'s',"
-                               "'box':'b','node_id':3,'data':true,'newcomer':{'replaces':2}}}");
+    return plan_for(
+        action, "'home'", shards,
+        HOST(NODE) ",{'name':'n','shard':'home','facts':{'cluster_id':'c','secret':'s',"
+                   "'box':'b','node_id':3,'data':true,'newcomer':{'replaces':2}}}" EU("q", "b"));
 }
 
 static void a_repeated_replace_must_name_the_same_lost_host(void **state)
@@ -501,6 +502,7 @@ static void a_repeated_replace_must_name_the_same_lost_host(void **state)
     expect_in(repeat_replace("old", ""), "cluster add 3 n:7001");
     expect_in(repeat_replace("h", old_node), "same florin_lost");
     expect_in(repeat_replace("h", ""), "same florin_lost");
+    expect_in(repeat_replace("q", ""), "same florin_lost");
     expect_in(repeat_replace("typo", old_node), "same florin_lost");
 }
 
