@@ -2,11 +2,11 @@
  * explains a refusal. It never moves a player, so a person whose accounts are already on two shards
  * must be excluded on each account.
  *
- * In an import, a row may name a later row, and links may form a chain. A new id goes to the
- * shard of the account at the end of its chain. A name that is neither a row nor a player fails the
+ * In an import, a row may name a later row, and links may form a chain. A new id goes to the shard
+ * of the account at the end of its chain. A name that is neither a row nor a player fails the
  * request before any row is placed, because that account would otherwise escape the person's
  * self-exclusion. An id that the directory has placed before stays on its shard, whatever its row
- * is linked to. */
+ * is linked to. Its link can then be refused, while the rest of the row applies. */
 #include "api/request/person.h"
 
 #include "statemachine/base/alloc.h"

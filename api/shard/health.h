@@ -8,8 +8,8 @@
  *
  * Once an endpoint has owed an answer for:
  * - HEALTH_DOUBT_US, new calls try it last, and it is probed (api/monitor/watch.h);
- * - HEALTH_LEAVE_US, its waiting calls move on, provided that another endpoint has meanwhile served
- *   a call that needs the log;
+ * - HEALTH_LEAVE_US, its waiting calls move on, provided that the shard has recently served a call
+ *   that needs the log;
  * - HEALTH_HUNG_US, which is meant to outlast an election, it counts as hung, and short calls
  *   other than probes skip it.
  *

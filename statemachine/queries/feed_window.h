@@ -5,7 +5,7 @@
  * record outside the window, the functions here read the state directly.
  *
  * A window takes about 250 bytes per record, and belongs to the state's thread. It borrows from the
- * state, which must not change while the window exists. */
+ * state, which must not change while the window exists, nor free its rows (layers_release). */
 #ifndef FLORIN_FEED_WINDOW_H
 #define FLORIN_FEED_WINDOW_H
 

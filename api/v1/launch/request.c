@@ -4,7 +4,7 @@
  *
  * Both checks run before a session is opened or the provider is called, so a request that they
  * refuse leaves nothing behind. The optional texts, such as names and links, may be passed on to
- * the provider, so each must be printable and of bounded length, and an empty one counts as absent.
+ * the provider, so each must be printable and of bounded length.
  * The provider's page sends the player to return_url and deposit_url, so those must be http or
  * https. The language defaults to "en". */
 #include "api/v1/launch/request.h"

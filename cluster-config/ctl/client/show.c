@@ -3,7 +3,7 @@
  * page has arrived, so a failure cannot leave a part of a list that looks complete. The price is
  * that the whole list is held in memory.
  *
- * --json prints the whole response, whereas a table has only the chosen columns. */
+ * --json prints the whole response, whereas a table has the chosen columns and any shard. */
 #include "cluster-config/ctl/client/show.h"
 
 #include "cluster-config/ctl/client/pager.h"

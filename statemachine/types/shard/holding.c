@@ -1,7 +1,7 @@
 /* A holding lets a search for an id (api/shard/directory.c) tell the transaction that counts from
  * one that was retracted, or that belongs to a *stray*, the extra copy of a player who is on two
- * shards. A higher standing does not always win, because the search also weighs how well each
- * shard's transaction fits the request (enum owner_match).
+ * shards. A higher standing does not always win, because the search first weighs how well each
+ * shard's transaction fits the request (enum owner_match), and whose it is.
  *
  * Reading a holding changes nothing. If two shards have each credited one payment of 100 to a
  * different player, both credits stand until one is taken back. */
