@@ -5,7 +5,9 @@ e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/% restore/%),$(E2E_TESTS))
-E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
+# Under TSan, one rebuild in reports/threads.test.js can take three minutes.
+E2E_LIMIT     := $(if $(filter tsan,$(NODE_BUILD)),1800,420)
+E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=$(E2E_LIMIT) tests/run.sh
 
 e2e: $(BINARIES) $(SITE) $(NAMES) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))
