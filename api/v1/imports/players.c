@@ -21,7 +21,6 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "api/codec/time.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
@@ -156,9 +155,8 @@ static int append_limits(struct exchange *x, struct bytes *frames, const struct 
 }
 
 /* The status is a command of its own, so that a rejected limit leaves no excluded player free to
- * play. An exclusion whose `until` has passed still holds only under a rule set, so it names the
- * row's set again. No other status does, because the set's default limits would then stay in place
- * of the higher limits of a corrected row. */
+ * play. It does not name the rule set, whose default limits would then stay in place of the higher
+ * limits of a corrected row. */
 static int append_status(struct exchange *x, struct bytes *frames, const struct row *row)
 {
     struct command c = {COMMAND_PLAYER_UPDATE, .player = row->update.player,
@@ -167,10 +165,6 @@ static int append_status(struct exchange *x, struct bytes *frames, const struct 
 
     if (c.status == PLAYER_SELF_EXCLUDED && c.until_ms != 0) {
         c.sets |= SET_KEEPS_BLOCK;
-        if (c.until_ms <= time_now_ms() && row->update.rule_set.len > 0) {
-            c.sets |= SET_RULE_SET;
-            c.rule_set = row->update.rule_set;
-        }
     }
     return append(x, frames, &c);
 }
@@ -401,8 +395,8 @@ static int write_result(struct exchange *x, struct cursor *players, struct curso
     return 0;
 }
 
-/* Checks that every named rule set exists. Otherwise a row's restrictions would be rejected as a
- * whole, and the player would still get the balance. */
+/* Checks that every named rule set exists. Otherwise a row's limits would be rejected together
+ * with its rule set, and the player would still get the balance. */
 static int check_rule_sets(struct exchange *x, const struct value *list)
 {
     struct slice known[RULE_SETS_MAX];

@@ -198,29 +198,29 @@ for (const [level, row] of [
 
 test('a row whose limit is rejected still gets its status', async () => {
   const limit = { kind: 'deposit', period: 'day', currency: 'EUR', amount: '5' };
-  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'waits', return_wait_s: 86400 });
   const players = [
-    { id: 'outlasted', status: 'self_excluded', until: '2020-01-01T00:00:00Z', rule_set: 'waits', limits: [{ ...limit, currency: 'XYZ' }] },
     { id: 'excluded', status: 'self_excluded', limits: [{ ...limit, currency: 'XYZ' }] },
     { id: 'barred', status: 'blocked', limits: [{ ...limit, currency: 'JPY', amount: '0.5' }] },
     { id: 'both', status: 'self_excluded', until: '2099-01-01T00:00:00Z', limits: [limit] },
   ].map((row) => ({ ...row, currency: 'EUR', balance: '100' }));
   const { results } = await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
-  assert.deepEqual(results.map((r) => r.code !== undefined), [true, true, true, false]);
+  assert.deepEqual(results.map((r) => r.code !== undefined), [true, true, false]);
   for (const { id, status } of players) assert.equal((await get(id)).status, status, id);
   assert.equal((await get('both')).limits.length, 1);
 });
 
-test('a corrected row replaces the default limit of its rule set', async () => {
+test('a corrected row gets its limit and the terms of its rule set', async () => {
   const limit = { kind: 'deposit', period: 'month', currency: 'EUR' };
   await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'capped', return_wait_s: 86400, default_limits: [{ ...limit, amount: '1000' }] });
-  const row = { id: 'corrected', status: 'self_excluded', until: '2099-01-01T00:00:00Z', rule_set: 'capped' };
-  const post = (...limits) => cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ ...row, limits }] });
-  await post({ ...limit, amount: '5000' }, { ...limit, currency: 'XYZ', amount: '1' });
-  assert.equal((await get('corrected')).status, 'self_excluded');
-  await post({ ...limit, amount: '5000' });
-  const { limits, rule_set: set, return_wait_s: wait } = await get('corrected');
-  assert.deepEqual([limits.map((l) => l.amount), set, wait], [['5000.00000'], 'capped', 86400]);
+  for (const [id, until, statusBefore] of [['running', '2099-01-01T00:00:00Z', 'self_excluded'], ['past', '2020-01-01T00:00:00Z', 'active']]) {
+    const row = { id, status: 'self_excluded', until, rule_set: 'capped' };
+    const post = (...limits) => cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ ...row, limits }] });
+    const { results } = await post({ ...limit, amount: '5000' }, { ...limit, currency: 'XYZ', amount: '1' });
+    assert.deepEqual([results[0].code, (await get(id)).status], ['unknown_currency', statusBefore]);
+    await post({ ...limit, amount: '5000' });
+    const { status, limits, rule_set: set, return_wait_s: wait } = await get(id);
+    assert.deepEqual([status, limits.map((l) => l.amount), set, wait], ['self_excluded', ['5000.00000'], 'capped', 86400]);
+  }
 });
 
 test('a full request takes rows that use every field', async () => {
