@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 /* The Makefile takes VERSION from this line. */
-#define FLORIN_RELEASE "0.9.0"
+#define FLORIN_RELEASE "1.0.0"
 
 enum {
     FEATURE_LEVEL_1 = 1, /* release 0.1.0 */
