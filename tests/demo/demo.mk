@@ -3,7 +3,7 @@
 DEMO := $(BUILD)/tests/demo/demo
 
 $(DEMO): $(call objects,tests/demo) $(CTL_OBJECTS)
-	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+	$(link)
 
 e2e: $(DEMO)
 

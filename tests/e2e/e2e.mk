@@ -9,6 +9,12 @@ E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% l
 E2E_LIMIT     := $(if $(filter tsan,$(NODE_BUILD)),1800,420)
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=$(E2E_LIMIT) tests/run.sh
 
+$(COPY_BALANCE) $(APPEND_COMMANDS): %: %.o $(ROOMS_ARCHIVE)
+	$(link)
+
+$(SLOW_DISK): tests/e2e/support/slow_disk.c | $(BUILD)/.checked
+	$(link_preloaded)
+
 e2e: $(BINARIES) $(SITE) $(NAMES) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)

@@ -6,7 +6,7 @@ FLIPS_CASES := $(BUILD)/tests/flips/cases
 tests: $(FLIPS) $(FLIPS_CASES)
 
 $(FLIPS) $(FLIPS_CASES): %: %.o $(BUILD)/tests/flips/scene.o $(CLUSTER_PARTS) $(TEST_ARCHIVES)
-	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+	$(link)
 
 $(BUILD)/tests/unit/statemachine/test_store_flips: $(BUILD)/tests/cluster/flips.o
 

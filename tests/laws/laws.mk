@@ -8,7 +8,7 @@ tests: $(LAWS)
 # The properties are written as scenario lines, so they need the scenario parser.
 $(LAWS): $(call objects,tests/laws) $(filter-out %/runner.o,$(call objects,tests/scenarios)) \
          $(BUILD)/tests/sim/sim_store.o $(STATEMACHINE_OBJECTS)
-	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+	$(link)
 
 laws: $(LAWS) ## test the money laws from random states: N=trials SEED=n ONLY=property
 	@$(LAWS) $(or $(N),500) $(or $(SEED),1) $(ONLY)

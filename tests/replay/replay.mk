@@ -11,7 +11,7 @@ tests: $(REPLAY)
 
 $(REPLAY): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/replay/*.c)) $(BUILD)/tests/sim/sim_store.o \
            $(STATEMACHINE_OBJECTS)
-	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+	$(link)
 
 replay: $(REPLAY) ## check that saved command logs give the results of their release: REPLAY_LOGS= LOG=n
 	@$(EMULATOR) $(REPLAY) $(or $(LOG:%=-l %),$(REPLAY_COMPLETE)) $(REPLAY_LOGS)

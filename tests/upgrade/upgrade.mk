@@ -22,7 +22,7 @@ $(BUILD)/client-%/dist/index.js: | $(CLIENT_DIR)/node_modules/.package-lock.json
 STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 
 $(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
-	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+	$(link)
 
 upgrade-test: ## earlier releases beside this build: rolling upgrade, downgrade, activation
 ifdef NO_HISTORY

@@ -1,0 +1,30 @@
+# Runs other suites on builds with sanitizers, each in a subdirectory of BUILD.
+.PHONY: asan asan-programs asan-untimed tsan
+
+# The failpoints are in it, too: what they kill is a node under ASan.
+ASAN := BUILD=$(BUILD)/asan SANITIZE=address,undefined DEFINES=-DFLORIN_FAILPOINTS
+
+asan: asan-programs ## unit tests, scenarios, model, failed reads and fuzz corpora under ASan and UBSan
+	@$(MAKE) --no-print-directory $(ASAN) unit
+	@$(MAKE) --no-print-directory asan-untimed
+
+asan-programs:
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
+	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
+
+asan-untimed:
+	@$(MAKE) --no-print-directory $(ASAN) scenarios model fuzz-regress N=20000
+	@$(MAKE) --no-print-directory $(ASAN) replay-faults REPLAY_LOGS='$(filter-out %/model.zst,$(REPLAY_LOGS))'
+
+ifeq ($(SANITIZE),thread)
+$(BUILD)/florind: $(BUILD)/tests/tsan_close.o
+endif
+
+tsan: export G_SLICE := always-malloc
+tsan: export TSAN_OPTIONS += suppressions=$(CURDIR)/tests/tsan.supp
+tsan: ## unit tests and the end-to-end tests of e2e-asan under TSan
+	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
+	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
+	@# The slow tests have no concurrent threads.
+	@$(MAKE) --no-print-directory BUILD=$(BUILD)/tsan SANITIZE=thread unit SKIP_TESTS='$(SLOW_TESTS)'
+	@$(MAKE) --no-print-directory -j$(JOBS) e2e-sanitized NODE_BUILD=tsan
