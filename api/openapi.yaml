@@ -871,7 +871,10 @@ paths:
       summary: Open a game session
       description: |
         Authenticate with a platform key, or send the `player_token` from `/v1/login`. A player
-        cannot set `ttl_s` or `reminder_s` (403).
+        cannot set `ttl_s`, `reminder_s` or `token` (403).
+
+        A `token` opens one session on its player's shard, and stays used after that session ends.
+        A second use gets 409 `already_exists`.
       x-florin-roles: []
       x-florin-scopes: [sessions]
       security: [{}, {bearer: []}]
@@ -3851,6 +3854,7 @@ components:
         reminder_s: {type: integer, nullable: true, minimum: 0, maximum: 86400}
         player_token: {type: string}
         currency: {$ref: "#/components/schemas/Id"}
+        token: {type: string, nullable: true, maxLength: 128, description: "The platform's own token for the session: 16 to 128 printable ASCII characters without spaces. Only for a provider with a dialect. If it is absent or empty, Florin makes a token."}
     LaunchRequest:
       type: object
       description: "At most 16 KiB. Unless it is a demo, it needs `player` and `currency`."

@@ -40,6 +40,15 @@ static void explain_key(struct problem *p, const struct command *c)
     }
 }
 
+static void explain_session(struct problem *p, const struct command *c)
+{
+    if (p->verdict == VERDICT_ALREADY_EXISTS && c->type == COMMAND_SESSION_OPEN) {
+        snprintf(p->detail, sizeof p->detail,
+                 "This token has opened a session already. If this request is a retry, list the "
+                 "player's sessions to find that session. Otherwise use another token.");
+    }
+}
+
 /* Names the term that a grant was rejected for. */
 static void explain_grant(struct problem *p, const struct command *c)
 {
@@ -117,6 +126,7 @@ void subject_of_command(struct problem *p, const struct command *c)
         id = either(id, either(c->name, c->player));
     }
     explain_key(p, c);
+    explain_session(p, c);
     explain_grant(p, c);
     if (is_about_player(p->verdict)) {
         quote(p, "player", c->player);

@@ -2,12 +2,15 @@
  * token of a login), used by the provider.
  *
  * A token is shown once, in the answer to the call that made it; the ledger keeps its hash only. */
+#include <assert.h>
 #include <sodium.h>
+#include <stdio.h>
 
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
 #include "api/auth/tokens.h"
+#include "api/dialect/endpoints.h"
 
 enum {
     SESSION_TTL_S_DEFAULT = 12 * 3600,
@@ -42,7 +45,16 @@ static int run(struct exchange *x, struct command *c, const char *token)
 struct open_request {
     struct command command;
     struct slice player_token;
+    struct slice token; /* the platform's own; empty if Florin makes the token */
 };
+
+/* A generated client may send an unset text as an empty one. */
+static bool is_set(const struct value *body, const char *field)
+{
+    const struct value *v = value_get(body, field);
+
+    return v != NULL && (v->kind != VALUE_TEXT || value_text(v).len > 0);
+}
 
 /* The platform's key says that the player may play; without one the player's own token must, and
  * how long it lasts and when the player is reminded is the platform's to say. */
@@ -52,6 +64,11 @@ static int check_launcher(struct exchange *x)
     const struct limiter_rule rule = {LAUNCHES_OF_ADDRESS, NS_PER_LAUNCH};
     const struct value *body = x->tree.root;
 
+    if (is_set(body, "token") && is_set(body, "player_token")) {
+        return problem_set(&x->problem, PROBLEM_FORBIDDEN,
+                           "Only the platform may choose `token`. Send the platform's key, and "
+                           "leave out `player_token`.");
+    }
     if (exchange_has_credentials(x) || value_get(body, "player_token") == NULL) {
         return exchange_require_role(x, ROLE_PLATFORM);
     }
@@ -80,9 +97,46 @@ int session_open(struct exchange *x, struct command *c, struct token *token, str
     return commands_run(x, c, held, outcome);
 }
 
+/* A dialect finds a session's shard by the player. /v1/authenticate has only the token's prefix to
+ * go by, which the platform's own token lacks. */
+static int require_dialect(struct exchange *x, struct slice provider)
+{
+    struct endpoint *endpoint;
+    int found = endpoint_read(x, TICKET_QUERY, provider, &endpoint);
+
+    if (found == 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "token: \"%.*s\" is not a provider with a dialect. Leave the field out, "
+                           "and pass on the token that Florin returns.",
+                           (int)provider.len, provider.base);
+    }
+    if (found < 0) {
+        return -1;
+    }
+    endpoint_release(endpoint);
+    return 0;
+}
+
+static int open_with_own_token(struct exchange *x, struct command c, struct slice own)
+{
+    char text[ID_MAX + 1];
+    struct token made; /* supplies the session's id */
+
+    assert(own.len < sizeof text && c.parent_hash == NULL);
+    if (require_dialect(x, c.principal) != 0 || routing_make_token(x, c.player, &made) != 0) {
+        return -1;
+    }
+    snprintf(text, sizeof text, "%.*s", (int)own.len, own.base);
+    token_hash(own, made.hash);
+    c.name = slice_of(made.session);
+    c.token_hash = made.hash;
+    x->status = 201;
+    return run(x, &c, text);
+}
+
 int handle_session_open(struct exchange *x)
 {
-    static const struct field fields[] = {
+    const struct field fields[] = {
         {"player", FIELD_LONG_ID, offsetof(struct open_request, command.player), true},
         {"provider", FIELD_ID, offsetof(struct open_request, command.principal), true},
         {"game", FIELD_LONG_ID, offsetof(struct open_request, command.game), true},
@@ -90,6 +144,8 @@ int handle_session_open(struct exchange *x)
         {"ttl_s", FIELD_TTL, offsetof(struct open_request, command.ttl_s), false},
         {"reminder_s", FIELD_REMINDER, offsetof(struct open_request, command.reminder_s), false},
         {"player_token", FIELD_TOKEN, offsetof(struct open_request, player_token), false},
+        {"token", is_set(x->tree.root, "token") ? FIELD_SECRET : FIELD_SKIP,
+         offsetof(struct open_request, token), false},
     };
     struct open_request r = {.player_token = {NULL, 0}};
     struct token token;
@@ -101,6 +157,9 @@ int handle_session_open(struct exchange *x)
     if (check_launcher(x) != 0 ||
         fields_read(x->tree.root, fields, sizeof fields / sizeof *fields, &r, &x->problem) != 0) {
         return -1;
+    }
+    if (r.token.len > 0) {
+        return open_with_own_token(x, r.command, r.token);
     }
     if (r.player_token.len > 0) {
         token_hash(r.player_token, parent_hash);

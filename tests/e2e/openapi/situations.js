@@ -63,6 +63,7 @@ export const SITUATIONS = {
   addNote: { needs: { '.*': { text: 'Called' } } },
   logIn: { given: [post('platform', 'players/@/password', { password: SAMPLES.password })] },
   launchGame: { samples: { provider: 'acme' }, needs: { '.*': { player: '@', currency: 'EUR' } } },
+  openSession: { samples: { provider: 'acme', token: 'the-own-token-of-@' } },
   rotateSessionToken: { given: [session], from: ({ id }) => ({ path: id }) },
   createChargeback: takeBack, createRefund: takeBack,
   reverseChargeback: { given: [pay('chargebacks', '@', takeBack.samples)] },
