@@ -7,6 +7,7 @@
 
 #include "api/http/descriptors.h"
 #include "api/http/last_socket.h"
+#include "api/router/access_log.h"
 #include "api/router/request_log.h"
 #include "api/router/routes.h"
 #include "api/codec/time.h"
@@ -378,6 +379,7 @@ static void request_finish(struct request *r)
     ended_us = time_steady_us();
     metrics_count(x->api->metrics, mounts_route_number(x), x->status, ended_us - r->began_us);
     request_log(x, ended_us - r->began_us);
+    access_log(x);
     exchange_release(x);
     if (r->body_state != BODY_CONSUMED && !r->head.expects) {
         drain(r, DRAIN_MAX +

@@ -289,6 +289,16 @@ static int split_bearer(const char *authorization, struct slice *id, struct slic
     return 0;
 }
 
+struct slice credential_key_id(const char *authorization, const char *key)
+{
+    struct slice id = slice_of(key), secret;
+
+    if (id_valid(id) || (authorization != NULL && split_bearer(authorization, &id, &secret) == 0)) {
+        return id;
+    }
+    return slice_of("");
+}
+
 static int check_bearer(struct credentials *c, const struct claim *claim, unsigned timeout_ms,
                         struct known_key *key, struct problem *problem)
 {

@@ -74,6 +74,10 @@ int credentials_may_try(struct credentials *c, struct slice id, const char *addr
                         struct problem *problem);
 void credentials_note_wrong(struct credentials *c, struct slice id, const char *address);
 
+/* The well-formed id that the header Authorization or Florin-Key claims, or an empty text. Either
+ * header may be NULL. The result borrows from its header. */
+struct slice credential_key_id(const char *authorization, const char *key);
+
 /* What is kept of a bearer secret: BLAKE2b-256 of its text. */
 void credential_hash(struct slice secret, uint8_t hash[SECRET_HASH_BYTES]);
 
