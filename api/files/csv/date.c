@@ -144,6 +144,15 @@ static int64_t read_marked_day(const char **at, enum csv_date_order order)
     return year.value <= 9999 ? day_number(year.value, month, day) : -1;
 }
 
+/* Whether three parts are a range, such as Jun-Dec 2031 or Jun 10-12, and not one day. `marks` has
+ * the character that precedes each part. */
+static bool is_range(const struct part p[static 3], const char marks[static 3])
+{
+    const bool of_days = marks[1] != '-' && marks[2] == '-' && p[2].digits <= 2;
+
+    return p[0].digits == 0 && (p[1].digits == 0 || of_days);
+}
+
 static int64_t read_day(const char **at, enum csv_date_order order)
 {
     static const char *const weekdays[] = {"monday", "tuesday",  "wednesday", "thursday",
@@ -152,12 +161,12 @@ static int64_t read_day(const char **at, enum csv_date_order order)
                                          "june",     "july",     "august", "september", "october",
                                          "november", "december", NULL};
     struct part p[3] = {{0}};
-    char separator = 0;
+    char marks[3];
     bool month_first = order == CSV_MDY;
 
     read_name(at, weekdays);
     for (int i = 0; i < 3; i++) {
-        separator = **at;
+        marks[i] = **at;
         *at += strspn(*at, " ,./-");
         p[i] = read_number(at, p[0].digits == 4 ? 2 : 4);
         if (p[i].digits == 0) {
@@ -166,8 +175,11 @@ static int64_t read_day(const char **at, enum csv_date_order order)
             (void)(skip(at, "st") || skip(at, "nd") || skip(at, "rd") || skip(at, "th"));
         }
     }
+    if (p[2].digits == 0 || is_range(p, marks)) {
+        return -1;
+    }
     if (p[0].digits == 4) {
-        return p[2].digits > (isdigit((unsigned char)separator) ? 1 : 0)
+        return p[2].digits > (isdigit((unsigned char)marks[2]) ? 1 : 0)
                    ? day_number(p[0].value, p[1].value, p[2].value)
                    : -1;
     }
@@ -179,7 +191,7 @@ static int64_t read_day(const char **at, enum csv_date_order order)
                    ? day_number(2000 + p[0].value, p[1].value, p[2].value)
                    : -1;
     }
-    if (p[2].digits == 2 && (named || separator != '-')) { /* 26-03-04 may start with the year */
+    if (p[2].digits == 2 && (named || marks[2] != '-')) { /* 26-03-04 may start with the year */
         p[2].value += 2000;
     }
     return day_number(p[2].value, p[!month_first].value, p[month_first].value);
@@ -245,7 +257,8 @@ static bool read_offset(const char **at, struct csv_date *out)
     for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
         if (skip(at, zones[i].name)) {
             out->absolute = true;
-            out->ms -= zones[i].hours * 60 * MINUTE_MS;
+            out->offset_ms = (int32_t)(zones[i].hours * 60 * MINUTE_MS);
+            out->ms -= out->offset_ms;
             return true;
         }
     }
@@ -259,7 +272,8 @@ static bool read_offset(const char **at, struct csv_date *out)
     int64_t minutes = read_number(at, 2).value;
     skip(at, " utc");
     out->absolute = true;
-    out->ms += (hours.value * 60 + minutes) * (west ? MINUTE_MS : -MINUTE_MS);
+    out->offset_ms = (int32_t)(hours.value * 60 + minutes) * (west ? -MINUTE_MS : MINUTE_MS);
+    out->ms -= out->offset_ms;
     return hours.digits > 0 && hours.value < 24 && minutes < 60;
 }
 
@@ -270,12 +284,14 @@ static bool read_timestamp(const char *text, struct csv_date *out)
     struct part p = read_number(&text, 14);
 
     if (p.digits == 5 && p.value >= SERIAL_OF_1970) {
-        *out = (struct csv_date){(p.value - SERIAL_OF_1970) * ZONE_DAY_MS, false, *text != '\0'};
+        *out =
+            (struct csv_date){(p.value - SERIAL_OF_1970) * ZONE_DAY_MS, .has_time = *text != '\0'};
         out->ms += (read_fraction(&text, ZONE_DAY_MS) + 500) / 1000 * 1000;
     } else if (p.digits == 10) {
-        *out = (struct csv_date){p.value * 1000 + read_fraction(&text, 1000), true, true};
+        *out = (struct csv_date){p.value * 1000 + read_fraction(&text, 1000), .absolute = true,
+                                 .has_time = true};
     } else if (p.digits == 13) {
-        *out = (struct csv_date){p.value, true, true};
+        *out = (struct csv_date){p.value, .absolute = true, .has_time = true};
     } else {
         return false;
     }

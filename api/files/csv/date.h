@@ -8,6 +8,7 @@ struct csv_date {
     int64_t ms;    /* Unix time if `absolute`, else a local time (zone.h) */
     bool absolute; /* the text had a UTC offset, or was a Unix timestamp */
     bool has_time;
+    int32_t offset_ms; /* the UTC offset that the text had, positive in the east; else 0 */
 };
 
 enum csv_date_order { CSV_DMY, CSV_MDY, CSV_YMD };

@@ -223,3 +223,37 @@ test('a statement may have many ignored columns', async () => {
   await reconcile(cluster, { provider: 'demo', ignore: '' }, 'id,currency,amount\nb,USD,1.50');
   assert.equal((await upload(cluster, { provider: 'demo', ignore: '\n' }, 'id\n')).body.code, 'malformed');
 });
+
+test('a freeze, a withdrawal lock or a closure names the step that applies it', async () => {
+  const step = /migration.md#carry-over-restrictions/;
+  const file = (column, value) => ['players', `player,currency,balance,${column}\nann,EUR,5000.00,${value}\n`];
+  for (const column of ['frozen', 'IsFrozen', 'withdrawals_locked', 'payout_blocked', 'can_withdraw', 'closed_at']) {
+    await refused(step, ...file(column, 1), '--strict');
+    assert.match((await read(...file(column, 1))).stderr, step);
+    await accepted(...file(column, 1), ...ignoring(column));
+  }
+  await refused(/would not be imported; prepare the step .*, and only then use --ignore COLUMN/, ...file('frozen', 1));
+  for (const status of ['closed', 'Frozen', 'LOCKED']) await refused(step, ...file('status', status));
+  for (const column of ['blocked', 'clock']) assert.doesNotMatch((await read(...file(column, 1))).stderr, step);
+});
+
+test("a player's id that was formatted as a number is a warning, and under --strict an error", async () => {
+  await refused(/column same_person_as.*formatted as a number/, 'players', 'player,same_person_as\nann,"1,234"\n', '--strict');
+  for (const id of ['100,234', '100.234', '100\u202f234', "100'234", '100234.0']) {
+    for (const file of [
+      ['players', `player,currency,balance,status,until\n"${id}",EUR,20.25,self_excluded,permanent\n`],
+      ['transactions', `type,id,player,currency,amount,provider\nbet,b1,"${id}",EUR,20.25,demo\n`],
+    ]) {
+      await refused(/line 2.*formatted as a number.*--literal-ids/, ...file, '--strict');
+      assert.match((await accepted(...file)).stderr, /warning: line 2.*formatted as a number/);
+      assert.doesNotMatch((await accepted(...file, '--strict', '--literal-ids')).stderr, /formatted/);
+    }
+  }
+});
+
+test('a range of months or days is not the end of an exclusion', async () => {
+  const file = (until) => ['players', `player,status,until\nann,self_excluded,"${until}"\n`];
+  for (const until of ['Jun-Dec 2031', 'June/July 31', 'Jun 10-12', '2031 Jun-Dec']) await refused(/is not a date/, ...file(until));
+  await refused(/is not a date/, ...file('31-06 Dec'), '--date-order', 'ymd');
+  for (const until of ['Jun-12-31', 'Jun 12, 2031', '12-Jun-2031']) await accepted(...file(until));
+});

@@ -35,6 +35,32 @@ static const char *case_option(int field)
     return field < IMPORT_TYPE ? "player-uuid-case" : "uuid-case";
 }
 
+/* Whether a spreadsheet seems to have reformatted the id, as in 9001.0, 9,001 or 9'001. */
+static bool is_formatted_number(struct slice id)
+{
+    size_t digits = strspn(id.base, "0123456789");
+
+    return digits > 0 && digits < id.len &&
+           strspn(id.base, "0123456789.,' \u00a0\u202f\u2019") >= id.len;
+}
+
+/* A late win that names the bet 9001 would not find the bet 9,001, and the player 9001 would lack
+ * the money and the exclusion of the player 9,001. A player's id is only noted, because a site may
+ * really have such players. */
+static int check_formatting(struct player_file *f, int field, struct slice id, struct fault *fault)
+{
+    const bool of_player = field < IMPORT_TYPE;
+
+    if (f->table.options.literal_ids || !is_formatted_number(id) ||
+        (of_player && f->formatted_player.text[0] != '\0')) {
+        return 0;
+    }
+    csv_cell_error(&f->table, f->columns[field], of_player ? &f->formatted_player : fault,
+                   "is an id that was formatted as a number; export the column as "
+                   "text, or use --literal-ids if it is correct");
+    return of_player ? 0 : -1;
+}
+
 /* SQL Server exports UUIDs in capitals, even if the requests had them in lower case. Florin
  * compares ids as bytes, so a later request would not find the imported id. The platform and a
  * provider may differ in case, so player ids and other ids each have an option. */
@@ -45,7 +71,8 @@ int player_file_id(struct player_file *f, int field, struct slice *out, struct f
     char *lowered = f->lowered[field];
 
     f->other_case[field] = slice_of("");
-    if (csv_id(&f->table, f->columns[field], out, fault) != 0) {
+    if (csv_id(&f->table, f->columns[field], out, fault) != 0 ||
+        check_formatting(f, field, *out, fault) != 0) {
         return -1;
     }
     if (out->len < UUID_DIGITS_MIN || out->len > IMPORT_CELL_BYTES_MAX) {

@@ -24,16 +24,16 @@
 #include "api/files/scratch.h"
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
-/* Reports an ambiguity in the file as a note, or as an error under --strict. `doubt` may be
- * empty. */
-static void report_doubt(struct import *im, const char *doubt)
+/* Reports an ambiguity in the file under a label such as "note", or as an error under --strict.
+ * `doubt` may be empty. */
+static void report_doubt(struct import *im, const char *label, const char *doubt)
 {
     if (doubt[0] != '\0' && im->file.table.options.strict) {
         fault_set(&im->fault, "%s", doubt);
         import_report_error(im);
     } else if (doubt[0] != '\0') {
         ctl_progress_end(&im->progress);
-        ctl_fail(CTL_OK, "note: %s", doubt);
+        ctl_fail(CTL_OK, "%s: %s", label, doubt);
     }
 }
 
@@ -77,11 +77,13 @@ static int validate(struct import *im, const struct input *input)
                         : import_check_transactions(im, keys)) < 0) {
         import_report_error(im);
     }
-    report_doubt(im, im->file.capitals[0].text);
-    report_doubt(im, im->file.capitals[1].text);
+    report_doubt(im, "warning", im->file.formatted_player.text);
+    report_doubt(im, "note", im->file.capitals[0].text);
+    report_doubt(im, "note", im->file.capitals[1].text);
     if (unit_is_in_doubt(&im->file)) {
-        report_doubt(im, "no amount has a fraction. If they are in cents, set --amount-scale 2 or "
-                         "--map unit=COLUMN; --amount-scale 0 confirms whole units");
+        report_doubt(im, "note",
+                     "no amount has a fraction. If they are in cents, set --amount-scale 2 or "
+                     "--map unit=COLUMN; --amount-scale 0 confirms whole units");
     }
     sorter_close(keys);
     ctl_progress_end(&im->progress);

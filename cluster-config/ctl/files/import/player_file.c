@@ -89,8 +89,20 @@ static int check_outcome(const struct player_file *f, struct slice name, struct 
                : 0;
 }
 
+static bool is_restriction(const struct player_file *f, struct slice name)
+{
+    return f->form == &player_form && player_file_names_restriction(name);
+}
+
 static void note_unused(const struct player_file *f, struct slice name)
 {
+    if (is_restriction(f, name)) {
+        ctl_fail(CTL_OK,
+                 "warning: column '%.*s' is not imported; freezes, withdrawal locks and closures "
+                 "need the step " IMPORT_RESTRICTIONS_STEP,
+                 csv_excerpt(name, 64), name.base);
+        return;
+    }
     ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
              is_field(f, IMPORT_SEGMENT, name)
                  ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
@@ -177,10 +189,12 @@ static int check_unused(struct player_file *f, struct fault *fault)
         return -1;
     }
     if (sensitive.len > 0) {
-        return fault_set(fault,
-                         "line %" PRIu64 ": column '%.*s' would not be imported; use --map "
-                         "FIELD=COLUMN or --ignore COLUMN",
-                         t->header.line, csv_excerpt(sensitive, 64), sensitive.base);
+        return fault_set(fault, "line %" PRIu64 ": column '%.*s' would not be imported; %s",
+                         t->header.line, csv_excerpt(sensitive, 64), sensitive.base,
+                         is_restriction(f, sensitive)
+                             ? "prepare the step " IMPORT_RESTRICTIONS_STEP
+                               ", and only then use --ignore COLUMN"
+                             : "use --map FIELD=COLUMN or --ignore COLUMN");
     }
     if (f->has_unread && f->form == &player_form && guesses_id(f)) {
         ctl_fail(CTL_OK, "note: the player is read from the column 'id'; --map player=COLUMN "

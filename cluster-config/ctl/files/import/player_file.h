@@ -68,6 +68,12 @@ struct import_form {
 
 extern const struct import_form player_form;
 
+#define IMPORT_RESTRICTIONS_STEP "docs/integrating/migration.md#carry-over-restrictions"
+
+/* Whether a header or a status speaks of a freeze, a withdrawal lock or a closure. No import sets
+ * those, so a message about them names IMPORT_RESTRICTIONS_STEP. */
+bool player_file_names_restriction(struct slice text);
+
 struct control_total {
     uint64_t rows;
     nanos in_file, imported, already_imported;
@@ -130,6 +136,7 @@ struct player_file {
     /* For player ids [0] and for other ids [1]: a message about the first UUID in capitals, if the
      * option that decides its case is missing. */
     struct fault capitals[2];
+    struct fault formatted_player; /* about the first player id such as 100,234, or empty */
     char lowered[IMPORT_FIELDS][IMPORT_CELL_BYTES_MAX + 1]; /* for player_file_id */
     /* For each id of this row that has a UUID in capitals: the spelling that was not chosen. */
     struct slice other_case[IMPORT_FIELDS];
@@ -155,7 +162,7 @@ static inline struct slice player_file_text(const struct player_file *f, int fie
     return csv_text(&f->table, f->columns[field]);
 }
 
-/* Like csv_id, but applies the options for UUIDs in capitals. */
+/* Like csv_id, but applies the options for UUIDs in capitals, and judges formatted numbers. */
 int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
 
 /* For a row whose own id has a UUID in capitals: fails if the ledger has the spelling that was not

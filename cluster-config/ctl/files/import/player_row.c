@@ -9,6 +9,8 @@
  * total, and only its currency and sum are read. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
+#include "api/files/csv/headers.h"
+
 #define LIMIT(kind, period, adjective)                                                             \
     kind "_limit_" period "|" kind "_limit_" adjective "|" adjective "_" kind "_limit"
 #define LIMITS(kind)                                                                               \
@@ -26,6 +28,13 @@ const struct import_form player_form = {
     .sensitive = "limit|exclu|block|frozen|status|until|balance",
     .id = IMPORT_PLAYER,
 };
+
+bool player_file_names_restriction(struct slice text)
+{
+    return csv_header_matches(text, "frozen|freeze|(^| )(is|account)?(lock|closed|closure)|"
+                                    "(withdraw|payout|cashout).*(lock|disabled|enabled|allowed)|"
+                                    "(lock|can|allow) ?(withdraw|payout|cashout)");
+}
 
 /* Exporters write a missing date as the start of 1970, 1980, 2000 or 2001, in some time zone. */
 static const int64_t PLACEHOLDERS_END_MS = INT64_C(978393600000); /* 2 January 2001 */
@@ -80,7 +89,10 @@ static int read_status(struct player_file *f, struct player_row *row, struct fau
         row->status = PLAYER_BLOCKED;
     } else if (status.len > 0 && !csv_name_in(status, "active")) {
         return csv_cell_error(t, f->columns[IMPORT_STATUS], fault,
-                              "is not a status; expected active, blocked or self_excluded");
+                              "is not a status; expected active, blocked or self_excluded%s",
+                              player_file_names_restriction(status)
+                                  ? ". Apply it after the import: see " IMPORT_RESTRICTIONS_STEP
+                                  : "");
     }
     if (player_file_text(f, IMPORT_EXCLUDED_UNTIL).len > 0) {
         if (has_until || row->status == PLAYER_BLOCKED) {

@@ -82,15 +82,6 @@ const struct import_form transaction_form = {
     .id = IMPORT_ID,
 };
 
-/* Whether a spreadsheet seems to have reformatted the id, as in 9001.0 or 9,001. A late win that
- * names the bet 9001 would not find such a row. */
-static bool is_formatted_number(struct slice id)
-{
-    size_t digits = strspn(id.base, "0123456789");
-
-    return digits > 0 && digits < id.len && strspn(id.base, "0123456789., \u00a0\u202f") >= id.len;
-}
-
 /* A file may have one column for providers and gateways, and one for bets and originals. */
 static int either(const struct slice *cells, int field, int other)
 {
@@ -264,11 +255,6 @@ int transaction_file_row(struct player_file *f, struct writer *w, struct spooled
         cells[i] = csv_text(t, f->columns[i]); /* NULL is no bet, even under --literal-ids */
         if ((i <= IMPORT_ID || cells[i].len > 0) && player_file_id(f, i, &cells[i], fault) != 0) {
             return -1;
-        }
-        if (i != IMPORT_PLAYER && !t->options.literal_ids && is_formatted_number(cells[i])) {
-            return csv_cell_error(t, f->columns[i], fault,
-                                  "is an id that was formatted as a number; export the column as "
-                                  "text, or use --literal-ids if it is correct");
         }
         if (cells[i].len > IMPORT_CELL_BYTES_MAX) {
             return csv_cell_error(t, f->columns[i], fault, "has over %d bytes",
