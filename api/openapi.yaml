@@ -3432,7 +3432,7 @@ components:
     StatementGateway: {name: gateway, in: query, description: "The gateway that issued the statement.", schema: {type: string}}
     StatementFrom: {name: from, in: query, description: "The first date of the period, or an RFC 3339 time. Without `from` and `to`, the period is the days of the statement.", schema: {type: string}}
     StatementTo: {name: to, in: query, description: "The last date of the period, or the time at which it ends.", schema: {type: string}}
-    StatementTz: {name: tz, in: query, description: "The IANA zone of the period. Default: UTC.", schema: {type: string}}
+    StatementTz: {name: tz, in: query, description: "The IANA zone of the period. Default: UTC for `from` and `to`, and without those the zone of the statement's times.", schema: {type: string}}
     StatementFormat: {name: format, in: query, description: "CSV and xlsx list all differences and no summary.", schema: {type: string, enum: [json, csv, xlsx]}}
     StatementLimit: {name: limit, in: query, description: "The number of differences listed in JSON. Default: 10000.", schema: {type: integer, minimum: 0, maximum: 50000}}
     StatementProfile: {name: profile, in: query, description: "A built-in set of these parameters.", schema: {type: string, enum: [stripe, adyen, pragmatic]}}
@@ -4418,7 +4418,7 @@ components:
             cut_off: {type: integer, format: int64, description: "Absent if there are none."}
         agrees: {type: boolean}
         note: {type: string, description: "Present if `agrees` is false only because the statement covers another period."}
-        warning: {type: string, description: "An assumption that was made about the file, and the parameter that replaces it."}
+        warning: {type: string, description: "An assumption that was made about the file, and what to do if it is wrong."}
         columns_note: {type: string, description: "Names up to ten columns that were not read, which `strict` refuses, and those that were read despite `ignore`."}
         currencies:
           type: array
@@ -4460,6 +4460,7 @@ components:
         line: {type: integer, format: int64}
         seq: {type: integer, format: int64}
         id: {type: string}
+        own_id: {type: string, description: "Of a row that is listed under its payment's `id`: the gateway's id of the refund or chargeback, if the statement has it. A missing one must be booked under this id. For a reversal, the id of what it reverses."}
         round: {type: string}
         type: {type: string}
         player: {type: string}

@@ -14,6 +14,9 @@ struct statement_form {
     /* The id under which a statement lists the record. Pure. NULL: the dialect derives no ids. */
     struct listed_id (*id_of)(const struct record *r);
     bool lists_unrecorded_zero_bets;
+    /* Recognizes a wrong report by one of its ids, and returns static advice, or else NULL. Pure.
+     * May be NULL. */
+    const char *(*wrong_report)(struct slice id);
 };
 
 #endif

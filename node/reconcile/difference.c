@@ -21,6 +21,7 @@ struct row {
     enum { AS_OBJECT, AS_CSV, AS_CSV_HEADER } format;
     struct writer w;
     unsigned scale;
+    bool original_ids;          /* as in struct settings */
     enum item_type booked_type; /* stands in for the type of an untyped row */
 };
 
@@ -117,7 +118,30 @@ static void describe_mismatch(unsigned bits, const struct item *booked,
     }
 }
 
-static const char *describe(const struct comparison *c, char text[static DETAIL_MAX])
+/* A refund that staff book under another id than the gateway's is booked again by the gateway's
+ * late event, so the detail names that id, or says that the statement lacks it. */
+static const char *describe_missing(const struct row *r, const struct item *row,
+                                    char text[static DETAIL_MAX])
+{
+    if (row->id[0] == '\0') {
+        return "the row has no id";
+    }
+    if (row->own_id[0] != '\0') {
+        snprintf(text, DETAIL_MAX,
+                 row->type == ITEM_REVERSAL
+                     ? "it reverses %s"
+                     : "its own id is %s; under any other id it could be booked twice",
+                 row->own_id);
+        return text;
+    }
+    return r->original_ids && (row->type == ITEM_REFUND || row->type == ITEM_CHARGEBACK)
+               ? "the id is the payment's; the gateway has this row's own id, under which it may "
+                 "have been booked since"
+               : "";
+}
+
+static const char *describe(const struct row *r, const struct comparison *c,
+                            char text[static DETAIL_MAX])
 {
     if (c->finding == DUPLICATED) {
         snprintf(text, DETAIL_MAX, "repeats %s %" PRIu64, c->file != NULL ? "line" : "seq",
@@ -133,7 +157,7 @@ static const char *describe(const struct comparison *c, char text[static DETAIL_
         return "the row's type is unknown; say what it is with types (--types)";
     }
     if (c->ledger == NULL) {
-        return c->file->item.id[0] == '\0' ? "the row has no id" : "";
+        return describe_missing(r, &c->file->item, text);
     }
     if (c->finding == MISMATCHED) {
         describe_mismatch(c->mismatches, &c->ledger->item, text);
@@ -148,7 +172,7 @@ static const char *describe(const struct comparison *c, char text[static DETAIL_
 static void put_detail(struct row *r, const struct comparison *c)
 {
     char buffer[DETAIL_MAX] = "", text[2 * DETAIL_MAX], amount[NANOS_TEXT_MAX];
-    const char *detail = describe(c, buffer), *separator = detail[0] != '\0' ? "; " : "";
+    const char *detail = describe(r, c, buffer), *separator = detail[0] != '\0' ? "; " : "";
     const struct settle_hint *settle = c->settle;
 
     if (settle != NULL) {
@@ -182,6 +206,9 @@ static void put_fields(struct row *r, const struct comparison *c, bool by_round)
         writer_put_given(&r->w, "shard", c->ledger->item.shard);
     }
     put(r, by_round ? "round" : "id", c->file != NULL ? f->id : l->id, false);
+    if (r->format == AS_OBJECT) {
+        put(r, "own_id", f->own_id, false);
+    }
     if (!by_round) {
         put(r, "type", item_type_name(f->type != ITEM_UNTYPED ? f->type : l->type), false);
     }
@@ -210,7 +237,8 @@ void difference_csv_header(const struct run *run, struct bytes *out)
 void difference_render(const struct run *run, const struct comparison *c, unsigned scale,
                        struct bytes *out)
 {
-    struct row r = {run->request->csv != NULL ? AS_CSV : AS_OBJECT, .scale = scale};
+    struct row r = {run->request->csv != NULL ? AS_CSV : AS_OBJECT, .scale = scale,
+                    .original_ids = run->statement.settings.original_ids};
 
     writer_init(&r.w, out, run->request->w->form);
     if (r.format == AS_CSV) {

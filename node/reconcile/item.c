@@ -46,6 +46,11 @@ int item_type_direction(enum item_type type)
     return types[type].direction;
 }
 
+bool item_type_follows_payment(enum item_type type)
+{
+    return type == ITEM_REFUND || type == ITEM_CHARGEBACK || type == ITEM_REVERSAL;
+}
+
 enum item_type item_type_parse(struct slice name, enum account_kind counterparty)
 {
     for (enum item_type t = ITEM_BET; t < ITEM_TYPES; t++) {
@@ -65,6 +70,11 @@ static void copy(char *to, size_t size, struct slice text)
         memcpy(to, text.base, len);
     }
     to[len] = '\0';
+}
+
+void item_set_own_id(struct item *item, struct slice id)
+{
+    copy(item->own_id, sizeof item->own_id, id);
 }
 
 void item_set_names(struct item *item, struct slice id, struct slice player, struct slice currency)
@@ -101,6 +111,7 @@ void item_encode(const struct item *item, bool key_has_player, struct bytes *out
     }
     append_text(out, item->currency);
     append_text(out, item->payout);
+    append_text(out, item->own_id);
     bytes_append(out, item, offsetof(struct item, in_file));
 }
 
@@ -120,6 +131,7 @@ struct slice item_decode(struct cursor in, bool key_has_player, struct item *ite
     }
     take_text(&in, item->currency);
     take_text(&in, item->payout);
+    take_text(&in, item->own_id);
     cursor_copy(&in, item, offsetof(struct item, in_file));
     return key;
 }

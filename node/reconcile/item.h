@@ -36,6 +36,9 @@ struct item {
     char player[ID_MAX + 1];         /* may be empty */
     char payout[RECORD_ID_MAX + 1];  /* of a booked payout or return: the withdrawal's id */
     char currency[SHORT_ID_MAX + 1]; /* in upper case */
+    /* The gateway's id of a refund or chargeback, whose `id` may be that of its payment. A reversal
+     * has the id of what it reverses. Empty if unknown. */
+    char own_id[RECORD_ID_MAX + 1];
 };
 
 const char *item_type_name(enum item_type type);
@@ -44,6 +47,10 @@ int item_type_direction(enum item_type type);
 /* Recognizes a type's usual names in a provider's or gateway's statement; else ITEM_UNTYPED. */
 enum item_type item_type_parse(struct slice name, enum account_kind counterparty);
 
+/* Whether the type is a refund, a chargeback or a reversal. */
+bool item_type_follows_payment(enum item_type type);
+
+void item_set_own_id(struct item *item, struct slice id);
 void item_set_names(struct item *item, struct slice id, struct slice player, struct slice currency);
 
 /* Replaces *out with the item's encoding for the external sort. Encoded items sort by id, then by

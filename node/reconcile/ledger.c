@@ -144,6 +144,7 @@ static int unallocated_item(const struct run *run, const struct record *r, struc
     }
     if (entry.reversed.len > 0) {
         *id = entry.reversed;
+        item_set_own_id(item, entry.reversed);
         item->pair_hash = crc32c(0, id->base, id->len);
     }
     if (item->type == ITEM_DEPOSIT || run->statement.settings.original_ids) {
@@ -161,6 +162,7 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     struct record reversed;
 
     item->pair_hash = crc32c(0, pair.base, pair.len);
+    item_set_own_id(item, pair);
     *id = listed_id(run, r, item);
     if (r->type == COMMAND_UNALLOCATED) {
         return unallocated_item(run, r, item, id);
@@ -178,9 +180,7 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
         if (found < 0) {
             return -1;
         }
-        if (found == 1) {
-            *id = reversed.original;
-        }
+        *id = found == 1 ? reversed.original : slice_of(item->own_id);
     }
     /* The deposit that assigns an unallocated payment brings no new money. */
     bool assigned = run->request->form != NULL && strip_staff_suffix(id, "assign");
@@ -225,12 +225,15 @@ int ledger_item(struct run *run, const struct record *r, struct item *item)
                           .verdict = r->verdict,
                           .type = type,
                           .position = r->seq};
+    /* The names are copied first: if *r comes from a lookup, the next lookup invalidates it. */
+    item_set_names(item, id, r->player, r->currency);
     int rc = gateway ? gateway_item(run, r, item, &id) : provider_item(run, r, item, &id);
-    if (rc == 1) {
-        item_set_names(item, id, r->player, r->currency);
-        rc = check_final_settle(run, r, item);
+
+    if (rc != 1) {
+        return rc;
     }
-    return rc;
+    snprintf(item->id, sizeof item->id, "%.*s", (int)id.len, id.len > 0 ? id.base : "");
+    return gateway ? 1 : check_final_settle(run, r, item);
 }
 
 bool ledger_may_omit(const struct run *run, const struct item *row)
@@ -241,26 +244,84 @@ bool ledger_may_omit(const struct run *run, const struct item *row)
            (row->type == ITEM_BET || row->type == ITEM_UNTYPED);
 }
 
-int ledger_find_distant(struct run *run, const struct item *row, struct item *item)
+/* Finds the record with this id, unless it lies within the scanned time, and so has been offered to
+ * match.c already. Returns 1, 0 or -1. */
+static int find_unscanned(struct run *run, const struct item *row, struct slice principal,
+                          const char *id, struct record *r)
 {
     const struct reconcile_request *request = run->request;
     struct slice player = slice_of(request->ids_per_player ? row->player : "");
-    struct record r;
 
-    if (row->id[0] == '\0' || run->scanned_all) {
+    if (!long_id_valid(slice_of(id)) || run->scanned_all) {
         return 0;
     }
-    int found = request->ledger->find(request->ledger, request->counterparty.name,
-                                      slice_of(row->id), player, &r);
+    int found = request->ledger->find(request->ledger, principal, slice_of(id), player, r);
+
     if (found != 1) {
         return found;
     }
-    /* A record within the scanned time has been offered to match.c already. */
-    bool scanned = (int64_t)r.at_ms >= run->scan_from_ms && (int64_t)r.at_ms < run->scan_to_ms;
+    return slice_is(r->id, id) &&
+           ((int64_t)r->at_ms < run->scan_from_ms || (int64_t)r->at_ms >= run->scan_to_ms);
+}
+
+int ledger_find_distant(struct run *run, const struct item *row, struct item *item)
+{
+    struct record r;
+    int found = find_unscanned(run, row, run->request->counterparty.name, row->id, &r);
+
+    if (found != 1) {
+        return found;
+    }
     /* Under original_ids a reversal is not listed by its own id. */
-    if (scanned || !slice_is(r.id, row->id) ||
-        (run->statement.settings.original_ids && r.original.len > 0)) {
+    return run->statement.settings.original_ids && r.original.len > 0 ? 0
+                                                                      : ledger_item(run, &r, item);
+}
+
+/* Like find_unscanned. The gateway's own reversal is among the gateway's ids, and one from /v1 is
+ * among the ids of whoever booked the original. */
+static int find_reversal(struct run *run, const struct item *row, const char *original,
+                         struct record *r)
+{
+    struct ledger_source *ledger = run->request->ledger;
+    const struct slice gateway = run->request->counterparty.name;
+    char id[sizeof row->id + sizeof ":reverse"], booked_by[ID_MAX + 1];
+
+    snprintf(id, sizeof id, "%s:reverse", original);
+    int found = find_unscanned(run, row, gateway, id, r);
+
+    if (found != 0) {
+        return found;
+    }
+    found = ledger->find(ledger, gateway, slice_of(original), slice_of(row->player), r);
+    if (found != 1) {
+        return found;
+    }
+    snprintf(booked_by, sizeof booked_by, "%.*s", (int)r->principal.len, r->principal.base);
+    return find_unscanned(run, row, slice_of(booked_by), id, r);
+}
+
+int ledger_find_by_own_id(struct run *run, const struct item *row, struct item *item)
+{
+    const char *own_id = run->statement.settings.original_ids ? row->own_id : row->id;
+    struct record r;
+
+    if (!long_id_valid(slice_of(own_id)) || run->scanned_all) {
         return 0;
     }
-    return ledger_item(run, &r, item);
+    int found = row->type == ITEM_REVERSAL
+                    ? find_reversal(run, row, own_id, &r)
+                    : find_unscanned(run, row, run->request->counterparty.name, own_id, &r);
+
+    if (found == 1) {
+        found = ledger_item(run, &r, item);
+    }
+    if (found != 1) {
+        return found;
+    }
+    if (item->type == ITEM_UNCAPTURED) {
+        item->type = ITEM_REFUND;
+    }
+    /* One dispute can take and return money several times, so an old record is another event. */
+    return item->type == row->type && strcmp(item->id, row->id) == 0 &&
+           (row->type == ITEM_REFUND || item->time_ms >= run->scan_to_ms);
 }

@@ -129,8 +129,8 @@ static bool can_recur(const struct run *run, enum item_type type)
 }
 
 /* Returns the item of the same side that sides[i] duplicates, or NULL. That is a paired item or an
- * earlier row. Where an id can rightly occur several times, only a row with the same time and
- * amount counts as a duplicate. */
+ * earlier row. Where an id can rightly occur several times, only a row with the same time, amount
+ * and own id counts as a duplicate. */
 static const struct side *repeated(const struct run *run, const struct side *sides, size_t n,
                                    size_t i)
 {
@@ -139,8 +139,8 @@ static const struct side *repeated(const struct run *run, const struct side *sid
 
     for (size_t k = 0; k < n && a->id[0] != '\0'; k++) {
         const struct item *b = &sides[k].item;
-        bool identical =
-            a->in_file && a->time_ms == b->time_ms && amounts_equal(a->amounts, b->amounts);
+        bool identical = a->in_file && a->time_ms == b->time_ms &&
+                         amounts_equal(a->amounts, b->amounts) && strcmp(a->own_id, b->own_id) == 0;
         bool cancelled = sides[k].netted && is_zero(b->amounts);
 
         if (!cancelled && (sides[k].paired || (k < i && a->in_file)) && a->type == b->type &&
@@ -153,7 +153,7 @@ static const struct side *repeated(const struct run *run, const struct side *sid
 }
 
 /* The passes that pair a group's items, from the strictest to the most lenient. */
-enum likeness { SAME_AND_SAME_PERIOD, SAME, SAME_TYPE, SAME_ID, LIKENESSES };
+enum likeness { SAME_OWN_ID, SAME_AND_SAME_PERIOD, SAME, SAME_TYPE, SAME_ID, LIKENESSES };
 
 static bool alike(const struct run *run, enum likeness likeness, const struct side *file,
                   const struct side *ledger)
@@ -162,6 +162,11 @@ static bool alike(const struct run *run, enum likeness likeness, const struct si
     bool same_period = file->in_period == ledger->in_period;
 
     switch (likeness) {
+    case SAME_OWN_ID: /* a refund's id names one row, but a dispute's id can name several */
+        return file->item.own_id[0] != '\0' &&
+               strcmp(file->item.own_id, ledger->item.own_id) == 0 &&
+               (file->item.type == ITEM_REFUND ? (bits & (DIFFERS_TYPE | DIFFERS_OUTCOME)) == 0
+                                               : bits == 0 && same_period);
     case SAME_AND_SAME_PERIOD:
         return bits == 0 && same_period;
     case SAME:
@@ -203,6 +208,23 @@ static int pair_alike(struct group *g, enum likeness likeness)
     return 0;
 }
 
+/* Finds a row's record outside the scanned time, unless another row has taken that record. Returns
+ * 1, 0 or -1. */
+static int find_distant(struct group *g, const struct item *row, struct item *distant)
+{
+    if (!can_recur(g->run, row->type)) {
+        return ledger_find_distant(g->run, row, distant);
+    }
+    int found = ledger_find_by_own_id(g->run, row, distant);
+
+    for (size_t i = 0; found == 1 && i < g->n_file; i++) {
+        if (g->file[i].partner == distant->position) {
+            return 0;
+        }
+    }
+    return found;
+}
+
 static int report_lone_row(struct group *g, size_t i)
 {
     struct side *file = &g->file[i];
@@ -222,8 +244,8 @@ static int report_lone_row(struct group *g, size_t i)
         file->inside = file->item.amounts = amounts_against(g->run, &file->item, &first->item);
         c = (struct comparison){DUPLICATED, file, .first_line = first->item.position,
                                 .first_seq = first->partner};
-    } else if (!g->run->statement.by_round && !can_recur(g->run, file->item.type)) {
-        int found = ledger_find_distant(g->run, &file->item, &distant);
+    } else if (!g->run->statement.by_round) {
+        int found = find_distant(g, &file->item, &distant);
 
         if (found < 0) {
             return -1;

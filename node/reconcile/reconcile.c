@@ -1,6 +1,7 @@
-/* Without `from` and `to`, the period is the whole days, in the zone `tz`, from the statement's
- * first time to its last. So days that are missing at either end of the file go unnoticed. A
- * statement whose transactions have no times is compared with the whole ledger.
+/* Without `from` and `to`, the period is the whole days from the statement's first time to its
+ * last, in the zone `tz` or else in the file's own. So days that are missing at either end of the
+ * file go unnoticed. A statement whose transactions have no times is compared with the whole
+ * ledger.
  *
  * An id is matched together with its player if the statement has a player column, and either the
  * comparison is by round or the provider's ids are unique only per player. The whole statement is
@@ -84,14 +85,13 @@ static void choose_period(struct run *run)
 {
     const struct statement *s = &run->statement;
     const struct reconcile_options *given = &run->request->options;
-    const struct zone *zone = s->settings.zone;
     int64_t margin_ms = (int64_t)s->settings.margin_h * HOUR_MS;
 
     run->from_ms = s->settings.from_ms;
     run->to_ms = s->settings.to_ms;
     if (given->from == NULL && given->to == NULL && s->first_ms != INT64_MAX) {
-        run->from_ms = zone_day_start_ms(zone, zone_day(zone, s->first_ms));
-        run->to_ms = zone_day_start_ms(zone, zone_day(zone, s->last_ms) + 1);
+        run->from_ms = s->days_from_ms;
+        run->to_ms = s->days_to_ms;
     }
     run->scan_from_ms = run->from_ms > margin_ms ? run->from_ms - margin_ms : 0;
     run->scan_to_ms = run->to_ms < INT64_MAX ? run->to_ms + margin_ms : INT64_MAX;

@@ -171,6 +171,21 @@ static int list_differences(struct run *run, uint64_t limit)
     return rc < 0 ? run_storage_failed(run) : 0;
 }
 
+/* Names an assumption about the file that may have caused false differences, or returns "". */
+static const char *warning_of(const struct run *run)
+{
+    if (statement_guesses_zone(&run->statement)) {
+        return "The column 'created' names no time zone and was read as UTC. If the report was "
+               "made for another zone, set file_tz (--file-tz).";
+    }
+    if (statement_has_profile(&run->statement, "adyen") && run->counts[MISSING_IN_FILE] > 0) {
+        return "Adyen's batches overlap in time, so what is missing in this file may be in another "
+               "batch. Join the period's batches: see "
+               "docs/integrating/reconciliation.md#join-adyens-batches.";
+    }
+    return "";
+}
+
 int result_write(struct run *run)
 {
     static const char note[] = "The statement covers another period; check from, to and tz.";
@@ -202,11 +217,7 @@ int result_write(struct run *run)
     if (wrong_period) {
         writer_put_string(w, "note", note);
     }
-    if (statement_guesses_zone(&run->statement)) {
-        writer_put_string(w, "warning",
-                          "The column 'created' names no time zone and was read as UTC. If the "
-                          "report was made for another zone, set file_tz (--file-tz).");
-    }
+    writer_put_given(w, "warning", slice_of(warning_of(run)));
     writer_put_given(w, "columns_note", slice_of((const char *)run->request->unread->base));
     write_totals(run, w);
     if (skipped_write(run, w) != 0) {

@@ -110,6 +110,8 @@ int ledger_item(struct run *run, const struct record *r, struct item *item);
 /* Looks up a row's transaction by its id, in case it was booked outside the scanned time. Returns
  * as ledger_item does. */
 int ledger_find_distant(struct run *run, const struct item *row, struct item *item);
+/* Likewise for a refund, chargeback or reversal that is listed under the id of what it undoes. */
+int ledger_find_by_own_id(struct run *run, const struct item *row, struct item *item);
 /* Whether the dialect may have accepted this row's transaction without a record. */
 bool ledger_may_omit(const struct run *run, const struct item *row);
 

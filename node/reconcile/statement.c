@@ -33,6 +33,7 @@ static int open_table(struct statement *s, const struct reconcile_request *reque
     *s = (struct statement){.first_ms = INT64_MAX,
                             .date_column = CSV_NO_COLUMN,
                             .ledger = request->ledger,
+                            .form = request->form,
                             .unread = request->unread};
     if (settings_read(&s->settings, request, fault) != 0) {
         return -1;
@@ -175,10 +176,26 @@ static int check_assumptions(struct statement *s, struct fault *fault)
         .places = (int)settings->amount_scale};
 
     csv_table_use(&s->table, s->payout_column);
+    csv_table_use(&s->table, s->own_id_column);
     csv_table_use(&s->table, s->has_round_totals ? s->status_column : CSV_NO_COLUMN);
     return csv_describe_unread(&s->table, s->unread) && s->table.options.strict
                ? -1
                : csv_check_unused(&s->table, &assumed, fault);
+}
+
+/* The comparison can do without this column, so one that is doubled or ignored counts as absent. */
+static int find_own_id_column(const struct statement *s)
+{
+    const char *name = statement_has_profile(s, "stripe")  ? "source_id"
+                       : statement_has_profile(s, "adyen") ? "Modification Reference"
+                                                           : "";
+    struct fault doubled;
+    int column;
+
+    if (csv_table_find_first(&s->table, name, &column, &doubled) != 0 || column == CSV_NO_COLUMN) {
+        return CSV_NO_COLUMN;
+    }
+    return s->settings.original_ids && !s->table.unwanted[column] ? column : CSV_NO_COLUMN;
 }
 
 int statement_map(struct statement *s, struct fault *fault)
@@ -195,11 +212,12 @@ int statement_map(struct statement *s, struct fault *fault)
 
     rc |= csv_table_find_first(&s->table, utc ? "date utc|date" : "date|date utc", &s->date_column,
                                fault);
-    bool adyen = slice_is(slice_of(s->settings.profile), "adyen");
+    bool adyen = statement_has_profile(s, "adyen");
 
     rc |= csv_table_find_first(
         &s->table, adyen && !s->settings.columns[COLUMN_ID].requested ? "Merchant Reference" : "",
         &s->payout_column, fault);
+    s->own_id_column = find_own_id_column(s);
     bool totals = has(s, COLUMN_BET) && has(s, COLUMN_WIN);
     bool amounts = has(s, COLUMN_AMOUNT) || (has_sides(s) && (!totals || !has(s, COLUMN_ROUND)));
     bool transactions = has(s, COLUMN_ID) && amounts;
@@ -298,6 +316,35 @@ static bool concerns_payout(const struct statement *s, const struct item *item)
            (item->type == ITEM_REVERSAL && csv_name_in(text(s, COLUMN_TYPE), "PaidOutReversed"));
 }
 
+/* An id that a spreadsheet has rounded is left out, because nothing must be booked under it. */
+static void read_own_id(struct statement *s, struct item *item)
+{
+    struct fault unusable;
+    struct slice id;
+
+    if (item_type_follows_payment(item->type) && !concerns_payout(s, item) &&
+        csv_id(&s->table, s->own_id_column, &id, &unusable) == 0 && id_valid(id)) {
+        /* Adyen's second chargeback has the reference of the first. */
+        snprintf(item->own_id, sizeof item->own_id, "%.*s%s", (int)id.len, id.base,
+                 csv_name_in(text(s, COLUMN_TYPE), "SecondChargeback") ? ":second" : "");
+    }
+}
+
+/* Refuses a report that the counterparty's dialect knows to have the wrong ids, unless the user has
+ * chosen their column. */
+static int check_report(const struct statement *s, struct slice id, struct fault *fault)
+{
+    if (s->form == NULL || s->form->wrong_report == NULL ||
+        !s->settings.columns[COLUMN_ID].guessed) {
+        return 0;
+    }
+    const char *advice = s->form->wrong_report(id);
+
+    return advice == NULL ? 0
+                          : csv_cell_error(&s->table, s->columns[COLUMN_ID], fault,
+                                           "%s, or set id_column (--map id=COLUMN)", advice);
+}
+
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
 {
     struct csv_table *t = &s->table;
@@ -307,7 +354,7 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
     char folded[ID_MAX + 1];
     struct slice id, player, currency = text(s, COLUMN_CURRENCY);
 
-    if (csv_id(t, id_column, &id, fault) != 0 ||
+    if (csv_id(t, id_column, &id, fault) != 0 || check_report(s, id, fault) != 0 ||
         csv_id(t, s->columns[COLUMN_PLAYER], &player, fault) != 0) {
         return -1;
     }
@@ -324,6 +371,7 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
                               "is not a currency code such as EUR");
     }
     item_set_names(item, foreign_id(id, folded), player, currency);
+    read_own_id(s, item);
     return csv_check_dropped(t, s->dropped_currency, currency, fault);
 }
 

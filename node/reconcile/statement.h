@@ -22,11 +22,15 @@ struct statement {
     int date_column;      /* holds the date if the time column has only a time of day */
     int status_column;    /* of a round */
     int payout_column;    /* has the id of a withdrawal, if the id column has another one */
+    int own_id_column;    /* has the id of a refund or chargeback, likewise */
     bool by_round;
     bool has_round_totals; /* a row is a whole round, with its bet and win */
 
     /* These describe the rows that have been read so far. */
     int64_t first_ms, last_ms; /* of the compared rows; INT64_MAX and 0 without times */
+    /* The start of the day of first_ms, and the end of the day of last_ms. The days are those of tz
+     * if the user gave it, and otherwise those of the zone in which each time is written. */
+    int64_t days_from_ms, days_to_ms;
     /* For each type, the rows with a positive amount less those with a negative amount. */
     int64_t sign_votes[ITEM_TYPES];
     bool guessed_zone; /* a time had no zone, so it was read in tz */
@@ -35,8 +39,9 @@ struct statement {
         struct zone *zone; /* NULL if tzdata has none of this name */
     } zones[STATEMENT_ZONES_MAX];
     size_t n_zones;
-    struct ledger_source *ledger; /* NULL in a preview */
-    struct bytes *unread;         /* the request's */
+    struct ledger_source *ledger;      /* NULL in a preview */
+    const struct statement_form *form; /* the request's, or NULL */
+    struct bytes *unread;              /* the request's */
     struct {
         char currency[SHORT_ID_MAX + 1];
         int scale;
@@ -66,6 +71,11 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault);
  * -5, and a bet of -5 becomes 5 and shows up as a difference. statement.c lists the rows to which
  * no majority applies. */
 void statement_orient(const struct statement *s, struct item *item);
+
+static inline bool statement_has_profile(const struct statement *s, const char *name)
+{
+    return slice_is(slice_of(s->settings.profile), name);
+}
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault);

@@ -36,6 +36,36 @@ static const struct zone *zone_named(struct statement *s, struct slice name)
     return s->zones[i].zone;
 }
 
+/* The start of the day that lies `days` after the day of `ms`. Without a zone, the days are those
+ * of a fixed UTC offset. */
+static int64_t day_start_ms(const struct zone *zone, int64_t offset_ms, int64_t ms, int days)
+{
+    return zone != NULL ? zone_day_start_ms(zone, zone_day(zone, ms) + days)
+                        : ((ms + offset_ms) / ZONE_DAY_MS + days) * ZONE_DAY_MS - offset_ms;
+}
+
+/* Extends the time that the statement covers to a row's date, and returns that date as Unix time.
+ * `zone` is that of a date without an offset. */
+static int64_t cover(struct statement *s, struct csv_date date, const struct zone *zone)
+{
+    const int64_t ms = csv_date_start_ms(date, zone);
+
+    if (s->settings.tz_given) {
+        zone = s->settings.zone;
+    } else if (date.absolute) {
+        zone = NULL;
+    }
+    if (ms < s->first_ms) {
+        s->first_ms = ms;
+        s->days_from_ms = day_start_ms(zone, date.offset_ms, ms, 0);
+    }
+    if (ms >= s->last_ms) {
+        s->last_ms = ms;
+        s->days_to_ms = day_start_ms(zone, date.offset_ms, ms, 1);
+    }
+    return ms;
+}
+
 /* Converts a row's time. Its zone is the first of these that exists: an offset in the time itself,
  * the row's zone column, file_tz, and tz. If the time's column is named for UTC, the zone column is
  * ignored, and UTC takes the place of tz. */
@@ -50,7 +80,7 @@ static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, s
     if (!date.absolute && name.len > 0 && (zone = zone_named(s, name)) == NULL) {
         (void)csv_date_set_offset(&date, name.base);
     }
-    *out = csv_date_start_ms(date, zone != NULL ? zone : s->settings.file_zone);
+    *out = cover(s, date, zone != NULL ? zone : s->settings.file_zone);
     if (date.absolute || zone != NULL || given) {
         return 0;
     }
@@ -84,14 +114,5 @@ int statement_read_time(struct statement *s, struct item *item, struct fault *fa
         return csv_cell_error(&s->table, s->columns[COLUMN_TIME], fault,
                               "is not a time such as 14:30:00");
     }
-    if (to_unix_ms(s, date, &item->time_ms, fault) != 0) {
-        return -1;
-    }
-    if (item->time_ms < s->first_ms) {
-        s->first_ms = item->time_ms;
-    }
-    if (item->time_ms > s->last_ms) {
-        s->last_ms = item->time_ms;
-    }
-    return 0;
+    return to_unix_ms(s, date, &item->time_ms, fault);
 }

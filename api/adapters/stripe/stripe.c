@@ -268,6 +268,18 @@ static const struct dialect_option options[] = {
     {0},
 };
 
+/* The dashboard's lists export charges or balance transactions, but the ledger has the ids of
+ * PaymentIntents. Every payment would seem to be missing, and might be booked a second time. */
+static const char *wrong_report(struct slice id)
+{
+    const struct slice kind = slice_cut(&id, '_');
+
+    return slice_is(kind, "ch") || slice_is(kind, "py") || slice_is(kind, "txn")
+               ? "is not a PaymentIntent's id; export Stripe's itemized balance report with "
+                 "payment_intent_id and source_id"
+               : NULL;
+}
+
 static const struct dialect_route routes[] = {
     {"webhook", parse_event, render_receipt, .must_complete = every_request},
     {0},
@@ -282,6 +294,7 @@ const struct dialect stripe_dialect = {
     .deadline_ms = 5000,
     .body_max = 524288,
     .routes = routes,
+    .statement.wrong_report = wrong_report,
     .safe_fields = {.ids = "data.object.id,id,data.object.payment_intent",
                     .player = "data.object.metadata.player",
                     .others =

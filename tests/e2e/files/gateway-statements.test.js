@@ -191,3 +191,29 @@ test('a statement may omit a refund together with its reversal', async () => {
   await reverse('chargebacks/dispute');
   assert.deepEqual(await unlisted('P,al:1,Chargeback,EUR,10.00,'), ['refund', 'reversal']);
 });
+
+test("the default period is in the file's own time zone, unless tz is given", async () => {
+  for (const [first, last, parameters, period] of [
+    ['01-15 00:10:00,CET', '01-15 23:50:00,CET', {}, '01-14T23:00 01-15T23:00'],
+    ['07-15 00:10:00,CEST', '07-15 23:50:00,CEST', {}, '07-14T22:00 07-15T22:00'],
+    ['03-30 00:10:00,CET', '03-30 23:50:00,CEST', {}, '03-29T23:00 03-30T22:00'],
+    ['07-15 00:10:00,PDT', '07-16 23:50:00,PDT', {}, '07-15T07:00 07-17T07:00'],
+    ['01-15T00:10:00+05:30,', '01-15T23:50:00+05:30,', {}, '01-14T18:30 01-15T18:30'],
+    ['01-15 00:10:00,', '01-15 23:50:00,', { file_tz: 'Asia/Tokyo' }, '01-14T15:00 01-15T15:00'],
+    ['01-15 00:10:00,CET', '01-15 23:50:00,CET', { tz: 'UTC' }, '01-14T00:00 01-16T00:00'],
+  ]) {
+    const result = await compare([`${ADYEN},Creation Date,TimeZone`, `${SETTLED},2025-${last}`, `${SETTLED},2025-${first}`], parameters);
+    assert.equal([result.period_start, result.period_end].map((time) => time.slice(5, 16)).join(' '), period, first);
+  }
+});
+
+test("one of Adyen's batches points to the manual, and the joined batches agree", async () => {
+  const gateway = 'batched';
+  await cluster.ctlOk('gateway', 'add', gateway);
+  for (const id of ['b1', 'b2']) await cluster.ctlOk('deposit', id, 'al', 'EUR', '60', gateway);
+  const batch = (id) => [ADYEN, SETTLED.replace('pi_1', id)];
+  assert.match((await compare(batch('b1'), { gateway })).warning, /reconciliation.md#join-adyens-batches/);
+  const joined = await compare([...batch('b1'), ...batch('b2')], { gateway });
+  assert.deepEqual([joined.agrees, joined.warning], [true, undefined]);
+  assert.equal((await compare([STRIPE, PAID], { gateway })).warning, undefined);
+});

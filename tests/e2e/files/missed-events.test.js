@@ -1,0 +1,95 @@
+// Finance repairs a missed webhook from the gateway's report, and nothing is booked twice.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import * as adyen from '../support/providers/adyen.js';
+import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
+import { startShards } from '../support/shards.js';
+import { brief, reconcile, upload } from './support.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home } = site;
+
+/** Whatever the test books lies far beyond the margin of this time. */
+const PAST = '2025-03-04 10:00:00';
+const STRIPE = 'payment_intent_id,source_id,reporting_category,gross,currency,created_utc';
+const row = (ownId, type, gross) => `pi_1,${ownId},${type},${gross},eur,${PAST}`;
+const ownIds = ({ differences }) => differences.map(({ kind, own_id }) => `${kind} ${own_id}`);
+const balanceOf = async (player) => (await home.ok('platform', 'GET', `/v1/players/${player}/balances`)).balances[0].balance;
+
+/** A gateway and a player of this name, with the payment pi_1 of 100. */
+async function paid(name) {
+  const stripe = await new Stripe(home, name).create();
+  await site.addPlayer(name, 's2');
+  await stripe.deliver(payment('pi_1', name, 100_00));
+  return { stripe, compare: (rows, more) => reconcile(home, { gateway: name, ...more }, [STRIPE, ...rows]) };
+}
+
+for (const [type, category, undone, id, event] of [
+  ['refund', 'refund', 'refund_failure', 're_1', refund],
+  ['chargeback', 'dispute', 'dispute_reversal', 'dp_1', dispute],
+]) {
+  test(`a missed ${type} shows its own id, and is a cut-off once it is booked`, async () => {
+    const { stripe, compare } = await paid(type);
+    const rows = [row(id, category, -30), row(id, undone, 30)];
+    assert.deepEqual(ownIds(await compare(rows)), [`missing_in_ledger ${id}`, `missing_in_ledger ${id}`]);
+    assert.match(await compare(rows, { format: 'csv' }), new RegExp(`pi_1,${type},.*its own id is ${id}`));
+
+    await home.ctlOk(type, 'add', id, type, 'EUR', type, 'pi_1', 30);
+    assert.equal(await stripe.deliver(event(id, 'pi_1', 30_00)), 200);
+    assert.equal(await balanceOf(type), '70.00000');
+    assert.deepEqual(ownIds(await compare(rows)), [`cut_off ${id}`, `missing_in_ledger ${id}`]);
+    assert.deepEqual(ownIds(await compare([row(id, category, -31)])), [`mismatched ${id}`]);
+    assert.deepEqual(brief(await compare([rows[0].replace('pi_1', 'pi_2')])), ['missing_in_ledger pi_2']);
+    assert.deepEqual(brief(await compare([rows[0], rows[0].replace('10:00', '11:00')])), ['cut_off pi_1', 'missing_in_ledger pi_1']);
+
+    await home.ctlOk(type, 'reverse', id, '--gateway', type);
+    assert.deepEqual(ownIds(await compare(rows)), [`cut_off ${id}`, `cut_off ${id}`]);
+    const plain = ['id,type,currency,amount,time', `${id},reversal,EUR,30,${PAST}`];
+    assert.deepEqual(brief(await reconcile(home, { gateway: type }, plain)), [`cut_off ${id}`]);
+  });
+}
+
+test('of equal refunds, the difference names those that are missing', async () => {
+  const { stripe, compare } = await paid('equal');
+  await stripe.deliver(refund('re_2', 'pi_1', 30_00));
+  const rows = [row('ch_1', 'charge', 100), ...['re_1', 're_2', 're_3'].map((id) => row(id, 'refund', -30))];
+  assert.deepEqual(ownIds(await compare(rows, { from: '2025-01-01' })), ['missing_in_ledger re_1', 'missing_in_ledger re_3']);
+  const { differences } = await compare([rows[1]], { strict: true, ignore: 'source_id' });
+  assert.match(differences[0].detail, /the id is the payment's/);
+});
+
+test("a dispute's old chargeback does not pass for a new one", async () => {
+  const { stripe, compare } = await paid('appeal');
+  await stripe.deliver(dispute('dp_1', 'pi_1', 30_00));
+  assert.deepEqual(ownIds(await compare([row('dp_1', 'dispute', -30).replace('2025', '2099')])), ['missing_in_ledger dp_1']);
+});
+
+test("Adyen's rows have their own id in Modification Reference", async () => {
+  const client = await new adyen.Adyen(home, 'adyen').create();
+  await site.addPlayer('dee', 's2');
+  await client.deliver(adyen.payment('P', 'dee', 100_00));
+  await home.ctlOk('refund', 'add', 'R', 'dee', 'EUR', 'adyen', 'P', 30);
+  for (const event of [['REFUND', 'R'], ['CHARGEBACK', 'D']]) await client.deliver(adyen.event(...event, 'P', 30_00));
+  assert.equal(await balanceOf('dee'), '40.00000');
+  const result = await reconcile(home, { gateway: 'adyen' }, [
+    'Psp Reference,Type,Modification Reference,Gross Currency,Gross Debit (GC),Gross Credit (GC),Creation Date',
+    ...['Refunded,R', 'SecondChargeback,D', 'Chargeback,D', 'Refunded,8.81E+15'].map((cells) => `P,${cells},EUR,30,,${PAST}`),
+  ]);
+  assert.deepEqual(ownIds(result), ['cut_off R', 'missing_in_ledger D:second', 'cut_off D', 'missing_in_ledger undefined']);
+});
+
+test("the exports of Stripe's lists are refused on a Stripe gateway, unless the id is mapped", async () => {
+  await paid('lists');
+  for (const id of ['ch_3MmlLrLkdIwHu7ix0snN0B15', 'py_1', 'txn_1']) {
+    const file = ['id,Amount,Currency,PaymentIntent ID', `${id},100.00,eur,pi_1`];
+    const { status, body } = await upload(home, { gateway: 'lists' }, file);
+    assert.equal(status, 400);
+    assert.match(body.detail, /^line 2.*itemized balance report.*--map id=COLUMN\)$/);
+    assert.ok((await reconcile(home, { gateway: 'lists', id_column: 'PaymentIntent ID' }, file)).agrees);
+    for (const parameters of [{ gateway: 'lists', id_column: 'id' }, { gateway: 'bank' }]) {
+      assert.equal(brief(await reconcile(home, parameters, file))[0], `missing_in_ledger ${id}`);
+    }
+  }
+});
