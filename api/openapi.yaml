@@ -1610,7 +1610,7 @@ paths:
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
-        - {name: before, in: query, description: "Omit it for the newest entry.", schema: {$ref: "#/components/schemas/Time"}}
+        - {name: before, in: query, description: "An RFC 3339 time, such as `2026-03-31T22:00:00Z`. Omit it for the newest entry.", schema: {type: string}}
       responses:
         "200":
           description: The sequence number, or 0 if there is no such entry.
@@ -1696,7 +1696,7 @@ paths:
       requestBody:
         required: true
         content:
-          text/csv: {schema: {type: string}}
+          text/csv: {schema: {type: string, format: binary}}
       responses:
         "200":
           description: The result, whether or not the two agree.
@@ -1765,7 +1765,7 @@ paths:
       requestBody:
         required: true
         content:
-          text/csv: {schema: {type: string}}
+          text/csv: {schema: {type: string, format: binary}}
       responses:
         "200":
           description: The layout, the first rows and the column mapping.
@@ -3238,8 +3238,8 @@ paths:
         "200":
           description: A page of audit events.
           content:
-            text/csv: {schema: {type: string}}
             application/json: {schema: {$ref: "#/components/schemas/Actions"}}
+            text/csv: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/backup:
     get:

@@ -97,3 +97,18 @@ test("a batch's result has every field of a transaction and a problem, or client
   const fields = ['Transaction', 'Transactions', 'Problem'].flatMap((name) => Object.keys(schemas[name].properties));
   assert.deepEqual(fields.filter((name) => !schemas.BatchResult.properties[name]), neverInABatch);
 });
+
+test('a response lists JSON first, because NSwag asks for the first type and decodes JSON', () => {
+  const hasJsonLater = ({ content = {} }) => Object.keys(content).indexOf('application/json') > 0;
+  assert.deepEqual(pathsOf(responses, hasJsonLater), []);
+});
+
+test('an uploaded file is binary, or NSwag sends it as a JSON string', () => {
+  const uploads = requests.filter(([, { content }]) => content?.['text/csv']);
+  assert.ok(uploads.length > 0);
+  assert.deepEqual(pathsOf(uploads, ({ content }) => content['text/csv'].schema.format !== 'binary'), []);
+});
+
+test('a time in a parameter is a plain string, or NSwag sends it without its offset', () => {
+  assert.deepEqual(pathsOf(everything, (each) => each.in && each.schema && schemaOf(each.schema).format === 'date-time'), []);
+});
