@@ -23,6 +23,8 @@ struct ctl_command {
 
 /* The value of option `name` (without dashes), or NULL if absent. The last occurrence wins. */
 const char *ctl_option(const struct ctl *ctl, const char *name);
+/* The file that --output names, or NULL for standard output: the option is absent or "-". */
+const char *ctl_output_file(const struct ctl *ctl);
 /* The value of the index-th occurrence of a repeatable option, or NULL. */
 const char *ctl_option_at(const struct ctl *ctl, const char *name, size_t index);
 /* Appends an option to a path as the parameter of the same name, if it was given. */

@@ -42,3 +42,10 @@ int ctl_option_number(const struct ctl *ctl, const char *name, uint64_t *out)
     }
     return CTL_OK;
 }
+
+const char *ctl_output_file(const struct ctl *ctl)
+{
+    const char *file = ctl_option(ctl, "output");
+
+    return file != NULL && strcmp(file, "-") == 0 ? NULL : file;
+}

@@ -98,7 +98,7 @@ int result_show(const struct ctl *ctl, const json_t *result)
 
 int result_choose_format(const struct ctl *ctl, const char **format)
 {
-    const char *file = ctl_option(ctl, "output");
+    const char *file = ctl_output_file(ctl);
     const char *extension = file != NULL ? strrchr(file, '.') : NULL;
 
     if (*format == NULL && extension != NULL) {
@@ -140,7 +140,7 @@ static int copy(FILE *from, FILE *to, uint64_t *lines)
 
 int result_write_file(const struct ctl *ctl, FILE *body, uint64_t *lines)
 {
-    const char *file = ctl_option(ctl, "output");
+    const char *file = ctl_output_file(ctl);
     struct ctl_partial partial;
     struct fault fault;
 

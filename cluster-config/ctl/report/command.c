@@ -29,7 +29,7 @@ static enum format format_named(const char *name)
 static int choose_format(const struct ctl *ctl, enum format *format)
 {
     const char *name = ctl->options.json ? "json" : ctl_option(ctl, "format");
-    const char *file = ctl_option(ctl, "output");
+    const char *file = ctl_output_file(ctl);
     const char *extension = file == NULL ? NULL : strrchr(file, '.');
 
     *format = extension == NULL ? FORMAT_TABLE : format_named(extension + 1);
@@ -185,7 +185,7 @@ static void warn_of_unknown_player(struct ctl *ctl, const char *player)
 
 static int run_report(struct ctl *ctl, char **args, int n_args)
 {
-    const char *file = ctl_option(ctl, "output");
+    const char *file = ctl_output_file(ctl);
     char path[PATH_SIZE];
     enum format format;
 

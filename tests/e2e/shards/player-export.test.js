@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 
 import { hire } from '../staff/desk.js';
 import { moneyOf } from '../support/money.js';
+import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 
 const site = await startShards(2, { nodes: 1 });
@@ -16,7 +17,7 @@ const { send, money, terms } = moneyOf(home);
 
 const player = 'Zoë "1"/a&b';
 const path = `players/${encodeURIComponent(player)}`;
-const PARTS = ['profile', 'limits', 'linked_accounts', 'balances', 'notes', 'timeline', 'sessions', 'bonuses', 'free_rounds', 'transactions'];
+const PARTS = ['profile', 'limits', 'linked_accounts', 'balances', 'notes', 'timeline', 'sessions', 'bonuses', 'free_rounds', 'transactions', 'unallocated_payments'];
 const exportTo = (name, ...more) => home.ctl('player', 'export', player, '--output', home.path(name), ...more);
 const leftOf = (name) => readdirSync(home.path('')).filter((each) => each.startsWith(name));
 
@@ -89,4 +90,31 @@ test('it fails if a later page cannot be read', async (t) => {
   assert.notEqual(code, 0);
   assert.match(stderr, /could not read the part "transactions"/);
   assert.deepEqual(leftOf('cut.json'), []);
+});
+
+test('--output - is standard output, where a failed export is no valid JSON', async () => {
+  assert.equal(JSON.parse(await home.ctlOk('player', 'export', 'twin', '--output', '-')).player, 'twin');
+  const { code, stdout } = await home.ctl('player', 'export', 'nobody', '--output', '-');
+  assert.equal(code, 1);
+  assert.throws(() => JSON.parse(stdout));
+  const statement = home.write('statement.csv', 'id,currency,amount\nx,EUR,1\n');
+  for (const command of [['report', 'ggr'], ['reconcile', statement, '--gateway', 'bank']]) {
+    assert.match((await home.ctl(...command, '--format', 'csv', '--output', '-')).stdout, /^.*currency,/);
+  }
+  assert.deepEqual(leftOf('-'), []);
+});
+
+test("it has the player's unallocated payments with their refunds, and nobody else's", async () => {
+  const stripe = await new Stripe(home).create();
+  await site.addPlayer('fay', 's2');
+  await home.ctlOk('player', 'limit', 'fay', 'deposit', 'day', 'EUR', 50);
+  for (const event of [
+    payment('pi_1', 'fay', 100_00), refund('re_1', 'pi_1', 30_00), dispute('dp_1', 'pi_1', 70_00),
+    payment('pi_2', 'mistyped', 20_00), payment('pi_3', 'stranger', 20_00),
+  ]) assert.equal(await stripe.deliver(event), 200);
+  await send('platform', 'unallocated/pi_2/assign', { gateway: stripe.id, player: 'fay' });
+  const { unallocated_payments: payments } = JSON.parse(await home.ctlOk('player', 'export', 'fay', '--output', '-'));
+  assert.deepEqual(payments.map(({ id }) => id), ['pi_1', 'pi_2']);
+  const amounts = Object.fromEntries(payments[0].entries.map(({ id, amount }) => [id, amount]));
+  assert.deepEqual([amounts.re_1, amounts.dp_1], ['30.00000', '70.00000']);
 });

@@ -9,10 +9,17 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 
+struct document {
+    struct ctl *ctl;
+    const char *player;
+    FILE *out;
+    json_t *unread; /* the names of the parts that the key may not read */
+};
+
 struct part {
     const char *name;   /* in the document */
     const char *before; /* the path up to the player's id */
-    const char *after;
+    const char *after;  /* NULL: the list of all players' unallocated payments */
     const char *member; /* the list in the response */
     const char *cursor; /* NULL: the list has one page */
 };
@@ -25,17 +32,11 @@ static const struct part lists[] = {
     {"bonuses", "/v1/players/", "/bonuses?limit=100", "bonuses", "after"},
     {"free_rounds", "/v1/players/", "/free-rounds?limit=100", "free_rounds", "after"},
     {"transactions", "/v1/players/", "/transactions?limit=1000", "transactions", "before"},
+    {"unallocated_payments", "/v1/unallocated?status=all&limit=1000", NULL, "payments", "after"},
 };
 
 /* The profile, the limits and the linked accounts are parts too. */
 enum { PARTS = 3 + sizeof lists / sizeof *lists };
-
-struct document {
-    struct ctl *ctl;
-    const char *player;
-    FILE *out;
-    json_t *unread; /* the names of the parts that the key may not read */
-};
 
 /* Writes a member after the first, and takes over the value. Errors show in ferror. */
 static void put(struct document *d, const char *name, json_t *value)
@@ -93,6 +94,38 @@ static int write_profile(struct document *d)
     return rc;
 }
 
+static void write_row(struct document *d, const json_t *row, size_t *n_rows)
+{
+    fputs(*n_rows == 0 ? "\n  " : ",\n  ", d->out);
+    json_dumpf(row, d->out, JSON_ENCODE_ANY);
+    ++*n_rows;
+}
+
+/* Writes an unallocated payment if it is the player's. Its refunds and chargebacks post to the
+ * house, so they are not among the player's transactions, and only the payment's own lookup has
+ * them. */
+static int write_payment(struct document *d, const json_t *payment, size_t *n_rows)
+{
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
+    if (strcmp(ctl_text(payment, "named_player"), d->player) != 0 &&
+        strcmp(ctl_text(payment, "player"), d->player) != 0) {
+        return CTL_OK;
+    }
+    if (!ctl_path_of(path, "/v1/unallocated/", ctl_text(payment, "id"), "")) {
+        return CTL_USAGE;
+    }
+    ctl_path_add(path, sizeof path, "gateway", ctl_text(payment, "gateway"));
+    int rc = ctl_call(d->ctl, path, NULL, &reply);
+
+    if (rc == CTL_OK) {
+        write_row(d, reply.body, n_rows);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
 static int write_list(struct document *d, const struct part *part)
 {
     char path[CTL_PATH_MAX];
@@ -100,7 +133,9 @@ static int write_list(struct document *d, const struct part *part)
     size_t n_pages = 0, n_rows = 0, i;
     const json_t *row;
 
-    if (!ctl_path_of(path, part->before, d->player, part->after)) {
+    if (part->after == NULL) {
+        pager.path = part->before;
+    } else if (!ctl_path_of(path, part->before, d->player, part->after)) {
         return CTL_USAGE;
     }
     while (!ferror(d->out) && ctl_pager_next(d->ctl, &pager)) {
@@ -109,8 +144,11 @@ static int write_list(struct document *d, const struct part *part)
         }
         json_array_foreach(pager.rows, i, row)
         {
-            fputs(n_rows++ == 0 ? "\n  " : ",\n  ", d->out);
-            json_dumpf(row, d->out, JSON_ENCODE_ANY);
+            if (part->after != NULL) {
+                write_row(d, row, &n_rows);
+            } else if (pager.rc == CTL_OK) {
+                pager.rc = write_payment(d, row, &n_rows);
+            }
         }
     }
     if (n_pages > 0) {
@@ -142,18 +180,21 @@ static int write_document(struct document *d)
         rc = write_list(d, &lists[i]);
     }
     d->ctl->expected = NULL;
-    put(d, "not_readable", json_incref(d->unread));
-    fputs("\n}\n", d->out);
+    /* Standard output cannot be taken back, so a failed export must not end as valid JSON. */
+    if (rc == CTL_OK && json_array_size(d->unread) < PARTS) {
+        put(d, "not_readable", json_incref(d->unread));
+        fputs("\n}\n", d->out);
+    }
     return rc;
 }
 
 /* A file that lacks the whole player must not pass for an export, so that case fails. */
-static int fill(struct ctl *ctl, const char *player, const struct ctl_partial *partial)
+static int fill(struct ctl *ctl, const char *player, int fd, const char *name)
 {
-    struct document d = {ctl, player, fdopen(dup(partial->fd), "w"), NULL};
+    struct document d = {ctl, player, fdopen(dup(fd), "w"), NULL};
 
     if (d.out == NULL) {
-        return ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", partial->path, strerror(errno));
+        return ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", name, strerror(errno));
     }
     d.unread = json_array();
     int rc = write_document(&d);
@@ -161,7 +202,7 @@ static int fill(struct ctl *ctl, const char *player, const struct ctl_partial *p
 
     failed |= fclose(d.out) != 0;
     if (rc == CTL_OK && failed) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", partial->path, strerror(errno));
+        rc = ctl_fail(CTL_UNAVAILABLE, "can't write %s: %s", name, strerror(errno));
     }
     if (rc == CTL_OK && json_array_size(d.unread) == PARTS) {
         rc = ctl_fail(CTL_CREDENTIALS, "this key may read nothing about the player; use a staff "
@@ -173,13 +214,16 @@ static int fill(struct ctl *ctl, const char *player, const struct ctl_partial *p
 
 static int export_player(struct ctl *ctl, char **args, int n_args)
 {
-    const char *file = ctl_option(ctl, "output");
+    const char *file = ctl_output_file(ctl);
     struct ctl_partial partial;
     struct fault fault;
 
     (void)n_args;
+    if (file == NULL && ctl_flag(ctl, "output")) {
+        return fill(ctl, args[0], STDOUT_FILENO, "standard output");
+    }
     if (file == NULL || file[0] == '\0') {
-        return ctl_fail(CTL_USAGE, "give --output FILE");
+        return ctl_fail(CTL_USAGE, "give --output FILE, or --output - for standard output");
     }
     if (!ctl->options.force && access(file, F_OK) == 0) {
         return ctl_fail(CTL_USAGE, "%s exists; choose another name or add --force", file);
@@ -187,7 +231,7 @@ static int export_player(struct ctl *ctl, char **args, int n_args)
     if (ctl_partial_begin(&partial, file, &fault) != 0) {
         return ctl_fail(CTL_USAGE, "%s", fault.text);
     }
-    int rc = fill(ctl, args[0], &partial);
+    int rc = fill(ctl, args[0], partial.fd, partial.path);
 
     if (rc != CTL_OK) {
         ctl_partial_drop(&partial);
@@ -204,8 +248,9 @@ static int export_player(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_player_export_commands[] = {
     {"player export", "PLAYER --output FILE [--force]", 1, 1, CTL_PLATFORM, export_player,
      "Write a player's profile, balances, limits, linked accounts, notes, timeline, sessions, "
-     "bonuses, free rounds and transactions as one JSON document. It holds no password hash or "
+     "bonuses, free rounds, transactions and unallocated payments as one JSON document. It holds "
+     "no password hash or "
      "token, and names each part that the key may not read. Any other failed read leaves no file. "
-     "--force replaces an existing file."},
+     "--force replaces an existing file. --output - writes to standard output."},
     {0},
 };
