@@ -88,7 +88,7 @@ test('florinctl prints UTF-8 aligned, whole and without control characters', asy
   const note = 'x'.repeat(900);
   await post('platform', '/v1/players', { id: 'Zoë', metadata: { note: `\u009b${note}` } });
   assert.match(await cluster.ctlOk('player', 'list', '--prefix', 'Z'), /^id {3}st.*\nZoë {2}act/);
-  assert.ok((await cluster.ctlOk('player', 'show', 'Zoë')).includes(`"??${note}"`));
+  assert.ok((await cluster.ctlOk('player', 'show', 'Zoë')).includes(`"\\u009b${note}"`));
 });
 
 test('a limit names the currencies that it leaves open', async () => {

@@ -10,6 +10,7 @@
 
 #include "cluster-config/config/secret.h"
 #include "statemachine/types/command.h"
+#include "cluster-config/ctl/base/escape.h"
 
 #define DEMO_ENV "run/demo.env"
 
@@ -28,12 +29,7 @@ int ctl_fail(int code, const char *format, ...)
     va_start(args, format);
     vsnprintf(line, sizeof line, format, args);
     va_end(args);
-    for (char *c = line; *c != '\0'; c++) {
-        if (iscntrl((unsigned char)*c)) {
-            *c = '?';
-        }
-    }
-    fprintf(stderr, "florinctl: %s\n", line);
+    escape_print_line(stderr, "florinctl: ", slice_of(line));
     return code;
 }
 

@@ -1,5 +1,5 @@
 /* Output for people: columns as wide as their widest cell, numbers and amounts to the right. What
- * came from a node is shown with control characters replaced: a terminal must not obey it. */
+ * came from a node is escaped (escape.h): a terminal must not obey it. */
 #include "cluster-config/ctl/base/ctl.h"
 
 #include <inttypes.h>
@@ -7,6 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "cluster-config/ctl/base/escape.h"
+#include "statemachine/base/split.h"
 
 enum { CELL_MAX = 8192, COLUMNS_MAX = 32, PROGRESS_EVERY_MS = 1000 };
 
@@ -20,22 +23,16 @@ static int flushed(void)
 
 int ctl_show_json(const json_t *body)
 {
-    if (json_dumpf(body, stdout, JSON_INDENT(2) | JSON_PRESERVE_ORDER | JSON_ENCODE_ANY) != 0) {
+    char *text = json_dumps(body, JSON_INDENT(2) | JSON_PRESERVE_ORDER | JSON_ENCODE_ANY);
+
+    if (text == NULL) {
         return ctl_fail(CTL_UNAVAILABLE, "the output could not be written");
     }
-    putchar('\n');
-    return flushed();
-}
-
-static void make_harmless(char *text)
-{
-    for (char *c = text; *c != '\0'; c++) {
-        if ((unsigned char)*c < 0x20 || *c == 0x7f) {
-            *c = '?';
-        } else if ((unsigned char)c[0] == 0xc2 && ((unsigned char)c[1] & 0xe0) == 0x80) {
-            c[0] = c[1] = '?'; /* U+0080 to U+009F */
-        }
+    for (struct slice rest = slice_of(text); rest.len > 0;) {
+        escape_print_line(stdout, "", slice_cut(&rest, '\n'));
     }
+    free(text);
+    return flushed();
 }
 
 static void cell(const json_t *value, char out[static CELL_MAX])
@@ -49,9 +46,8 @@ static void cell(const json_t *value, char out[static CELL_MAX])
         dumped = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
         text = dumped != NULL ? dumped : "-";
     }
-    snprintf(out, CELL_MAX, "%s", text);
+    escape_text(slice_of(text), out, CELL_MAX);
     free(dumped);
-    make_harmless(out);
 }
 
 int ctl_show_fields(const json_t *object)
@@ -67,8 +63,10 @@ int ctl_show_fields(const json_t *object)
     }
     json_object_foreach((json_t *)object, key, value)
     {
+        escape_text(slice_of(key), text, sizeof text);
+        printf("%-*s  ", (int)width, text);
         cell(value, text);
-        printf("%-*s  %s\n", (int)width, key, text);
+        puts(text);
     }
     return flushed();
 }
@@ -108,7 +106,8 @@ static int show_table(const json_t *list, const char *const *columns)
         }
     }
     for (size_t c = 0; c < n; c++) {
-        printf("%-*s%s", c + 1 < n ? (int)width[c] : 0, columns[c], c + 1 < n ? "  " : "\n");
+        escape_text(slice_of(columns[c]), text, sizeof text);
+        printf("%-*s%s", c + 1 < n ? (int)width[c] : 0, text, c + 1 < n ? "  " : "\n");
     }
     json_array_foreach(list, i, row)
     {
@@ -160,8 +159,7 @@ void ctl_say(const struct ctl *ctl, const char *format, ...)
     va_start(args, format);
     vsnprintf(text, sizeof text, format, args);
     va_end(args);
-    make_harmless(text);
-    fprintf(to, "%s\n", text);
+    escape_print_line(to, "", slice_of(text));
     fflush(to); /* who watches wants it now, not at the end */
 }
 
@@ -169,13 +167,13 @@ void ctl_progress(struct ctl_progress *p, const char *format, ...)
 {
     bool terminal = isatty(STDERR_FILENO) == 1;
     uint64_t now = ctl_now_ms();
-    char text[sizeof p->text];
+    char raw[sizeof p->text], text[sizeof p->text];
     va_list args;
 
     va_start(args, format);
-    vsnprintf(text, sizeof text, format, args);
+    vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    make_harmless(text);
+    escape_text(slice_of(raw), text, sizeof text);
     if (strcmp(text, p->text) == 0 ||
         (!terminal && p->said_ms != 0 && now - p->said_ms < PROGRESS_EVERY_MS)) {
         return;

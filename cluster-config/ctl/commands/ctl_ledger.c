@@ -8,6 +8,7 @@
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/base/escape.h"
 
 enum { PAGE = 1000, PATH_BYTES = 256 };
 
@@ -136,7 +137,7 @@ static int show_verified(struct ctl *ctl, const struct ledger_verifier *v, const
         printf("verified: %" PRIu64 " entries, %zu accounts; chain head %s\n", seq,
                ledger_verifier_accounts(v), hex);
         if (warning[0] != '\0') {
-            printf("warning: %s\n", warning);
+            escape_print_line(stdout, "warning: ", slice_of(warning));
         }
         rc = ctl_show_totals(totals);
     }

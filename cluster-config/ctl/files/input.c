@@ -18,6 +18,7 @@
 #include "api/files/csv/headers.h"
 #include "api/files/scratch.h"
 #include "cluster-config/ctl/files/workbook.h"
+#include "cluster-config/ctl/base/escape.h"
 
 static int copy(FILE *from, FILE *to, struct fault *fault)
 {
@@ -122,8 +123,8 @@ int input_check_unread(const struct csv_table *t, struct fault *fault)
     const bool has_unread = csv_describe_unread(t, &message);
 
     if (has_unread) { /* ctl_fail would cut the list */
-        fprintf(stderr, "florinctl: %s%s\n",
-                t->options.strict ? "" : "note: ", (const char *)message.base);
+        escape_print_line(stderr, t->options.strict ? "florinctl: " : "florinctl: note: ",
+                          slice_of((const char *)message.base));
     }
     bytes_release(&message);
     return has_unread && t->options.strict ? fault_set(fault, "the file has unread columns") : 0;

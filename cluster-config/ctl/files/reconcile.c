@@ -9,6 +9,7 @@
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/files/input.h"
 #include "cluster-config/ctl/files/result.h"
+#include "cluster-config/ctl/base/escape.h"
 
 static void set_parameter(json_t *parameters, struct slice name, const char *suffix,
                           struct slice value)
@@ -187,7 +188,7 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
     }
     if (reply.status == 400 && ctl_text(reply.body, "detail")[0] != '\0') {
         /* ctl_fail would cut a list of unread columns. */
-        fprintf(stderr, "florinctl: %s\n", ctl_text(reply.body, "detail"));
+        escape_print_line(stderr, "florinctl: ", slice_of(ctl_text(reply.body, "detail")));
     } else if (rc != CTL_OK) {
         ctl_fail(rc, "%s", r.fault.text);
     } else if (ctl_http_header(ctl, "Florin-Warning")[0] != '\0') {
