@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "api/codec/time.h"
 #include "api/files/scratch.h"
 #include "api/v1/reports/output.h"
 
@@ -41,13 +42,15 @@ static int check_space(void *context, uint64_t bytes)
                                 : reports_check_space(run->backend, bytes, &run->fault);
 }
 
-/* A last sheet records the parameters, so that the file can be reproduced. */
+/* A last sheet records the parameters, so that the file can be reproduced. The casino and the time
+ * of creation follow them, because users' formulas refer to the parameters by position. */
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    enum { FIXED = 10 };
+    enum { FIXED = 10, ORIGIN = FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA };
     const struct report_request *request = run->request;
-    char seq[24];
-    struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA] = {
+    const char *casino = run->x != NULL ? run->x->api->operator_name : NULL;
+    char seq[24], now[TIME_TEXT_MAX];
+    struct xlsx_parameter parameters[] = {
         {"report", request->definition->name},
         {"from", request->from},
         {"to", request->to},
@@ -59,7 +62,9 @@ int report_write_xlsx(struct report_run *run, FILE *file)
         {"order", request->query.newest_first ? "newest" : ""},
         {"exclude_provider",
          request->query.excluded_providers.len > 0 ? request->excluded_providers : ""},
-        [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments}};
+        [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments},
+        [ORIGIN] = {"operator", casino != NULL ? casino : ""},
+        {"created_at", now}};
     struct xlsx_table table = {.name = request->definition->name,
                                .empty_note = REPORT_EMPTY_NOTE,
                                .n_columns = request->layout.n_columns,
@@ -72,6 +77,7 @@ int report_write_xlsx(struct report_run *run, FILE *file)
                                .context = run,
                                .fault = &run->fault};
 
+    time_render(time_now_ms(), now);
     snprintf(seq, sizeof seq, "%" PRIu64, run->as_of_seq);
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         const struct slice filter = request->query.filters[key]; /* NUL-terminated */

@@ -11,7 +11,7 @@ const NAMES = ['ggr', 'payments', 'liability', 'players', 'journal', 'trial-bala
 const GAMES = ['007', '1e5', '=1+1', 'a,"b" <é>'];
 const LONG_AMOUNT = '12345678901234.56789';
 
-const cluster = await startCluster({ nodes: 1 });
+const cluster = await startCluster({ nodes: 1, config: { operator_name: 'Lucky & Co' } });
 const [node] = cluster.nodes;
 after(() => cluster.stop());
 
@@ -164,4 +164,14 @@ test('a history, a report and an export read a period alike', async () => {
       [expected, expected, expected],
     );
   }
+});
+
+test("a workbook names the casino and its time of creation, below the report's parameters", async () => {
+  const began = Date.now();
+  await report('ggr --month 2024-02 --provider demo --output named.xlsx');
+  const rows = (await sheet('named.xlsx', 2)).map((line) => line.split(','));
+  assert.deepEqual(rows.map(([name]) => name), ['report', 'from', 'to', 'tz', 'as_of_seq', 'provider', 'operator', 'created_at']);
+  const { operator, created_at: createdAt } = Object.fromEntries(rows);
+  assert.equal(operator, 'Lucky & Co');
+  assert.ok(Date.parse(createdAt) >= began && Date.parse(createdAt) <= Date.now(), createdAt);
 });
