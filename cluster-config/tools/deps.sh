@@ -1,5 +1,6 @@
 #!/bin/bash
-# Installs the Debian packages that Florin needs, as root; quick and silent when all are there.
+# Installs the Debian packages that Florin needs; quick and silent when all are there.
+# Without root it runs itself through sudo on a terminal, and otherwise prints that command.
 #
 #   cluster-config/tools/deps.sh run [test] [jepsen] [fuzz] ...      groups of packages: want_group below
 #
@@ -42,10 +43,12 @@ want_group() {
         # Later releases keep former zone names, such as Asia/Calcutta, in a package of their own.
         [ "$codename" = bookworm ] || wanted+=(tzdata-legacy)
         ;;
+    check) wanted+=(libcmocka-dev libyaml-dev mold openssl python3) ;;
     test)
-        # systemd for systemd-analyze; ccache and mold shorten rebuilds.
-        wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
-            ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
+        want_group check
+        # systemd for systemd-analyze; ccache shortens rebuilds.
+        wanted+=(valgrind clang-format clang-tidy shellcheck systemd git jq
+            ccache postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site
         want_group monitoring
@@ -116,15 +119,31 @@ install() { # stale lists are the usual reason for a failure: one more try with 
     fi
 }
 
-# The tests need only the package's programs, so its service starts neither now nor at boot.
-install_without_service() ( # PACKAGE
-    if [ ! -e /usr/sbin/policy-rc.d ]; then
-        trap 'rm -f /usr/sbin/policy-rc.d' EXIT
-        printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
-        chmod +x /usr/sbin/policy-rc.d
+boot_links() { # what systemd or SysV init starts at boot
+    find /etc/systemd/system/*.wants /etc/rc[2S].d/S* -type l 2>/dev/null | sort || true
+}
+
+disable_new_services() { # EARLIER_BOOT_LINKS
+    local link
+    comm -13 <(echo "$1") <(boot_links) | while read -r link; do
+        case $link in
+        /etc/rc*) update-rc.d "${link##*/S??}" disable ;;
+        *) rm -f "$link" ;;
+        esac
+    done
+}
+
+# The tests need only the packages' programs, so their services start neither now nor at boot.
+# A machine that has its own policy for starting services keeps it.
+install_without_services() ( # PACKAGE...
+    links=$(boot_links) policy=
+    [ -e /usr/sbin/policy-rc.d ] || policy=/usr/sbin/policy-rc.d
+    trap 'rm -f "$policy"; disable_new_services "$links"' EXIT
+    if [ -n "$policy" ]; then
+        printf '#!/bin/sh\nexit 101\n' >"$policy"
+        chmod +x "$policy"
     fi
-    install "$1"
-    ! command -v systemctl >/dev/null || systemctl -q disable "$1"
+    install "$@"
 )
 
 offered() { # the lists offer the package
@@ -292,17 +311,20 @@ if [ ${#packages[@]} = 0 ] && raft_installed; then
     exit 0
 fi
 raft_installed || packages+=("libraft-dev=$raft_version")
-[ "$(id -u)" = 0 ] || die "missing: ${packages[*]}; as root: cluster-config/tools/deps.sh $*"
+if [ "$(id -u)" != 0 ]; then
+    say "these packages are missing: ${packages[*]}" >&2
+    command -v sudo >/dev/null || die "to install them, run as root: $0 $*"
+    { [ -t 0 ] || [ -t 2 ]; } || die "to install them, run: sudo $0 $*"
+    say "installing them with: sudo $0 $*" >&2
+    exec sudo "$0" "$@"
+fi
 
 mapfile -t packages < <(missing)
 if [ ${#packages[@]} != 0 ]; then
     # A fresh machine has no lists at all.
     all_offered "${packages[@]}" || update
     mapfile -t packages < <(debian_names "${packages[@]}")
-    for package in "${packages[@]}"; do
-        case $package in haproxy | prometheus) install_without_service "$package" ;; esac
-    done
-    install "${packages[@]}"
+    install_without_services "${packages[@]}"
 fi
 raft_installed || install_raft
 mapfile -t packages < <(missing)
