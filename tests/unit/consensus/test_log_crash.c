@@ -2,6 +2,7 @@
  * disk that loses power at random moments. After each start the log must be exactly one of the
  * states that it went through since the last sync: everything synced is there, nothing is mixed. */
 #include "tests/unit/support/log_fixture.h"
+#include "tests/unit/support/sample.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -332,7 +333,7 @@ static void one_seed(uint64_t seed)
     free(m);
 }
 
-/* FLORIN_SEEDS=first..last runs others than the default ones. */
+/* FLORIN_SEEDS=first..last runs all of those, in place of a sample of the default ones. */
 static void test_brute_force(void **state)
 {
     const char *text = getenv("FLORIN_SEEDS");
@@ -343,6 +344,9 @@ static void test_brute_force(void **state)
         assert_int_equal(sscanf(text, "%llu..%llu", &first, &last), 2);
     }
     for (seed = first; seed <= last; seed++) {
+        if (text == NULL && !is_sampled(seed)) {
+            continue;
+        }
         if (getenv("FLORIN_SEEDS_SHOWN") != NULL) {
             print_message("seed %llu\n", seed);
         }

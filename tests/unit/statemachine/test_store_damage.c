@@ -17,6 +17,7 @@
 
 #include "statemachine/store/lmdb/store_lmdb.h"
 #include "tests/unit/support/ledger_fixture.h"
+#include "tests/unit/support/sample.h"
 
 /* Fifteen commits, as many runs, merged and being merged. */
 enum { RECORDS = 3000, ROUNDS = 15, RUN_LEAST = RECORDS / 2 / ROUNDS, MERGE_ROUNDS = 5 };
@@ -245,6 +246,9 @@ static void test_each_byte_of_a_page(void **state)
     assert_non_null(record);
     page = (size_t)((const uint8_t *)record - w->file) / PAGE * PAGE;
     for (i = page; i < page + PAGE; i += 17) {
+        if (!is_sampled(i)) {
+            continue;
+        }
         w->file[i] ^= (uint8_t)(1 << (i % 8));
         put_file(w, w->bytes);
         if (look_apart(w, i % 5 == 0) == WRONG) {

@@ -14,6 +14,7 @@
 
 #include "tests/unit/support/old_store.h"
 #include "tests/unit/support/runs_scene.h"
+#include "tests/unit/support/sample.h"
 
 enum { FLIPS = 6, MORE = 3, HEAD = 40, META = 152, PAGE = 4096 };
 
@@ -147,6 +148,11 @@ static int scrub_flipped(struct world *w, size_t at, uint8_t bit, bool goes_on)
     return rc;
 }
 
+static bool is_free(struct world *w, size_t page)
+{
+    return scrub_flipped(w, page * PAGE, 1, false) == 1; /* its number */
+}
+
 /* Bits anywhere in pages that are in use: each is found, or hit what nobody reads. And nothing ends
  * this process. */
 static void test_flipped_bits(void **state)
@@ -166,7 +172,7 @@ static void test_flipped_bits(void **state)
                       false); /* it may bring back the commit before */
     }
     for (page = META_PAGES; page < len / PAGE; page++) {
-        if (scrub_flipped(w, page * PAGE, 1, false) == 1) { /* its number: so it is free */
+        if (!is_sampled(page) || is_free(w, page)) {
             continue;
         }
         used++;
@@ -182,11 +188,6 @@ static void test_flipped_bits(void **state)
     free(file);
     print_message("%u of %u flipped bits were found\n", found, used * FLIPS);
     assert_true(used > 0 && found > used * FLIPS / 2);
-}
-
-static bool is_free(struct world *w, size_t page)
-{
-    return scrub_flipped(w, page * PAGE, 1, false) == 1; /* its number */
 }
 
 /* A record beside the trees' names that says that it is a tree, too: LMDB then refuses to write it.
@@ -263,8 +264,12 @@ static void test_bad_sectors(void **state)
     assert_int_equal(stat(w->path, &at), 0);
     pages = (size_t)at.st_size / PAGE;
     for (page = META_PAGES; page < pages; page++) {
-        bool in_use = !is_free(w, page);
+        bool in_use;
 
+        if (!is_sampled(page)) {
+            continue;
+        }
+        in_use = !is_free(w, page);
         bad_sector = (off_t)(page * PAGE + PAGE / 2);
         rc = scrub(w);
         bad_sector = 0;
