@@ -28,7 +28,8 @@ ifneq ($(filter x86_64-% i686-%,$(shell $(CC) -dumpmachine 2>/dev/null)),)
 HARDEN += -fcf-protection
 endif
 # DEV=1 compiles several times faster, for the edit and test loop.
-OPTIMIZE ?= $(if $(DEV),-O0 -g1 -pipe -Wno-format-truncation -Wno-maybe-uninitialized,-O3 -g)
+UNOPTIMIZED := -O0 -g1 -pipe -Wno-format-truncation -Wno-maybe-uninitialized
+OPTIMIZE ?= $(if $(DEV),$(UNOPTIMIZED),-O3 -g)
 ifneq ($(SANITIZE),)
 # -g1: the lines for reports; all else of -g takes the compiler a fifth of its time.
 OPTIMIZE := -O1 -g1 -fno-omit-frame-pointer -fsanitize=$(SANITIZE)
@@ -49,9 +50,9 @@ LDFLAGS += -fsanitize=$(SANITIZE)
 endif
 # Test builds link some 200 programs, so they use mold where it is installed. By default it
 # returns while a child still has the output open, and running that then fails with ETXTBSY.
-ifneq ($(SANITIZE)$(DEV),)
-LDFLAGS += $(if $(shell command -v mold),-fuse-ld=mold -Xlinker --no-fork)
-endif
+MOLD    := $(if $(shell command -v mold),-fuse-ld=mold -Xlinker --no-fork)
+LINKER  := $(if $(SANITIZE)$(DEV),$(MOLD))
+LDFLAGS += $(LINKER)
 CCACHE ?= $(shell command -v ccache)
 GLIB_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkgconf --cflags-only-I glib-2.0))
 # msgpack-c's package and library are called one way or the other by Debian release; both have
@@ -122,7 +123,7 @@ $(BUILD)/.checked: $(wildcard /usr/include/raft.h)
 	@mkdir -p $(BUILD)
 	@v=$$(sed -n 's/^#define RAFT_VERSION_\(MAJOR\|MINOR\|RELEASE\) //p' /usr/include/raft.h 2>/dev/null | paste -sd.); \
 	if [ "$$v" != 0.22.1 ]; then \
-	    echo "florin needs libraft 0.22.1, found '$${v:-none}': run 'make deps' as root" >&2; exit 1; \
+	    echo "florin needs libraft 0.22.1, found '$${v:-none}': run 'make deps'" >&2; exit 1; \
 	fi
 	@touch $@
 
@@ -150,7 +151,7 @@ $(BUILD)/api/v1/openapi.o: api/openapi.yaml
 
 # --- people -------------------------------------------------------------------------------------
 
-deps: ## install the build and runtime dependencies (as root)
+deps: ## install the build and runtime dependencies
 	@cluster-config/tools/deps.sh run
 
 # Test tools from npm, pinned by tests/package-lock.json.

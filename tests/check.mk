@@ -1,47 +1,46 @@
-.PHONY: quick check check-timed check-untimed check-slow check-slow-timed check-slow-untimed
+# Which suites `make quick`, `make check` and `make check-slow` run. check.py explains the steps.
+.PHONY: quick test check check-slow check-timed check-untimed check-slow-timed check-slow-untimed
 
 CHECK_SEEDS ?= 1..300
+
+# `make check` uses the product's objects from `make up`, and only the packages of the group `check`.
+# A suite without a timer is "untimed": it only computes, and runs while the timed ones wait.
+CHECK_TIMED   := scenarios unit-check cluster-check
+CHECK_UNTIMED := 'model N=20000' 'laws N=50' sim-guards 'sim SEEDS=1..20'
+
+# The suites that need no further build come first, and the other builds are made beside them.
+# jepsen-short mostly waits, so it shares a step.
+SLOW_TIMED   := e2e-check security-test count-node release-runner-test 'e2e ONLY=tests/e2e/console/' \
+                flips-check cluster-slow \
+                after:asan-programs asan-unit failpoints e2e-asan \
+                after:earlier-releases docs-test 'jepsen-short upgrade-test'
+# The last two can use every core, in case they outlast the timed suites.
+SLOW_UNTIMED := tidy asan-programs earlier-releases model laws replay replay-faults failover-model \
+                count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'
+
+run_steps = tests/check.py $(BUILD)/logs/$@ $(JOBS)
 
 quick: ## unoptimized build, tidy of changed files, scenarios (ONLY=chargebacks), unit tests of DIR=api
 	@$(MAKE) --no-print-directory -j$(JOBS) -O DEV=1 BUILD=$(BUILD)/dev all tidy-changed scenarios $(if $(DIR),unit)
 
-# Runs $(1)-untimed beside $(1)-timed. A pipe that carries nothing joins them, so that an interrupt
-# or a failure of either counts. What both use is built first.
-define both_halves
-	@$(MAKE) --no-print-directory test-deps
-	@mkdir -p $(BUILD)
-	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests | tee $(BUILD)/$(1).log
-	@$(MAKE) --no-print-directory asan-programs
-	@{ exec 9>&1; nice -n 19 $(MAKE) --no-print-directory $(1)-untimed >&9 9>&- | \
-	    $(MAKE) --no-print-directory $(1)-timed 9>&-; } | tee -a $(BUILD)/$(1).log
-	@echo "$(1): all suites passed"
-	@tests/skips.sh $(BUILD)/$(1).log
-endef
+test: check ## the same as `make check`
 
-check: ## run the main test suites; see docs/internals/testing.md
-	+$(call both_halves,check)
+check: ## run the unit tests, the money rules, the simulator and real nodes, in a few minutes
+	@cluster-config/tools/deps.sh run check
+	@$(run_steps) --first test-parts --then $(CHECK_TIMED) --beside $(CHECK_UNTIMED)
 
-check-slow: ## run the rest of what CI runs: lint, docs, console, faults, upgrades and shards
-	+$(call both_halves,check-slow)
+check-slow: test-deps ## run the rest of what CI runs: sanitizers, end-to-end tests, lint, docs and upgrades
+	@$(run_steps) --first tests --then $(SLOW_TIMED) --beside $(SLOW_UNTIMED) --nice 19
 
-# Suites without a timer or a time limit. They take the CPU that the others leave idle.
+# One half of a check alone.
+check-timed:
+	@$(run_steps) --then $(CHECK_TIMED)
+
 check-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count-apply $(CHECK_UNTIMED)
+	@$(run_steps) --then $(CHECK_UNTIMED)
+
+check-slow-timed:
+	@$(run_steps) --then $(SLOW_TIMED:after:%=%)
 
 check-slow-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint site unit-programs
-
-check-timed:
-	@$(MAKE) --no-print-directory $(ASAN) unit
-	@$(MAKE) --no-print-directory security-test
-	@$(MAKE) --no-print-directory $(CHECK_SUITES)
-
-# jepsen-short mostly waits, so it runs beside a light suite.
-check-slow-timed:
-	@$(MAKE) --no-print-directory docs-test
-	@$(MAKE) --no-print-directory e2e ONLY=tests/e2e/console/
-	@$(MAKE) --no-print-directory flips-check
-	@$(MAKE) --no-print-directory cluster-test
-	@$(MAKE) --no-print-directory failpoints
-	@$(MAKE) --no-print-directory -j2 -O jepsen-short upgrade-test
-	@$(MAKE) --no-print-directory e2e-asan
+	@$(run_steps) --then $(SLOW_UNTIMED)

@@ -1,16 +1,20 @@
 # Runs other suites on builds with sanitizers, each in a subdirectory of BUILD.
-.PHONY: asan asan-programs asan-untimed tsan
+.PHONY: asan asan-programs asan-unit asan-untimed tsan
 
 # The failpoints are in it, too: what they kill is a node under ASan.
 ASAN := BUILD=$(BUILD)/asan SANITIZE=address,undefined DEFINES=-DFLORIN_FAILPOINTS
+with_asan = $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(1))
 
 asan: asan-programs ## unit tests, scenarios, model, failed reads and fuzz corpora under ASan and UBSan
-	@$(MAKE) --no-print-directory $(ASAN) unit
+	@$(MAKE) --no-print-directory asan-unit
 	@$(MAKE) --no-print-directory asan-untimed
 
 asan-programs:
-	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
-	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(FAILPOINTS) \
+	    $(call with_asan,$(BUILD)/florind $(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
+
+asan-unit:
+	@$(MAKE) --no-print-directory $(ASAN) unit
 
 asan-untimed:
 	@$(MAKE) --no-print-directory $(ASAN) scenarios model fuzz-regress N=20000

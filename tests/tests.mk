@@ -1,6 +1,6 @@
 # What several suites share. The Makefile reads this before the other fragments, so a name that
 # is a prerequisite in two of them is defined here.
-.PHONY: tests test-deps
+.PHONY: tests test-parts test-deps
 
 programs = $(patsubst %.c,$(BUILD)/%,$(wildcard $(1)))
 
@@ -38,9 +38,22 @@ define link_preloaded
 $(call say,CC)$(CC) $(filter-out -fPIE -D_FORTIFY_SOURCE=2 -fsanitize=% -MMD -MP,$(CFLAGS)) -fPIC -shared $(filter %.c,$^) -ldl -o $@
 endef
 
-# Each suite adds its programs.
-tests: all $(TEST_ARCHIVES)
+# In the optimized build, these tests would take longer to optimize than to run. The simulator and
+# the cluster's harness stay optimized, because long runs and benchmarks use them.
+ifeq ($(DEV)$(SANITIZE)$(origin OPTIMIZE),file)
+$(foreach part,unit/ scenarios/ model/ laws/ cluster/test_,$(BUILD)/tests/$(part)%.o): \
+    CFLAGS += $(UNOPTIMIZED) -U_FORTIFY_SOURCE
+$(BUILD)/tests/%: LINKER := $(MOLD)
+# Each of 200 programs would have its own copy of the product's debugging information.
+$(UNIT_TESTS): LDFLAGS += -Wl,--strip-debug
+endif
 
-test-deps: ## also install the test dependencies (as root)
+# What more than one suite of `make check` needs. It is built before two suites run at once.
+test-parts: all $(TEST_ARCHIVES) $(SCENARIOS)
+
+# The same for `make check-slow`. Each suite adds its programs.
+tests: test-parts
+
+test-deps: ## also install the tools of `make check-slow`
 	@cluster-config/tools/deps.sh run test jepsen
 	@$(MAKE) --no-print-directory -s $(NPM_TOOLS)

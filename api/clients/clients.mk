@@ -1,6 +1,5 @@
 # The TypeScript client and its example. Nothing that `make up` or the package builds needs them.
 .PHONY: client client-lint play
-CHECK_UNTIMED += client-lint
 
 CLIENT_DIR := api/clients/typescript
 CLIENT     := $(CLIENT_DIR)/dist/index.js
@@ -13,7 +12,7 @@ $(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.j
            $(CLIENT_DIR)/generate.js $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts))
 	$(call say,TSC)cd $(CLIENT_DIR) && npm run --silent build
 
-# `make check` builds this first, so its two halves do not both try.
+# `make check-slow` builds this first, so its two halves do not both try.
 tests docs-test: $(CLIENT)
 
 # The console takes its types from the client's schema.ts, which this build generates.

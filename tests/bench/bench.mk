@@ -30,8 +30,6 @@ count: count-apply count-node ## compare a bet's instructions, in apply and in a
 count-apply: $(BUILD)/tests/bench/bench_apply
 	@tests/bench/count.sh apply $(BUILD)
 
-# Its requests have deadlines, so it is not among the untimed suites.
-CHECK_SUITES += count-node
 count-node: $(BINARIES)
 	@tests/bench/count.sh node $(BUILD)
 

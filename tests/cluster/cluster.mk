@@ -1,7 +1,13 @@
 # Every test_*.c and test_*.sh in this folder is a test on real nodes.
-.PHONY: cluster-test alerts-test haproxy-test deb-test chroot-test
+.PHONY: cluster-test cluster-check cluster-slow alerts-test haproxy-test deb-test chroot-test
 
 CLUSTER_SCRIPTS := $(wildcard tests/cluster/test_*.sh)
+CLUSTER_ALL     := $(sort $(CLUSTER_SCRIPTS) $(CLUSTER_TESTS))
+# Those of `make check`, the longest first. `make check-slow` runs the others.
+CLUSTER_CHECKED := $(addprefix $(BUILD)/tests/cluster/test_,members crash catch_up) \
+                   $(patsubst %,tests/cluster/test_%.sh,up backup dialects)
+
+run_cluster = TEST_JOBS=3 tests/run.sh cluster $(foreach t,$(1),"$(t) $(BINARIES)")
 
 tests: $(CLUSTER_TESTS)
 
@@ -9,8 +15,13 @@ $(CLUSTER_TESTS): %: %.o $(CLUSTER_PARTS) $(TEST_ARCHIVES)
 	$(link)
 
 cluster-test: $(BINARIES) $(CLUSTER_TESTS) $(POWER) ## kill, restart and replace real nodes under load
-	@TEST_LIMIT=420 TEST_JOBS=3 tests/run.sh cluster \
-	    $(foreach t,$(sort $(CLUSTER_SCRIPTS) $(CLUSTER_TESTS)),"$(t) $(BUILD)/florind $(BUILD)/florinctl")
+	@$(call run_cluster,$(CLUSTER_ALL))
+
+cluster-check: $(BINARIES) $(CLUSTER_CHECKED)
+	@$(call run_cluster,$(CLUSTER_CHECKED))
+
+cluster-slow: $(BINARIES) $(CLUSTER_TESTS) $(POWER)
+	@$(call run_cluster,$(filter-out $(CLUSTER_CHECKED),$(CLUSTER_ALL)))
 
 alerts-test: $(BINARIES) ## test the Prometheus alert rules (as root: installs promtool)
 	@cluster-config/tools/deps.sh run monitoring
@@ -26,6 +37,6 @@ deb-test: ## install, run and remove the package in a clean chroot (as root)
 	@tests/cluster/chroot_deb.sh $(or $(SUITE),bookworm)
 
 # SUITE=bookworm or trixie
-chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root)
+chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root): CHECK=1 SUDO=1
 	@cluster-config/tools/deps.sh chroot
 	@tests/cluster/chroot.sh $(or $(SUITE),bookworm)

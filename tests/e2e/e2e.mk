@@ -1,13 +1,10 @@
 .PHONY: e2e e2e-check e2e-asan e2e-sanitized
-CHECK_SUITES += e2e-check
 
 e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/% restore/%),$(E2E_TESTS))
-# Under TSan, one rebuild in reports/threads.test.js can take three minutes.
-E2E_LIMIT     := $(if $(filter tsan,$(NODE_BUILD)),1800,420)
-E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=$(E2E_LIMIT) tests/run.sh
+E2E_RUN       := BUILD=$(BUILD) tests/run.sh
 
 $(COPY_BALANCE) $(APPEND_COMMANDS): %: %.o $(ROOMS_ARCHIVE)
 	$(link)
@@ -30,6 +27,6 @@ e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end 
 e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS)
 	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
-# `make check-slow` runs the others.
+# The console's tests and those of e2e-asan are other steps of `make check-slow`.
 e2e-check:
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_SANITIZED) tests/e2e/console/%,$(E2E_TESTS))"

@@ -1,5 +1,4 @@
 .PHONY: failover-model failover-test
-CHECK_UNTIMED += failover-model
 
 EXPLORE := $(BUILD)/tests/failover/explore
 

@@ -9,5 +9,5 @@ $(BUILD)/tests/failpoints/failpoints: %: %.o $(CLUSTER_PARTS) $(TEST_ARCHIVES)
 failpoints: $(BUILD)/florinctl ## kill a node at each step of checkpoints and snapshot transfers: POINT=
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind $(FAILPOINTS)
 	@run="$(FAILPOINTS) $(BUILD)/asan/florind $(BUILD)/florinctl"; \
-	TEST_LIMIT=420 TEST_SHOW=1 TEST_JOBS=2 tests/run.sh failpoints \
+	TEST_SHOW=1 TEST_JOBS=2 tests/run.sh failpoints \
 	    $(if $(POINT),"$$run","$$run 0 2" "$$run 1 2")

@@ -14,5 +14,5 @@ flips: $(BINARIES) $(FLIPS) ## flip bits in the store of a real leader: N=flips 
 	@$(FLIPS) $(BUILD)/florind $(or $(N),5000) $(or $(SEED),1) $$((2 * $(JOBS)))
 
 flips-check: $(BINARIES) $(FLIPS) $(FLIPS_CASES)
-	@TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh flips "$(FLIPS) $(BUILD)/florind 48 1 2" \
+	@TEST_JOBS=2 tests/run.sh flips "$(FLIPS) $(BUILD)/florind 48 1 2" \
 	    "$(FLIPS_CASES) $(BINARIES)"

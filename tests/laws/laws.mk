@@ -1,5 +1,4 @@
 .PHONY: laws laws-mutants
-CHECK_UNTIMED += laws
 
 LAWS := $(BUILD)/tests/laws/laws
 

@@ -36,6 +36,7 @@ done
 piece haproxy-test 30m '' "${parallel[@]}" haproxy-test
 piece alerts-test 30m '' "${parallel[@]}" alerts-test
 piece clients-test 30m 'root micromamba git_history' "${parallel[@]}" clients-test
+piece damage-test 90m '' "${make[@]}" damage-test
 piece sim-mutants 60m '' "${make[@]}" sim-mutants
 piece laws-mutants 60m '' "${make[@]}" laws-mutants
 piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=$results/jepsen-nodes"

@@ -1,5 +1,4 @@
 .PHONY: release-check release-runner-test
-CHECK_SUITES += release-runner-test
 
 release-check: ## run the long suites before a release, or resume them; ONLY='sim fuzz' repeats parts (as root)
 	@$(MAKE) --no-print-directory test-deps

@@ -1,5 +1,4 @@
 .PHONY: replay replay-faults replay-record
-CHECK_UNTIMED += replay replay-faults
 
 REPLAY      := $(BUILD)/tests/replay/replay
 REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))

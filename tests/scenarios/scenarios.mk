@@ -1,7 +1,5 @@
 .PHONY: scenarios
 
-tests: $(SCENARIOS)
-
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
 	$(link)
 
@@ -9,4 +7,4 @@ CHOSEN_SCENARIOS = $(sort $(wildcard tests/scenarios/*$(basename $(notdir $(ONLY
 
 scenarios: $(SCENARIOS) ## run the money rules in tests/scenarios/*.txt: ONLY=part of a file's name
 	$(if $(CHOSEN_SCENARIOS),,$(error no file name in tests/scenarios contains "$(ONLY)"))
-	@$(SCENARIOS) $(CHOSEN_SCENARIOS) | sed '$$s/^/scenarios: /'
+	@TEST_JOBS=4 tests/run.sh scenarios $(foreach file,$(CHOSEN_SCENARIOS),"$(SCENARIOS) $(file)")

@@ -10,5 +10,5 @@ $(SECURITY_TESTS): %: %.o $(SECURITY_PARTS) $(CLUSTER_PARTS) $(TEST_ARCHIVES)
 	$(link)
 
 security-test: $(BINARIES) $(SECURITY_TESTS) ## check that a test cluster rejects hostile requests
-	@TEST_LIMIT=420 TEST_SHOW=1 tests/run.sh security \
+	@TEST_SHOW=1 tests/run.sh security \
 	    $(foreach t,$(sort $(SECURITY_SCRIPTS) $(SECURITY_TESTS)),"$(t) $(BINARIES)")

@@ -1,5 +1,5 @@
 # Every test_*.c below this folder is a program. The other sources are linked into each of them.
-.PHONY: unit unit-programs
+.PHONY: unit unit-check unit-programs damage-test
 
 UNIT_PARTS := $(filter-out $(UNIT_TESTS:=.o),$(call objects,tests/unit))
 
@@ -17,13 +17,23 @@ $(BUILD)/tests/unit/api/test_issuing: LIBS += -Wl,--wrap=callee_find,--wrap=comm
 
 # DIR=api: only the tests of that top folder.
 CHOSEN_TESTS := $(filter $(BUILD)/tests/unit/$(firstword $(subst /, ,$(DIR:tests/unit/%=%)))%,$(UNIT_TESTS))
-SLOW_TESTS   := %/test_store_scrub %/test_store_damage %/test_log_crash # started first
+# These try a sample of many damages (support/sample.h). They are started first.
+SLOW_TESTS   := %/test_store_scrub %/test_store_damage %/test_log_crash
 
 # Four at once: most of their time they wait.
+run_unit = TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
+    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
+
 unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of DIR=
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
-	@TEST_LIMIT=$(if $(EMULATOR),1800,420) TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
-	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
+	@$(run_unit)
 
-# The checks run the unit tests with sanitizers. The optimizer has warnings of its own.
+# `make check-slow` runs all of them, with the sanitizers.
+unit-check: $(filter-out $(SLOW_TESTS),$(UNIT_TESTS))
+	@$(run_unit)
+
+damage-test: ## the unit tests that damage a store or a log, with every case and under ASan
+	@ONE_IN=1 TEST_LIMIT=3600 $(MAKE) --no-print-directory -j$(JOBS) $(ASAN) unit \
+	    CHOSEN_TESTS='$(call with_asan,$(filter $(SLOW_TESTS),$(UNIT_TESTS)))'
+
 unit-programs: $(UNIT_TESTS)

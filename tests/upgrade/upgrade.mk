@@ -1,4 +1,4 @@
-.PHONY: upgrade-test
+.PHONY: upgrade-test earlier-releases
 
 # Each release is built once from git history. Its tree also supplies the old sample configs.
 $(BUILD)/release-%/.built:
@@ -24,10 +24,12 @@ STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 $(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
 	$(link)
 
+earlier-releases: $(if $(NO_HISTORY),,$(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built))
+
 upgrade-test: ## earlier releases beside this build: rolling upgrade, downgrade, activation
 ifdef NO_HISTORY
 	@$(call say_skipped,building the earlier releases)
 else
-upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST) $(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built)
-	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
+upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST) earlier-releases
+	@BUILD=$(BUILD) TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
 endif

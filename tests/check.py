@@ -1,0 +1,165 @@
+#!/usr/bin/python3
+"""Runs the steps of `make check` or `make check-slow`, and prints one line for each.
+
+    tests/check.py LOGS JOBS [--first STEP...] --then STEP... [--beside STEP...] [--nice N]
+
+A step is the arguments of one `make`, such as 'model N=20000'. After the steps of --first, those
+of --then and of --beside run as two sequences, the second with the niceness N. So no file may
+be built by both. In place of a step, `after:STEP` waits for that step of the other sequence.
+
+A failure stops no other step, and is shown at the end. Each step's output goes to a file in the
+folder LOGS, and with V=1 also to the terminal.
+"""
+import argparse
+import os
+import re
+import signal
+import subprocess
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor, wait
+from pathlib import Path
+
+# Lines of the Makefile's `say`, and of tests/run.sh.
+BUILT = re.compile(r"  [A-Z]+ \S+$")
+PROGRAM_ENDED = re.compile(r"[^:]+: (\d+ of \d+): [\d.,]+ s ")
+PROGRAM_FAILED = re.compile(r".* FAILED \(exit code \d+\); repeat it with: (.*)")
+SUITE_ENDED = re.compile(r"[^:]+: (?:\d+ programs, )?(\d+) tests passed")
+
+AFTER = "after:"
+SHOWN_LINES = 300
+CLEAR_LINE = "\r\033[K" if sys.stdout.isatty() else ""
+PROGRESS_EVERY_S = 1 if CLEAR_LINE else 30
+
+
+def say(text: str) -> None:
+    sys.stdout.write(f"{CLEAR_LINE}{text}\n")
+    sys.stdout.flush()
+
+
+class Step:
+    """One call of make, and what its output has said so far."""
+
+    def __init__(self, arguments: str, logs: Path) -> None:
+        self.arguments = arguments
+        self.log = logs / (re.sub(r"\W+", "-", arguments) + ".log")
+        self.ended = threading.Event()
+        self.progress = ""  # empty unless the step is running
+        self.built = 0
+        self.passed = 0
+        self.output: list[str] = []  # without the lines that only show progress
+        self.failures: list[str] = []  # for each, the command that repeats it
+
+    def read(self, line: str) -> None:
+        if BUILT.match(line):
+            self.built += 1
+            self.progress = f"{self.built} files built"
+        elif found := PROGRAM_ENDED.match(line):
+            self.progress = f"{found[1]} programs"
+        else:
+            self.output.append(line)
+        if found := SUITE_ENDED.match(line):
+            self.passed += int(found[1])
+        if found := PROGRAM_FAILED.match(line):
+            self.failures.append(found[1])
+
+    def run(self, make: list[str]) -> str:
+        """Returns the result in words."""
+        begin = time.monotonic()
+        self.progress = "running"
+        with self.log.open("w", buffering=1) as log, subprocess.Popen(
+                make + self.arguments.split(), env={**os.environ, "TEST_TIMES": "1"},
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                errors="replace") as process:
+            for line in process.stdout or ():
+                log.write(line)
+                self.read(line.rstrip())
+                if os.environ.get("V"):
+                    say(line.rstrip())
+        self.progress = ""
+        if process.returncode != 0 and not self.failures:
+            self.failures.append(f"make {self.arguments}")
+        result = f"{self.passed} passed" if self.passed else "ok"
+        return f"{'FAILED' if self.failures else result} in {time.monotonic() - begin:.0f} s"
+
+
+class Check:
+    def __init__(self, names: list[str], logs: Path) -> None:
+        self.logs = logs
+        self.steps = {name: Step(name, logs) for name in names if not name.startswith(AFTER)}
+        for name in names:
+            if name.removeprefix(AFTER) not in self.steps:
+                sys.exit(f"{name} waits for a step that is not listed")
+
+    def count(self) -> str:
+        return f"[{sum(step.ended.is_set() for step in self.steps.values())}/{len(self.steps)}]"
+
+    def run_sequence(self, names: list[str], make: list[str]) -> None:
+        for name in names:
+            step = self.steps[name.removeprefix(AFTER)]
+            if name.startswith(AFTER):
+                step.ended.wait()
+                continue
+            try:
+                result = step.run(make)
+            except OSError as error:  # such as a full disk; the other sequence may be waiting
+                step.failures.append(f"make {name}")
+                result = f"FAILED: {error}"
+            step.ended.set()
+            say(f"{self.count()} {name}: {result}")
+
+    def show_progress(self) -> None:
+        text = "; ".join(f"{name}: {step.progress}"
+                         for name, step in self.steps.items() if step.progress)
+        if CLEAR_LINE:
+            print(CLEAR_LINE + f"{self.count()} {text}"[:79], end="", flush=True)
+        else:
+            say(f"  ... {text}")
+
+    def run_together(self, *sequences: tuple[list[str], list[str]]) -> None:
+        with ThreadPoolExecutor(len(sequences)) as pool:
+            runs = [pool.submit(self.run_sequence, *sequence) for sequence in sequences]
+            while wait(runs, PROGRESS_EVERY_S).not_done:
+                self.show_progress()
+            for run in runs:
+                run.result()
+
+    def report(self) -> bool:
+        """Prints the skips, the failures and the totals. Returns whether the check has passed."""
+        steps = self.steps.values()
+        failures = [command for step in steps for command in step.failures]
+        skips = subprocess.run([Path(__file__).with_name("skips.sh"), *(s.log for s in steps)])
+        say(f"The logs are in {self.logs}/.")
+        for step in steps:
+            if step.failures:
+                say(f"\n--- {step.arguments} FAILED; the end of {step.log}:")
+                say("\n".join(step.output[-SHOWN_LINES:]))
+        if failures:
+            say("\n  ".join(["\nTo repeat what failed:", *failures]))
+        failed = len(failures) + (skips.returncode != 0)
+        say(f"{sum(step.passed for step in steps)} passed, {failed} failed")
+        return failed == 0
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("logs", type=Path)
+    parser.add_argument("jobs", type=int)
+    for sequence in ("--first", "--then", "--beside"):
+        parser.add_argument(sequence, nargs="+", default=[], metavar="STEP")
+    parser.add_argument("--nice", default="0")
+    options = parser.parse_args()
+    # The terminal interrupts the running steps too. No thread may go on to the next one.
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    options.logs.mkdir(parents=True, exist_ok=True)
+
+    make = ["make", "--no-print-directory", "--keep-going", f"-j{options.jobs}"]
+    check = Check(options.first + options.then + options.beside, options.logs)
+    check.run_together((options.first, make))
+    check.run_together((options.then, make), (options.beside, ["nice", "-n", options.nice, *make]))
+    sys.exit(0 if check.report() else 1)
+
+
+if __name__ == "__main__":
+    main()

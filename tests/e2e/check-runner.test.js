@@ -1,0 +1,63 @@
+// tests/check.py and tests/run.sh, on a Makefile of small suites.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { ROOT } from './support/cluster.js';
+import { run, waitFor } from './support/util.js';
+
+const cwd = mkdtempSync(join(tmpdir(), 'florin-check.'));
+after(() => rmSync(cwd, { recursive: true }));
+
+const CHECK = join(ROOT, 'tests/check.py');
+const env = { PATH: process.env.PATH, SHLVL: '1', RUN: join(ROOT, 'tests/run.sh') };
+writeFileSync(join(cwd, 'sleeper'), 'echo $$ >pid; exec sleep 600\n');
+writeFileSync(join(cwd, 'Makefile'), `
+good: ; @echo '  CC good.o'; "$(RUN)" good true true
+bad: ; @SEED=7 "$(RUN)" bad true 'cat nothing'
+broken: ; @echo no compiler; false
+shy: ; @"$(RUN)" shy 'echo skipped: haproxy is not installed'
+maker: good ; @touch made
+user: ; @cat made
+long: ; @"$(RUN)" long 'sh sleeper'
+`);
+
+/** @type {(steps: string[], settings?: object) => Promise<{ code: number, stdout: string, stderr: string }>} */
+const check = (steps, settings) => run(CHECK, ['logs', '2', ...steps], { cwd, env: { ...env, ...settings } });
+
+test('a suite gets one line, and its log and V=1 have the details', async () => {
+  const { code, stdout } = await check(['--then', 'good']);
+  assert.equal(code, 0);
+  assert.match(stdout, /^\[1\/1\] good: 2 passed in \d+ s\nThe logs are in logs\/.\n2 passed, 0 failed\n$/);
+  const details = /CC good.o\n.*\ngood: 2 of 2: [\d.]+ s/;
+  assert.match(readFileSync(join(cwd, 'logs/good.log'), 'utf8'), details);
+  assert.match((await check(['--then', 'good'], { V: '1' })).stdout, details);
+});
+
+test('failures stop nothing, and come last with their commands', async () => {
+  const { code, stdout } = await check(['--then', 'bad', 'good', '--beside', 'broken N=5']);
+  assert.equal(code, 1);
+  assert.match(stdout, /good: 2 passed.*cat: nothing.*no compiler/s);
+  assert.ok(stdout.endsWith('  SEED=7 cat nothing\n  make broken N=5\n3 passed, 2 failed\n'), stdout);
+});
+
+test('a step can wait for one of the other sequence', async () => {
+  assert.equal((await check(['--then', 'after:maker', 'user', '--beside', 'maker'])).code, 0);
+  assert.match((await check(['--then', 'after:maker'])).stderr, /not listed/);
+});
+
+test('a missing package is listed, and fails only in CI', async () => {
+  assert.match((await check(['--then', 'shy'])).stdout, /Skipped:\n.*haproxy.*, 0 failed\n$/s);
+  assert.equal((await check(['--then', 'shy'], { MISSING_PACKAGE: 'fail' })).code, 1);
+});
+
+test('an interrupt ends the running test, and starts no further step', async () => {
+  const runner = spawn(CHECK, ['interrupted', '2', '--then', 'long', 'good'], { cwd, env, detached: true, stdio: 'ignore' });
+  const pid = await waitFor('the test to start', () => Number(readFileSync(join(cwd, 'pid'), 'utf8')));
+  process.kill(-runner.pid, 'SIGINT');
+  await waitFor('the test to end', () => runner.signalCode && !existsSync(`/proc/${pid}`));
+  assert.ok(!existsSync(join(cwd, 'interrupted/good.log')));
+});
