@@ -592,11 +592,13 @@ paths:
         A new or lower limit takes effect immediately. Raising or removing a limit takes 24 hours,
         or as long as the player's rule set says (see `pending`).
         A self-exclusion cannot be lifted or shortened (409 `self_excluded`), and a
-        longer block resumes after it. Blocked and self-excluded players cannot bet or open a
+        longer block resumes after it. From feature level 9, a block that is set meanwhile waits for its end (see `next_status`). Blocked and self-excluded players cannot bet or open a
         session; wins, rollbacks and withdrawals are still accepted.
 
         `frozen` stops bets, deposits and withdrawals whatever the status. `closed` needs zero
         balances and no debt (409 `balance_not_zero`), and erases the password, the metadata and the texts of notes.
+        With `keep_records`, an account closes at any balance and loses only its password. Only `erase` then erases the rest:
+        a plain `closed` gets 409 `invalid_state`.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
         A self-exclusion also covers the player's `accounts`.
         The scope `compliance` alone changes only `withdrawals_locked`, and unlinks. Under compliance's lock, a person's
@@ -3786,7 +3788,7 @@ components:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,64}$"
       example: goodwill
-      description: Gives a correction its own account in the journal. Feature level 3. From feature level 6, Florin gives one to a release beside a settle (`missing_win`, `another_win`) and to an irregular end of a withdrawal (`paid_under_lock`, `paid_after_expiry`, `paid_after_cancel`, `in_doubt`). From feature level 7, it gives `unsettles` to a play's rollback of a round's only result, which leaves the bet waiting for a result again.
+      description: Gives a correction its own account in the journal. Feature level 3. From feature level 6, Florin gives one to a release beside a settle (`missing_win`, `another_win`) and to an irregular end of a withdrawal (`paid_under_lock`, `paid_after_expiry`, `paid_after_cancel`, `in_doubt`). From feature level 7, it gives `unsettles` to a play's rollback of a round's only result, which leaves the bet waiting for a result again. From feature level 9, it gives `after_win` to the rollback of a bet whose win stands.
     PlayerCreate:
       type: object
       additionalProperties: false
@@ -3818,6 +3820,8 @@ components:
         status: {type: string, nullable: true, enum: [active, blocked, self_excluded, closed]}
         until: {type: string, nullable: true, format: date-time, allOf: [{$ref: "#/components/schemas/Time"}], description: "When the block or self-exclusion ends. Must be in the future. Omit it for a permanent one."}
         lapses: {type: boolean, nullable: true, description: "Makes a self-exclusion of at most 42 days a break, which ends at `until` whatever the rule set says. Feature level 6. From level 7 it extends a self-exclusion from which the player could be back earlier. During any other it gets 409 `self_excluded`."}
+        keep_records: {type: boolean, nullable: true, description: "With the status `closed`: closes the account at any balance, and erases only its password. Feature level 9."}
+        erase: {type: boolean, nullable: true, description: "With the status `closed`: erases the kept records of a closed account, if nothing is owed. An open account gets 409 `invalid_state`. Needs the scopes `players` and `compliance`. Feature level 9."}
         same_person_as: {type: string, minLength: 1, maxLength: 128, nullable: true, description: "Links this account and another one, with all that are linked to either, and copies their longest self-exclusion. 409 `shard_conflict` if the two are on different shards. Clearing it unlinks this account, and needs the scope `compliance` and a `reason`. Feature level 6."}
         reminder_s: {type: integer, nullable: true, minimum: 0, maximum: 86400}
         limits: {type: array, nullable: true, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
@@ -3828,6 +3832,7 @@ components:
         frozen: {type: boolean, nullable: true}
         withdrawals_locked: {type: boolean, nullable: true, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4. A lock that is set with the scope `compliance` is lifted only with it, or by a key without scopes."}
         reason: {type: string, maxLength: 500, description: "Recorded in the audit log."}
+        if_revision: {$ref: "#/components/schemas/IfRevision"}
         clear: {type: array, nullable: true, maxItems: 3, items: {type: string, x-extensible-enum: [rule_set, same_person_as, until]}, description: "The fields to clear. `until` makes this request's block or self-exclusion permanent. If `clear` is present, even as null, no null clears anything."}
     PasswordSet:
       type: object
@@ -3954,6 +3959,7 @@ components:
         no_expiry: {type: boolean, nullable: true, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
         resent: {type: boolean, nullable: true, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_revision: {$ref: "#/components/schemas/IfRevision"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     WithdrawalConfirm:
       type: object
@@ -4030,6 +4036,7 @@ components:
         amount: {$ref: "#/components/schemas/SignedAmount"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_revision: {$ref: "#/components/schemas/IfRevision"}
         category: {$ref: "#/components/schemas/Category"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     WinRelease:
@@ -4094,6 +4101,12 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
+    IfRevision:
+      type: integer
+      nullable: true
+      format: int64
+      minimum: 0
+      description: "The player's `revision` as the caller saw it. If it has changed since, nothing happens and the response is 409 `stale`. A request whose id is booked, or awaits approval, still gets its first result. 0 is no condition. Feature level 9."
     IfSeq:
       type: integer
       nullable: true
@@ -4754,6 +4767,7 @@ components:
         wagering_left: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What is still to be wagered of a bonus that began in another wallet. Needs the scope `imports`. Feature level 6."}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_revision: {$ref: "#/components/schemas/IfRevision"}
         metadata: {$ref: "#/components/schemas/NewMetadata"}
     BonusForfeit:
       type: object
@@ -4818,6 +4832,7 @@ components:
         expires_s: {type: integer, minimum: 1, maximum: 2419200, description: "The time to play them."}
         bonus: {$ref: "#/components/schemas/FreeRoundsBonus"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_revision: {$ref: "#/components/schemas/IfRevision"}
     FreeRoundsBonus:
       type: object
       additionalProperties: false
@@ -5306,6 +5321,10 @@ components:
         until: {$ref: "#/components/schemas/Time"}
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
+        next_status: {$ref: "#/components/schemas/NextStatus"}
+        next_until: {$ref: "#/components/schemas/NextUntil"}
+        records_kept: {type: boolean, description: "The account is closed, and keeps its metadata and notes. Shown only if true."}
+        revision: {$ref: "#/components/schemas/Revision"}
         created_at: {$ref: "#/components/schemas/Time"}
         reminder_s: {type: integer, format: int64}
         has_password: {type: boolean}
@@ -5428,6 +5447,10 @@ components:
         until: {$ref: "#/components/schemas/Time"}
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
+        next_status: {$ref: "#/components/schemas/NextStatus"}
+        next_until: {$ref: "#/components/schemas/NextUntil"}
+        records_kept: {type: boolean, description: "The account is closed, and keeps its metadata and notes. Shown only if true."}
+        revision: {$ref: "#/components/schemas/Revision"}
         created_at: {$ref: "#/components/schemas/Time"}
         reminder_s: {type: integer, format: int64}
         has_password: {type: boolean}
@@ -5451,6 +5474,8 @@ components:
             until: {$ref: "#/components/schemas/Time"}
             return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
             returns_at: {$ref: "#/components/schemas/ReturnsAt"}
+            next_status: {$ref: "#/components/schemas/NextStatus"}
+            next_until: {$ref: "#/components/schemas/NextUntil"}
         unlimited_currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, description: "Usable currencies that lack a kind of limit set in another currency."}
         shard: {$ref: "#/components/schemas/ShardId"}
     RuleSetId:
@@ -5463,6 +5488,18 @@ components:
       minimum: 0
       maximum: 31622400
       description: A self-exclusion does not lapse. After `until`, a request for `active` takes effect this many seconds later.
+    Revision:
+      type: integer
+      format: int64
+      description: Rises with every update of the player and every staff action on the player's money, but not with play. Send it as `if_revision`. Absent below feature level 9.
+    NextStatus:
+      type: string
+      x-extensible-enum: [blocked]
+      description: The status that applies once the self-exclusion or break has ended. Feature level 9.
+    NextUntil:
+      type: string
+      format: date-time
+      description: When `next_status` ends. Absent if it has no end.
     ReturnsAt:
       type: string
       format: date-time
@@ -5702,6 +5739,7 @@ components:
         gateway: {$ref: "#/components/schemas/Id"}
         status: {type: string, x-extensible-enum: [open, assigned, refunded]}
         cause: {type: string, description: "The error code that the deposit got."}
+        replayed: {type: boolean, description: "Only in the response to a refund, and only if true: the refund was already booked, so check at the gateway before you send money. Feature level 9."}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {type: string}
         remaining: {type: string, description: "Negative if a chargeback took more than was left."}
@@ -5930,6 +5968,10 @@ components:
               rule_set: {type: string, nullable: true, description: "Null removes it."}
               until: {$ref: "#/components/schemas/Time"}
               lapses: {type: boolean, description: "The self-exclusion is a break. Shown only if true."}
+              next_status: {$ref: "#/components/schemas/NextStatus"}
+              next_until: {$ref: "#/components/schemas/NextUntil"}
+              keep_records: {type: boolean, description: "The account was closed with its records. Shown only if true."}
+              erase: {type: boolean, description: "The kept records were erased. Shown only if true."}
               copied_from: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The linked account whose self-exclusion this is."}
               same_person_as: {type: string, nullable: true, description: "The account that this one was linked to. Null if it was unlinked."}
               frozen: {type: boolean}
@@ -6051,6 +6093,8 @@ components:
         status: {type: string, x-extensible-enum: [active, blocked, self_excluded, closed]}
         until: {$ref: "#/components/schemas/Time"}
         lapses: {type: boolean, description: "The self-exclusion is a break. Shown only if true."}
+        keep_records: {type: boolean, description: "The account was closed with its records. Shown only if true."}
+        erase: {type: boolean, description: "The kept records were erased. Shown only if true."}
         copied_from: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The linked account whose self-exclusion this is."}
         same_person_as: {type: string, nullable: true, description: "The account that this one was linked to. Null if it was unlinked."}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}

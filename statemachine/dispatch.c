@@ -5,7 +5,8 @@
  *   decide          applies a person's allowance, beyond which a command waits for approval
  *   execute         answers a repeated audited command, checks its key, and writes its audit event
  *   run_rule        applies the rules for a person's key, and those of a reopening or of shards
- *   apply_rule      calls the rule from the table below
+ *   apply_rule      checks and raises the player's revision (revision.h)
+ *   call_rule       calls the rule from the table below
  *
  * An approval runs the approved command through `execute`, and so bypasses the allowance. */
 #include "statemachine/machine_private.h"
@@ -23,6 +24,7 @@
 #include "statemachine/rules/staff/rules_sign_on.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/preview.h"
+#include "statemachine/revision.h"
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/level.h"
 
@@ -123,11 +125,20 @@ rule_fn *rule_for_adoption(enum command_type type)
     return rules[type].adoptable ? rules[type].rule : NULL;
 }
 
-static void apply_rule(struct state *s, const struct command *c, struct decision *d)
+static void call_rule(struct state *s, const struct command *c, struct decision *d)
 {
     rule_fn *rule = rules[c->type].rule;
 
     decided_run(rule == rules_money && c->dry_run ? rules_dry_run : rule, s, c, d);
+}
+
+static void apply_rule(struct state *s, const struct command *c, struct decision *d)
+{
+    if (command_spec(c->type)->revises == REVISES_NEVER) {
+        call_rule(s, c, d);
+    } else {
+        revision_decide(call_rule, s, c, d);
+    }
 }
 
 static void run_rule(struct state *s, const struct command *c, struct decision *d)

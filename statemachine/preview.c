@@ -105,6 +105,7 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     p->is_waiting = p->needs_approval && approval_count(s) == n_approvals;
     if (p->needs_approval && !MUTANT(s, MUTANT_PREVIEW_WAITS)) {
         *d = (struct decision){.verdict = VERDICT_APPLIED};
+        real.if_revision = 0; /* the request for approval has raised the revision */
         execute(s, &real, d);
     }
     if (d->verdict == VERDICT_DEFERRED && c->dry_run) { /* a dry run gets the cause instead */

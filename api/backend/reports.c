@@ -87,6 +87,7 @@ const char *exception_kind_name(enum exception_kind kind)
         [EXCEPTION_WIN_WITH_SETTLE] = "win_with_settle",
         [EXCEPTION_WITHDRAWAL_FORCED] = "withdrawal_forced",
         [EXCEPTION_WITHDRAWAL_IN_DOUBT] = "withdrawal_in_doubt",
+        [EXCEPTION_ROLLBACK_AFTER_WIN] = "rollback_after_win",
     };
 
     return kind < EXCEPTION_KINDS ? names[kind] : "";

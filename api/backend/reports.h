@@ -42,7 +42,7 @@ struct threshold {
     uint64_t window_days;  /* 0: no window */
 };
 
-/* In alphabetical order, so that numbers sort as names do. Stored in the read model. */
+/* The numbers are stored in the read model, so a new kind goes at the end. */
 enum exception_kind {
     EXCEPTION_CORRECTION,
     EXCEPTION_DEBT,
@@ -60,6 +60,7 @@ enum exception_kind {
     EXCEPTION_WIN_WITH_SETTLE,
     EXCEPTION_WITHDRAWAL_FORCED,
     EXCEPTION_WITHDRAWAL_IN_DOUBT,
+    EXCEPTION_ROLLBACK_AFTER_WIN,
     EXCEPTION_KINDS,
 };
 

@@ -320,7 +320,9 @@ static int read_plain(const struct field *f, const struct value *value, void *ou
         return 0;
     case FIELD_NODE:
     case FIELD_SEQ:
-        if (read_number(f, value, 1, INT64_MAX, &number, problem) != 0) {
+    case FIELD_REVISION:
+        if (read_number(f, value, f->kind == FIELD_REVISION ? 0 : 1, INT64_MAX, &number, problem) !=
+            0) {
             return -1;
         }
         *(uint64_t *)out = (uint64_t)number;
@@ -393,6 +395,7 @@ static int read_field(const struct field *f, const struct value *value, void *ta
     case FIELD_SCALE:
     case FIELD_NODE:
     case FIELD_SEQ:
+    case FIELD_REVISION:
     case FIELD_BOOL:
     case FIELD_NEGATED:
     case FIELD_LIST:

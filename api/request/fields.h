@@ -39,6 +39,7 @@ enum field_kind {
     FIELD_RATE,           /* uint32_t: calls a second, 0: any */
     FIELD_NODE,           /* uint64_t above zero */
     FIELD_SEQ,            /* uint64_t above zero */
+    FIELD_REVISION,       /* uint64_t; zero is no condition, as a generated client sends it */
     FIELD_TIME,           /* uint64_t: Unix ms, of a time as RFC 3339 has it */
     FIELD_BOOL,           /* bool */
     FIELD_NEGATED,        /* bool: the opposite of what is given */

@@ -95,6 +95,9 @@ static bool is_about_player(enum verdict verdict)
     case VERDICT_WITHDRAWAL_PENDING:
     case VERDICT_WITHDRAWALS_LOCKED:
     case VERDICT_COMPLIANCE_LOCK:
+    case VERDICT_PLAYER_CHANGED:
+    case VERDICT_RECORDS_KEPT:
+    case VERDICT_RECORDS_NOT_KEPT:
         return true;
     default:
         return false;

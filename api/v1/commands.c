@@ -58,8 +58,9 @@ static const struct body bodies[] = {
     [COMMAND_ROUND_CLOSE] = BODY(WHO, MAY(provider, ID), MAY(reason, REASON), IF_SEQ),
     [COMMAND_DEPOSIT] =
         BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL), MAY(reason, REASON)),
-    [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
-                              MAY(no_expiry, BOOL), MAY(resent, BOOL), MAY(reason, REASON)),
+    [COMMAND_WITHDRAW] =
+        BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES), MAY(no_expiry, BOOL),
+             MAY(resent, BOOL), MAY(reason, REASON), MAY(if_revision, REVISION)),
     [COMMAND_WITHDRAW_CONFIRM] =
         BODY(ENDS_PAYMENT, MAY(amount, AMOUNT), MAY(paid, BOOL), MAY(check_debt, BOOL)),
     [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT, MAY(not_paid, BOOL)),
@@ -68,7 +69,7 @@ static const struct body bodies[] = {
     [COMMAND_REFUND] = BODY(TAKES_BACK),
     [COMMAND_REVERSAL] = BODY(ENDS_PAYMENT),
     [COMMAND_CORRECTION] = BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON),
-                                MAY(category, ID), MAY(dry_run, BOOL)),
+                                MAY(category, ID), MAY(dry_run, BOOL), MAY(if_revision, REVISION)),
     [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON),
                                  MAY(missing_win, BOOL), IF_SEQ, MAY(dry_run, BOOL)),
     [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), VOIDS),

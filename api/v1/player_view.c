@@ -101,6 +101,12 @@ void render_player_status(struct writer *w, const struct answer *a)
     if (a->profile.returns_at_ms != 0) {
         render_put_time(w, "returns_at", a->profile.returns_at_ms);
     }
+    if (a->profile.block_waits) {
+        writer_put_string(w, "next_status", player_status_name(PLAYER_BLOCKED));
+    }
+    if (a->profile.block_until_ms != 0) {
+        render_put_time(w, "next_until", a->profile.block_until_ms);
+    }
 }
 
 static void put_protection(struct writer *w, const struct protection *p)
@@ -121,6 +127,12 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
 
     writer_put_text(w, "id", player);
     render_player_status(w, a);
+    if (profile->records_kept) {
+        writer_put_bool(w, "records_kept", true);
+    }
+    if (profile->revision != 0) {
+        writer_put_u64(w, "revision", profile->revision);
+    }
     render_put_time(w, "created_at", a->created_at_ms);
     if (a->reminder_s != 0) {
         writer_put_u64(w, "reminder_s", a->reminder_s);

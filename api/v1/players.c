@@ -145,6 +145,13 @@ int handle_player_create(struct exchange *x)
     return 0;
 }
 
+/* Whether a member only qualifies the request, and so changes nothing by itself. */
+static bool is_qualifier(const struct value *v)
+{
+    return slice_is(v->key, "reason") || slice_is(v->key, "if_revision") ||
+           slice_is(v->key, "keep_records") || slice_is(v->key, "erase");
+}
+
 /* A client that was generated before `clear` existed is known by a null in a field that null cannot
  * clear. If its request sets nothing, the nulls must be the change. */
 static bool nulls_are_absent(const struct exchange *x)
@@ -155,7 +162,7 @@ static bool nulls_are_absent(const struct exchange *x)
         if (v->kind == VALUE_NULL) {
             has_idle_null |= !slice_is(v->key, "rule_set") && !slice_is(v->key, "same_person_as");
         } else {
-            sets_field |= !slice_is(v->key, "reason");
+            sets_field |= !is_qualifier(v);
         }
     }
     return has_idle_null && sets_field;
@@ -196,6 +203,39 @@ static int read_person(struct exchange *x, struct command *c)
                                            "same_person_as: unlinking requires the field reason");
 }
 
+/* Reads a flag that says how an account is closed. False is the same as absent. */
+static int read_closing_flag(struct exchange *x, const char *name, uint32_t bit, struct command *c)
+{
+    const struct value *flag = value_get(x->tree.root, name);
+
+    if (flag == NULL || (value_is(flag, VALUE_BOOL) && !flag->boolean)) {
+        return 0;
+    }
+    if (!value_is(flag, VALUE_BOOL) || c->status != PLAYER_CLOSED) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "%s: expected false, or true with the status closed", name);
+    }
+    c->sets |= bit;
+    return 0;
+}
+
+static int read_closing(struct exchange *x, struct command *c)
+{
+    if (read_closing_flag(x, "keep_records", SET_KEEP_RECORDS, c) != 0 ||
+        read_closing_flag(x, "erase", SET_ERASE, c) != 0) {
+        return -1;
+    }
+    if ((c->sets & SET_ERASE) && (c->sets & SET_KEEP_RECORDS)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "give keep_records or erase, not both");
+    }
+    if ((c->sets & SET_ERASE) && !rights_grant(&x->who.rights, SCOPE_COMPLIANCE)) {
+        return problem_set(
+            &x->problem, PROBLEM_FORBIDDEN,
+            "Erasing an account's records needs the scope compliance, which this key lacks.");
+    }
+    return 0;
+}
+
 /* Which of the fields were given. */
 static int read_sets(struct exchange *x, struct command *c)
 {
@@ -227,7 +267,7 @@ static int read_sets(struct exchange *x, struct command *c)
         (given(x, "time_zone") ? SET_TIME_ZONE : 0U) | (given(x, "metadata") ? SET_METADATA : 0U);
     c->sets |= changes(x, "rule_set") ? SET_RULE_SET : 0U;
     c->sets |= given(x, "withdrawals_locked") ? SET_WITHDRAWALS_LOCKED : 0U;
-    if (read_person(x, c) != 0) {
+    if (read_person(x, c) != 0 || read_closing(x, c) != 0) {
         return -1;
     }
     if (c->withdrawals_locked && c->reason.len == 0) {
@@ -265,6 +305,9 @@ int handle_player_update(struct exchange *x)
         {"rule_set", FIELD_ID, offsetof(struct command, rule_set), false},
         {"same_person_as", FIELD_LONG_ID, offsetof(struct command, same_person_as), false},
         {"lapses", FIELD_SKIP, 0, false},
+        {"keep_records", FIELD_SKIP, 0, false},
+        {"erase", FIELD_SKIP, 0, false},
+        {"if_revision", FIELD_REVISION, offsetof(struct command, if_revision), false},
         {"clear", FIELD_SKIP, 0, false},
         {"reason", FIELD_REASON, offsetof(struct command, reason), false},
     };
@@ -283,6 +326,10 @@ int handle_player_update(struct exchange *x)
         if (x->problem.verdict == VERDICT_FORBIDDEN_CHANGE && (c.sets & SET_LAPSES)) {
             x->problem.advice = "The account is already self-excluded, perhaps by an earlier "
                                 "attempt, and cannot bet or deposit. Read the player for the end.";
+        }
+        if (x->problem.verdict == VERDICT_PLAYER_CLOSED) {
+            x->problem.advice = "The metadata of a closed account cannot change. Change it before "
+                                "closing the account, or after reopening it.";
         }
         return person_explain(x, c.same_person_as);
     }

@@ -56,7 +56,7 @@ static bool add_row(const struct listing *listing, const struct exception *excep
 static bool is_double_payment(enum exception_kind kind)
 {
     return kind == EXCEPTION_WIN_AFTER_FINAL || kind == EXCEPTION_WIN_WITH_SETTLE ||
-           kind == EXCEPTION_WITHDRAWAL_IN_DOUBT;
+           kind == EXCEPTION_WITHDRAWAL_IN_DOUBT || kind == EXCEPTION_ROLLBACK_AFTER_WIN;
 }
 
 /* Adds the exception's row, unless the current state says that it no longer applies. The database

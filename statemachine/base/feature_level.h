@@ -16,8 +16,9 @@ enum {
     FEATURE_LEVEL_5 = 5, /* release 0.5.0 */
     FEATURE_LEVEL_6 = 6, /* release 0.6.0 */
     FEATURE_LEVEL_7 = 7, /* release 0.7.0 */
-    FEATURE_LEVEL_8 = 8, /* release 0.8.0 */
-    FEATURE_LEVEL_MAX = FEATURE_LEVEL_8,
+    FEATURE_LEVEL_8 = 8, /* releases 0.8.0 and 0.9.0 */
+    FEATURE_LEVEL_9 = 9, /* release 1.0.0 */
+    FEATURE_LEVEL_MAX = FEATURE_LEVEL_9,
 };
 
 /* What the leader must know about an encoded request before accepting it. A field is zero if it

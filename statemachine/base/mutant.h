@@ -95,6 +95,7 @@ enum mutant {
     MUTANT_PREVIEW_AUDITED,  /* the preview of an approval advances the audit log */
     MUTANT_FORGET_VOID,      /* only the first correction of a voided win is held */
     MUTANT_FREE_RETAKE,      /* a stake that is taken again counts only in the period of its bet */
+    MUTANT_ANY_REVISION,     /* a request from an outdated view is applied */
     /* Of the log that is held for members. */
     MUTANT_FORGET_ABSENT, /* hold no log for a member that makes no progress */
     MUTANT_TIMED_HOLD,    /* take a long copy or check for no progress */

@@ -338,6 +338,20 @@ static int describe_return(const struct state *s, struct feed_entry *entry, stru
     return 0;
 }
 
+/* The record has returned the stake of a bet that had a win. The doubt ends with the reversal of
+ * the bet's last win, or when the provider takes the stake again. */
+static int describe_late_rollback(const struct state *s, const struct record *bet,
+                                  struct feed_entry *entry, struct fault *fault)
+{
+    struct transaction row = {0};
+
+    if (state_transaction_of(s, bet, &row, fault) < 0) {
+        return -1;
+    }
+    entry->context.is_paid_twice = row.wins > 0 && row.rolled_by == entry->record.seq;
+    return 0;
+}
+
 /* Some entries may have given the player money a second time, and the report of exceptions lists
  * them. This sets is_paid_twice if that doubt still stands, so that the report can leave out the
  * cases that have been cleared up. */
@@ -352,6 +366,9 @@ static int describe_double_payment(const struct state *s, const struct record *s
     }
     if (record_is(&entry->record, CATEGORY_IN_DOUBT)) {
         return describe_doubtful_end(s, entry, fault);
+    }
+    if (record_is(&entry->record, CATEGORY_AFTER_WIN)) {
+        return describe_late_rollback(s, subject, entry, fault);
     }
     if (entry->record.type == COMMAND_WITHDRAW_RETURN) {
         return describe_return(s, entry, fault);

@@ -3,6 +3,7 @@
  *
  * A page of rounds is bounded in rounds looked at, by ROUND_STEPS_MAX: closed ones are passed over.
  */
+#include "statemachine/features/protection/protection.h"
 #include "statemachine/machine_private.h"
 #include "statemachine/store/scan.h"
 #include "statemachine/types/texts.h"
@@ -171,6 +172,10 @@ static int add_protection(const struct state *s, struct slice name, const struct
     int rc = state_protection(s, name, protection, fault);
 
     a->profile.has_protection = rc == 1;
+    if (status_block_follows(s, p, &protection->exclusion)) {
+        a->profile.block_waits = true;
+        a->profile.block_until_ms = p->blocked_until_ms;
+    }
     if (protection->former_until_ms <= s->clock_ms) {
         protection->former_until_ms = 0;
     }
@@ -203,11 +208,13 @@ int query_player_summary(struct state *s, struct slice name, const struct player
         .frozen = p->frozen,
         .withdrawals_locked = p->withdrawals_locked,
         .locked_by_compliance = p->locked_by_compliance,
+        .records_kept = p->records_kept,
         .time_zone = p->time_zone,
         .currencies = {(const char *)s->spare.base, s->spare.len},
     };
     if (state_player_segment(s, name, &a->profile.segment, fault) < 0 ||
         state_player_accounts(s, name, &a->profile.accounts, fault) < 0 ||
+        state_revision(s, name, &a->profile.revision, fault) < 0 ||
         add_protection(s, name, p, a, fault) < 0) {
         return -1;
     }

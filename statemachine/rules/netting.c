@@ -3,9 +3,9 @@
  * bears the write-off. Netting lends nothing to a bet, which must be covered when its turn comes.
  * docs/reference/money-laws.md lists the cases that depend on order.
  *
- * From level 8, a new win is held for review if it corrects a win that staff have voided, so that a
- * provider's correction does not undo the void. Held credits count in the net, and new wins are
- * linked to old wins, only from level 7. */
+ * The wins of an operation are held for review if it rolls back a win that staff have voided, so
+ * that a provider's correction does not undo the void. Held credits count in the net, and new wins
+ * are linked to old wins, only from level 7. */
 #include "statemachine/rules/netting.h"
 
 #include <assert.h>
@@ -87,18 +87,28 @@ static bool has_same_names(const struct record *old, const struct record *win)
            (win->bet.len > 0 || slice_equal(old->round, win->round));
 }
 
+static bool may_correct(const struct netting *n, const struct state *s, const struct old_win *old,
+                        const struct record *win)
+{
+    struct record record;
+
+    /* A win that names no bet is the result of a bet before it in its operation. */
+    if (n->has_bet && win->bet.len == 0) {
+        return false;
+    }
+    TRY(state_record, s, old->seq, &record);
+    return has_same_names(&record, win);
+}
+
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win)
 {
     struct old_win *taken = NULL;
-    struct record old;
 
-    /* A win that names no bet is the result of a bet before it in its operation. */
-    if (n == NULL || win->type != COMMAND_WIN || (n->has_bet && win->bet.len == 0)) {
+    if (n == NULL || win->type != COMMAND_WIN) {
         return 0;
     }
     for (struct old_win *each = n->old_wins; each < n->old_wins + n->n_old_wins; each++) {
-        TRY(state_record, s, each->seq, &old);
-        each->is_candidate = has_same_names(&old, win);
+        each->is_candidate = may_correct(n, s, each, win);
         if (each->is_candidate && (taken == NULL || taken->n_new_wins > 0)) {
             taken = each;
         }
@@ -128,11 +138,16 @@ static bool is_refused_by_staff(const struct state *s, uint64_t seq)
     return undo.actor.len > 0 && !undo.imported; /* an import names its importer */
 }
 
-bool netting_corrects_void(const struct netting *n, const struct state *s)
+bool netting_corrects_void(const struct netting *n, const struct state *s, const struct record *win)
 {
-    assert(n != NULL && n->n_old_wins > 0);
-    for (unsigned i = 0; i < n->n_old_wins && !is_legacy(s, LEGACY_FORGETS_VOIDS); i++) {
-        if (n->old_wins[i].is_candidate && is_refused_by_staff(s, n->old_wins[i].seq)) {
+    if (n == NULL || win->type != COMMAND_WIN || is_legacy(s, LEGACY_FORGETS_VOIDS)) {
+        return false;
+    }
+    for (const struct old_win *old = n->old_wins; old < n->old_wins + n->n_old_wins; old++) {
+        if (is_legacy(s, LEGACY_VOIDS_BY_NAMES) && !old->is_candidate) {
+            continue;
+        }
+        if (is_refused_by_staff(s, old->seq)) {
             return true;
         }
     }

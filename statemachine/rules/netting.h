@@ -63,8 +63,8 @@ typedef bool netted_steps(void *context, struct netting *netting);
  * drop the draft. */
 bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
 
-/* netting_expect_rollback, netting_corrected_win and netting_reserved_minor accept a NULL
- * netting. */
+/* netting_expect_rollback, netting_corrected_win, netting_corrects_void and netting_reserved_minor
+ * accept a NULL netting. */
 
 /* Call this before the first step, for each transaction that a step will roll back. */
 void netting_expect_rollback(struct netting *n, const struct state *s, struct id_space ids,
@@ -75,9 +75,10 @@ void netting_expect_rollback(struct netting *n, const struct state *s, struct id
  * only once for each new win. */
 uint64_t netting_corrected_win(struct netting *n, const struct state *s, const struct record *win);
 
-/* After netting_corrected_win has found one: whether any old win with those names was voided by
- * staff, or corrects such a win and has not been released. */
-bool netting_corrects_void(const struct netting *n, const struct state *s);
+/* After netting_corrected_win: whether `win` must be held, because an old win was voided by staff,
+ * or was held for this reason and has not been released. The names of the wins do not matter. */
+bool netting_corrects_void(const struct netting *n, const struct state *s,
+                           const struct record *win);
 
 /* Whether the win `seq` has a split between cash and bonus funds for its correction to take. A win
  * of zero has none, unless it has kept the split of a win that it corrected. */

@@ -223,6 +223,23 @@ static bool unsettles(const struct money *m)
            round.leg.wins == 1;
 }
 
+/* Whether the player gets a stake back and keeps a win of that bet, which reports list. An imported
+ * rollback moves no money. */
+static bool follows_win(const struct money *m)
+{
+    return m->original.record.type == COMMAND_BET && m->original.transaction.wins > 0 &&
+           !m->options.is_import && !is_legacy(m->state, LEGACY_UNLISTED_LATE_ROLLBACKS);
+}
+
+static void set_category(struct money *m)
+{
+    if (unsettles(m)) {
+        m->record.category = slice_of(CATEGORY_UNSETTLES);
+    } else if (follows_win(m)) {
+        m->record.category = slice_of(CATEGORY_AFTER_WIN);
+    }
+}
+
 enum verdict rules_rollback(struct money *m)
 {
     const struct command *c = m->command;
@@ -250,8 +267,8 @@ enum verdict rules_rollback(struct money *m)
         inherit(m, &m->record.round, original->round);
         inherit(m, &m->record.game, original->game);
     }
-    if (verdict == VERDICT_APPLIED && m->reverses && unsettles(m)) {
-        m->record.category = slice_of(CATEGORY_UNSETTLES);
+    if (verdict == VERDICT_APPLIED && m->reverses) {
+        set_category(m);
     }
     return verdict;
 }

@@ -187,8 +187,7 @@ enum verdict rules_win(struct money *m)
     m->corrected_seq = netting_corrected_win(m->options.netting, m->state, &m->record);
     m->transaction.keeps_split = m->record.amount_minor == 0 && m->corrected_seq != 0 &&
                                  netting_has_split(m->state, m->corrected_seq);
-    m->transaction.corrects_void =
-        m->corrected_seq != 0 && netting_corrects_void(m->options.netting, m->state);
+    m->transaction.corrects_void = netting_corrects_void(m->options.netting, m->state, &m->record);
     bool in_doubt = hook_win_planned(m, &verdict); /* takes back what was paid in advance */
 
     in_doubt |= m->transaction.corrects_void && m->record.amount_minor > 0;

@@ -12,6 +12,7 @@
 #include "statemachine/state/profile.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "statemachine/state/state_private.h"
 #include "statemachine/state/index.h"
@@ -24,6 +25,7 @@ enum row {
     ROW_SEGMENT = 's',
     ROW_PROTECTION = 'r',
     ROW_PERSON = 'p',
+    ROW_REVISION = 'n',
     ROW_PAST_CLOSE = 'c'
 };
 
@@ -108,6 +110,42 @@ void state_put_protection(struct state *s, struct slice player, const struct pro
     bytes_clear(&s->value);
     protection_append(&s->value, p);
     put(s, ROW_PROTECTION, player, slice_of(NULL), slice_of_bytes(&s->value));
+}
+
+int state_revision(const struct state *s, struct slice player, uint64_t *revision,
+                   struct fault *fault)
+{
+    struct slice row;
+
+    if (s->level < FEATURE_LEVEL_9) {
+        *revision = 0;
+        return 0;
+    }
+    const int rc = get(s, ROW_REVISION, player, slice_of(NULL), &row, fault);
+
+    if (rc == 1 && row.len != sizeof *revision) {
+        return state_damaged(fault, "revision of", player);
+    }
+    *revision = rc == 1 ? load_le64((const uint8_t *)row.base) : 1;
+    return rc;
+}
+
+/* A revision follows the clock, because a plain counter would give out the numbers that a restore
+ * has lost a second time. */
+int state_raise_revision(struct state *s, struct slice player, struct fault *fault)
+{
+    uint64_t revision = 0;
+
+    if (state_revision(s, player, &revision, fault) < 0) {
+        return -1;
+    }
+    if (revision != 0) {
+        const uint64_t next = htole64(MAX(revision + 1, s->clock_ms));
+
+        put(s, ROW_REVISION, player, slice_of(NULL),
+            (struct slice){(const char *)&next, sizeof next});
+    }
+    return 0;
 }
 
 int state_player_accounts(const struct state *s, struct slice player, struct slice *texts,

@@ -5,6 +5,7 @@
  *   's' player            segment (level 3)
  *   'r' player            struct protection (level 3)
  *   'p' player            the ids of the person's linked accounts; empty once unlinked (level 6)
+ *   'n' player            u64 revision; without the row, it is 1 (level 9)
  *   'c' player, u64 seq   no value: that entry closed a round, since reopened or voided (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
@@ -30,6 +31,12 @@ void state_put_player_segment(struct state *s, struct slice player, struct slice
 int state_protection(const struct state *s, struct slice player, struct protection *p,
                      struct fault *fault);
 void state_put_protection(struct state *s, struct slice player, const struct protection *p);
+
+/* A player's revision (statemachine/revision.h). It is 0 below level 9, where raising it does
+ * nothing. Neither function touches the state's buffers, so a rule's decision stays valid. */
+int state_revision(const struct state *s, struct slice player, uint64_t *revision,
+                   struct fault *fault);
+int state_raise_revision(struct state *s, struct slice player, struct fault *fault);
 
 /* The linked accounts of one person, in the order of their linking. */
 struct person {

@@ -82,6 +82,9 @@
  * From level 8 on:
  *   transaction  the byte of a correction has bit 4 for corrects_void
  *
+ * From level 9 on:
+ *   player       the status has bit 64 for records_kept
+ *
  * Any change to these formats needs a new STATE_FORMAT.
  *
  * The confirmation and the cancellation of a withdrawal are stored among the transactions, under
@@ -100,7 +103,8 @@ enum {
     /* The format that is written at each feature level. Older formats are still read. A new format
      * keeps older programs from misreading the state: format 3 added ids that are unique per
      * player, format 4 added actions, and format 5 added a block beneath a self-exclusion. */
-    STATE_FORMAT = 12, /* at feature level 8 */
+    STATE_FORMAT = 13, /* at feature level 9 */
+    STATE_FORMAT_LEVEL_8 = 12,
     STATE_FORMAT_LEVEL_7 = 11,
     STATE_FORMAT_LEVEL_6 = 10,
     STATE_FORMAT_LEVEL_5 = 9,
@@ -191,6 +195,7 @@ struct player {
     bool withdrawals_locked;
     bool locked_by_compliance; /* only with withdrawals_locked */
     bool closed;               /* overrides `status` until the account is reactivated */
+    bool records_kept;         /* level 9: closed without erasing the metadata and notes */
     uint32_t session_epoch;    /* sessions of earlier epochs have ended (profile.h) */
     struct slice time_zone;    /* empty: UTC */
     struct slice zone_rules;   /* of that zone; loaded with the player, not stored in its row */

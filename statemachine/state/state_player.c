@@ -6,7 +6,7 @@
 #include "statemachine/state/profile.h"
 #include "statemachine/types/zone_rules.h"
 
-enum { STATUS_IS_BREAK = 128 };
+enum { STATUS_RECORDS_KEPT = 64, STATUS_IS_BREAK = 128 };
 
 enum {
     PLAYER_LIMITS = 1,
@@ -26,7 +26,8 @@ int player_decode(struct slice value, struct player *p, struct fault *fault)
 
     status = cursor_u8(&in);
     p->is_break = (status & STATUS_IS_BREAK) != 0;
-    status &= STATUS_IS_BREAK - 1;
+    p->records_kept = (status & STATUS_RECORDS_KEPT) != 0;
+    status &= STATUS_RECORDS_KEPT - 1;
     p->status = (enum player_status)status;
     p->created_at_ms = cursor_u64(&in);
     p->origin = cursor_u64(&in);
@@ -120,7 +121,8 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
     uint8_t i;
 
     bytes_clear(&s->value);
-    bytes_append_u8(&s->value, (uint8_t)(p->status | (p->is_break ? STATUS_IS_BREAK : 0)));
+    bytes_append_u8(&s->value, (uint8_t)(p->status | (p->is_break ? STATUS_IS_BREAK : 0) |
+                                         (p->records_kept ? STATUS_RECORDS_KEPT : 0)));
     bytes_append_u64(&s->value, p->created_at_ms);
     bytes_append_u64(&s->value, p->origin);
     bytes_append_u64(&s->value, p->last_seq);

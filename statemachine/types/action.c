@@ -145,13 +145,19 @@ static void describe_profile(const struct command *c, struct bytes *out)
     }
 }
 
-static void describe_player(const struct command *c, struct bytes *out)
+void action_describe_update(const struct command *c, bool status_waits, struct bytes *out)
 {
     if (c->sets & SET_STATUS) {
-        put_word(out, "status", player_status_name(c->status));
+        put_word(out, status_waits ? "next_status" : "status", player_status_name(c->status));
         if (c->until_ms != 0) {
-            put_number(out, "until_ms", c->until_ms);
+            put_number(out, status_waits ? "next_until_ms" : "until_ms", c->until_ms);
         }
+    }
+    if (c->sets & SET_KEEP_RECORDS) {
+        put_word(out, "keep_records", "true");
+    }
+    if (c->sets & SET_ERASE) {
+        put_word(out, "erase", "true");
     }
     if (c->sets & SET_LAPSES) {
         put_word(out, "lapses", "true");
@@ -334,7 +340,7 @@ void action_describe(const struct command *c, struct bytes *out)
         describe_profile(c, out);
         break;
     case COMMAND_PLAYER_UPDATE:
-        describe_player(c, out);
+        action_describe_update(c, false, out);
         break;
     case COMMAND_PLAYER_NOTE: /* its text can be erased, so it stays out of the hash chain */
         put(out, "id", c->id);

@@ -43,6 +43,9 @@ struct action {
 /* Writes what the command asks for into an empty buffer, but for its subject: values that are no
  * secret and no secret's hash. */
 void action_describe(const struct command *c, struct bytes *out);
+/* The same for a player's update. With `status_waits`, the status applies only after the running
+ * self-exclusion, and is therefore written as next_status. */
+void action_describe_update(const struct command *c, bool status_waits, struct bytes *out);
 
 /* What the command is about: the subject above. Borrows from it. */
 struct slice action_subject(const struct command *c);

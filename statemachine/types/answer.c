@@ -90,8 +90,23 @@ enum {
     PROFILE_FROZEN = 1,
     PROFILE_WITHDRAWALS_LOCKED = 2,
     PROFILE_COMPLIANCE = 4,
-    PROFILE_LINKED = 8
+    PROFILE_LINKED = 8,
+    PROFILE_REVISION = 16,
+    PROFILE_RECORDS_KEPT = 32,
+    PROFILE_BLOCK_WAITS = 64,
+    PROFILE_BITS = 127,
 };
+
+static uint8_t profile_bits(const struct player_profile *p)
+{
+    return (uint8_t)((p->frozen ? PROFILE_FROZEN : 0) |
+                     (p->withdrawals_locked ? PROFILE_WITHDRAWALS_LOCKED : 0) |
+                     (p->locked_by_compliance ? PROFILE_COMPLIANCE : 0) |
+                     (p->accounts.len > 0 ? PROFILE_LINKED : 0) |
+                     (p->revision != 0 ? PROFILE_REVISION : 0) |
+                     (p->records_kept ? PROFILE_RECORDS_KEPT : 0) |
+                     (p->block_waits ? PROFILE_BLOCK_WAITS : 0));
+}
 
 static void append_player(const struct answer *a, struct bytes *out)
 {
@@ -102,16 +117,19 @@ static void append_player(const struct answer *a, struct bytes *out)
     bytes_append_u8(out, a->has_password ? 1 : 0);
     append_limits(a, out);
     if (a->profile.present) {
-        bytes_append_u8(out, (a->profile.frozen ? PROFILE_FROZEN : 0) |
-                                 (a->profile.withdrawals_locked ? PROFILE_WITHDRAWALS_LOCKED : 0) |
-                                 (a->profile.locked_by_compliance ? PROFILE_COMPLIANCE : 0) |
-                                 (a->profile.accounts.len > 0 ? PROFILE_LINKED : 0));
+        bytes_append_u8(out, profile_bits(&a->profile));
         text_append(out, a->profile.time_zone);
         append_blob(a->profile.metadata, out);
         append_blob(a->profile.currencies, out);
         append_blob(a->profile.unlimited, out);
         if (a->profile.accounts.len > 0) {
             append_blob(a->profile.accounts, out);
+        }
+        if (a->profile.revision != 0) {
+            bytes_append_u64(out, a->profile.revision);
+        }
+        if (a->profile.block_waits) {
+            bytes_append_u64(out, a->profile.block_until_ms);
         }
         if (a->profile.segment.len > 0 || a->profile.has_protection) {
             text_append(out, a->profile.segment);
@@ -330,8 +348,7 @@ static void take_player(struct cursor *in, struct answer *a)
     take_limits(in, a);
     a->profile.present = in->left > 0;
     if (a->profile.present) {
-        unsigned bits = take_small(in, PROFILE_FROZEN | PROFILE_WITHDRAWALS_LOCKED |
-                                           PROFILE_COMPLIANCE | PROFILE_LINKED);
+        unsigned bits = take_small(in, PROFILE_BITS);
 
         a->profile.frozen = (bits & PROFILE_FROZEN) != 0;
         a->profile.withdrawals_locked = (bits & PROFILE_WITHDRAWALS_LOCKED) != 0;
@@ -344,6 +361,13 @@ static void take_player(struct cursor *in, struct answer *a)
             a->profile.accounts = take_blob(in);
             in->failed |= a->profile.accounts.len == 0;
         }
+        if (bits & PROFILE_REVISION) {
+            a->profile.revision = cursor_u64(in);
+            in->failed |= a->profile.revision == 0;
+        }
+        a->profile.records_kept = (bits & PROFILE_RECORDS_KEPT) != 0;
+        a->profile.block_waits = (bits & PROFILE_BLOCK_WAITS) != 0;
+        a->profile.block_until_ms = a->profile.block_waits ? cursor_u64(in) : 0;
         if (in->left > 0) {
             a->profile.segment = text_take(in);
             in->failed |=

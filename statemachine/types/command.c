@@ -184,6 +184,14 @@ static int check_limits(const struct command *c, struct fault *fault)
                : fault_set(fault, "command: the terms or limits are malformed");
 }
 
+static bool closing_valid(const struct command *c)
+{
+    const uint32_t how = c->sets & (SET_KEEP_RECORDS | SET_ERASE);
+
+    return how == 0 || (how != (SET_KEEP_RECORDS | SET_ERASE) && c->status == PLAYER_CLOSED &&
+                        (c->sets & SET_TIGHTEN_ONLY) == 0);
+}
+
 static int check_player_update(const struct command *c, field_set keys, struct fault *fault)
 {
     if (c->sets == 0 && c->n_limits == 0) {
@@ -203,13 +211,17 @@ static int check_player_update(const struct command *c, field_set keys, struct f
     if ((c->sets & SET_PERSON) != 0 && c->same_person_as.len == 0 && c->reason.len == 0) {
         return fault_set(fault, "command: unlinking an account needs a reason");
     }
+    if (!closing_valid(c)) {
+        return fault_set(fault, "command: a closing either keeps the records or erases them");
+    }
     if (check_limits(c, fault) != 0) {
         return -1;
     }
     return check_sets(c, keys,
                       SET_STATUS | SET_REMINDER | SET_KEEPS_BLOCK | SET_CURRENCIES | SET_FROZEN |
                           SET_METADATA | SET_TIME_ZONE | SET_TIGHTEN_ONLY | SET_RULE_SET |
-                          SET_WITHDRAWALS_LOCKED | SET_PERSON | SET_LAPSES,
+                          SET_WITHDRAWALS_LOCKED | SET_PERSON | SET_LAPSES | SET_KEEP_RECORDS |
+                          SET_ERASE,
                       fault);
 }
 

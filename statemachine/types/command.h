@@ -262,6 +262,9 @@ enum update_field {
     SET_PERSON = 1 << 24, /* links it to same_person_as; without that, unlinks it */
     SET_LAPSES = 1 << 25, /* the self-exclusion is a break: it ends by itself under any rule set */
     SET_SILENT_LOSSES = 1 << 26, /* level 7: principal */
+    /* Level 9: player, with the status closed. At most one of the two. */
+    SET_KEEP_RECORDS = 1 << 27, /* closes at any balance, and erases only the password */
+    SET_ERASE = 1 << 28,        /* erases what such a closing has kept */
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -403,6 +406,9 @@ struct command {
     /* Level 8. Voids and approvals: the most that house:shortfall may pay in each currency. {0, 0}
      * is no maximum, so zero is written with a decimal place. */
     struct decimal max_write_off;
+
+    /* Level 9. The player's revision as the sender saw it, or 0 (statemachine/revision.h). */
+    uint64_t if_revision;
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

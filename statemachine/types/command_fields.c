@@ -118,6 +118,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_REVIEW_SETTLES] = FLAG(command, review_settles),
     [KEY_SILENT_LOSSES] = FLAG(command, silent_losses),
     [KEY_MAX_WRITE_OFF] = AMOUNT(command, max_write_off),
+    [KEY_IF_REVISION] = NUMBER(command, if_revision, "if_revision", INT64_MAX),
 };
 
 const struct field item_fields[KEY_COUNT] = {

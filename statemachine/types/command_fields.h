@@ -97,6 +97,8 @@ enum field_key {
     KEY_CHECK_DEBT = 109,
     /* Level 8. */
     KEY_MAX_WRITE_OFF = 110,
+    /* Level 9. */
+    KEY_IF_REVISION = 111,
     KEY_COUNT,
 };
 

@@ -121,6 +121,9 @@ static unsigned level_of_later_values(const struct command *c)
 
         return free_rounds_terms_level(&rounds);
     }
+    if (c->sets & (SET_KEEP_RECORDS | SET_ERASE)) {
+        return FEATURE_LEVEL_9;
+    }
     if (c->sets & SET_SILENT_LOSSES) {
         return FEATURE_LEVEL_7;
     }

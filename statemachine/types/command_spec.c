@@ -50,7 +50,7 @@
     .roles = 1 << ROLE_PROVIDER, .charge = CHARGE_NOT_STAFF, .traffic = TRAFFIC_EXTERNAL
 #define GATEWAY_MONEY                                                                              \
     .roles = 1 << ROLE_PLATFORM | 1 << ROLE_GATEWAY, .charge = CHARGE_RECORDS,                     \
-    .counterparty = ACCOUNT_GATEWAY
+    .counterparty = ACCOUNT_GATEWAY, .revises = REVISES_IF_BOOKED_BY_PERSON
 #define STAFF_MONEY                                                                                \
     .roles = 1 << ROLE_PLATFORM, .charge = CHARGE_RECORDS, .traffic = TRAFFIC_STAFF,               \
     .records_key = true
@@ -141,6 +141,7 @@ static const struct command_spec specs[] = {
                           .since[2] = BIT(KEY_METADATA) | BIT(KEY_NO_EXPIRY),
                           .since[3] =
                               BIT(KEY_STAFF) | BIT(KEY_KEY) | BIT(KEY_REASON) | BIT(KEY_RESENT),
+                          .since[9] = BIT(KEY_IF_REVISION),
                           .flow = FLOW_NONE},
     [COMMAND_WITHDRAW_CONFIRM] = {.name = "withdrawal_confirm",
                                   .level = 1,
@@ -225,10 +226,12 @@ static const struct command_spec specs[] = {
     [COMMAND_CORRECTION] = {.name = "correction",
                             .level = 2,
                             STAFF_MONEY,
+                            .revises = REVISES_IF_BOOKED,
                             .has_preview = true,
                             .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_REASON),
                             .may_have = WHY | BIT(KEY_NEGATIVE) | BIT(KEY_DRY_RUN),
                             .since[3] = BIT(KEY_CATEGORY) | BIT(KEY_STAFF),
+                            .since[9] = BIT(KEY_IF_REVISION),
                             .counterparty = ACCOUNT_HOUSE,
                             .house_account = "adjustment",
                             .flow = FLOW_EITHER},
@@ -267,6 +270,7 @@ static const struct command_spec specs[] = {
     [COMMAND_WIN_RELEASE] = {.name = "win_release",
                              .level = 2,
                              STAFF_MONEY,
+                             .revises = REVISES_IF_BOOKED,
                              .has_preview = true,
                              .needs = STAFF | BIT(KEY_ORIGINAL),
                              .may_have = WHY | BIT(KEY_PLAYER),
@@ -279,6 +283,7 @@ static const struct command_spec specs[] = {
     [COMMAND_VOID] = {.name = "void",
                       .level = 2,
                       STAFF_MONEY,
+                      .revises = REVISES_IF_BOOKED,
                       .has_preview = true,
                       .needs = STAFF | BIT(KEY_ORIGINAL) | BIT(KEY_REASON),
                       .may_have = WHY | BIT(KEY_PLAYER),
@@ -289,6 +294,7 @@ static const struct command_spec specs[] = {
     [COMMAND_ROUND_VOID] = {.name = "round_void",
                             .level = 2,
                             STAFF_MONEY,
+                            .revises = REVISES_IF_BOOKED,
                             .needs_backfill = true,
                             .acts_on_round = true,
                             .has_preview = true,
@@ -302,6 +308,7 @@ static const struct command_spec specs[] = {
     [COMMAND_SETTLE] = {.name = "settle",
                         .level = 3,
                         STAFF_MONEY,
+                        .revises = REVISES_IF_BOOKED,
                         .needs_backfill = true,
                         .acts_on_round = true,
                         .has_preview = true,
@@ -313,6 +320,7 @@ static const struct command_spec specs[] = {
     [COMMAND_SETTLE_FINAL] = {.name = "settle_final",
                               .level = 4,
                               STAFF_MONEY,
+                              .revises = REVISES_IF_BOOKED,
                               .never_deferred = true,
                               .acts_on_round = true,
                               .needs = STAFF | BIT(KEY_PLAYER) | BIT(KEY_ROUND) | BIT(KEY_REASON),
@@ -323,10 +331,12 @@ static const struct command_spec specs[] = {
     [COMMAND_BONUS_GRANT] = {.name = "bonus_grant",
                              .level = 3,
                              STAFF_MONEY,
+                             .revises = REVISES_IF_BOOKED,
                              .has_preview = true,
                              .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_PAYLOAD),
                              .may_have = WHY | BIT(KEY_DRY_RUN),
                              .since[6] = BIT(KEY_WAGERING_LEFT),
+                             .since[9] = BIT(KEY_IF_REVISION),
                              .counterparty = ACCOUNT_HOUSE,
                              .house_account = "bonus",
                              .flow = FLOW_NONE,
@@ -335,6 +345,7 @@ static const struct command_spec specs[] = {
     [COMMAND_BONUS_END] = {.name = "bonus_end",
                            .level = 3,
                            STAFF_MONEY,
+                           .revises = REVISES_IF_BOOKED,
                            .needs = BY | BIT(KEY_PLAYER) | BIT(KEY_ORIGINAL) | BIT(KEY_REASON),
                            .may_have = WHY,
                            .counterparty = ACCOUNT_HOUSE,
@@ -351,6 +362,7 @@ static const struct command_spec specs[] = {
     [COMMAND_BONUS_EXPIRE] = {.name = "bonus_expire", .level = 3, .needs = ALL},
     [COMMAND_FREE_ROUNDS] = {.name = "free_rounds",
                              .level = 4,
+                             .revises = REVISES_IF_APPLIED,
                              .traffic = TRAFFIC_STAFF,
                              .charge = CHARGE_LARGEST,
                              .leaves_no_trace = true,
@@ -359,6 +371,7 @@ static const struct command_spec specs[] = {
                              .needs =
                                  STAFF | MONEY | BIT(KEY_GAME) | BIT(KEY_AMOUNT) | BIT(KEY_PAYLOAD),
                              .may_have = BIT(KEY_KEY) | BIT(KEY_REASON) | BIT(KEY_CLAIM_EPOCH),
+                             .since[9] = BIT(KEY_IF_REVISION),
                              .valid = free_rounds_command_valid},
     [COMMAND_FREE_ROUNDS_STEP] = {.name = "free_rounds_step",
                                   .level = 4,
@@ -389,6 +402,7 @@ static const struct command_spec specs[] = {
                          .level = 2,
                          .traffic = TRAFFIC_EXTERNAL,
                          .charge = CHARGE_LARGEST,
+                         .revises = REVISES_IF_BOOKED_BY_PERSON,
                          .needs = BY | BIT(KEY_ID) | BIT(KEY_PAYLOAD),
                          .may_have = WHY | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_AMOUNT) |
                                      BIT(KEY_ORIGINAL) | BIT(KEY_GATEWAY),
@@ -433,6 +447,7 @@ static const struct command_spec specs[] = {
                                .since[6] = BIT(KEY_SAME_PERSON_AS)},
     [COMMAND_PLAYER_UPDATE] = {.name = "player_update",
                                .level = 1,
+                               .revises = REVISES_IF_APPLIED,
                                .needs = ALL | BIT(KEY_PLAYER),
                                .may_have = BIT(KEY_SETS) | BIT(KEY_STATUS) | BIT(KEY_UNTIL_MS) |
                                            BIT(KEY_REMINDER_S) | BIT(KEY_LIMITS) | BIT(KEY_BY),
@@ -440,7 +455,8 @@ static const struct command_spec specs[] = {
                                            BIT(KEY_REASON),
                                .since[3] = BIT(KEY_RULE_SET) | BIT(KEY_PAYLOAD),
                                .since[4] = BIT(KEY_WITHDRAWALS_LOCKED),
-                               .since[6] = BIT(KEY_SAME_PERSON_AS)},
+                               .since[6] = BIT(KEY_SAME_PERSON_AS),
+                               .since[9] = BIT(KEY_IF_REVISION)},
     [COMMAND_RATES_SET] = {.name = "rates_set",
                            .level = 5,
                            .charge = CHARGE_NOTHING,

@@ -39,6 +39,14 @@ enum traffic {
     TRAFFIC_EXTERNAL, /* all other money */
 };
 
+/* When a successful command raises its player's revision (statemachine/revision.h). */
+enum revises {
+    REVISES_NEVER = 0,
+    REVISES_IF_APPLIED, /* it names its player, and need not book a record */
+    REVISES_IF_BOOKED,
+    REVISES_IF_BOOKED_BY_PERSON, /* a payment: it has a person's key or if_revision */
+};
+
 struct command_spec {
     field_set needs; /* required fields; empty if only records have this type */
     field_set may_have;
@@ -46,6 +54,7 @@ struct command_spec {
     const char *name;
     unsigned level; /* the feature level that introduced the type */
     enum traffic traffic;
+    enum revises revises;
     bool (*valid)(const struct command *c); /* a further check, usually of the payload; or NULL */
     /* The error if `valid` fails. NULL stands for "the payload is malformed". */
     const char *invalid;

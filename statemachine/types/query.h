@@ -157,6 +157,12 @@ struct player_profile {
     /* Level 6: the person's accounts, this one included, as texts; none without a link. Bit 8
      * announces them, after `unlimited` and with a u16 length. */
     struct slice accounts;
+    /* Level 9. Bit 16 announces the revision, and bit 64 the end of the waiting block. Each is a
+     * u64 after `accounts`. */
+    uint64_t revision;       /* 0 below that level */
+    bool records_kept;       /* bit 32 */
+    bool block_waits;        /* a block applies once the self-exclusion has ended */
+    uint64_t block_until_ms; /* of that block; 0: it has no end */
     struct slice segment;
     /* As of now: former terms and an exclusion that are over are left out. */
     bool has_protection;

@@ -104,8 +104,8 @@ static const struct verdict_entry verdicts[] = {
      "Without shared_ids, a retried deposit would be credited twice. Create another gateway if you "
      "need separate ids."},
     {VERDICT_BALANCE_NOT_ZERO, 409, "balance_not_zero", "The account is not empty.",
-     "An account can be closed only when it has no balance and no debt. Pay out or correct them "
-     "first."},
+     "An account can be erased only when it has no balance and no debt. Pay out or correct them "
+     "first. With `keep_records`, an account closes at any balance."},
     {VERDICT_BONUS_RESTRICTED, 422, "bonus_restricted", "Bonus funds cannot pay for this bet.",
      "The bet needs cash: it is above max_bet, its game has no weight, its round is missing or "
      "older than the bonus, or the player is in debt. Use a new id for another attempt."},
@@ -305,6 +305,14 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_STALE, 409, "stale", "The round has changed.",
      "Read the round again. If the request is still right, send its last_seq as if_seq. A settle "
      "needs if_seq if the round already has a win."},
+    {VERDICT_PLAYER_CHANGED, 409, "stale", "The player has changed since if_revision.",
+     "Read the player and the history again, because someone may have done this already. If the "
+     "request is still right, send it with the new revision."},
+    {VERDICT_RECORDS_KEPT, 409, "invalid_state", "The closed account keeps its records.",
+     "Nothing was erased. To erase the records, send the status closed with `erase`."},
+    {VERDICT_RECORDS_NOT_KEPT, 409, "invalid_state", "The account has no kept records.",
+     "`erase` needs a closed account, so close an open one first. `keep_records` cannot bring back "
+     "the records of an account that was erased."},
     {VERDICT_WRITES_OFF_MORE, 409, "stale", "More than max_write_off would be written off.",
      "Nothing has changed, and an approval is still pending. Send the request with dry_run to see "
      "its effects, and decide again."},

@@ -163,6 +163,11 @@ enum verdict {
     VERDICT_EXCEEDS_PAYOUT = 251,
     VERDICT_NO_SETTLE = 252,
     VERDICT_WRITES_OFF_MORE = 253, /* level 8 */
+
+    /* Level 9. */
+    VERDICT_PLAYER_CHANGED = 235,
+    VERDICT_RECORDS_KEPT = 236,
+    VERDICT_RECORDS_NOT_KEPT = 237,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

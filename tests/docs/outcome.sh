@@ -69,7 +69,7 @@ secret-box)
     eventually get /v1/secret-box '.consistent and (.keys | length) == 1 and (.nodes | length) == 3'
     ;;
 upgrading)
-    eventually get /v1/cluster '.feature_level == 8'
+    eventually get /v1/cluster '.feature_level == 9'
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;

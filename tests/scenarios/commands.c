@@ -151,6 +151,7 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"rule-set", 0, run_rule_set},
         {"join", 0, run_join},
         {"import", 0, run_import},
+        {"if", 0, run_if_revision},
         {"moved", 0, run_moved},
         {"used", 0, run_used},
         {"link", 0, run_link},

@@ -17,6 +17,9 @@ bool run_state(struct run *r, struct words *w, struct command *c)
     c->type = COMMAND_PLAYER_UPDATE;
     c->player = slice_of(w->word[1]);
     c->sets = SET_STATUS;
+    if (w->n_command == 4) {
+        c->sets |= strcmp(w->word[3], "erase") == 0 ? SET_ERASE : SET_KEEP_RECORDS;
+    }
     if (w->n_command == 5) {
         c->until_ms = r->memory.time_ms + 1 + 1000 * strtoull(w->word[4], NULL, 10);
     }
@@ -209,6 +212,13 @@ bool run_update(struct run *r, struct words *w, struct command *c)
             c->sets |= SET_CURRENCIES;
             c->n_currencies =
                 split(w->text + (value - w->text), c->currencies, CURRENCIES_PER_PLAYER);
+        } else if (strcmp(name, "name") == 0) {
+            c->sets |= SET_METADATA;
+            c->metadata_storage = (struct metadata_builder){0};
+            if (strcmp(value, "none") != 0) {
+                metadata_add(&c->metadata_storage, slice_of(name), slice_of(value));
+                c->metadata = metadata_packed(&c->metadata_storage);
+            }
         } else if (strcmp(name, "rule_set") == 0) {
             c->sets |= SET_RULE_SET;
             c->rule_set = slice_of(strcmp(value, "none") == 0 ? NULL : value);

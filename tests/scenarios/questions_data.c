@@ -94,6 +94,25 @@ bool run_ask_status(struct run *r, struct fixture *f, struct words *w)
     return ok && same_words(r, w, 3, got);
 }
 
+/* profile PLAYER = STATE [then blocked [until]] [kept] [named] */
+bool run_ask_profile(struct run *r, struct fixture *f, struct words *w)
+{
+    struct query q = {.type = QUERY_PLAYER, .player = slice_of(w->word[1])};
+    char got[GOT_MAX] = "";
+    struct bytes out = {0};
+    struct answer a;
+    bool ok = run_ask(r, f, &q, &out, &a);
+
+    if (ok) {
+        snprintf(got, sizeof got, "%s%s%s%s%s", player_status_name(a.status),
+                 a.profile.block_waits ? " then blocked" : "",
+                 a.profile.block_until_ms != 0 ? " until" : "",
+                 a.profile.records_kept ? " kept" : "", a.profile.metadata.len > 0 ? " named" : "");
+    }
+    bytes_release(&out);
+    return ok && same_words(r, w, 3, got);
+}
+
 /* accounts PLAYER = PLAYER ..., or none */
 bool run_ask_accounts(struct run *r, struct fixture *f, struct words *w)
 {

@@ -20,6 +20,7 @@ struct run {
     unsigned final_level;                 /* of this pass through the file */
     int final_level_line;                 /* the file's last `level` line, or 0 */
     uint64_t origin;
+    uint64_t seen_revision; /* by the last `revision` line */
     const char *file;
     int line;
     unsigned passed, failed;
@@ -120,6 +121,7 @@ bool run_ask(struct run *r, struct fixture *f, const struct query *q, struct byt
 bool run_ask_rounds(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_accounts(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_status(struct run *r, struct fixture *f, struct words *w);
+bool run_ask_profile(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_limit(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_password(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_principal(struct run *r, struct fixture *f, struct words *w);
@@ -131,5 +133,9 @@ bool run_question(struct run *r, struct fixture *f, struct words *w);
 
 /* Sets the field that FIELD=VALUE names. */
 bool run_pair(struct run *r, const char *pair, struct command *c);
+
+/* revision.c */
+bool run_if_revision(struct run *r, struct words *w, struct command *c);
+bool run_ask_revision(struct run *r, struct fixture *f, struct words *w);
 
 #endif

@@ -168,9 +168,9 @@ test('this build alone finishes the work, at level 3', async () => {
   await home.ctlOk('verify');
 });
 
-test('what 0.3.0 began finishes correctly at level 8', async (t) => {
+test('what 0.3.0 began finishes correctly at level 9', async (t) => {
   await waitFor('the activation', () => home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home'));
-  assert.equal((await statusOf(await s2.leader())).feature_level, 8);
+  assert.equal((await statusOf(await s2.leader())).feature_level, 9);
   for (const [name, lastStep] of lastSteps) await t.test(name, lastStep);
   await onBoth(async (cluster, shard) => {
     await assertSameDigest(cluster);

@@ -1,4 +1,4 @@
-// The way of two shards from release 0.2.0 past feature level 3, to level 8. The tests run in order.
+// The way of two shards from release 0.2.0 past feature level 3, to level 9. The tests run in order.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -145,7 +145,7 @@ test('a conflict of 0.2.0 is found once no node runs it, and level 4 follows its
     await home.ctlOk('shard', 'retract', cashier.gateway, 'contested', 'of-home', '--reason', 'duplicate');
     assert.deepEqual(await conflicts(home.nodes[0]), []);
     await waitFor('the activation', () => home.ctlOk(...upgrade('s2')));
-    for (const node of s2.nodes) await until(node, 'at level 8', (s) => s.feature_level === 8);
+    for (const node of s2.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
     assert.equal((await statusOf(await home.leader())).feature_level, 2);
   }));
 
@@ -159,13 +159,13 @@ test('shards at different levels take bets and payments', async () => {
   }
 });
 
-test('what began at level 2 finishes correctly at level 8', async () => {
+test('what began at level 2 finishes correctly at level 9', async () => {
   await waitFor('the activation', () => home.ctlOk(...upgrade('home')));
-  for (const node of home.nodes) await until(node, 'at level 8', (s) => s.feature_level === 8);
+  for (const node of home.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
   await each([...lastSteps], (lastStep) => lastStep());
 });
 
-test('level 8 gives the results that level 3 corrected', () => expectResultsOf(3));
+test('level 9 gives the results that level 3 corrected', () => expectResultsOf(3));
 
 test('the replicas agree and the books verify', async () => {
   await sendRandomTraffic();
@@ -174,7 +174,7 @@ test('the replicas agree and the books verify', async () => {
   await onBoth((cluster, shard) => cluster.ctlOk('ledger', '--verify', '--shard', shard));
 });
 
-test('0.2.0 refuses a level 8 data directory and leaves it intact', async () => {
+test('0.2.0 refuses a level 9 data directory and leaves it intact', async () => {
   const node = s2.nodes[2];
   await node.stop();
   node.binary = V2;

@@ -31,11 +31,11 @@ export async function startRelease(version) {
       }
     }
 
-    test('both shards reach level 8', async () => {
+    test('both shards reach level 9', async () => {
       for (const node of site.nodes) await restartAs(node, NEW);
       for (const node of site.nodes) assert.equal((await statusOf(node)).feature_level, level);
       await waitFor('the upgrade', async () => (await home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home')).code === 0);
-      for (const node of site.nodes) await until(node, 'at level 8', (status) => status.feature_level === 8);
+      for (const node of site.nodes) await until(node, 'at level 9', (status) => status.feature_level === 9);
     });
 
     for (const [name, player, finish, cash, kinds] of begun) {

@@ -1,4 +1,4 @@
-// For each release: three nodes go through `cluster rolling-restart` and the activation of level 8,
+// For each release: three nodes go through `cluster rolling-restart` and the activation of level 9,
 // under bets and reports. The release's data, archive, florinctl and TypeScript client keep working.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -173,7 +173,7 @@ for (const { version, binary, level } of RELEASES) {
     assert.deepEqual(await rolling.exit, [0, null], rolling.said);
     if (hasArchive) await oldCtl(cluster, ...archive);
     await upgrade(cluster);
-    for (const node of cluster.nodes) await until(node, 'at level 8', (s) => s.feature_level === 8);
+    for (const node of cluster.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
     await stopBets();
     await bet();
     await stopReports();
@@ -231,7 +231,7 @@ test('a rolling upgrade of two shards from 0.6.0', async (t) => {
   for (const node of site.nodes) await until(node, 'at level 6', (s) => s.feature_level === 6);
   await restart('s2');
   await waitFor('the upgrade', async () => (await activate(s2)).code === 0);
-  for (const node of site.nodes) await until(node, 'at level 8', (s) => s.feature_level === 8);
+  for (const node of site.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
   await stopBets();
   await bet();
 

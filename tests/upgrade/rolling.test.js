@@ -1,4 +1,4 @@
-// One cluster's way from release 0.1.0 to feature level 8, under load. The steps run in order.
+// One cluster's way from release 0.1.0 to feature level 9, under load. The steps run in order.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -95,7 +95,7 @@ const steps = {
     assert.equal(feature_level, 1);
     assert.deepEqual(
       members.map((m) => `${m.version} ${m.max_feature_level}`),
-      ['1.0.0 8', '0.1.0 1', '0.1.0 1'],
+      ['1.0.0 9', '0.1.0 1', '0.1.0 1'],
     );
     await exerciseBothVersions();
   },
@@ -115,7 +115,7 @@ const steps = {
   async 'activation waits for a member that is down'() {
     await restartAs(three, NEW);
     await lead(one);
-    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === 8);
+    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === 9);
     await three.kill();
     await until(one, 'sees the crash', (s) => !s.members[2].connected);
     assert.match((await upgrade(one)).body.detail, /Node 3 is not connected/);
@@ -136,22 +136,22 @@ const steps = {
   async 'activation raises the level on every node'() {
     await restartAs(one, NEW);
     await restartAs(three, NEW);
-    const hint = async () => /supports level 8/.test(await cluster.ctlOk('cluster', 'status'));
+    const hint = async () => /supports level 9/.test(await cluster.ctlOk('cluster', 'status'));
     await waitFor('the hint to activate', hint);
     assert.equal((await cluster.ctl('cluster', 'upgrade')).code, 2);
     assert.equal((await cluster.request('platform', 'POST', '/v1/cluster/upgrade')).status, 403);
     assert.equal((await statusOf(one)).feature_level, 1);
     await waitFor('the activation', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));
     for (const node of cluster.nodes) {
-      await until(node, 'at level 8', (s) => s.feature_level === 8);
-      assert.deepEqual((await upgrade(node)).body, { feature_level: 8 });
+      await until(node, 'at level 9', (s) => s.feature_level === 9);
+      assert.deepEqual((await upgrade(node)).body, { feature_level: 9 });
     }
     const [event] = (await cluster.ok('auditor', 'GET', '/v1/audit')).actions;
-    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', 'feature_level=8']);
+    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', 'feature_level=9']);
     await logIn(await passThrough(two));
   },
 
-  async 'the old florinctl works against level 8 nodes'() {
+  async 'the old florinctl works against level 9 nodes'() {
     const commands = `cluster status; top --once; player add carol; deposit o1 carol EUR 9 bank;
       bet o2 carol EUR 1; win o3 carol EUR 2; rollback o4 carol EUR o2; transaction o2;
       withdrawal add o5 carol EUR 1 bank; withdrawal confirm o5; history carol; player show carol;
@@ -162,7 +162,7 @@ const steps = {
     await cluster.ok('provider', 'POST', '/v1/bets', longId);
   },
 
-  async 'the old binary refuses a level 8 data directory and leaves it intact'() {
+  async 'the old binary refuses a level 9 data directory and leaves it intact'() {
     const { applied_index } = await statusOf(three);
     await until(three, 'checkpointed', (s) => s.checkpoint_index >= applied_index);
     await three.stop();

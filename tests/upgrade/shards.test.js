@@ -42,10 +42,10 @@ test('a new shard is raised to the level of the home shard, or rejected', async 
   t.after(() => site.stop());
   const s2 = await site.startCandidate({ binary: V2 });
   const { stderr } = await site.home.ctl('shard', 'add', 's2', ...urlsOf(s2));
-  assert.match(stderr, /needs feature level 8/);
+  assert.match(stderr, /needs feature level 9/);
   await restartAs(s2.nodes[0], NEW);
   await site.addShard('s2', s2);
-  assert.equal((await statusOf(s2.nodes[0])).feature_level, 8);
+  assert.equal((await statusOf(s2.nodes[0])).feature_level, 9);
 });
 
 test('upgrading the home shard raises every shard, once all can be reached', async (t) => {
@@ -59,7 +59,7 @@ test('upgrading the home shard raises every shard, once all can be reached', asy
   await s3.start().ready();
   assert.deepEqual(await levels(), [2, 2, 2]);
   await s2.cluster.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
-  assert.deepEqual(await levels(), [8, 8, 8]);
+  assert.deepEqual(await levels(), [9, 9, 9]);
   const [event] = (await site.home.ok('auditor', 'GET', '/v1/audit?shard=s3')).actions;
   assert.deepEqual([event.call, event.key], ['cluster_upgrade', 'root']);
 });

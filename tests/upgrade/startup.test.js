@@ -12,7 +12,7 @@ import {
 } from './support.js';
 import { runPass } from './workload.js';
 
-for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 8 }]) {
+for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 9 }]) {
   test(`a cluster whose late founding member is ${version} has level ${level}`, async (t) => {
     const cluster = await createCluster();
     t.after(() => cluster.stop());
@@ -40,7 +40,7 @@ test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', asy
   for (const node of [current, old]) {
     const { code, stderr } = await upgrade(node);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /feature level 8 is not active/);
+    assert.match(stderr, /feature level 9 is not active/);
     assert.deepEqual(stderr.match(/node \d runs.* level \d/g), ['node 2 runs version 0.2.0, which stops at feature level 2']);
     await until(node, 'at level 2', (s) => s.feature_level === 2);
   }
@@ -91,7 +91,7 @@ async function restoreAndUpgrade(t, release) {
   [cluster.id] = (await cluster.ctl(...command())).stderr.match(/restored-\w+/);
   await cluster.ctlOk(...command());
   await node.start().ready();
-  for (const level of [release.level, 8]) {
+  for (const level of [release.level, 9]) {
     assert.equal((await statusOf(node)).feature_level, level);
     assertExtends(await cluster.ledger(), await old.ledger(), 'ledger');
     for (const [path, key] of pass.reads) {

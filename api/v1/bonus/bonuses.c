@@ -177,6 +177,7 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         OF_COMMAND(metadata, METADATA, false),
         OF_COMMAND(dry_run, BOOL, false),
         OF_COMMAND(wagering_left, AMOUNT, false),
+        OF_COMMAND(if_revision, REVISION, false),
         OF_TERMS(max_bet, AMOUNT),
         OF_TERMS(max_conversion, AMOUNT),
         OF_TERMS(weights, ID),

@@ -168,14 +168,21 @@ static int put_entries(struct exchange *x, const struct query *payment)
     return listing_write(&l, "entries", listing_write_entry);
 }
 
-static int respond_with_payment(struct exchange *x, struct slice gateway, bool with_entries)
+/* What a response has beside the payment. */
+enum addition { ADD_NOTHING, ADD_ENTRIES, ADD_REPLAYED };
+
+static int respond_with_payment(struct exchange *x, struct slice gateway, enum addition addition)
 {
     char unused[CURSOR_MAX];
     struct query q = {QUERY_UNALLOCATED, .principal = gateway, .id = slice_of(x->ids[0])};
 
     writer_open_map(&x->w);
-    if (write_payments(x, &q, unused) != 0 || (with_entries && put_entries(x, &q) != 0)) {
+    if (write_payments(x, &q, unused) != 0 ||
+        (addition == ADD_ENTRIES && put_entries(x, &q) != 0)) {
         return -1;
+    }
+    if (addition == ADD_REPLAYED) {
+        writer_put_bool(&x->w, "replayed", true);
     }
     writer_close_map(&x->w);
     return 0;
@@ -191,7 +198,7 @@ int handle_unallocated(struct exchange *x)
     if (gateway[0] == '\0') {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "missing parameter: gateway");
     }
-    return respond_with_payment(x, slice_of(gateway), true);
+    return respond_with_payment(x, slice_of(gateway), ADD_ENTRIES);
 }
 
 static int resolve(struct exchange *x, enum payment_event event)
@@ -207,12 +214,15 @@ static int resolve(struct exchange *x, enum payment_event event)
                         .key = slice_of(x->who.key),
                         .payload = {&payload, 1}};
     size_t n_fields = event == PAYMENT_STAFF_ASSIGN ? 3 : 2;
+    struct outcome outcome;
+    struct ticket *held;
 
     if (fields_read(x->tree.root, fields, n_fields, &c, &x->problem) != 0 ||
-        commands_apply(x, &c) != 0) {
+        commands_run(x, &c, &held, &outcome) != 0) {
         return -1;
     }
-    return respond_with_payment(x, c.principal, false);
+    ticket_release(held);
+    return respond_with_payment(x, c.principal, outcome.replayed ? ADD_REPLAYED : ADD_NOTHING);
 }
 
 int handle_unallocated_assign(struct exchange *x)

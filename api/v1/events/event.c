@@ -8,7 +8,8 @@
  *
  * There is no event when a change of a player is refused, when a block or self-exclusion reaches
  * its end, or when an approval expires or is superseded without a decision. Nor is there one for an
- * update of only a player's currencies, time zone, metadata or reminder. */
+ * update of only a player's currencies, time zone, metadata or reminder, or for a block that waits
+ * for the end of a self-exclusion. */
 #include "api/v1/events/event.h"
 
 #include <sodium.h>
@@ -42,7 +43,7 @@ static const struct kind {
     {"player.created", EVENT_PLAYER, COMMAND_PLAYER_CREATE,
      "currencies segment rule_set time_zone same_person_as"},
     {"player.status_changed", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
-     "status until_ms returns_at_ms lapses copied_from"},
+     "status until_ms returns_at_ms lapses copied_from keep_records erase"},
     {"player.limit_changed", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
      "limit operator_limit default_limit rule_set rule_set_removed"},
     {"player.frozen", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "frozen=true"},

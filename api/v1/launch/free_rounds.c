@@ -104,11 +104,17 @@ static int read_bonus(struct exchange *x, const struct command *c, struct free_r
 static int read_request(struct exchange *x, struct command *c, struct free_rounds_terms *t)
 {
     static const struct field fields[] = {
-        OF_COMMAND("id", id, LONG_ID, true),         OF_COMMAND("provider", provider, ID, true),
-        OF_COMMAND("game", game, LONG_ID, true),     OF_COMMAND("player", player, LONG_ID, true),
-        OF_COMMAND("currency", currency, ID, true),  OF_COMMAND("bet", amount, AMOUNT, true),
-        OF_COMMAND("reason", reason, REASON, false), {"rounds", FIELD_SKIP, .required = true},
-        {"expires_s", FIELD_SKIP, .required = true}, {"bonus", FIELD_SKIP, .required = false},
+        OF_COMMAND("id", id, LONG_ID, true),
+        OF_COMMAND("provider", provider, ID, true),
+        OF_COMMAND("game", game, LONG_ID, true),
+        OF_COMMAND("player", player, LONG_ID, true),
+        OF_COMMAND("currency", currency, ID, true),
+        OF_COMMAND("bet", amount, AMOUNT, true),
+        OF_COMMAND("reason", reason, REASON, false),
+        OF_COMMAND("if_revision", if_revision, REVISION, false),
+        {"rounds", FIELD_SKIP, .required = true},
+        {"expires_s", FIELD_SKIP, .required = true},
+        {"bonus", FIELD_SKIP, .required = false},
     };
     const struct value *body = x->tree.root;
 

@@ -90,7 +90,10 @@ static void put_currencies(struct writer *w, struct slice list)
 
 void timeline_put_change(struct writer *w, struct slice name, struct slice value)
 {
-    static const char *const texts[] = {"status", "time_zone", "metadata", "rule_set", "reason"};
+    static const char *const texts[] = {"status",   "next_status", "time_zone",
+                                        "metadata", "rule_set",    "reason"};
+    static const char *const flags[] = {"frozen", "withdrawals_locked", "lapses", "keep_records",
+                                        "erase"};
     char player[ID_MAX + 1];
     uint64_t number;
 
@@ -99,13 +102,12 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
             writer_put_text(w, texts[i], value);
         }
     }
-    if (slice_is(name, "frozen")) {
-        writer_put_bool(w, "frozen", slice_is(value, "true"));
-    } else if (slice_is(name, "withdrawals_locked")) {
-        writer_put_bool(w, "withdrawals_locked", slice_is(value, "true"));
-    } else if (slice_is(name, "lapses")) {
-        writer_put_bool(w, "lapses", true);
-    } else if (slice_is(name, "same_person_as") && parameters_decode_long_id(value, player) == 0) {
+    for (size_t i = 0; i < sizeof flags / sizeof *flags; i++) {
+        if (slice_is(name, flags[i])) {
+            writer_put_bool(w, flags[i], slice_is(value, "true"));
+        }
+    }
+    if (slice_is(name, "same_person_as") && parameters_decode_long_id(value, player) == 0) {
         writer_put_string(w, "same_person_as", player);
     } else if (slice_is(name, "copied_from") && parameters_decode_long_id(value, player) == 0) {
         writer_put_string(w, "copied_from", player);
@@ -113,6 +115,8 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
         put_currencies(w, value);
     } else if (slice_is(name, "until_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "until", number);
+    } else if (slice_is(name, "next_until_ms") && slice_number(value, &number) == 0) {
+        render_put_time(w, "next_until", number);
     } else if (slice_is(name, "returns_at_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "returns_at", number);
     } else if (slice_is(name, "rule_set_removed") || slice_is(name, "same_person_as_removed")) {

@@ -157,7 +157,8 @@ static int compare_items(const void *left, const void *right)
     if (a->seq_rank != b->seq_rank) {
         return a->seq_rank < b->seq_rank ? -1 : 1;
     }
-    return (int)a->exception.kind - (int)b->exception.kind;
+    /* A page's cursor has the name of the kind. */
+    return strcmp(exception_kind_name(a->exception.kind), exception_kind_name(b->exception.kind));
 }
 
 /* Visits and drops what is collected. False if the scan is to end. */

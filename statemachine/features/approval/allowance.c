@@ -16,6 +16,7 @@
 #include "statemachine/features/approval/rehearsal.h"
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/features/approval/state_approval.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/command_spec.h"
@@ -272,13 +273,20 @@ static int prune(const struct request *r, struct approval_queue *queue)
 }
 
 /* Stores the command for a later decision. Its if_seq records the present state of its round or
- * withdrawal, so that the approval fails as stale if that state changes first. */
+ * withdrawal, so that the approval fails as stale if that state changes first.
+ *
+ * Its if_revision has been checked, and is not stored: the approver judges the player anew. The
+ * request raises the revision, so that nobody repeats it without having seen it. */
 static void put_approval(const struct request *r, uint64_t number, struct slice id)
 {
     struct state *s = r->state;
     struct command guarded = *r->command;
     struct bytes charge = {0}, operation = {0};
 
+    if (r->rehearsal.charge.player[0] != '\0') {
+        TRY(state_raise_revision, s, slice_of(r->rehearsal.charge.player));
+    }
+    guarded.if_revision = 0;
     if (guarded.type == COMMAND_WITHDRAW_CANCEL) {
         guarded.if_seq = rules_count_attempts(s, r->command);
     } else if (guarded.if_seq == 0) {

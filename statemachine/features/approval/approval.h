@@ -22,6 +22,7 @@
 #ifndef FLORIN_FEATURE_APPROVAL_H
 #define FLORIN_FEATURE_APPROVAL_H
 
+#include "statemachine/features/approval/rehearsal.h"
 #include "statemachine/features/approval/state_approval.h"
 #include "statemachine/rules/shard/rules_shard.h"
 

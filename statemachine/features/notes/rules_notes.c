@@ -28,7 +28,7 @@ void rules_note_add(struct state *s, const struct command *c, struct decision *d
         d->verdict = d->replayed ? VERDICT_APPLIED : VERDICT_OTHER_NOTE;
         return;
     }
-    if (p.closed && note.text.len > 0) {
+    if (p.closed && !p.records_kept && note.text.len > 0) {
         d->verdict = VERDICT_PLAYER_CLOSED;
         return;
     }

@@ -76,9 +76,11 @@ static void begin_update(struct command *update, const struct command *c, struct
     memcpy(update->by, c->by, c->n_by * sizeof *c->by);
 }
 
-/* Each audit event needs an origin of its own, which the hash of the previous event provides. */
+/* Gives such an update its audit event, and raises its account's revision. Each audit event needs
+ * an origin of its own, which the hash of the previous event provides. */
 static void write_event(struct state *s, struct command *update)
 {
+    TRY(state_raise_revision, s, update->player);
     if (update->n_by > 0) {
         update->origin = ~load_le64(s->actions.hash);
         rules_write_action(s, update, &(struct decision){.verdict = VERDICT_APPLIED});

@@ -10,6 +10,7 @@
 #ifndef FLORIN_FEATURE_PROTECTION_H
 #define FLORIN_FEATURE_PROTECTION_H
 
+#include "statemachine/features/protection/status.h"
 #include "statemachine/rules/rules.h"
 
 rule_fn rules_rule_set_create;

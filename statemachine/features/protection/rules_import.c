@@ -11,12 +11,6 @@
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/state/profile.h"
 
-/* Whether `a_ms` is a later end than `b_ms`. An end of 0 means never. */
-static bool ends_later(uint64_t a_ms, uint64_t b_ms)
-{
-    return b_ms != 0 && (a_ms == 0 || a_ms > b_ms);
-}
-
 static bool tightens_status(struct player p, const struct command *c, uint64_t clock_ms)
 {
     p.closed = false; /* compare with the status that reopening would restore */
@@ -28,10 +22,11 @@ static bool tightens_status(struct player p, const struct command *c, uint64_t c
     if (current == PLAYER_ACTIVE || (current == PLAYER_BLOCKED && c->status != PLAYER_BLOCKED)) {
         return true;
     }
-    if (c->status == PLAYER_BLOCKED && p.blocked && !ends_later(c->until_ms, p.blocked_until_ms)) {
+    if (c->status == PLAYER_BLOCKED && p.blocked &&
+        !status_ends_later(c->until_ms, p.blocked_until_ms)) {
         return false; /* the block resumes after the current self-exclusion */
     }
-    return ends_later(c->until_ms, player_until_at(&p, clock_ms));
+    return status_ends_later(c->until_ms, player_until_at(&p, clock_ms));
 }
 
 /* An invalid change counts as tightening, so that the update rejects it. */

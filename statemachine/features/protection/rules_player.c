@@ -136,6 +136,40 @@ static enum verdict check_closable(const struct state *s, const struct command *
     return VERDICT_APPLIED;
 }
 
+/* Only SET_ERASE erases kept records, and it never closes an account: a late erasure must not hit a
+ * player who has come back. A plain closing of a kept account fails, because its sender would take
+ * a success for an erasure. */
+static enum verdict check_closing(const struct state *s, const struct command *c,
+                                  const struct player *p)
+{
+    const bool erases = (c->sets & SET_ERASE) != 0;
+    const bool is_erased = p->closed && !p->records_kept;
+
+    assert(p->closed || !p->records_kept);
+    if (c->sets & SET_KEEP_RECORDS) {
+        return is_erased ? VERDICT_RECORDS_NOT_KEPT : VERDICT_APPLIED;
+    }
+    if (is_erased) {
+        return VERDICT_APPLIED;
+    }
+    if (erases != p->records_kept) {
+        return erases ? VERDICT_RECORDS_NOT_KEPT : VERDICT_RECORDS_KEPT;
+    }
+    return check_closable(s, c, p);
+}
+
+/* Whether the update leaves the account closed, and yet sets metadata or erases kept metadata. */
+static bool changes_closed_metadata(const struct command *c, const struct player *p)
+{
+    const bool closes = sets_status(c, PLAYER_CLOSED);
+    const bool keeps = closes ? (c->sets & SET_KEEP_RECORDS) != 0 : p->records_kept;
+
+    if (!closes && (!p->closed || sets_status(c, PLAYER_ACTIVE))) {
+        return false;
+    }
+    return c->metadata.len > 0 || (keeps && (c->sets & SET_METADATA) != 0);
+}
+
 /* Whether the sender is a person who must leave compliance's lock and notes alone when closing. */
 static bool defers_to_compliance(const struct state *s, const struct command *c)
 {
@@ -188,10 +222,10 @@ static enum verdict check_update(const struct state *s, const struct command *c,
         c->until_ms != 0 && c->until_ms <= s->clock_ms && (c->sets & SET_TIGHTEN_ONLY) == 0) {
         return VERDICT_UNTIL_IN_PAST;
     }
-    if (c->metadata.len > 0 && (closes || (p->closed && !sets_status(c, PLAYER_ACTIVE)))) {
+    if (changes_closed_metadata(c, p)) {
         return VERDICT_PLAYER_CLOSED;
     }
-    return closes && !p->closed ? check_closable(s, c, p) : VERDICT_APPLIED;
+    return closes ? check_closing(s, c, p) : VERDICT_APPLIED;
 }
 
 /* Closing keeps the status beneath it, so closing and reopening does not end a self-exclusion. */
@@ -202,13 +236,17 @@ static void change_status(struct state *s, const struct command *c, struct playe
         if (p->has_password) {
             state_put_password(s, c->player, slice_of(""));
         }
-        state_put_player_metadata(s, c->player, slice_of(NULL));
-        notes_erase_all(s, c->player, defers_to_compliance(s, c));
+        p->records_kept = (c->sets & SET_KEEP_RECORDS) != 0;
+        if (!p->records_kept) {
+            state_put_player_metadata(s, c->player, slice_of(NULL));
+            notes_erase_all(s, c->player, defers_to_compliance(s, c));
+        }
         p->has_password = false;
         p->closed = true;
     } else {
         status_change(s, p, &protection->exclusion, c, rules_terms_of_update(s, c, protection));
         p->closed = p->closed && c->status != PLAYER_ACTIVE;
+        p->records_kept = p->records_kept && p->closed;
     }
     if (!is_legacy(s, LEGACY_LASTING_SESSIONS) &&
         (c->status == PLAYER_CLOSED || c->status == PLAYER_SELF_EXCLUDED)) {
@@ -272,6 +310,15 @@ static void describe_return(struct state *s, const struct command *c, const stru
     d->detail = slice_of_bytes(&s->items);
 }
 
+/* The audit event of a waiting block must not read as if the self-exclusion were over. */
+static void describe_waiting_block(struct state *s, const struct command *c, struct decision *d)
+{
+    struct bytes *detail = exit_buffer(s);
+
+    action_describe_update(c, true, detail);
+    d->detail = slice_of_bytes(detail);
+}
+
 /* What an update does beyond the player's own rows, once those are put. An account that leaves a
  * person still passes its new exclusion on. */
 static void finish_update(struct state *s, const struct command *c)
@@ -316,6 +363,9 @@ void rules_player_update(struct state *s, const struct command *c, struct decisi
     }
     if (c->sets & SET_TIME_ZONE) {
         set_time_zone(s, c, &p);
+    }
+    if (status_queues_block(s, &p, c) && !is_legacy(s, LEGACY_REFUSES_BLOCKS)) {
+        describe_waiting_block(s, c, d);
     }
     if (c->sets & SET_STATUS) {
         change_status(s, c, &p, &protection);

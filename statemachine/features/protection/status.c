@@ -13,11 +13,24 @@
 
 #include "statemachine/rules/legacy/legacy.h"
 
-/* Whether the command sets a block that takes effect when the running self-exclusion ends. Only
- * rules_player_tighten makes such a command. */
-static bool queues_block(const struct command *c)
+bool status_queues_block(const struct state *s, const struct player *p, const struct command *c)
 {
-    return c->status == PLAYER_BLOCKED && (c->sets & SET_KEEPS_BLOCK) != 0;
+    if ((c->sets & SET_STATUS) == 0 || c->status != PLAYER_BLOCKED) {
+        return false;
+    }
+    if (is_legacy(s, LEGACY_REFUSES_BLOCKS)) {
+        return (c->sets & SET_KEEPS_BLOCK) != 0; /* set by rules_player_tighten */
+    }
+    return player_status_if_open(p, s->clock_ms) == PLAYER_SELF_EXCLUDED;
+}
+
+/* If a block is waiting already, the later end stands. */
+static void queue_block(struct player *p, uint64_t until_ms)
+{
+    if (!p->blocked || status_ends_later(until_ms, p->blocked_until_ms)) {
+        p->blocked_until_ms = until_ms;
+    }
+    p->blocked = true;
 }
 
 /* The earliest end of a running self-exclusion. */
@@ -31,12 +44,21 @@ static uint64_t earliest_return_ms(const struct player *p, const struct exclusio
                          : UINT64_MAX;
 }
 
+bool status_block_follows(const struct state *s, const struct player *p, const struct exclusion *e)
+{
+    if (is_legacy(s, LEGACY_REFUSES_BLOCKS) || !p->blocked ||
+        player_status_at(p, s->clock_ms) != PLAYER_SELF_EXCLUDED) {
+        return false;
+    }
+    return status_ends_later(p->blocked_until_ms, earliest_return_ms(p, e, s->clock_ms));
+}
+
 bool status_is_forbidden(const struct state *s, const struct player *p, const struct exclusion *e,
                          const struct command *c)
 {
     const uint64_t clock_ms = s->clock_ms;
 
-    if ((c->sets & SET_STATUS) == 0 || c->status == PLAYER_CLOSED || queues_block(c) ||
+    if ((c->sets & SET_STATUS) == 0 || c->status == PLAYER_CLOSED || status_queues_block(s, p, c) ||
         player_status_if_open(p, clock_ms) != PLAYER_SELF_EXCLUDED) {
         return false;
     }
@@ -76,9 +98,8 @@ void status_change(const struct state *s, struct player *p, struct exclusion *e,
     const bool is_break = (c->sets & SET_LAPSES) != 0;
     bool running = player_returns_on_request(p, e, clock_ms);
 
-    if (queues_block(c)) {
-        p->blocked = true;
-        p->blocked_until_ms = c->until_ms;
+    if (status_queues_block(s, p, c)) {
+        queue_block(p, c->until_ms);
         return;
     }
     if (running && c->status == PLAYER_ACTIVE) {

@@ -13,6 +13,18 @@
 
 #include "statemachine/state/state.h"
 
+/* Whether `a_ms` is a later end than `b_ms`. An end of 0 means never. */
+static inline bool status_ends_later(uint64_t a_ms, uint64_t b_ms)
+{
+    return b_ms != 0 && (a_ms == 0 || a_ms > b_ms);
+}
+
+/* Whether the update sets a block that takes effect when the running self-exclusion ends. */
+bool status_queues_block(const struct state *s, const struct player *p, const struct command *c);
+
+/* Whether the player is shown as self-excluded, with a block that can outlast the exclusion. */
+bool status_block_follows(const struct state *s, const struct player *p, const struct exclusion *e);
+
 /* Whether the update would end or shorten a running self-exclusion, or is a break that would not
  * keep the player away any longer. */
 bool status_is_forbidden(const struct state *s, const struct player *p, const struct exclusion *e,

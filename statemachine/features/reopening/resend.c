@@ -99,7 +99,7 @@ static bool passes_through(enum verdict verdict)
 {
     return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
            verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
-           verdict == VERDICT_SETTLE_STANDS ||
+           verdict == VERDICT_PLAYER_CHANGED || verdict == VERDICT_SETTLE_STANDS ||
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 

@@ -2,13 +2,37 @@
  * earlier entries only as "carried" stand-ins (handover.c), so each look-up tries those first. */
 #include "statemachine/rules/dialect/gateway_event.h"
 
+/* A refund or chargeback that was rejected as rolled_back has moved nothing, because the gateway
+ * had reversed it already. The gateway's events must go on seeing that reversal, or they would take
+ * the entry for a mistake, and book the event under another id. So the entry becomes the tombstone
+ * beneath it. The reversal of an unallocated payment's event leaves no tombstone, and the entry
+ * then stands in for one. */
+static void uncover_tombstone(const struct state *s, struct entry_ref *entry)
+{
+    const struct record *r = &entry->record;
+    const uint64_t rolled_by = entry->transaction.rolled_by;
+
+    if (r->verdict != VERDICT_ROLLED_BACK ||
+        (r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) ||
+        is_legacy(s, LEGACY_HIDDEN_TOMBSTONES)) {
+        return;
+    }
+    entry->transaction = (struct transaction){.rolled_by = rolled_by != 0 ? rolled_by : r->seq};
+    TRY(state_record, s, entry->transaction.rolled_by, &entry->record);
+}
+
 bool event_find(struct event *e, struct slice id, struct entry_ref *found)
 {
     struct payment_name name = {e->command->principal, id, .gateway = e->command->principal};
     struct carried_entry carried;
 
     if (!TRY(state_carried, e->state, name.gateway, id, &carried)) {
-        return TRY(state_payment, e->state, &name, found);
+        const bool exists = TRY(state_payment, e->state, &name, found);
+
+        if (exists) {
+            uncover_tombstone(e->state, found);
+        }
+        return exists;
     }
     *found = (struct entry_ref){.transaction.taken_minor = carried.entry.returned_minor,
                                 .record = {.type = COMMAND_UNALLOCATED,

@@ -215,6 +215,8 @@ void unallocated_refund(struct event *e)
         bool refunded = payment->player.len == 0 || payment->unconfirmed_minor > 0;
 
         event_conclude(e, refunded ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+        /* A second clerk must not send the money too. */
+        e->decision->replayed = refunded && !is_legacy(e->state, LEGACY_UNMARKED_REFUNDS);
         return;
     }
     if (!money_add(payment->unconfirmed_minor, payment->remaining_minor,

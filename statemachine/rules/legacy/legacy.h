@@ -95,6 +95,17 @@ enum legacy {
     LEGACY_FREE_RETAKES = FEATURE_LEVEL_8,  /* a reinstated stake is no loss in a later period */
     /* A refund by staff of an unallocated payment cannot be reversed. */
     LEGACY_FINAL_STAFF_REFUNDS = FEATURE_LEVEL_8,
+
+    /* A block is refused during a self-exclusion, unless an import sets it. No answer or audit
+       event shows that a block waits. */
+    LEGACY_REFUSES_BLOCKS = FEATURE_LEVEL_9,
+    /* An entry that was rejected as rolled_back hides its tombstone from a gateway's events. */
+    LEGACY_HIDDEN_TOMBSTONES = FEATURE_LEVEL_9,
+    /* Beside the rollback of a voided win, only a win with that win's names is held. */
+    LEGACY_VOIDS_BY_NAMES = FEATURE_LEVEL_9,
+    /* The repeated refund of an unallocated payment does not say `replayed`. */
+    LEGACY_UNMARKED_REFUNDS = FEATURE_LEVEL_9,
+    LEGACY_UNLISTED_LATE_ROLLBACKS = FEATURE_LEVEL_9, /* nothing has CATEGORY_AFTER_WIN */
 };
 
 /* Whether the command that is being decided has the difference. */

@@ -81,7 +81,7 @@ test('a restore to the seq before a bad correction keeps the exclusion before it
   await restore(cluster, dir, '--to-seq', slip.seq - 1);
   assert.deepEqual(await cluster.ledger(), ledger.slice(0, slip.seq - 1));
   assert.equal((await get('players/bob')).status, 'self_excluded');
-  assert.equal((await get('cluster')).feature_level, 8);
+  assert.equal((await get('cluster')).feature_level, 9);
   const { actions } = await get('audit');
   assert.ok(actions.some(({ call }) => /restore/.test(call)));
   const closed = { id: 'early', amount: '1', ...money };

@@ -6,7 +6,7 @@ import { event, payment } from '../support/providers/adyen.js';
 export const SAMPLES = {
   id: '@-new', player: '@', currency: 'EUR', currencies: 'EUR', amount: '1', provider: 'demo', gateway: 'bank', round: '@', game: 'slot-a',
   bet: '@-bet', original: '@-bet', rule_set: 'other', same_person_as: '@', time_zone: 'Europe/Malta', password: 'correct horse',
-  principal: '@', key: '@', role: 'platform', secret: 'a-secret-of-some-length', expires_s: 86400, ttl_s: 600, weights: 'slots',
+  principal: '@', key: '@', role: 'platform', secret: 'a-secret-of-some-length', expires_s: 86400, ttl_s: 600, weights: 'slots', if_revision: 1,
   'deposit.id': '@-in', 'items.id': '@-item', 'bonus.expires_s': 172800, ip: '127.0.0.9', return_url: 'https://casino.example/', deposit_url: 'https://casino.example/',
 };
 
@@ -19,6 +19,7 @@ const reason = 'Ticket 7';
 export const NEEDS = {
   ...within('items', STEP), ...within('steps', STEP), 'limits.*': { amount: '1' }, 'limits.remove': NO_AMOUNT,
   close_round: { round: '@' }, until: { status: 'self_excluded' }, not_paid: { reason }, withdrawals_locked: { reason },
+  keep_records: { status: 'closed' }, erase: { status: 'closed' },
 };
 
 const post = (who, path, body) => ({ call }) => call(who, 'POST', `/v1/${path}`, body);
@@ -58,7 +59,8 @@ export const SITUATIONS = {
       ({ call }) => call('platform', 'PATCH', '/v1/players/@-2', { reminder_s: 60, limits: [{ kind: 'deposit', period: 'day', ...euros('9')[0] }] }),
     ],
     samples: { path: '@-2', status: 'blocked' },
-    needs: { lapses: { status: 'self_excluded', until: new Date(Date.now() + 86_400_000).toISOString() } },
+    from: ({ revision }) => ({ if_revision: revision }),
+    needs: { if_revision: { reminder_s: 30 }, lapses: { status: 'self_excluded', until: new Date(Date.now() + 86_400_000).toISOString() } },
   },
   addNote: { needs: { '.*': { text: 'Called' } } },
   logIn: { given: [post('platform', 'players/@/password', { password: SAMPLES.password })] },

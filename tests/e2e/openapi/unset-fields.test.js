@@ -14,7 +14,7 @@ import { NEEDS, PLAYER, SAMPLES, SITUATIONS } from './situations.js';
 
 // Positions are left out too, so that one difference does not fail every later operation.
 const VARYING_FIELDS = ['token', 'player_token', 'secret', 'credential', 'request', 'url', 'index', 'applied_index', 'tables',
-  'seq', 'previous', 'number', 'action'];
+  'seq', 'previous', 'number', 'action', 'revision'];
 const VARYING_TEXT = /20\d\d-\d\d-\d\dT[\d:.]+Z|[0-9a-f-]{8,}|127\.0\.0\.1:\d+/g;
 const comparable = (value) => JSON.parse(JSON.stringify(value), (name, each) =>
   (VARYING_FIELDS.includes(name) ? true : each?.replace?.(VARYING_TEXT, '?') ?? each));

@@ -180,7 +180,7 @@ test('a repair raises shards restored to level 2, and rebuilds the claims', asyn
   await s3.ok('provider', 'POST', '/v1/bets', bet('of-s3'));
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
   for (const [name, shard] of Object.entries(site.shards)) {
-    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, 8);
+    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, 9);
   }
   await assertOwnedByS2(['between']);
   await idsIndexed(home);

@@ -1,0 +1,20 @@
+/* A player's revision, by which the ledger refuses a request that was made from an outdated view.
+ *
+ * The revision rises with every applied update of the player, and with every staff action on the
+ * player's money (`revises` in types/command_spec.h). Play leaves it alone. A command whose
+ * if_revision differs from it gets VERDICT_PLAYER_CHANGED, and its id stays free. So if two clerks
+ * see a balance of 50 and each sends a correction of 80, the player has 130.
+ *
+ * A retry is not a new request: a command whose id has an outcome gets that outcome, whatever its
+ * if_revision. A request for approval and a copied self-exclusion raise the revision too, in
+ * features/approval/allowance.c and features/protection/person.c. Threads are as in rules.h. */
+#ifndef FLORIN_REVISION_H
+#define FLORIN_REVISION_H
+
+#include "statemachine/rules/rules.h"
+
+/* Decides a command by `rule`, unless it is outdated, and raises the revision if it takes effect.
+ * Only for a type that can raise the revision. */
+void revision_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d);
+
+#endif
