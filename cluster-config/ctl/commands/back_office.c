@@ -100,10 +100,12 @@ static int round_settle_final(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_back_office_commands[] = {
     {"correction add",
-     "ID PLAYER CURRENCY AMOUNT --reason TEXT [--category NAME] [--dry-run] " METADATA_USAGE, 4, 4,
-     CTL_PLATFORM, correction_add,
+     "ID PLAYER CURRENCY AMOUNT --reason TEXT [--category NAME] [--dry-run] " REVISION_USAGE
+     " " METADATA_USAGE,
+     4, 4, CTL_PLATFORM, correction_add,
      "Correct a balance. A negative AMOUNT takes from the player. --category gives it its own "
-     "account in the journal."},
+     "account in the journal. With --if-revision, nothing happens if the revision in `player show` "
+     "is no longer N."},
     {"chargeback add", TAKE_BACK, 5, 6, CTL_PLATFORM, chargeback_add,
      "Take back a disputed deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
     {"chargeback reverse", REVERSE, 1, 1, CTL_PLATFORM, chargeback_reverse,

@@ -154,7 +154,7 @@ const struct ctl_command ctl_bonus_commands[] = {
      "[--max-bet AMOUNT] [--max-conversion AMOUNT] [--weights ID] [--campaign ID] "
      "[--free-spins GAME] [--spins REFERENCE] [--late-spins pay|review] [--deposit GATEWAY/ID] "
      "[--wagering-left AMOUNT] [--reason TEXT] "
-     "[--dry-run] " METADATA_USAGE,
+     "[--dry-run] " REVISION_USAGE " " METADATA_USAGE,
      4, 4, CTL_PLATFORM, grant,
      "Grant bonus funds, which become cash once N times AMOUNT has been wagered. One of --days and "
      "--expires-s is required. With --free-spins the bonus takes the wins of free spins, and "

@@ -33,12 +33,41 @@ static int put_metadata(const struct ctl *ctl, json_t *body)
     return CTL_OK;
 }
 
+int ctl_put_revision(const struct ctl *ctl, json_t *body)
+{
+    uint64_t revision = 0;
+
+    if (ctl_option_number(ctl, "if-revision", &revision) != CTL_OK) {
+        return CTL_USAGE;
+    }
+    if (revision != 0) {
+        json_object_set_new(body, "if_revision", json_integer((json_int_t)revision));
+    }
+    return CTL_OK;
+}
+
+/* People book a payout or refund first, and then send the money. Whoever booked it first may have
+ * sent it already. */
+static void warn_of_second_payment(const json_t *booked)
+{
+    const bool is_payout = strcmp(ctl_text(booked, "type"), "withdrawal_confirm") == 0;
+    const bool is_refund = strcmp(ctl_text(booked, "type"), "refund") == 0;
+    const char *who = ctl_text_or(booked, "actor", ctl_text_or(booked, "key", ""));
+
+    if ((is_payout || is_refund) && json_is_true(json_object_get(booked, "replayed"))) {
+        ctl_fail(CTL_OK,
+                 "warning: this %s%s%s at %s. Do not pay before you have checked at the gateway.",
+                 is_payout ? "payout was already confirmed" : "refund was already booked",
+                 who[0] != '\0' ? " by " : "", who, ctl_text(booked, "at"));
+    }
+}
+
 int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
 {
     struct ctl_reply reply = {0};
     uint64_t expires_s = 0, if_seq = 0;
 
-    if (put_metadata(ctl, body) != CTL_OK ||
+    if (put_metadata(ctl, body) != CTL_OK || ctl_put_revision(ctl, body) != CTL_OK ||
         ctl_option_number(ctl, "expires-s", &expires_s) != CTL_OK ||
         ctl_option_number(ctl, "if-seq", &if_seq) != CTL_OK) {
         json_decref(body);
@@ -61,6 +90,9 @@ int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
     ctl_put_preview(ctl, body);
     int rc = ctl_call(ctl, path, body, &reply);
 
+    if (rc == CTL_OK) {
+        warn_of_second_payment(reply.body);
+    }
     return reply.body == NULL ? rc : ctl_finish_preview(ctl, rc, &reply);
 }
 
@@ -227,7 +259,7 @@ const struct ctl_command ctl_money_commands[] = {
      5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY."},
     {"withdrawal add",
      "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] [--reason "
-     "TEXT] " METADATA_USAGE,
+     "TEXT] " REVISION_USAGE " " METADATA_USAGE,
      5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
      "days). --resent books one that was accepted before a restore."},

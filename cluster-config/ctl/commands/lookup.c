@@ -32,7 +32,7 @@ static const char *const balance_columns[] = {"currency",       "balance",   "av
 static const char *const entry_columns[] = {"seq",       "at",         "type",      "id",
                                             "amount",    "currency",   "balance",   "outcome",
                                             "provider",  "round",      "requested", "?bonus_amount",
-                                            "?imported", "?direction", NULL};
+                                            "?imported", "?direction", "?debt",     NULL};
 static const char *const found_columns[] = {
     "seq",      "at",      "type",      "id",        "player",     "provider", "amount",
     "currency", "outcome", "lifecycle", "?imported", "?direction", NULL};
@@ -41,9 +41,16 @@ static const char *const related_columns[] = {
     "balance",       "outcome",   "provider",   "round", "requested", "lifecycle",
     "?bonus_amount", "?imported", "?direction", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
-static const char *const player_columns[] = {
-    "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", "?locked_by_compliance",
-    NULL};
+static const char *const player_columns[] = {"id",
+                                             "status",
+                                             "until",
+                                             "frozen",
+                                             "created_at",
+                                             "?withdrawals_locked",
+                                             "?locked_by_compliance",
+                                             "?next_status",
+                                             "?records_kept",
+                                             NULL};
 static const char *const round_columns[] = {"round", "provider",  "player",    "currency",
                                             "state", "opened_at", "lifecycle", NULL};
 static const char *const open_round_columns[] = {"round", "player",    "currency",
@@ -282,9 +289,10 @@ static int history(struct ctl *ctl, char **args, int n_args)
 
 static int timeline(struct ctl *ctl, char **args, int n_args)
 {
-    static const char *const columns[] = {"at",     "principal",  "type",   "status",
-                                          "until",  "returns_at", "frozen", "rule_set",
-                                          "limits", "reason",     NULL};
+    static const char *const columns[] = {
+        "at",           "principal",   "type",          "status", "until",
+        "returns_at",   "frozen",      "rule_set",      "limits", "reason",
+        "?next_status", "?next_until", "?keep_records", "?erase", NULL};
     char path[CTL_PATH_MAX];
 
     (void)n_args;

@@ -6,6 +6,7 @@
 
 #define PREVIEW_USAGE  "[--dry-run] [--max-write-off AMOUNT]"
 #define METADATA_USAGE "[--metadata KEY=VALUE]..."
+#define REVISION_USAGE "[--if-revision N]"
 
 #define PROVIDER_POLICY_USAGE                                                                      \
     "[--profile strict] [--require-session yes|no] [--settlement MODE] [--allow-adjust yes|no] "   \
@@ -17,6 +18,9 @@
 /* Adds the transaction options that were given to `body`, posts it and prints the response. Takes
  * ownership of `body`. Returns the exit code. */
 int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body);
+
+/* Adds --if-revision, if it was given. CTL_OK, or CTL_USAGE after printing the error. */
+int ctl_put_revision(const struct ctl *ctl, json_t *body);
 
 /* Adds --dry-run and --max-write-off, if they were given. */
 void ctl_put_preview(const struct ctl *ctl, json_t *body);

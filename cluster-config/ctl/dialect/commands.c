@@ -136,10 +136,21 @@ static int unallocated_resolve(struct ctl *ctl, char **args, int n_args)
                              player != NULL ? "/assign" : "/refund")) {
         return CTL_USAGE;
     }
-    rc = send_and_show(ctl, "POST", path,
-                       json_pack("{ss ss* ss*}", "gateway", args[0], "player", player, "reason",
-                                 ctl_option(ctl, "reason")));
-    if (rc == CTL_OK && player == NULL) {
+    json_t *body = json_pack("{ss ss* ss*}", "gateway", args[0], "player", player, "reason",
+                             ctl_option(ctl, "reason"));
+    struct ctl_reply reply = {0};
+
+    rc = ctl_send(ctl, "POST", path, body, &reply);
+    const bool is_replayed = json_is_true(json_object_get(reply.body, "replayed"));
+
+    if (rc == CTL_OK && reply.body != NULL) {
+        rc = ctl_dialect_show(ctl, reply.body);
+    }
+    ctl_reply_release(&reply);
+    if (is_replayed) {
+        ctl_fail(CTL_OK, "warning: this refund was already booked. Do not pay before you have "
+                         "checked at the gateway.");
+    } else if (rc == CTL_OK && player == NULL) {
         ctl_say(ctl, "Booked. Florin sends no money: also refund the payment at the gateway.");
     }
     return rc;

@@ -4,6 +4,7 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
+#include "cluster-config/ctl/commands/money.h"
 
 /* The limits get a table of their own, and a warning if they leave currencies open. */
 static int print_player(json_t *player)
@@ -60,6 +61,10 @@ static int update(struct ctl *ctl, const char *id, json_t *changes)
         (reason != NULL && json_object_set_new(changes, "reason", json_string(reason)) != 0)) {
         json_decref(changes);
         return ctl_fail(CTL_USAGE, "an argument is not valid UTF-8");
+    }
+    if (ctl_put_revision(ctl, changes) != CTL_OK) {
+        json_decref(changes);
+        return CTL_USAGE;
     }
     return request(ctl, id, changes);
 }
@@ -120,6 +125,11 @@ static int end_of_day(struct ctl *ctl, const char *id, const char *day,
     return rc;
 }
 
+static json_t *true_if_given(const struct ctl *ctl, const char *flag)
+{
+    return ctl_flag(ctl, flag) ? json_true() : NULL;
+}
+
 /* A self-exclusion cannot be ended or shortened, so a forgotten --until must not make it permanent.
  * A permanent self-exclusion needs `--until never`. */
 static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
@@ -145,15 +155,11 @@ static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
         }
         until = day_end;
     }
-    if (ctl_flag(ctl, "lapses")) {
-        return update(ctl, args[0],
-                      json_pack("{ss ss* sb}", "status", status, "until", never ? NULL : until,
-                                "lapses", true));
-    }
-    if (until == NULL || never) {
-        return update(ctl, args[0], json_pack("{ss}", "status", status));
-    }
-    return update(ctl, args[0], json_pack("{ssss}", "status", status, "until", until));
+    return update(ctl, args[0],
+                  json_pack("{ss ss* so* so* so*}", "status", status, "until", never ? NULL : until,
+                            "lapses", true_if_given(ctl, "lapses"), "keep_records",
+                            true_if_given(ctl, "keep-records"), "erase",
+                            true_if_given(ctl, "erase")));
 }
 
 static int ctl_player_limit(struct ctl *ctl, char **args, int n_args)
@@ -334,41 +340,51 @@ const struct ctl_command ctl_player_commands[] = {
      "Create a player, optionally restricted to the given currencies. Reports filter and group by "
      "--segment, which cannot be changed later."},
     {"player show", "ID", 1, 1, CTL_PLATFORM, ctl_player_show,
-     "Show a player's status, limits and limit usage."},
-    {"player status", "ID STATUS [--until TIME|never] [--lapses] [--reason TEXT]", 2, 2,
-     CTL_PLATFORM, ctl_player_status,
+     "Show a player's status, limits, limit usage and revision. A command with --if-revision N "
+     "does nothing if the revision is no longer N."},
+    {"player status",
+     "ID STATUS [--until TIME|never] [--lapses] [--keep-records | --erase] [--reason "
+     "TEXT] " REVISION_USAGE,
+     2, 2, CTL_PLATFORM, ctl_player_status,
      "Set the status to active, blocked, self_excluded or closed. A self-exclusion requires "
      "--until, and cannot be ended or shortened. Closing requires zero balances "
-     "and erases the password, the metadata and the texts of notes. --lapses makes a "
+     "and erases the password, the metadata and the texts of notes. With --keep-records, an "
+     "account closes at any balance and loses only its password, until `closed --erase` erases the "
+     "rest. A block during a self-exclusion applies after it. --lapses makes a "
      "self-exclusion of up to 42 days a break, which ends by itself. TIME is a time such as "
      "2027-01-31T12:00:00Z, or a date, which includes its whole day in the player's time zone."},
-    {"player link", "ID OTHER [--reason TEXT]", 2, 2, CTL_PLATFORM, set_person,
+    {"player link", "ID OTHER [--reason TEXT] " REVISION_USAGE, 2, 2, CTL_PLATFORM, set_person,
      "Record that two accounts belong to one person. A self-exclusion then covers both."},
-    {"player unlink", "ID --reason TEXT", 1, 1, CTL_PLATFORM, set_person,
+    {"player unlink", "ID --reason TEXT " REVISION_USAGE, 1, 1, CTL_PLATFORM, set_person,
      "Separate an account from the person's others. It needs the scope compliance."},
     {"player limit",
-     "ID KIND PERIOD CURRENCY AMOUNT|none [--set-by player|operator] [--reason TEXT]", 5, 5,
-     CTL_PLATFORM, ctl_player_limit,
+     "ID KIND PERIOD CURRENCY AMOUNT|none [--set-by player|operator] [--reason "
+     "TEXT] " REVISION_USAGE,
+     5, 5, CTL_PLATFORM, ctl_player_limit,
      "Set or remove a limit. KIND is deposit, net_deposit, stake or loss. PERIOD is day, week or "
      "month. "
      "The player and the operator each have their own limits, and the lower decides."},
-    {"player rule-set", "ID [RULE-SET] [--remove] [--reason TEXT]", 1, 2, CTL_PLATFORM,
-     set_rule_set,
+    {"player rule-set", "ID [RULE-SET] [--remove] [--reason TEXT] " REVISION_USAGE, 1, 2,
+     CTL_PLATFORM, set_rule_set,
      "Change the player's rule set. What is looser applies only after the old cooling-off period."},
-    {"player freeze", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, freeze,
+    {"player freeze", "ID [--reason TEXT] " REVISION_USAGE, 1, 1, CTL_PLATFORM, freeze,
      "Reject the player's bets, deposits and withdrawals, including pending withdrawals."},
-    {"player unfreeze", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, unfreeze, "End a freeze."},
-    {"player lock-withdrawals", "ID --reason TEXT", 1, 1, CTL_PLATFORM, lock_withdrawals,
+    {"player unfreeze", "ID [--reason TEXT] " REVISION_USAGE, 1, 1, CTL_PLATFORM, unfreeze,
+     "End a freeze."},
+    {"player lock-withdrawals", "ID --reason TEXT " REVISION_USAGE, 1, 1, CTL_PLATFORM,
+     lock_withdrawals,
      "Reject the player's new withdrawals and the confirmation of pending ones. Play and deposits "
      "go on."},
-    {"player unlock-withdrawals", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, unlock_withdrawals,
+    {"player unlock-withdrawals", "ID [--reason TEXT] " REVISION_USAGE, 1, 1, CTL_PLATFORM,
+     unlock_withdrawals,
      "End a lock on withdrawals. One that was set with the scope compliance needs that scope."},
-    {"player currencies", "ID [CURRENCY...] [--any] [--reason TEXT]", 1, 17, CTL_PLATFORM,
-     set_currencies, "Set the currencies in which the player can deposit and bet."},
-    {"player time-zone", "ID ZONE [--reason TEXT]", 2, 2, CTL_PLATFORM, set_time_zone,
+    {"player currencies", "ID [CURRENCY...] [--any] [--reason TEXT] " REVISION_USAGE, 1, 17,
+     CTL_PLATFORM, set_currencies, "Set the currencies in which the player can deposit and bet."},
+    {"player time-zone", "ID ZONE [--reason TEXT] " REVISION_USAGE, 2, 2, CTL_PLATFORM,
+     set_time_zone,
      "Reset the player's limits at midnight in an IANA time zone, such as Asia/Seoul."},
-    {"player metadata", "ID [KEY=VALUE...] [--erase] [--reason TEXT]", 1, 17, CTL_PLATFORM,
-     set_metadata,
+    {"player metadata", "ID [KEY=VALUE...] [--erase] [--reason TEXT] " REVISION_USAGE, 1, 17,
+     CTL_PLATFORM, set_metadata,
      "Replace all of the player's metadata by these pairs, or erase it. A key that you leave out "
      "is dropped, so repeat the pairs that are to stay."},
     {"session open", "PLAYER PROVIDER GAME [--currency CODE]", 3, 3, CTL_PLATFORM, ctl_session_open,
