@@ -2,6 +2,8 @@
  * every order that their protocol allows, once all have been resent. */
 #include <assert.h>
 
+#include "statemachine/machine_private.h"
+#include "statemachine/state/state_dialect.h"
 #include "tests/laws/laws.h"
 
 enum { EVENTS_MAX = 16, ORDERS = 3 };
@@ -291,6 +293,64 @@ static void events_after_a_mistake(struct trial *t)
     expect_books(t, &right, ONLY(GATEWAY));
 }
 
+/* The deposit by which the player has the payment `p`. An assignment derives another id. */
+static struct text deposit_of_payment(struct trial *t)
+{
+    struct fixture *f = &t->run.memory;
+    struct unallocated payment;
+
+    if (state_unallocated(&f->machine->state, slice_of("psp"), slice_of("p"), &payment,
+                          &f->fault) == 1 &&
+        payment.deposit.len > 0) {
+        return expand(t, "%.*s", (int)payment.deposit.len, payment.deposit.base);
+    }
+    return expand(t, "p");
+}
+
+/* A clerk enters the gateway's refund or dispute at any moment, and the ledger may refuse that
+ * entry. A gateway resends only what has not been acknowledged, so a repeat must not be needed to
+ * mend the books. The events have Stripe's form or Adyen's. */
+static void events_around_an_entry(struct trial *t)
+{
+    const bool is_adyen = one_in(t, 2), is_refund = one_in(t, 2);
+    const char *flags = !is_adyen ? "" : is_refund ? "keep capped" : "keep";
+    struct events e = {.n = 0};
+
+    upgrade(t);
+    submit(t, "key 1 platform clerk");
+    submit(t, "payment psp received p @ 100 {player ann|player ann|} %s", is_adyen ? "keep" : "");
+    submit(t, "payment psp staff_assign p player ann key k");
+    const struct books paid = books_now(t);
+
+    add(&e, expand(t, "payment psp %s f of p @ 30 %s", is_refund ? "refunded" : "disputed", flags));
+    const char *undo =
+        is_refund && (is_adyen || one_in(t, 2)) ? "refund_failed f of p @ 30" : "reinstated f of p";
+    const bool is_undone = !one_in(t, 4);
+
+    if (is_undone) {
+        add(&e, expand(t, "payment psp %s %s", undo, flags));
+    }
+    add_one_in(t, 3, &e, e.lines[chance_below(&t->chance, e.n)]);
+    add(&e, expand(t,
+                   "do clerk %s key=1 staff=yes id=f player=ann currency=@ amount={20|30|300} "
+                   "gateway=psp original=%s",
+                   is_refund ? "refund" : "chargeback", deposit_of_payment(t).chars));
+    shuffle(t, e.lines, e.n);
+    for (unsigned i = 0; i < e.n; i++) {
+        const bool is_entry = strncmp(e.lines[i].chars, "do ", 3) == 0;
+
+        expect(t, deliver(t, e.lines[i]) || is_entry, "every event is acknowledged");
+        sometimes(t, last_verdict(t) == VERDICT_ROLLED_BACK && is_adyen,
+                  "an entry is refused between Adyen's events");
+        sometimes(t, last_verdict(t) == VERDICT_ROLLED_BACK && !is_adyen,
+                  "an entry is refused between Stripe's events");
+    }
+    expect(t,
+           rise(t, &paid, NET) + rise(t, &paid, UNALLOCATED) ==
+               (is_undone ? 0 : -30) * minor_per_unit(t),
+           "only what the gateway has taken is gone");
+}
+
 /* Staff act on what they see, so their decision is not one of the events that change places. */
 static void events_after_assignment(struct trial *t)
 {
@@ -457,4 +517,11 @@ const struct law law_delivery = {
      PROPERTY(lost_tail),
      PROPERTY(events_after_settle),
      PROPERTY(events_of_a_capped_payment)},
+};
+
+/* A law of its own, so that a full run requires it to fail at level 8. */
+const struct law law_refused_entry = {
+    "delivery order does not matter beside an entry by staff",
+    {MUTANT_NONE},
+    {PROPERTY_AT(FEATURE_LEVEL_9, events_around_an_entry)},
 };

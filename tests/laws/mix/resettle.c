@@ -28,7 +28,7 @@ static bool is_refused(struct trial *t, unsigned number, bool was_refused)
     return was_refused && row.released_by == 0;
 }
 
-static bool correct(struct mix *x, unsigned old)
+static bool correct(struct mix *x, unsigned old, const char *names)
 {
     struct trial *t = x->trial;
     const unsigned id = ++x->n_ids;
@@ -36,14 +36,15 @@ static bool correct(struct mix *x, unsigned old)
     struct text steps[2];
 
     steps[0] = expand(t, "rollback u%u of t%u", id, old);
-    steps[1] = expand(t, "win t%u {0|$|%u} %s", id, x->first_amount, x->first_names.chars);
+    steps[1] = expand(t, "win t%u {0|$|%u} %s", id, x->first_amount, names);
     shuffle(t, steps, 2);
     m.line = expand(t, "%s game ann @ round r : %s ; %s", m.route == PLAY ? "play" : "together",
                     steps[0].chars, steps[1].chars);
     return mix_send(x, &m);
 }
 
-static void void_outlasts_corrections(struct trial *t)
+/* `names` is a pattern for the bet and kind of each new win. NULL keeps those of the first. */
+static void correct_voided_win(struct trial *t, const char *names)
 {
     unsigned newest = 2;
     bool refused = false;
@@ -62,7 +63,7 @@ static void void_outlasts_corrections(struct trial *t)
         const bool follows = refused;
 
         refused = is_refused(t, newest, refused);
-        if (!correct(&x, newest)) {
+        if (!correct(&x, newest, names != NULL ? names : x.first_names.chars)) {
             continue;
         }
         const bool by_zero = mix_find(t, newest).record.amount_minor == 0;
@@ -79,6 +80,16 @@ static void void_outlasts_corrections(struct trial *t)
         sometimes(t, follows && !refused && !win.record.held && win.record.amount_minor > 0,
                   "a release ends the doubt about a voided win");
     }
+}
+
+static void void_outlasts_corrections(struct trial *t)
+{
+    correct_voided_win(t, NULL);
+}
+
+static void void_outlasts_other_names(struct trial *t)
+{
+    correct_voided_win(t, "{bet t1|} {kind jackpot|kind promo||}");
 }
 
 /* In each period: the cash that the stake's movements have paid the player, plus what they have
@@ -142,6 +153,12 @@ const struct law law_void = {
     "a correction undoes no void",
     {MUTANT_FORGET_VOID},
     {PROPERTY_AT(FEATURE_LEVEL_8, void_outlasts_corrections)},
+};
+
+const struct law law_renamed_void = {
+    "a correction under other names undoes no void",
+    {MUTANT_FORGET_VOID},
+    {PROPERTY_AT(FEATURE_LEVEL_9, void_outlasts_other_names)},
 };
 
 const struct law law_retake = {
