@@ -396,6 +396,13 @@ export class NaiveReports {
     return !last || last.reinstates;
   }
 
+  /** Whether the rollback still keeps its bet reversed, while a win of that bet stands. */
+  #keepsWin({ subject: bet, seq }) {
+    const isRetaken = this.applied.some((e) => e.subject === bet && e.reinstates && e.seq > seq);
+    const isWin = (e) => e.type === 'win' && e.bet === bet.id && ['provider', 'player', 'currency'].every((key) => e[key] === bet[key]);
+    return !isRetaken && this.applied.some((e) => isWin(e) && this.#standsAt(e, Infinity));
+  }
+
   #winsByBet;
 
   #earlyWins(bet) {
@@ -459,6 +466,7 @@ export class NaiveReports {
       if (e.type === 'chargeback' && !['applied', 'rolled_back'].includes(e.outcome) && !e.adopted) {
         found.push([e, 'rejected_chargeback', minor(e.requested ?? '0')]);
       }
+      if (e.category === 'after_win' && this.#keepsWin(e)) found.push([e, 'rollback_after_win', requested(e)]);
       if (e.moved?.shortfalls > 0n) found.push([e, 'shortfall', e.moved.shortfalls]);
       if (e.moved?.debt_change > 0n) found.push([e, 'debt', e.moved.debt_change]);
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);
