@@ -316,14 +316,16 @@ static bool concerns_payout(const struct statement *s, const struct item *item)
            (item->type == ITEM_REVERSAL && csv_name_in(text(s, COLUMN_TYPE), "PaidOutReversed"));
 }
 
-/* An id that a spreadsheet has rounded is left out, because nothing must be booked under it. */
+/* An id that a spreadsheet has rounded or formatted, as in 8815.0, is left out, because nothing
+ * must be booked under it. */
 static void read_own_id(struct statement *s, struct item *item)
 {
     struct fault unusable;
     struct slice id;
 
     if (item_type_follows_payment(item->type) && !concerns_payout(s, item) &&
-        csv_id(&s->table, s->own_id_column, &id, &unusable) == 0 && id_valid(id)) {
+        csv_id(&s->table, s->own_id_column, &id, &unusable) == 0 && id_valid(id) &&
+        memchr(id.base, '.', id.len) == NULL) {
         /* Adyen's second chargeback has the reference of the first. */
         snprintf(item->own_id, sizeof item->own_id, "%.*s%s", (int)id.len, id.base,
                  csv_name_in(text(s, COLUMN_TYPE), "SecondChargeback") ? ":second" : "");

@@ -73,11 +73,14 @@ test("Adyen's rows have their own id in Modification Reference", async () => {
   await home.ctlOk('refund', 'add', 'R', 'dee', 'EUR', 'adyen', 'P', 30);
   for (const event of [['REFUND', 'R'], ['CHARGEBACK', 'D']]) await client.deliver(adyen.event(...event, 'P', 30_00));
   assert.equal(await balanceOf('dee'), '40.00000');
-  const result = await reconcile(home, { gateway: 'adyen' }, [
+  const compare = async (...rows) => ownIds(await reconcile(home, { gateway: 'adyen' }, [
     'Psp Reference,Type,Modification Reference,Gross Currency,Gross Debit (GC),Gross Credit (GC),Creation Date',
-    ...['Refunded,R', 'SecondChargeback,D', 'Chargeback,D', 'Refunded,8.81E+15'].map((cells) => `P,${cells},EUR,30,,${PAST}`),
-  ]);
-  assert.deepEqual(ownIds(result), ['cut_off R', 'missing_in_ledger D:second', 'cut_off D', 'missing_in_ledger undefined']);
+    ...rows.map((cells) => `P,${cells},EUR,30,,${PAST}`),
+  ]));
+  assert.deepEqual(await compare('Refunded,R', 'SecondChargeback,D', 'Chargeback,D'), ['cut_off R', 'missing_in_ledger D:second', 'cut_off D']);
+  for (const altered of ['8.81E+15', '8815.0', '881.500.002', '881 500 002']) {
+    assert.deepEqual(await compare(`Refunded,${altered}`), ['missing_in_ledger undefined']);
+  }
 });
 
 test("the exports of Stripe's lists are refused on a Stripe gateway, unless the id is mapped", async () => {
