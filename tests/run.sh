@@ -23,8 +23,8 @@ command_of() { # PROGRAM
     echo "${EMULATOR:+$EMULATOR }$1"
 }
 
-limited() ( # LOG PROGRAM
-    echo "$BASHPID" >"$1.pid"
+limited() ( # PID_FILE PROGRAM
+    echo "$BASHPID" >"$1"
     # shellcheck disable=SC2046 # the words of the command line
     exec timeout -k 10 "$limit" $(command_of "$2") 2>&1
 )
@@ -33,10 +33,10 @@ run() { # NUMBER PROGRAM: leaves what it printed and its exit code
     local log="$folder/$1" ended TIMEFORMAT='%1R s (CPU %1U + %1S)'
     {
         time if [ -n "${TEST_SHOW:-}" ]; then
-            limited "$log" "$2" | tee "$log"
+            limited "$log.pid" "$2" | tee "$log"
             echo "${PIPESTATUS[0]}" >"$log.code"
         else
-            limited "$log" "$2" >"$log"
+            limited "$log.pid" "$2" >"$log"
             echo $? >"$log.code"
         fi
     } 2>"$log.time"
