@@ -18,7 +18,7 @@ endif
 
 docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
-	@BUILD=$(BUILD) TEST_JOBS=2 tests/run.sh docs \
+	@BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) secret-box tls haproxy tls" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive reopening second-shard site-loss restoring-shards" \

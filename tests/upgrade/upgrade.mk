@@ -31,5 +31,5 @@ ifdef NO_HISTORY
 	@$(call say_skipped,building the earlier releases)
 else
 upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST) earlier-releases
-	@BUILD=$(BUILD) TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
+	@BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
 endif
