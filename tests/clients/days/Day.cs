@@ -45,19 +45,29 @@ catch (ApiException<PendingApproval> pending)
 }
 
 // NSwag's methods have no optional parameters, and a report has thirty.
-async System.Threading.Tasks.Task<T> Get<T>(string method, params (string Name, object Value)[] arguments)
+async System.Threading.Tasks.Task<T> Get<T>(Client client, string method, params (string Name, object Value)[] arguments)
 {
     var target = typeof(Client).GetMethods().Where(each => each.Name == method).MinBy(each => each.GetParameters().Length);
     var values = target.GetParameters().Select(parameter => arguments.FirstOrDefault(each => each.Name == parameter.Name).Value);
-    return await (System.Threading.Tasks.Task<T>)target.Invoke(platform, values.ToArray());
+    return await (System.Threading.Tasks.Task<T>)target.Invoke(client, values.ToArray());
 }
 
-var history = await Get<History>("ListPlayerTransactionsAsync", ("player", player));
+var history = await Get<History>(platform, "ListPlayerTransactionsAsync", ("player", player));
 Console.WriteLine($"history {history.Transactions.First().Type}");
-var report = await Get<Report>("GetReportAsync", ("name", Name.Players), ("player", player));
+var report = await Get<Report>(platform, "GetReportAsync", ("name", Name.Players), ("player", player));
 Console.WriteLine($"report {report.Rows.First()["bets"]}");
-var first = (await Get<EventPage>("ListEventsAsync", ("player", player))).Events.First();
+var first = (await Get<EventPage>(platform, "ListEventsAsync", ("player", player))).Events.First();
 Console.WriteLine($"event {first.Type} {first.Data["player"]}");
+
+// Only NSwag has mistranslated these three calls, so this program checks their results itself.
+var audit = await Get<Actions>(admin, "ListAuditEventsAsync");
+var position = await Get<LedgerPosition>(platform, "GetLedgerPositionAsync", ("before", "2998-01-01T00:00:00Z"));
+var statement = System.Text.Encoding.UTF8.GetBytes($"id,currency,amount\n{player}-in,EUR,100\n");
+var compared = await Get<Reconciliation>(platform, "ReconcileStatementAsync", ("gateway", "bank"), ("body", new System.IO.MemoryStream(statement)));
+if (audit.Actions1.Count == 0 || position.Seq < deposit.Seq || compared.Summary.Matched != 1)
+{
+    throw new Exception($"{audit.Actions1.Count} actions, position {position.Seq}, {compared.Summary.Matched} matched");
+}
 
 await admin.UpdateKeyAsync(new() { Expires_at = DateTimeOffset.Parse("2998-01-01T00:00:00Z") }, restricted);
 await admin.UpdateProviderAsync(new() { Rate_per_s = 70 }, restricted);
