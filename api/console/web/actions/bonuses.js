@@ -1,5 +1,5 @@
 // Granting and forfeiting a bonus.
-/** @import {Bonus, BonusTerms, Entry, Params} from '../lib/types.js' */
+/** @import {Bonus, BonusTerms, Entry, Params, Player} from '../lib/types.js' */
 import { parseAmount } from '../lib/amount.js';
 import { path, request } from '../lib/api.js';
 import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
@@ -88,7 +88,7 @@ function spinsOf({ provider, game, reference }) {
 }
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} usedCurrencies
  * @param {string[]} providers
  */
@@ -97,6 +97,7 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
   effect: 'Gives the player bonus funds, which become cash once they have been wagered.',
   success: 'Bonus granted.',
   movesMoney: true,
+  player,
   fields: [
     div('fields',
       amountField(),
@@ -115,13 +116,14 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
   async prepare(values) {
     const { currency, reason } = values;
     const [amount, terms] = [parseAmount(values.amount), { ...termsOf(values), ...spinsOf(values) }];
-    const body = { id: newId('bonus'), player, currency, amount, ...terms, reason };
+    const body = { id: newId('bonus'), player: player.id, currency, amount, ...terms, reason };
     const call = { method: 'POST', path: '/bonuses', body };
     /** @type {Entry & import('../lib/types.js').Forecast} */
     const after = await request({ ...call, body: { ...body, dry_run: true } });
-    return previewed({ type: 'bonus_grant', player }, {
+    const operation = { type: 'bonus_grant', player: player.id };
+    return previewed(operation, {
       call,
-      ...await describe({ type: 'bonus_grant', player, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }, {}),
+      ...await describe({ ...operation, currency, bonus_amount: after.bonus_amount ?? amount, terms, reason }, {}),
     }, after);
   },
 });

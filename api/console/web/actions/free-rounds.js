@@ -1,5 +1,5 @@
 // Granting, retrying and cancelling free rounds.
-/** @import {FreeRounds, Params} from '../lib/types.js' */
+/** @import {FreeRounds, Params, Player} from '../lib/types.js' */
 import { editableAmount, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { roundsFacts } from '../lib/bonus.js';
@@ -78,7 +78,7 @@ function bonusOf(values) {
 }
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} usedCurrencies
  * @param {ReturnType<typeof gamePicker>} picker
  */
@@ -87,6 +87,7 @@ const grant = async (player, usedCurrencies, picker) => perform({
   effect: 'The provider gives the player rounds of one game that cost nothing.',
   success: 'Free rounds issued.',
   movesMoney: true,
+  player,
   errors: { free_rounds_unconfirmed: UNCONFIRMED, bad_amount: 'The provider does not offer this stake and number of rounds for this game.' },
   fields: [
     stakeFields(...picker.fields, currencyField(await currencyCodes(), usedCurrencies)),
@@ -107,14 +108,14 @@ const grant = async (player, usedCurrencies, picker) => perform({
       expires_s: Number(values.days) * DAY_S,
       bonus: bonusOf(values),
     };
-    const body = { id: newId('rounds'), provider, game, player, currency, ...terms, reason };
+    const body = { id: newId('rounds'), provider, game, player: player.id, currency, ...terms, reason };
     /** @type {{free_rounds: FreeRounds[]}} */
-    const { free_rounds: earlier } = await get(path`/players/${player}/free-rounds`);
+    const { free_rounds: earlier } = await get(path`/players/${player.id}/free-rounds`);
     const open = earlier.find(isUnfinished);
     if (open) { // a new id would make a second set if those are issued after all
       throw new Error(`${open.rounds} earlier rounds of ${open.game} are ${open.status}. Retry or cancel those first.`);
     }
-    const described = await describe({ type: 'free_rounds', player, provider, game, currency, free_rounds: terms, reason }, {});
+    const described = await describe({ type: 'free_rounds', player: player.id, provider, game, currency, free_rounds: terms, reason }, {});
     return {
       call: { method: 'POST', path: '/free-rounds', body },
       ...described,
@@ -124,7 +125,7 @@ const grant = async (player, usedCurrencies, picker) => perform({
 });
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} usedCurrencies
  */
 export async function grantFreeRounds(player, usedCurrencies) {

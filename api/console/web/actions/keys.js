@@ -22,14 +22,15 @@ const showSecret = ({ key, secret, credential }) =>
       [credential ? 'Key' : 'Secret', copyable(credential ?? secret, 'key')]]));
 
 /** @param {Principal} owner A provider or a gateway. */
-export const createKey = ({ id: principal, role }) => perform({
+export const createKey = (owner) => perform({
   title: 'Create key',
   effect: 'To rotate a key, hand over the new one, then disable the old one.',
   success: 'Key created.',
+  settings: owner,
   fields: field('Kind', select('kind', labelled(['bearer', 'hmac']))),
   prepare: ({ kind }) => ({
-    call: { method: 'POST', path: '/keys', body: { principal, role, kind } },
-    facts: [['Owner', principal], ['Role', label(role)], ['Kind', label(kind)]],
+    call: { method: 'POST', path: '/keys', body: { principal: owner.id, role: owner.role, kind } },
+    facts: [['Owner', owner.id], ['Role', label(owner.role)], ['Kind', label(kind)]],
   }),
   done: showSecret,
 });
@@ -67,6 +68,7 @@ export async function createStaffKey(earlier) {
     title: 'Create key',
     effect: 'Give each person a name of their own, so that the ledger and the audit log show it.',
     success: 'Key created.',
+    settings: earlier,
     fields: [
       div('fields',
         nameField(earlier),
@@ -92,6 +94,7 @@ export const linkSignOn = (earlier) => perform({
   effect: 'If the person has keys, use the same name. Under a second name they would get a second ' +
     'allowance, and could approve their own requests.',
   success: 'The person can now sign on.',
+  settings: earlier,
   fields: [
     div('fields',
       nameField(earlier),
@@ -123,7 +126,7 @@ function warnOfShards({ shards = [] }) {
 }
 
 /**
- * Only what differs, so that saving does not undo a colleague's change. Null lifts a restriction.
+ * Only what differs, which the audit log then names. Null lifts a restriction.
  * @param {Rights} before
  * @param {Rights} after
  */
@@ -148,6 +151,7 @@ export async function editRights(key) {
     title: 'Change access',
     effect: 'Applies at once. Above the allowance, a request waits for a colleague’s approval.',
     success: 'Access changed.',
+    settings: key,
     fields: [platform && platformFields(key, presets, currencies), expiryField(lastDay)],
     prepare(values) {
       const expiry = values.day === lastDay ? key.expires_at : expiryOf(values.day);
@@ -171,17 +175,19 @@ const setDisabled = (key, disabled) =>
   ({ method: 'PATCH', path: path`/keys/${key}`, body: { disabled } });
 
 /** @param {Key} key */
-export const toggleKey = ({ key, principal, disabled }) => perform({
-  title: disabled ? 'Enable key' : 'Disable key',
-  effect: `Requests with this key are ${disabled ? 'accepted again' : 'denied at once'}.`,
-  success: disabled ? 'Key enabled.' : 'Key disabled.',
-  danger: !disabled,
+export const toggleKey = (key) => perform({
+  title: key.disabled ? 'Enable key' : 'Disable key',
+  effect: `Requests with this key are ${key.disabled ? 'accepted again' : 'denied at once'}.`,
+  success: key.disabled ? 'Key enabled.' : 'Key disabled.',
+  settings: key,
+  danger: !key.disabled,
   prepare: () => ({
-    call: setDisabled(key, !disabled),
+    call: setDisabled(key.key, !key.disabled),
+    protects: !key.disabled,
     facts: [
-      ['Key ID', key],
-      ['Owner', principal],
-      ['Warning', key === session()?.key && 'This is your own key. You will be signed out.'],
+      ['Key ID', key.key],
+      ['Owner', key.principal],
+      ['Warning', key.key === session()?.key && 'This is your own key. You will be signed out.'],
     ],
   }),
   done: warnOfShards,

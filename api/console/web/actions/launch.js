@@ -37,7 +37,8 @@ function settingField(name, value) {
 }
 
 /** @param {Principal} provider */
-export async function editLaunch({ id, dialect }) {
+export async function editLaunch(provider) {
+  const { id, dialect } = provider;
   const info = (await listDialects()).find(({ name }) => name === dialect?.name);
   const names = Object.keys(SETTINGS).filter((name) => info?.settings.includes(name));
   const current = Object.fromEntries(
@@ -46,6 +47,7 @@ export async function editLaunch({ id, dialect }) {
     title: 'Set up launches',
     effect: 'Every node sends player details and session tokens to this address.',
     success: 'Launch settings changed.',
+    settings: provider,
     fields: names.map((name) => settingField(name, current[name])),
     prepare(values) {
       const changed = names.filter((name) => (values[name] ?? '') !== (current[name] ?? ''));

@@ -66,8 +66,9 @@ const CHANGES = {
  */
 const changeLock = (player, how) => perform({
   ...CHANGES[how],
+  player,
   fields: [player.withdrawals_locked && notice('warn', lockText(player)), reasonField()],
-  prepare: ({ reason }) => update(player, { withdrawals_locked: how !== 'unlock', reason }),
+  prepare: ({ reason }) => ({ ...update(player, { withdrawals_locked: how !== 'unlock', reason }), protects: how !== 'unlock' }),
 });
 
 /**

@@ -1,7 +1,7 @@
 // Corrections, and the actions on bets and wins.
 /** @import {Subject} from '../lib/operation.js' */
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Entry, Operation, Params, Round} from '../lib/types.js' */
+/** @import {Entry, Operation, Params, Player, Round} from '../lib/types.js' */
 import { formatMoney, negate, parseAmount } from '../lib/amount.js';
 import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -21,7 +21,7 @@ import {
 import { unlessChanged } from './round.js';
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} usedCurrencies
  */
 export const postCorrection = async (player, usedCurrencies) => perform({
@@ -29,6 +29,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
   effect: 'Moves money between the player and the house. Only another correction can undo it.',
   success: 'Correction posted.',
   movesMoney: true,
+  player,
   fields: [
     div('fields',
       amountField(),
@@ -42,10 +43,10 @@ export const postCorrection = async (player, usedCurrencies) => perform({
   async prepare({ amount: typed, currency, direction, category, reason }) {
     const unsigned = parseAmount(typed);
     const amount = direction === 'debit' ? negate(unsigned) : unsigned;
-    const body = { id: newId('correction'), player, currency, amount, reason,
+    const body = { id: newId('correction'), player: player.id, currency, amount, reason,
       ...(category && { category }) };
     const call = { method: 'POST', path: '/corrections', body };
-    const operation = { type: 'correction', player, currency, amount, category, reason };
+    const operation = { type: 'correction', player: player.id, currency, amount, category, reason };
     return previewed(operation, { call, ...await describe(operation, {}) });
   },
 });

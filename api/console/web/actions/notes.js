@@ -3,7 +3,6 @@
 import { path } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
-import { session } from '../lib/session.js';
 import { formatTime } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
 import { field } from '../ui/form.js';
@@ -12,13 +11,15 @@ export const NOTE_SCOPES = ['players', 'compliance'];
 
 const TEXT_BYTES = 4000;
 
+/** @param {Player} player */
+export const keepsNotes = ({ status, records_kept: kept = false }) => status !== 'closed' || kept;
+
 /** @param {boolean} required */
 function textField(required) {
   const control = h('textarea', { name: 'text', rows: 5, required });
   control.addEventListener('input', () => control.setCustomValidity(
     new Blob([control.value]).size > TEXT_BYTES ? 'This is too long. Split it into two notes.' : ''));
-  return field('Note', control, `All staff can read it. Closing the account erases it${
-    session()?.scopes?.includes('compliance') ? ', unless support closes it' : ''}.`);
+  return field('Note', control, 'All staff can read it, until the note or the account is erased.');
 }
 
 /**
@@ -44,7 +45,7 @@ export const addNote = (player) => perform({
   title: 'Add note',
   effect: 'The note is saved with your name and the time. It cannot be edited.',
   success: 'Note added.',
-  errors: { player_closed: 'A closed account keeps no notes.' },
+  errors: { player_closed: 'An erased account keeps no notes.' },
   fields: textField(true),
   prepare: noteOf(player.id, 'note'),
 });
@@ -55,7 +56,7 @@ export const markChecked = (player) => perform({
   effect: 'Due diligence shows the player as checked, for all that has happened until now. ' +
     'This is saved with your name, and cannot be undone.',
   success: 'Marked as checked.',
-  fields: player.status !== 'closed' && textField(false),
+  fields: keepsNotes(player) && textField(false),
   prepare: noteOf(player.id, 'check'),
 });
 

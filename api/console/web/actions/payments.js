@@ -1,5 +1,5 @@
 // Withdrawals, chargebacks, refunds, unallocated payments and kept events.
-/** @import {Entry, KeptEvent, Unallocated} from '../lib/types.js' */
+/** @import {Entry, KeptEvent, Player, Unallocated} from '../lib/types.js' */
 import { atScaleOf, editableAmount, formatMoney, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
@@ -7,9 +7,9 @@ import { div } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
-import { session } from '../lib/session.js';
+import { CHECK_FIRST } from '../lib/repeats.js';
 import { label } from '../lib/text.js';
-import { Obstacle, PAID_ALREADY, actionWarnings, endedWarning, resolvedWarning } from '../lib/warnings.js';
+import { Obstacle, actionWarnings, resolvedWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
 import { warningNotice } from '../ui/effects.js';
 import {
@@ -34,7 +34,7 @@ function amountUpTo(typed, most, currency, what) {
 }
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} usedCurrencies
  */
 export async function createWithdrawal(player, usedCurrencies) {
@@ -45,6 +45,7 @@ export async function createWithdrawal(player, usedCurrencies) {
     effect: 'Holds the amount. Confirm the withdrawal here, and only then pay it out at the gateway.',
     success: 'Withdrawal created. The amount is on hold.',
     movesMoney: true,
+    player,
     fields: [
       div('fields',
         amountField(),
@@ -55,11 +56,11 @@ export async function createWithdrawal(player, usedCurrencies) {
     ],
     async prepare({ amount: typed, currency, gateway, expires }) {
       /** @type {{balances: {currency: string, available: string}[]}} */
-      const { balances } = await get(path`/players/${player}/balances`);
+      const { balances } = await get(path`/players/${player.id}/balances`);
       const available = balances.find((each) => each.currency === currency)?.available ?? '0';
       const amount = amountUpTo(typed, available, currency, 'available');
       const hold = expires ? { expires_s: 7 * 86400 } : { no_expiry: true };
-      const body = { player, currency, amount, gateway, ...hold };
+      const body = { player: player.id, currency, amount, gateway, ...hold };
       const described = await describe({ type: 'withdrawal', ...body, amount: atScaleOf(amount, available) }, {});
       return {
         call: { method: 'POST', path: '/withdrawals', body: { id: newId('withdrawal'), ...body } },
@@ -77,15 +78,10 @@ const owner = ({ gateway, player }) => ({ gateway, player });
  * Reads the entry again, because the page or queue that shows it may be old.
  * @param {string} type
  * @param {Entry} entry
- */
-const readAgain = (type, entry) => readSubject({ type, original: entry.id, ...scopeOf(entry) });
-
-/**
- * @param {string} type
- * @param {Entry} entry
  * @param {object} fields
  */
-const describeOn = async (type, entry, fields) => describe({ type, original: entry.id, ...fields }, await readAgain(type, entry));
+const describeOn = async (type, entry, fields) =>
+  describe({ type, original: entry.id, ...fields }, await readSubject({ type, original: entry.id, ...scopeOf(entry) }));
 
 /**
  * For the form, so that staff read them before they type.
@@ -110,9 +106,10 @@ export const confirmWithdrawal = async (hold) => perform({
   effect: 'Books the payout. Florin sends no money: unless the gateway has paid already, pay it out ' +
     'there once this has succeeded.',
   success: 'Withdrawal confirmed.',
-  repeated: PAID_ALREADY,
   errors: {
     ...NOT_SHARED,
+    hold_closed: 'This withdrawal is no longer pending, so do not pay it out. If it has been paid, tell a supervisor.',
+    idempotency_conflict: `This withdrawal was already confirmed with another amount. ${CHECK_FIRST}`,
     player_frozen: 'The player is frozen. Confirm the withdrawal again after the freeze.',
     withdrawals_locked: 'The player’s withdrawals are locked. The amount stays on hold: confirm ' +
       'it again once they are unlocked.',
@@ -127,15 +124,12 @@ export const confirmWithdrawal = async (hold) => perform({
   ],
   async prepare({ amount: typed, reason }) {
     const paid = amountUpTo(typed, requestedOf(hold), hold.currency, 'on hold');
-    const subject = await readAgain('withdrawal_confirm', hold);
-    const ended = endedWarning(subject.entry);
-    if (ended) throw new Obstacle(ended);
     const body = { ...owner(hold), reason, ...((await readCluster()).feature_level >= 7 && { check_debt: true }) };
     // Without an amount, the gateway's own confirmation of the whole is the same request.
     const part = toUnits(paid) < toUnits(requestedOf(hold)) && { amount: paid };
     return {
       call: { method: 'POST', path: path`/withdrawals/${hold.id}/confirm`, body: { ...body, ...part } },
-      ...await describe({ type: 'withdrawal_confirm', original: hold.id, ...body, ...(part && { paid }) }, subject),
+      ...await describeOn('withdrawal_confirm', hold, { ...body, ...(part && { paid }) }),
     };
   },
 });
@@ -147,8 +141,8 @@ export const cancelWithdrawal = async (hold) => perform({
   success: 'Withdrawal cancelled.',
   errors: {
     ...NOT_SHARED,
-    confirmation_waiting: 'Someone has reported this withdrawal as paid. Open it again to see who. ' +
-      'If it was not paid and that report awaits approval, have an approver reject the request.',
+    confirmation_waiting: 'Someone has tried to confirm this withdrawal. Open it again to see who. ' +
+      'If it was not paid and that confirmation awaits approval, have an approver reject the request.',
   },
   danger: true,
   movesMoney: true,
@@ -305,22 +299,16 @@ export const assignPayment = (payment) => perform({
 });
 
 /**
- * The ledger answers a second refund like the first, so this reads the payment again, before and after.
+ * Below feature level 9 a node of 0.9.0 may answer, and it answers a second refund like the first.
+ * So the payment is read again before the request and, at those levels, after it.
  * @param {Unallocated} payment
  */
 export const refundPayment = ({ id, gateway }) => perform({
   title: 'Record refund',
   effect: 'Books the payment as returned. Florin sends no money: also refund it at the gateway.',
   success: 'Refund recorded.',
-  repeated: 'A colleague or the gateway has already recorded this refund. Do not refund it again: check with the gateway.',
   movesMoney: true,
   fields: reasonField(),
-  async wasRepeat() {
-    /** @type {{entries?: Entry[]}} */
-    const { entries = [] } = await get(path`/unallocated/${id}`, { gateway });
-    const refund = entries.findLast((entry) => entry.debit === 'house:unallocated');
-    return refund !== undefined && refund.actor !== session()?.principal;
-  },
   async prepare({ reason }) {
     /** @type {Unallocated} */
     const payment = await get(path`/unallocated/${id}`, { gateway });
@@ -329,6 +317,7 @@ export const refundPayment = ({ id, gateway }) => perform({
     return {
       call: { method: 'POST', path: path`/unallocated/${id}/refund`, body: { gateway, reason } },
       ...await describe({ type: 'unallocated_refund', ...paymentFields(payment), reason }, {}),
+      mayHideRepeat: (await readCluster(payment.shard)).feature_level < 9,
     };
   },
 });

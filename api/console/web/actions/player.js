@@ -6,23 +6,18 @@ import { get, path } from '../lib/api.js';
 import { forfeitWarnings } from '../lib/bonus.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { limitWarnings, ruleSetWarnings, statusWarnings } from '../lib/loosening.js';
+import { findLimit, limitName, statusText, zoneOf } from '../lib/player.js';
 import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
-import { endOfDay, formatTime, knownZone, today } from '../lib/time.js';
+import { endOfDay, formatTime, today } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
-import { warningNotice } from '../ui/effects.js';
 import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
 } from '../ui/form.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
-
-const SETTERS = new Map([['operator', ' (casino’s)'], ['rule_set', ' (default)']]);
-
-/** @param {{kind: string, period: string, set_by?: string}} limit */
-export const limitName = ({ kind, period, set_by: setter = '' }) =>
-  `${label(kind)} per ${period}${SETTERS.get(setter) ?? ''}`;
 
 /** @param {Player} player */
 const coolingOff = (player) =>
@@ -47,8 +42,9 @@ export const toggleFreeze = (player) => perform({
     : 'Stops bets, deposits and withdrawals. Wins and rollbacks are still paid.',
   success: player.frozen ? 'Player unfrozen.' : 'Player frozen.',
   danger: !player.frozen,
+  player,
   fields: reasonField(),
-  prepare: ({ reason }) => update(player, { frozen: !player.frozen, reason }),
+  prepare: ({ reason }) => ({ ...update(player, { frozen: !player.frozen, reason }), protects: !player.frozen }),
 });
 
 /** @param {Player} player */
@@ -58,15 +54,13 @@ export const otherAccounts = ({ id, accounts = [] }) => accounts.filter((other) 
 export const exclusionWarnings = async ({ id, accounts = [id] }) =>
   (await Promise.all(accounts.map((each) => forfeitWarnings(each, () => true)))).flat();
 
-/** @param {Player} player */
-export const zoneOf = (player) => knownZone(player.time_zone ?? undefined);
-
 /**
  * Rejects input that would be ignored. The last day ends at the player's midnight.
  * @param {Player} player
  * @param {Params} values
+ * @returns {Promise<Change>}
  */
-function statusChange(player, { status, day, permanent, reason }) {
+async function statusChange(player, { status, day, permanent, reason }) {
   const [timed, zone] = [status === 'blocked' || status === 'self_excluded', zoneOf(player)];
   if (!timed && (day || permanent)) {
     throw new Error('Only a block or a self-exclusion has an end. Choose that status, or clear it.');
@@ -82,22 +76,36 @@ function statusChange(player, { status, day, permanent, reason }) {
     throw new Error('The player already has this status.');
   }
   const waits = status === 'active' && states.some((state) => state?.return_wait_s !== undefined);
-  return update(player, { status, until, reason },
+  const follows = status === 'blocked' && player.revision !== undefined && states.some((state) => state?.status === 'self_excluded');
+  const change = update(player, { status, until, reason },
     ['Status', label(status)],
     ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent'],
     ['Also covers', status === 'self_excluded' && otherAccounts(player).join(', ')],
     ['Takes effect', waits && 'After the self-exclusion’s waiting period'],
+    ['Takes effect', follows && 'When the break or self-exclusion ends'],
     ['Account', timed && player.status === 'closed' && 'Stays closed']);
+  return {
+    ...change,
+    protects: status === 'self_excluded' || (status === 'blocked' && !until),
+    warnings: status === 'self_excluded' ? await exclusionWarnings(player) : statusWarnings(player, { status, until }),
+  };
+}
+
+/** @param {Player} player After the change. */
+function statusOutcome(player) {
+  const state = player.restriction ?? player;
+  return state.returns_at && !state.next_status
+    ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
+    : `The status is now: ${statusText(state, player)}.`;
 }
 
 /** @param {Player} player */
 export const changeStatus = (player) => perform({
   title: 'Change status',
   effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened.',
-  success: (after) => ((after.restriction ?? after).returns_at
-    ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
-    : 'Status changed.'),
+  success: statusOutcome,
   danger: true,
+  player,
   fields: [
     div('fields',
       field('Status', select('status', labelled(STATUSES.filter((status) => status !== 'closed')),
@@ -106,28 +114,7 @@ export const changeStatus = (player) => perform({
     checkbox('No end date', 'permanent'),
     reasonField(),
   ],
-  prepare: async (values) => ({
-    ...statusChange(player, values),
-    warnings: values.status === 'self_excluded' ? await exclusionWarnings(player) : [],
-  }),
-});
-
-const KEEP_RECORDS = 'A casino must often keep the name and the notes for years, and they cannot be brought back. ' +
-  'Before you close the account, have an operator save them with “florinctl player export”.';
-
-/** @param {Player} player */
-export const closeAccount = (player) => perform({
-  title: 'Close and erase',
-  effect: 'Closes the account, and erases the player’s name, email address and other details, the password, and the text of ' +
-    'the notes. The transactions stay. The balance must be zero. Erasing compliance’s notes needs the scope “compliance”.',
-  errors: { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' },
-  success: 'Account closed, and its details erased.',
-  danger: true,
-  fields: [warningNotice(KEEP_RECORDS), reasonField()],
-  prepare: async ({ reason }) => ({
-    ...update(player, { status: 'closed', reason }, ['Erases', [...Object.keys(player.metadata ?? {}), 'password', 'notes'].join(', ')]),
-    warnings: [KEEP_RECORDS, ...await forfeitWarnings(player.id, () => true)],
-  }),
+  prepare: (values) => statusChange(player, values),
 });
 
 /**
@@ -135,10 +122,8 @@ export const closeAccount = (player) => perform({
  * @param {Player} player After the change.
  * @param {Omit<Limit, 'used'>} asked
  */
-function limitOutcome({ limits }, asked) {
-  const limit = limits.find(({ kind, period, currency, set_by: setter }) =>
-    kind === asked.kind && period === asked.period && currency === asked.currency &&
-    (setter === 'operator') === (asked.set_by === 'operator'));
+function limitOutcome(player, asked) {
+  const limit = findLimit(player, asked);
   if (!limit?.pending) return 'Limit saved.';
   const { effective_at: at, needs_confirmation: unconfirmed } = limit.pending;
   return `The higher limit waits until ${formatTime(at)}${unconfirmed ? ', then needs confirmation' : ''}. ` +
@@ -156,6 +141,7 @@ export async function setLimit(player, usedCurrencies) {
     title: 'Set limit',
     effect: `A new or lower limit applies at once. A higher one waits for ${coolingOff(player)}.`,
     success: (after) => limitOutcome(after, asked),
+    player,
     fields: [
       div('fields',
         field('Kind', select('kind', labelled(['deposit', 'stake', 'loss', 'net_deposit']))),
@@ -169,8 +155,10 @@ export async function setLimit(player, usedCurrencies) {
     prepare({ kind, period, currency, amount, operator, reason }) {
       const setter = operator ? 'operator' : undefined;
       asked = /** @type {Limit} */ ({ kind, period, currency, amount: parseAmount(amount), set_by: setter });
-      return update(player, { limits: [asked], reason },
-        [limitName(asked), formatMoney(asked.amount, currency)]);
+      return {
+        ...update(player, { limits: [asked], reason }, [limitName(asked), formatMoney(asked.amount, currency)]),
+        warnings: limitWarnings(player, asked),
+      };
     },
   });
 }
@@ -190,6 +178,7 @@ export const removeLimit = (player, limit) => perform({
   title: 'Remove limit',
   effect: `The limit stays in force for ${coolingOff(player)}.`,
   success: 'The removal is requested.',
+  player,
   fields: reasonField(),
   prepare: ({ reason }) => update(player, { limits: [changeOf(limit, null)], reason },
     [limitName(limit), formatMoney(limit.amount, limit.currency)]),
@@ -203,11 +192,15 @@ export const confirmLimit = (player, limit) => perform({
   title: 'Confirm change',
   effect: 'The waiting period is over. Confirm only at the request of whoever set the limit.',
   success: (after) => limitOutcome(after, limit),
+  player,
   fields: reasonField(),
   prepare({ reason }) {
     const amount = limit.pending?.amount ?? null;
-    return update(player, { limits: [changeOf(limit, amount)], reason },
-      [limitName(limit), amount === null ? 'No limit' : formatMoney(amount, limit.currency)]);
+    return {
+      ...update(player, { limits: [changeOf(limit, amount)], reason },
+        [limitName(limit), amount === null ? 'No limit' : formatMoney(amount, limit.currency)]),
+      warnings: limitWarnings(player, changeOf(limit, amount)),
+    };
   },
 });
 
@@ -222,9 +215,12 @@ export async function changeRuleSet(player) {
       'A running self-exclusion keeps its terms.',
     success: ({ former_terms: former }) => `Rule set changed.${
       former ? ` Stricter former terms apply until ${formatTime(former.until)}.` : ''}`,
+    player,
     fields: [field('Rule set', select('id', choices, player.rule_set)), reasonField()],
-    prepare: ({ id, reason }) =>
-      update(player, { rule_set: id || null, reason }, ['Rule set', id || 'None']),
+    prepare: ({ id, reason }) => ({
+      ...update(player, { rule_set: id || null, reason }, ['Rule set', id || 'None']),
+      warnings: ruleSetWarnings(player, id),
+    }),
   });
 }
 

@@ -154,7 +154,7 @@ function providerFields(provider, currencies) {
 }
 
 /**
- * Only the policies that differ, so that saving does not undo a colleague's change to the others.
+ * Only the policies that differ, which the confirmation and the audit log then name.
  * @param {Principal} principal
  * @param {Params} values
  * @param {string[]} currencies
@@ -202,6 +202,7 @@ export async function editPolicies(principal) {
     title: 'Change policies',
     effect: 'Policies apply to new requests at once. A retry keeps its first result.',
     success: 'Policies changed.',
+    settings: principal,
     fields: [
       principal.role === 'provider' && providerFields(principal, currencies),
       principal.shared_ids === false &&
@@ -225,6 +226,7 @@ export const acceptSilentLosses = (provider) => perform({
   effect: 'This provider’s rounds, earlier ones too, will be neither stuck nor open stakes. No money ' +
     'moves, and a late win is still paid. Only reconciliation or the player will then show a missing win.',
   success: 'Policies changed.',
+  settings: provider,
   prepare: () => update(provider, { silent_losses: true }, ...policyFacts({ silent_losses: true })),
 });
 
@@ -237,6 +239,7 @@ export const rotateCredential = async (principal) => perform({
     : 'The new credential works at once. Keep the old one until the other side has switched.',
   danger: Boolean(principal.dialect?.overlap_until),
   success: 'Credential rotated.',
+  settings: principal,
   fields: [
     credentialField((await listDialects()).find(({ name }) => name === principal.dialect?.name)),
     field('Keep the old one', select('overlap', Object.entries(OVERLAPS), '86400')),
@@ -251,6 +254,7 @@ export const endOverlap = (principal) => perform({
   title: 'Revoke old credential',
   effect: 'Requests that still use the old credential are denied.',
   success: 'Old credential revoked.',
+  settings: principal,
   danger: true,
   prepare: () => update(principal, { dialect: { overlap_s: 0 } }),
 });
@@ -262,6 +266,7 @@ export const togglePrincipal = (principal) => perform({
     ? 'Its requests are accepted again. Ask it to resend the denied ones with the same IDs.'
     : `All its requests are denied, including ${SETTLING[principal.role]}. It may not resend them.`,
   success: `${label(principal.role)} ${principal.disabled ? 'enabled' : 'disabled'}.`,
+  settings: principal,
   danger: !principal.disabled,
-  prepare: () => update(principal, { disabled: !principal.disabled }),
+  prepare: () => ({ ...update(principal, { disabled: !principal.disabled }), protects: !principal.disabled }),
 });

@@ -57,12 +57,16 @@ const NAMES = new Map(Object.entries({
   as_of_seq: 'As of ledger entry',
   confirm_increase: 'A higher limit needs confirmation',
   cooling_off: 'Cooling-off period',
+  erase: 'Erase the records',
   expires_at: 'Expires',
   file_sha256: 'File checksum',
   ids_scope: 'IDs are unique per',
   ip_allow: 'Allowed addresses',
+  keep_records: 'Keep the records',
   max_wagering: 'Highest wagering',
   max_win: 'Maximum win',
+  next_status: 'After the break or self-exclusion',
+  next_until: 'Blocked until',
   principal: 'Owner',
   rate_per_s: 'Requests per second',
   require_session: 'Session required',
@@ -91,7 +95,7 @@ function moneyText(text) {
  */
 function valueText(field, value) {
   const isNumber = /^\d{1,15}$/.test(value);
-  if (isNumber && /^until_ms$|_at_ms$/.test(field)) return formatTime(Number(value));
+  if (isNumber && /^(next_)?until_ms$|_at_ms$/.test(field)) return formatTime(Number(value));
   if (isNumber && field.endsWith('_ms')) return `${value} ms`;
   if (isNumber && /(?<!_per)_s$/.test(field)) return formatDuration(Number(value));
   switch (field) {
@@ -99,7 +103,7 @@ function valueText(field, value) {
     case 'amount': case 'max_win': return moneyText(value);
     case 'operation': return operationName(value);
     case 'ids_scope': return value === 'principal' ? 'provider or gateway' : value;
-    case 'status': case 'kind': case 'role': case 'type': return label(value);
+    case 'status': case 'next_status': case 'kind': case 'role': case 'type': return label(value);
     case 'scopes': case 'currencies': case 'ip_allow': case 'differences':
       return value.replaceAll(',', ', ');
     case 'same_person_as': case 'copied_from': return value.replaceAll('%20', ' ').replaceAll('%25', '%');

@@ -7,6 +7,7 @@ import { absolute, atScaleOf, formatMoney, isZero, negate, sum, toUnits } from '
 import { get, path } from './api.js';
 import { grantFacts } from './bonus.js';
 import { withCauses } from './held.js';
+import { bookingOf } from './repeats.js';
 import { statedResult } from './result.js';
 import { readRound, roundOf, settledRound } from './round.js';
 import { formatDuration, label } from './text.js';
@@ -21,7 +22,7 @@ import { actionWarnings } from './warnings.js';
  * @property {string} [approval] The request for this operation, if an approver is reading.
  */
 
-/** @typedef {{result: string, facts: Change['facts'], warnings: Warning[], amount?: string}} Description */
+/** @typedef {{result: string, facts: Change['facts'], warnings: Warning[], amount?: string, repeated?: Change['repeated']}} Description */
 
 /** @type {Params} By the first word of the operation's type. */
 const ORIGINALS = { withdrawal: 'Withdrawal', chargeback: 'Deposit', refund: 'Deposit', bonus: 'Bonus' };
@@ -174,6 +175,7 @@ export async function describe(operation, subject) {
     amount,
     result: resultOf(operation, subject ?? {}, amount, 'present'),
     warnings,
+    repeated: bookingOf(operation),
     facts: [
       ['Player', operation.player],
       [originalName(operation), operation.original],

@@ -1,6 +1,6 @@
 // Makes a request that moves money take effect once. The request, with its id, is stored before it
-// is sent, and stays stored until the ledger has decided it. Until then the console offers only to
-// send that same request again, in every tab, also after a restart or a new sign-in.
+// is sent, and stays stored until the ledger has decided it. Until then the console sends no other
+// such request, in any tab, also after a restart or a new sign-in.
 /** @import {Call} from './api.js' */
 import { ApiError, request } from './api.js';
 import { session } from './session.js';
@@ -21,13 +21,25 @@ const FINAL = [400, 404, 409, 422];
  * @property {string} [result] What it does to the player's money, in one sentence.
  * @property {(string | import('./types.js').Warning)[]} [warnings]
  * @property {import('./types.js').Forecast} [preview]
+ * @property {boolean} [protects] It can only restrict, so it is sent even from an outdated page.
+ * @property {string} [player] Set by `withRevision`: the request was decided on this player's page.
+ * @property {import('./repeats.js').Booking} [repeated] The payout or refund, for the warning after a replay.
+ * @property {boolean} [mayHideRepeat] Its response may lack `replayed`.
  */
+
+/** @typedef {Change & {title: string, success?: string, errors?: import('./types.js').Params}} Stored With its action's texts. */
 
 /** Ids are unique per principal, so another principal's retry would be a second transaction. */
 const item = () => `florin.outbox.${session()?.principal}`;
 
-/** @returns {(Change & {title: string}) | null} */
+/** @returns {Stored | null} */
 export const unresolved = () => JSON.parse(localStorage.getItem(item()) ?? 'null');
+
+/** These take a new id each time, so the ledger cannot tell that one has been made again elsewhere. */
+const REPEATABLE = ['/corrections', '/bonuses', '/free-rounds', '/withdrawals'];
+
+/** @param {Change} change */
+export const isRepeatable = ({ call }) => REPEATABLE.includes(call.path);
 
 /** Gives up on the stored request, whose outcome stays unknown. */
 export const discardUnresolved = () => localStorage.removeItem(item());
@@ -50,20 +62,21 @@ export async function sendAll({ call, further = [] }, signal) {
 }
 
 /**
- * @param {string} title
- * @param {Change} change
+ * @param {Stored} change
+ * @param {() => void} onUnknown Called before each attempt that follows one without a result.
  */
-export async function sendOnce(title, change) {
-  const [name, stored] = [item(), JSON.stringify({ title, ...change })];
+export async function sendOnce(change, onUnknown) {
+  const [name, stored] = [item(), JSON.stringify(change)];
   // A slow attempt can end after a retry has been decided and another request has been stored.
   const forget = () => localStorage.getItem(name) === stored && localStorage.removeItem(name);
   let uncertain = unresolved() !== null;
   localStorage.setItem(name, stored);
   for (let attempt = 1; ; attempt++) {
+    if (uncertain) onUnknown();
     try {
       const result = await sendAll(change, AbortSignal.timeout(TIMEOUT_MS));
       forget();
-      return { ...result, replayed: result.replayed && !uncertain }; // by an earlier request
+      return result;
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       uncertain = (uncertain || error.uncertain) && !FINAL.includes(error.status);

@@ -58,7 +58,8 @@
  * @typedef {Schemas['RuleSet'] & Required<Pick<Schemas['RuleSet'], 'cooling_off_s'>>} RuleSet
  * @typedef {Schemas['Session']} Session
  * @typedef {Schemas['Shard']} Shard
- * @typedef {Pick<Player, 'status' | 'until' | 'return_wait_s' | 'returns_at'> & Pick<PlayerEvent, 'lapses'>} Status
+ * @typedef {Pick<Player, 'status' | 'until' | 'return_wait_s' | 'returns_at' | 'next_status' | 'next_until'> &
+ *   Pick<PlayerEvent, 'lapses'>} Status
  * @typedef {Schemas['Unallocated']} Unallocated
  * @typedef {Schemas['Audit']} Verification
  * @typedef {Schemas['Voids'][number]} VoidedWin

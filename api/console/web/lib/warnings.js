@@ -96,23 +96,6 @@ export async function payoutWarnings(hold, approval) {
   return distinct([paidWarning(hold, approval), ...account, ...writeOffs, !approval && allowanceWarning(hold)]);
 }
 
-export const PAID_ALREADY = 'This withdrawal has already been confirmed, by a colleague or by the gateway. ' +
-  'Do not pay it again: check with the gateway.';
-
-/**
- * A queue or page can be older than a colleague's decision. The ledger would accept a second confirmation
- * as a repeat, and staff pay out once a confirmation has succeeded.
- * @param {Entry | undefined} hold As it is now.
- * @returns {Warning | undefined}
- */
-export function endedWarning(hold) {
-  if (!hold?.state || hold.state === 'pending') return undefined;
-  const links = [{ text: 'Open the withdrawal', href: href('transaction', { id: hold.id, gateway: hold.gateway, player: hold.player }) }];
-  if (hold.state === 'confirmed') return { text: PAID_ALREADY, links };
-  const end = hold.state === 'expired' ? 'has expired' : 'has been cancelled';
-  return { text: `This withdrawal ${end}, so do not pay it out. If it has been paid, tell a supervisor.`, links };
-}
-
 /**
  * @param {Unallocated} payment As it is now.
  * @returns {Warning | undefined}

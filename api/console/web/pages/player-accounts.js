@@ -1,6 +1,7 @@
 // The other accounts of a player's person, and the break that covers them all.
 /** @import {Player} from '../lib/types.js' */
-import { exclusionWarnings, otherAccounts, update, zoneOf } from '../actions/player.js';
+import { exclusionWarnings, otherAccounts, update } from '../actions/player.js';
+import { statusText, zoneOf } from '../lib/player.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { perform } from '../ui/dialog.js';
@@ -9,7 +10,6 @@ import { playerLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { card, none } from '../ui/widgets.js';
-import { statusText } from './player-changes.js';
 import { readAccount, statusBadges } from './players.js';
 
 const BREAK_HOURS = [['24', '24 hours'], ['48', '48 hours'], ['168', '7 days'], ['720', '30 days']];
@@ -22,12 +22,14 @@ export const takeBreak = (player) => perform({
   success: 'The break has begun.',
   errors: { self_excluded: 'The player is already away for at least that long. Choose a longer break.' },
   danger: true,
+  player,
   fields: [field('Length', select('hours', BREAK_HOURS)), reasonField()],
   async prepare({ hours, reason }) {
     const until = new Date(Date.now() + Number(hours) * 3_600_000).toISOString();
     return {
       ...update(player, { status: 'self_excluded', until, lapses: true, reason },
         ['Until', `${formatTime(until, zoneOf(player))} ${zoneOf(player)}`], ['Also covers', otherAccounts(player).join(', ')]),
+      protects: true,
       warnings: await exclusionWarnings(player),
     };
   },
@@ -41,6 +43,7 @@ const link = (player) => perform({
   errors: { shard_conflict: 'These accounts are on different shards, and cannot be linked. Exclude each one separately.' },
   success: 'Accounts linked.',
   danger: true,
+  player,
   fields: [field('Other account', input('other', { required: true })), reasonField()],
   async prepare({ other, reason }) {
     /** @type {Player | undefined} */
@@ -56,8 +59,10 @@ const unlink = (player) => perform({
   title: 'Unlink account',
   effect: 'Separates this account from the others, which stay linked. A running self-exclusion stays on every account.',
   success: 'Account unlinked.',
+  player,
   fields: reasonField(),
-  prepare: ({ reason }) => update(player, { same_person_as: null, reason }),
+  prepare: ({ reason }) => update(player, { same_person_as: null, reason },
+    ['No longer shares self-exclusions with', otherAccounts(player).join(', ')]),
 });
 
 /** @param {Player} player */

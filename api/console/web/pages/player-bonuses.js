@@ -1,5 +1,5 @@
 // A player's bonuses and their wagering progress.
-/** @import {Bonus, Report} from '../lib/types.js' */
+/** @import {Bonus, Player, Report} from '../lib/types.js' */
 import { forfeitBonus, grantBonus } from '../actions/bonuses.js';
 import { formatAmount, formatMoney, isZero, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -73,12 +73,12 @@ function lostWins(player) {
 }
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} currencies Those in which the player has a balance.
  * @param {string[]} providers
  */
 export const bonusCard = (player, currencies, providers) =>
   card('Bonuses',
-    [lostWins(player),
-      paged((after) => get(path`/players/${player}/bonuses`, { after, limit: 5 }), bonusTable, 'bonuses')],
+    [lostWins(player.id),
+      paged((after) => get(path`/players/${player.id}/bonuses`, { after, limit: 5 }), bonusTable, 'bonuses')],
     staffButton('bonuses', 'Grant bonus', () => grantBonus(player, currencies, providers), 'small'));

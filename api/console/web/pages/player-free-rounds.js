@@ -1,5 +1,5 @@
 // The free rounds that Florin has issued to a player.
-/** @import {FreeRounds} from '../lib/types.js' */
+/** @import {FreeRounds, Player} from '../lib/types.js' */
 import {
   cancelFreeRounds, grantFreeRounds, isUnfinished, retryFreeRounds, summaryOf,
 } from '../actions/free-rounds.js';
@@ -40,12 +40,12 @@ const roundsTable = ({ free_rounds: rows }) =>
   ], none('No free rounds.'));
 
 /**
- * @param {string} player
+ * @param {Player} player
  * @param {string[]} currencies Those in which the player has a balance.
  */
 export const freeRoundsCard = (player, currencies) =>
   card('Free rounds',
-    paged((after) => get(path`/players/${player}/free-rounds`, { after, limit: 5 }), roundsTable,
+    paged((after) => get(path`/players/${player.id}/free-rounds`, { after, limit: 5 }), roundsTable,
       'free rounds'),
     staffButton('bonuses', 'Grant free rounds',
       () => grantFreeRounds(player, currencies), 'small'));

@@ -1,6 +1,6 @@
 // What staff have noted about a player.
 /** @import {Note, Player} from '../lib/types.js' */
-import { NOTE_SCOPES, addNote, eraseNote, markChecked } from '../actions/notes.js';
+import { NOTE_SCOPES, addNote, eraseNote, keepsNotes, markChecked } from '../actions/notes.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { can, session } from '../lib/session.js';
@@ -38,6 +38,6 @@ export const notesCard = (player) =>
     paged((after) => get(path`/players/${player.id}/notes`, { after, limit: 5 }),
       (/** @type {{notes: Note[], next: number | null}} */ { notes }) => noteTable(player, notes),
       'notes'), [
-      player.status !== 'closed' && staffButton(NOTE_SCOPES, 'Add note', () => addNote(player), 'small'),
+      keepsNotes(player) && staffButton(NOTE_SCOPES, 'Add note', () => addNote(player), 'small'),
       staffButton(NOTE_SCOPES, 'Mark as checked', () => markChecked(player), 'small'),
     ]);

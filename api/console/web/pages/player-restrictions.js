@@ -2,16 +2,15 @@
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Approval, Balance, Entry, Limit, Player, Row} from '../lib/types.js' */
 import { lockText } from '../actions/locks.js';
-import { limitName } from '../actions/player.js';
 import { formatMoney, isZero, sum, toUnits } from '../lib/amount.js';
 import { div, h } from '../lib/dom.js';
+import { limitName, statusText } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { formatCount, plural } from '../lib/text.js';
 import { roundLink, transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { card } from '../ui/widgets.js';
 import { readWaiting, waitingText } from './approvals.js';
-import { statusText } from './player-changes.js';
 import { amountOf, isUnsettled, remainderText } from './player-funds.js';
 
 const LINKS_MAX = 2;
@@ -37,6 +36,7 @@ const statusLines = (player, balances) => [
   player.status in STOPS && line('bad', `${statusText(player, player)}: ${STOPS[player.status]}.`),
   player.status === 'closed' && line('bad', balances.some(isUnsettled)
     ? 'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.' : 'This account is closed.'),
+  player.restriction && line('bad', `Also while it is closed: ${statusText(player.restriction, player)}.`),
   player.frozen && line('bad', 'Frozen: no bets, deposits or withdrawals.'),
   player.withdrawals_locked && line('bad', lockText(player)),
 ];

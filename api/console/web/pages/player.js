@@ -1,17 +1,16 @@
 // One player. The first screen has the name, the funds, what restricts them, and the latest transactions.
 /** @import {Balance, Limit, Params, Player, Session} from '../lib/types.js' */
+import { closingButton } from '../actions/closing.js';
 import { lockButtons } from '../actions/locks.js';
 import { postCorrection } from '../actions/money.js';
 import { createWithdrawal } from '../actions/payments.js';
-import {
-  changeRuleSet, changeStatus, closeAccount, confirmLimit, endSession, limitName, removeLimit, setLimit,
-  toggleFreeze,
-} from '../actions/player.js';
+import { changeRuleSet, changeStatus, confirmLimit, endSession, removeLimit, setLimit, toggleFreeze } from '../actions/player.js';
 import { formatAmount, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
+import { identityOf, limitName, statusText } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { formatTime } from '../lib/time.js';
@@ -22,7 +21,7 @@ import { table } from '../ui/table.js';
 import { badge, card, clipped, facts, menu, metadata, none, pageHeader, time } from '../ui/widgets.js';
 import { accountsCard, takeBreak } from './player-accounts.js';
 import { bonusCard } from './player-bonuses.js';
-import { changeList, statusText } from './player-changes.js';
+import { changeList } from './player-changes.js';
 import { freeRoundsCard } from './player-free-rounds.js';
 import { balancesCard, heldCard, readHolds } from './player-funds.js';
 import { notesCard } from './player-notes.js';
@@ -94,27 +93,16 @@ const sessionTable = ({ sessions }) =>
   ], none('No sessions.'));
 
 /**
+ * The player comes first, so that nothing on the page is older than the revision that its dialogs send.
  * @param {string} id
  * @returns {Promise<[Player & {lapses?: boolean}, {balances: Balance[]}, string[], number]>}
  */
-const readPlayer = (id) => Promise.all([
-  get(path`/players/${id}`).then(withBreak),
+const readPlayer = async (id) => Promise.all([
+  withBreak(await get(path`/players/${id}`)),
   get(path`/players/${id}/balances`),
   principalIds('provider').catch(() => []), // only a filter's choices; the home shard may be down
   readCluster().then((cluster) => cluster.feature_level),
 ]);
-
-/**
- * The casino chooses the keys of the metadata, so this knows their usual spellings.
- * @param {Player} player
- */
-function identityOf({ metadata: pairs = {} }) {
-  const known = new Map(Object.entries(pairs).map(([key, value]) => [key.toLowerCase().replace(/[^a-z]/g, ''), value.trim()]));
-  const first = (/** @type {string[]} */ ...keys) => keys.map((key) => known.get(key)).find(Boolean);
-  const parts = [first('firstname', 'givenname'), first('lastname', 'surname', 'familyname')].filter(Boolean);
-  const name = parts.length === 2 ? parts.join(' ') : first('fullname', 'name', 'displayname') ?? parts[0];
-  return { name, email: first('email', 'emailaddress') };
-}
 
 /**
  * @param {Player & {lapses?: boolean}} player
@@ -129,14 +117,14 @@ function header(player, currencies, level) {
     beside: statusBadges(player),
     below: known.length > 0 && known.map((text, i) => [i > 0 && ' · ', h('bdi', {}, text)]),
     actions: menu('Actions', [
-      staffButton('corrections', 'Post correction', () => postCorrection(player.id, currencies)),
-      staffButton('payments', 'Create withdrawal', () => createWithdrawal(player.id, currencies)),
+      staffButton('corrections', 'Post correction', () => postCorrection(player, currencies)),
+      staffButton('payments', 'Create withdrawal', () => createWithdrawal(player, currencies)),
       staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player), 'apart'),
       ...lockButtons(player),
       level >= 6 && (/active|blocked/.test(player.status) || (level >= 7 && player.lapses)) &&
         staffButton('players', 'Take a break', () => takeBreak(player)),
       staffButton('players', 'Change status', () => changeStatus(player)),
-      player.status !== 'closed' && staffButton('players', 'Close and erase', () => closeAccount(player), 'danger apart'),
+      closingButton(player),
     ]),
   });
 }
@@ -146,6 +134,7 @@ const detailsCard = (player) =>
   card('Details', [facts([
     ['Status', statusText(player, player)],
     ['If reopened', player.restriction && statusText(player.restriction, player)],
+    ['Records', player.status === 'closed' && (player.records_kept ? 'Kept' : 'Erased')],
     ['Created', time(player.created_at)],
     ['Currencies', player.currencies?.join(', ') || 'Any'],
     ['Time zone', player.time_zone ?? 'UTC'],
@@ -169,8 +158,8 @@ export const playerPage = (params) =>
       div('sections',
         openRoundsCard(reads.openRounds),
         heldCard(balances, reads.holds),
-        bonusCard(id, currencies, providers),
-        freeRoundsCard(id, currencies)),
+        bonusCard(player, currencies, providers),
+        freeRoundsCard(player, currencies)),
       div('columns',
         div('sections',
           totalsCard(id),

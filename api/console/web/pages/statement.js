@@ -1,9 +1,9 @@
 // A statement to give to a player: plain words, the player's time zone, and nothing internal.
 /** @import {Params, Player, Report, Row} from '../lib/types.js' */
-import { zoneOf } from '../actions/player.js';
 import { isZero, placesOf, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
+import { zoneOf } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { formatCount } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';

@@ -1,15 +1,18 @@
 // Modal dialogs. Every change takes the same steps: fill in, review, confirm.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Params} from '../lib/types.js' */
+/** @import {Key, Params, Player, Principal} from '../lib/types.js' */
 import { ApiError } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { discardUnresolved, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
+import { discardUnresolved, isRepeatable, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
+import { repeatWarning, wasRepeat } from '../lib/repeats.js';
 import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
-import { Obstacle } from '../lib/warnings.js';
+import { checkSettings, withRevision } from '../lib/view.js';
+import { Obstacle, distinct } from '../lib/warnings.js';
 import { fundsTables, resultLine, warningNotice } from './effects.js';
 import { form } from './form.js';
+import { staleMessage } from './stale.js';
 import { button, facts, fold, notice, toast } from './widgets.js';
 
 /**
@@ -19,17 +22,27 @@ import { button, facts, fold, notice, toast } from './widgets.js';
  * @property {Child} [fields]
  * @property {(values: Params) => Change | Promise<Change>} prepare Changes nothing; may throw.
  * @property {string | ((result: any) => string)} success
- * @property {string} [repeated] A warning to acknowledge if someone else had booked the same already.
- * @property {() => Promise<boolean>} [wasRepeat] Finds that out afterwards, for a response that has no `replayed`.
+ * @property {Player} [player] As the page shows it. The request then carries its revision.
+ * @property {Key | Principal} [settings] As the page shows them. Nothing is sent if they have changed.
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
  * @property {boolean} [danger]
  * @property {Params} [errors] Texts that replace the server's, by error code.
  */
 
-/** @typedef {{show: (...content: Child[]) => void, close: () => void}} Dialog */
+/**
+ * @typedef {object} Dialog
+ * @property {(...content: Child[]) => void} show
+ * @property {() => void} close
+ * @property {boolean} [wasUnknown] An attempt to send its request has ended without a result.
+ */
 
-const UNKNOWN = 'The outcome is unknown. Retrying is safe: the ledger applies this request once.';
+/** @param {Change} change A stored one. */
+function unknownText(change) {
+  const isGuarded = !isRepeatable(change) || Object(change.call.body).if_revision !== undefined;
+  return `The outcome is unknown. ${isGuarded ? 'Retrying is safe: the ledger applies this request once.'
+    : 'Check the player’s history. If anyone has made this request again, discard it: a retry would move the money a second time.'}`;
+}
 
 /**
  * @param {string} title
@@ -62,9 +75,41 @@ export function inform(title, ...content) {
 
 /**
  * @param {Action} action
- * @param {any} result
+ * @param {Dialog} dialog
+ * @param {Change} change
  */
-function announce(action, result) {
+async function send({ title, success, errors, movesMoney, settings }, dialog, change) {
+  await checkSettings(change, settings);
+  if (!movesMoney) return sendAll(change);
+  const texts = { title, errors, success: typeof success === 'string' ? success : undefined };
+  return sendOnce({ ...change, ...texts }, () => (dialog.wasUnknown = true));
+}
+
+/**
+ * The change is booked by now, so a read that fails must not look like its failure.
+ * @param {Change} change
+ * @param {{replayed?: boolean}} result
+ * @returns {Promise<{title: string, text: string} | undefined>} What staff must read before they send money.
+ */
+async function checkRepeat({ repeated, mayHideRepeat }, { replayed }) {
+  if (!repeated) return undefined;
+  try {
+    const isRepeat = replayed || (mayHideRepeat && await wasRepeat(repeated));
+    return isRepeat ? { title: 'Already booked', text: await repeatWarning(repeated) } : undefined;
+  } catch {
+    return {
+      title: 'Recorded, but not checked',
+      text: 'A colleague may have recorded the same just before you. Reload the page, and see who recorded it before you send any money.',
+    };
+  }
+}
+
+/**
+ * @param {Action} action
+ * @param {any} result
+ * @param {{title: string, text: string}} [warning]
+ */
+function announce(action, result, warning) {
   if (result.approval && result.status === 'pending') {
     refresh();
     inform('Waiting for approval',
@@ -74,9 +119,9 @@ function announce(action, result) {
       h('a', { href: href('approval', { id: result.approval }) }, 'Open the request'));
     return;
   }
-  if (result.replayed && action.repeated) {
+  if (warning) {
     refresh();
-    inform('Nothing was changed', notice('warn', action.repeated));
+    inform(warning.title, notice('warn', warning.text));
     return;
   }
   const repeated = action.movesMoney
@@ -91,14 +136,15 @@ function announce(action, result) {
 /**
  * The form was built from an outdated page, so it must not be sent again.
  * @param {unknown} error
+ * @param {Action} action
  * @param {Dialog} dialog
+ * @param {Change} [change]
  */
-function closeIfStale(error, dialog) {
+function closeIfStale(error, action, dialog, change) {
   if (!(error instanceof ApiError && error.problem.code === 'stale')) return false;
   dialog.close();
   refresh();
-  inform('Nothing was changed', notice('warn',
-    'The round, the amount or what the player can pay has changed in the meantime. Check the page, then decide again.'));
+  inform(...staleMessage({ player: change?.player, ofSettings: action.settings !== undefined, wasUnknown: dialog.wasUnknown }));
   return true;
 }
 
@@ -151,7 +197,8 @@ function review(action, dialog, change, back) {
     confirm.ariaBusy = null;
     footer.inert = false;
     const leave = button(isUnresolved() ? 'Later' : 'Cancel', dialog.close);
-    fill(footer, hopeless && button('Discard…', () => offerDiscard(dialog)),
+    const mayDiscard = hopeless || (isUnresolved() && isRepeatable(change));
+    fill(footer, mayDiscard && button('Discard…', () => offerDiscard(dialog)),
       back && !isUnresolved() ? button('Back', back) : leave, confirm);
   }
 
@@ -168,24 +215,19 @@ function review(action, dialog, change, back) {
     confirm.ariaBusy = 'true';
     fill(problem);
     try {
-      const result =
-        await (action.movesMoney ? sendOnce(action.title, change) : sendAll(change));
-      // The change is booked by now, so a read that fails must not look like its failure.
-      const isRepeat = await action.wasRepeat?.().catch(() => 'unknown');
+      const result = await send(action, dialog, change);
+      const warning = await checkRepeat(change, result);
       dialog.close();
-      announce(action, isRepeat === true ? { ...result, replayed: true } : result);
-      if (isRepeat === 'unknown' && result.status !== 'pending') {
-        inform('Recorded, but not checked', notice('warn', 'A colleague may have recorded the same just before you. ' +
-          'Reload the page, and see who recorded it before you send any money.'));
-      }
+      announce(action, result, warning);
     } catch (error) {
-      if (closeIfStale(error, dialog)) return;
+      if (closeIfStale(error, action, dialog, change)) return;
       const uncertain = error instanceof ApiError && error.uncertain;
+      dialog.wasUnknown ||= uncertain;
       const code = error instanceof ApiError && error.problem.code;
       let text = action.errors?.[code || ''] ?? messageOf(error);
       if (uncertain) text = 'The outcome is unknown. Check the page before you repeat the change.';
       const hopeless = isUnresolved() && error instanceof ApiError && !error.transient;
-      if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${UNKNOWN}` : UNKNOWN;
+      if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${unknownText(change)}` : unknownText(change);
       if (problem.isConnected) fill(problem, notice('bad', text));
       else toast(text, 'bad');
       offerButtons(hopeless);
@@ -200,8 +242,9 @@ function review(action, dialog, change, back) {
 /** @param {Action} action */
 export async function perform(action) {
   if (action.movesMoney && unresolved()) return resolveOutbox();
+  const prepare = async (/** @type {Params} */ values) => withRevision(await action.prepare(values), action.player);
   if (!action.fields) {
-    const change = await action.prepare({});
+    const change = await prepare({});
     return review(action, openDialog(action.title), change, null);
   }
   const dialog = openDialog(action.title);
@@ -215,10 +258,10 @@ export async function perform(action) {
     next.ariaBusy = 'true';
     fill(problem);
     try {
-      review(action, dialog, await action.prepare(values), edit);
+      review(action, dialog, await prepare(values), edit);
     } catch (error) {
       if (error instanceof Obstacle) fill(problem, warningNotice(error.warning));
-      else if (!closeIfStale(error, dialog)) fill(problem, notice('bad', messageOf(error)));
+      else if (!closeIfStale(error, action, dialog)) fill(problem, notice('bad', messageOf(error)));
       problem.scrollIntoView({ block: 'center' });
     }
     next.ariaBusy = null;
@@ -237,9 +280,10 @@ export function resolveOutbox() {
     title: change.title,
     effect: 'This is the request as you confirmed it.',
     prepare: () => change,
-    success: 'The request was applied once.',
+    success: change.success ?? 'The request was applied once.',
+    errors: change.errors,
     movesMoney: true,
   };
-  const warnings = [`Finish this earlier request first. ${UNKNOWN}`, ...change.warnings ?? []];
+  const warnings = distinct([`Finish this earlier request first. ${unknownText(change)}`, ...change.warnings ?? []]);
   review(action, openDialog(change.title), { ...change, warnings }, null);
 }

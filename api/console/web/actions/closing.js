@@ -1,0 +1,79 @@
+// Closing an account, and erasing its records.
+/** @import {Player} from '../lib/types.js' */
+import { forfeitWarnings } from '../lib/bonus.js';
+import { session } from '../lib/session.js';
+import { staffButton } from '../ui/access.js';
+import { perform } from '../ui/dialog.js';
+import { warningNotice } from '../ui/effects.js';
+import { reasonField } from '../ui/form.js';
+import { update } from './player.js';
+
+const ERASED = 'the player’s name, email address and other details, and the text of the notes. The transactions stay. ' +
+  'The balance must be zero.';
+
+const KEEP_RECORDS = 'A casino must often keep the name and the notes for years, and they cannot be brought back. ' +
+  'Before you erase them, have an operator save them with “florinctl player export”.';
+
+const ERRORS = { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' };
+
+/** @param {Player} player */
+const detailNames = ({ metadata = {} }) => Object.keys(metadata);
+
+/** @param {Player} player */
+const closeAccount = (player) => perform({
+  title: 'Close account',
+  effect: 'Ends all play and deposits, and erases the password. The player’s details, notes and balance stay. ' +
+    'A withdrawal can still pay the balance out.',
+  success: 'Account closed. Its records are kept.',
+  errors: ERRORS,
+  danger: true,
+  player,
+  fields: reasonField(),
+  prepare: async ({ reason }) => ({
+    ...update(player, { status: 'closed', keep_records: true, reason }),
+    warnings: await forfeitWarnings(player.id, () => true),
+  }),
+});
+
+/** @param {Player} player A closed one, whose records are kept. */
+const eraseAccount = (player) => perform({
+  title: 'Erase account',
+  effect: `Erases ${ERASED}`,
+  success: 'The account’s details are erased.',
+  errors: { balance_not_zero: 'This account still has a balance, a debt or held money. Settle that first.' },
+  danger: true,
+  player,
+  fields: [warningNotice(KEEP_RECORDS), reasonField()],
+  prepare: ({ reason }) =>
+    update(player, { status: 'closed', erase: true, reason }, ['Erases', [...detailNames(player), 'notes'].join(', ')]),
+});
+
+/** @param {Player} player */
+const closeAndErase = (player) => perform({
+  title: 'Close and erase',
+  effect: `Closes the account, and erases the password, ${ERASED} Erasing compliance’s notes needs the scope “compliance”. ` +
+    'To keep the records, block the player instead, until Florin has been upgraded.',
+  success: 'Account closed, and its details erased.',
+  errors: { ...ERRORS, invalid_state: 'A colleague has closed this account, and kept its records. Reload the page.' },
+  danger: true,
+  player,
+  fields: [warningNotice(KEEP_RECORDS), reasonField()],
+  prepare: async ({ reason }) => ({
+    ...update(player, { status: 'closed', reason }, ['Erases', [...detailNames(player), 'password', 'notes'].join(', ')]),
+    warnings: [KEEP_RECORDS, ...await forfeitWarnings(player.id, () => true)],
+  }),
+});
+
+/**
+ * Below feature level 9 closing always erases. The revision tells the level of the player's own shard.
+ * @param {Player} player
+ */
+export function closingButton(player) {
+  if (player.status === 'closed') {
+    const scope = session()?.scopes?.includes('players') ? 'compliance' : 'players'; // it needs both
+    return player.records_kept && staffButton(scope, 'Erase', () => eraseAccount(player), 'danger apart');
+  }
+  return player.revision === undefined
+    ? staffButton('players', 'Close and erase', () => closeAndErase(player), 'danger apart')
+    : staffButton('players', 'Close account', () => closeAccount(player), 'danger apart');
+}
