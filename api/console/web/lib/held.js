@@ -1,9 +1,10 @@
-// Why a win is held. The ledger does not record that, so the causes come from the win's round and
-// from the provider's settings of today.
-/** @import {Entry, Principal} from './types.js' */
-import { formatMoney, toUnits } from './amount.js';
+// Why a win is held, and by when it must be released. The ledger records no cause, so the causes come
+// from the win's round and from the provider's settings of today.
+/** @import {Bonus, Entry, Principal} from './types.js' */
+import { formatMoney, isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { roundOf, settledRound } from './round.js';
+import { formatTime } from './time.js';
 
 /**
  * @param {Entry} win
@@ -26,9 +27,27 @@ async function causesOf(win, { max_win: limits = [], review_settles: reviews }) 
 }
 
 /**
- * Adds `why` to each win. A failed lookup must not hide the win.
+ * A bonus's expiry does not wait for a held win. Never fails.
+ * @param {Entry} win A held one.
+ */
+export async function bonusDeadline({ bonus: id, bonus_amount: part = '0', player = '', currency }) {
+  if (!id || isZero(part)) return undefined;
+  /** @type {Bonus | undefined} */
+  const bonus = await get(path`/players/${player}/bonuses/${id}`).catch(() => undefined);
+  if (!bonus) return 'When this win’s bonus expires: not checked.';
+  const loss = `the player loses ${formatMoney(part, currency)} of the win.`;
+  switch (bonus.state) {
+    case 'active': return `This win’s bonus expires on ${formatTime(bonus.expires_at)}. If the win is still held then, ${loss}`;
+    case 'expired': return `This win’s bonus expired on ${formatTime(bonus.expires_at)}, so ${loss}`;
+    case 'forfeited': return `This win’s bonus was forfeited, so ${loss}`;
+    default: return undefined;
+  }
+}
+
+/**
+ * Adds `why` and `deadline` to each win. A failed lookup must not hide the win.
  * @param {Entry[]} wins
- * @returns {Promise<(Entry & {why: string})[]>}
+ * @returns {Promise<(Entry & {why: string, deadline?: string})[]>}
  */
 export function withCauses(wins) {
   const providers = new Map([...new Set(wins.map(({ provider }) => provider))]
@@ -37,5 +56,6 @@ export function withCauses(wins) {
     ...win,
     why: await Promise.resolve(providers.get(win.provider)).then((provider) => causesOf(win, provider))
       .catch(() => 'Not checked: the cause could not be read.'),
+    deadline: await bonusDeadline(win),
   })));
 }

@@ -4,13 +4,14 @@
 // and each count stops at 25, so its cost depends neither on the ledger nor on how staff move about.
 /** @import {Query} from './types.js' */
 import { ApiError, request } from './api.js';
+import { readCluster } from './health.js';
 import { pageSignal } from './router.js';
 import { addDays, today, zone } from './time.js';
 
 export const DOUBT_DAYS = 30;
 export const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
 
-const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
+const DOUBTS = ['win_with_settle', 'win_after_final', 'rollback_after_win', 'withdrawal_in_doubt', 'withdrawal_forced'];
 const COUNT_UP_TO = 25;
 const COUNT_EVERY_MS = 30_000;
 
@@ -45,6 +46,13 @@ const tolerantReader = (path, member, filter, newer) => (...args) =>
     return reader(path, member, filter)(...args);
   });
 
+/**
+ * Below feature level 9 no rollback is listed, and a shard of 0.9.0 would refuse the kind's name.
+ * @param {string[]} kinds Of the exceptions report.
+ */
+export const knownKinds = async (kinds) =>
+  ((await readCluster()).feature_level >= 9 ? kinds : kinds.filter((kind) => kind !== 'rollback_after_win'));
+
 /** @param {Query} filter */
 const newestExceptions = (filter) => tolerantReader('/reports/exceptions', 'rows', filter, { order: 'newest' });
 
@@ -58,8 +66,8 @@ export const READERS = {
   'kept-events': reader('/kept-events', 'events'),
   withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
   // A row that turns out to be right stays in the report, so this reads only recent ones.
-  'payments-to-check': (...args) =>
-    newestExceptions({ kind: DOUBTS, from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),
+  'payments-to-check': async (...args) =>
+    newestExceptions({ kind: (await knownKinds(DOUBTS)).join(), from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),
   'closed-accounts': reader('/players', 'players', { status: 'closed_with_funds' }),
 };
 

@@ -15,6 +15,7 @@ const LABELS = new Map(Object.entries({
   kept_event_dismiss: 'Dismissal of a gateway event',
   ngr: 'NGR',
   payout_thirdparty: 'Payout failed',
+  rollback_after_win: 'Stake returned, but its win stands',
   rtp: 'RTP',
   self_excluded: 'Self-excluded',
   seq: 'Entry',

@@ -3,18 +3,19 @@
 //
 // A warning states facts. It tells staff to move money only if it disappears once someone has done so.
 /** @import {Subject} from './operation.js' */
-/** @import {Approval, Entry, Operation, Player, Principal, Round, Unallocated, Warning} from './types.js' */
-import { isZero, toUnits } from './amount.js';
+/** @import {Approval, Balance, Entry, Operation, Player, Principal, Round, Unallocated, Warning} from './types.js' */
+import { formatMoney, isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { forfeitWarnings } from './bonus.js';
 import { listGames } from './catalogue.js';
-import { voidWarnings } from './duplicates.js';
+import { correctionWarnings, voidWarnings } from './duplicates.js';
+import { bonusDeadline } from './held.js';
 import { replacedBy, roundOf, spinWarnings } from './round.js';
 import { href } from './router.js';
 import { can, session } from './session.js';
 import { linksTo, writeOffWarnings } from './since.js';
 import { operationName } from './text.js';
-import { approvalWarning, exceedsAllowance, isOwnOfToday, refusalText } from './withdrawal.js';
+import { approvalWarning, attemptText, exceedsAllowance, isOwnOfToday, refusalText } from './withdrawal.js';
 
 /** @typedef {(string | Warning | false | undefined)[]} Found */
 
@@ -60,19 +61,41 @@ async function accountWarnings({ player = '' }) {
 
 /**
  * @param {Entry} hold
- * @param {string} [approval] The request that the reader is deciding.
- * @returns {Warning | undefined}
+ * @returns {Promise<Found>}
  */
-function paidWarning(hold, approval) {
+async function debtWarnings(hold) {
+  try {
+    /** @type {{balances: Balance[]}} */
+    const { balances } = await get(path`/players/${hold.player ?? ''}/balances`);
+    return balances.filter(({ debt }) => !isZero(debt)).map(({ debt = '0', currency }) => (currency === hold.currency
+      ? { mark: 'Debt: do not pay', text: `The player owes ${formatMoney(debt, currency)}, so do not pay this out.` }
+      : { mark: 'Debt in another currency', text: `The player owes ${formatMoney(debt, currency)}.` }));
+  } catch {
+    return [{ mark: 'Not checked', text: 'A debt: not checked. The player’s balances could not be read.' }];
+  }
+}
+
+const CHECK_PAID = 'Check at the gateway whether it was paid.';
+
+/**
+ * Clerks confirm before they pay, and a gateway may confirm afterwards, so an attempt proves neither.
+ * @param {Entry} hold
+ * @param {string} [approval] The request that the reader is deciding.
+ * @returns {Promise<Warning | undefined>}
+ */
+async function attemptWarning(hold, approval) {
   const id = hold.confirmation_approval;
   if (id && id !== approval) {
+    /** @type {Approval | undefined} */
+    const waiting = await get(path`/approvals/${id}`).catch(() => undefined);
     return {
-      text: 'This withdrawal was reported as paid. Do not pay it again. It cannot be cancelled until an approver has decided.',
+      text: `${attemptText(waiting?.requested_by, waiting?.requested_at)}, and that awaits approval. ${CHECK_PAID} ` +
+        'It cannot be cancelled until an approver has decided.',
       links: [{ text: 'Open the confirmation', href: href('approval', { id }) }],
     };
   }
   const refusal = refusalText(hold);
-  return refusal ? { mark: 'Do not pay again', text: `${refusal} Do not pay it again: check with the gateway.` } : undefined;
+  return refusal ? { mark: 'Check at the gateway', text: `${refusal} ${CHECK_PAID}` } : undefined;
 }
 
 /**
@@ -92,8 +115,8 @@ function allowanceWarning(hold) {
  */
 export async function payoutWarnings(hold, approval) {
   if (hold.state !== 'pending') return [];
-  const [account, writeOffs] = await Promise.all([accountWarnings(hold), writeOffWarnings(hold)]);
-  return distinct([paidWarning(hold, approval), ...account, ...writeOffs, !approval && allowanceWarning(hold)]);
+  const found = await Promise.all([attemptWarning(hold, approval), accountWarnings(hold), debtWarnings(hold), writeOffWarnings(hold)]);
+  return distinct([...found.flat(), !approval && allowanceWarning(hold)]);
 }
 
 /**
@@ -139,7 +162,7 @@ function missingWinWarning(win, { provisional: left = '0' }) {
  */
 async function ofRelease({ missing_win: isMissing }, { entry, round }) {
   if (!entry) return [];
-  const always = [lateSpinWarning(entry), ...voidWarnings(await roundOf(entry) ?? {})];
+  const always = [lateSpinWarning(entry), await bonusDeadline(entry), ...voidWarnings(await roundOf(entry) ?? {})];
   if (isMissing) return [round && missingWinWarning(entry, round), ...always];
   /** @type {Principal | undefined} The home shard may be down. */
   const policy = await get(path`/providers/${entry.provider}`).catch(() => undefined);
@@ -214,12 +237,13 @@ async function ofFreeRounds({ provider = '', game }) {
 async function ofOperation(operation, subject) {
   const [{ player = '', currency, amount = '0' }, { entry, round, approval }] = [operation, subject];
   switch (operation.type) {
+    case 'correction': return approval ? [] : correctionWarnings(operation); // an approval brings its own
     case 'void': return ofVoid(subject);
     case 'win_release': return ofRelease(operation, subject);
     case 'settle': return round ? [...voidWarnings(round), ...await spinWarnings(round)] : [];
     case 'refund': case 'chargeback': return ofTakeBack(operation, subject);
     case 'withdrawal_confirm': return entry ? payoutWarnings(entry, approval) : [];
-    case 'withdrawal_cancel': return [entry && paidWarning(entry, approval)];
+    case 'withdrawal_cancel': return [entry && await attemptWarning(entry, approval)];
     case 'bonus_grant': return [operation.terms?.wagering === 0 && 'Without wagering, this is cash at once.'];
     case 'free_rounds': return ofFreeRounds(operation);
     case 'withdrawal': {

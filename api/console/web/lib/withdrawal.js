@@ -5,13 +5,17 @@ import { session } from './session.js';
 import { label } from './text.js';
 import { formatTime } from './time.js';
 
+/**
+ * @param {string} [who]
+ * @param {string} [at]
+ */
+export const attemptText = (who = 'Someone', at) => `${who} tried to confirm this withdrawal${at ? ` on ${formatTime(at)}` : ''}`;
+
 /** @param {Entry} hold */
 export function refusalText({ confirmation_refused: refused }) {
   if (!refused) return undefined;
-  const { principal, at = '', code = '' } = refused;
-  return principal
-    ? `${principal} reported this withdrawal as paid on ${formatTime(at)}, but that was not booked: ${label(code).toLowerCase()}.`
-    : 'Someone reported this withdrawal as paid, but that was not booked.';
+  const { principal, at, code } = refused;
+  return `${attemptText(principal, at)}, but that was not booked${code ? `: ${label(code).toLowerCase()}` : ''}.`;
 }
 
 /**

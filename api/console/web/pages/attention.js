@@ -172,7 +172,7 @@ const withdrawalColumns = () => [
 ];
 
 /**
- * @type {{name: string, title: string, summary: string, columns: () => (Column<any> | false)[],
+ * @type {{name: string, title: string, tab?: string, summary: string, columns: () => (Column<any> | false)[],
  *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, none?: string}[]}
  */
 export const QUEUES = [
@@ -181,6 +181,7 @@ export const QUEUES = [
     title: 'Held wins',
     summary: 'Not available to the player until released',
     rows: withCauses,
+    remark: ({ deadline }) => deadline && warningNotice(deadline),
     columns: heldWinColumns,
   },
   {
@@ -192,12 +193,14 @@ export const QUEUES = [
   {
     name: 'unallocated',
     title: 'Unallocated payments',
+    tab: 'Unallocated',
     summary: 'Received but not credited',
     columns: unallocatedColumns,
   },
   {
     name: 'kept-events',
     title: 'Unbooked gateway events',
+    tab: 'Gateway events',
     summary: 'Reported, but not in the ledger',
     columns: keptColumns,
   },
@@ -250,12 +253,12 @@ export function attentionPage(params) {
 
   return [
     pageHeader('Needs attention'),
-    tabs(QUEUES.map(({ name, title }) =>
-      ({ text: [title, countBadge([name])], href: href('attention', { queue: name }), current: name === queue.name }))),
+    tabs(QUEUES.map(({ name, title, tab = title }) =>
+      ({ text: [tab, countBadge([name])], href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
       paged(read, ({ items, cut }) => [
         cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
-        table(items, queue.columns(), none, { stacked: true, remark: queue.remark }),
+        div('queue', table(items, queue.columns(), none, { stacked: true, remark: queue.remark })),
       ]),
       queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
   ];

@@ -13,7 +13,8 @@ import { can } from '../lib/session.js';
 import { label, messageOf } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
-import { field, filtered, input, labelled, select } from '../ui/form.js';
+import { foldedFilters } from '../ui/folded-filters.js';
+import { field, input, labelled, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
@@ -174,7 +175,7 @@ export function dueDiligencePage(params) {
     pageHeader('Due diligence', { actions: downloadButtons(name, currentQuery) }),
     tabs(Object.entries(LISTS).map(([key, { title }]) =>
       ({ text: title, href: href('due-diligence', { list: key }), current: key === name }))),
-    filtered([list.fields(params, currencies), rememberedSegmentFields(params),
+    foldedFilters([list.fields(params, currencies), rememberedSegmentFields(params),
       field('Show', select('unchecked', [['', 'All'], ['true', 'Unchecked']], params.unchecked))], show),
   ]);
 }

@@ -5,7 +5,7 @@ import { isZero, negate, sum } from '../lib/amount.js';
 import { get, saveFile } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
-import { READERS } from '../lib/queues.js';
+import { READERS, knownKinds } from '../lib/queues.js';
 import { href } from '../lib/router.js';
 import { formatCount, label } from '../lib/text.js';
 import { addDays, endOfDay, startOfDay, today, zone, zones } from '../lib/time.js';
@@ -30,6 +30,7 @@ const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'],
 
 /** A row of these stays even when it is right, so only the month's own are counted. */
 const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
+  ['rollback_after_win', 'Stakes returned while their win stands'],
   ['withdrawal_in_doubt', 'Withdrawals given back, but perhaps paid out'],
   ['withdrawal_forced', 'Payouts despite a lock or an ended hold'],
   ['rejected_chargeback', 'Chargebacks that were not booked']];
@@ -149,9 +150,11 @@ async function readOpenItems(query) {
     ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }),
   (error) => (error.problem?.code === 'upgrade_required' ? { title, address, count: '0' } : Promise.reject(error)));
   const items = [];
+  const known = await knownKinds([...OPEN_ITEMS, ...ITEMS_TO_CHECK].map(([kind]) => kind));
   // One at a time, because a node runs only a few reports at once.
   for (const item of [...OPEN_ITEMS, ...ITEMS_TO_CHECK]) {
     const [kind, title] = item;
+    if (!known.includes(kind)) continue;
     const from = OPEN_ITEMS.includes(item) ? '' : query.from;
     const { rows, next } = await report('exceptions', { ...query, from, kind, limit: `${COUNT_UP_TO}` });
     const address = href('reports', { ...query, from: from || '2000-01-01', name: 'exceptions', kind });

@@ -10,8 +10,8 @@ import { card, empty, money, stats } from '../ui/widgets.js';
 /** A title, its report and its column. */
 const FIGURES = [
   ['Stakes', 'ggr', 'bets'], ['Wins', 'ggr', 'wins'], ['GGR', 'ggr', 'ggr'], ['Bonus cost', 'ggr', 'bonus_cost'],
-  ['NGR', 'ggr', 'ngr'], ['Corrections', 'liability', 'corrections'], ['Written off', 'ggr', 'written_off'],
-  ['Player liability', 'liability', 'closing'],
+  ['NGR', 'ggr', 'ngr'], ['Providers’ adjustments', 'ggr', 'adjustments'], ['Corrections', 'liability', 'corrections'],
+  ['Written off', 'ggr', 'written_off'], ['Player liability', 'liability', 'closing'],
 ];
 
 /** @typedef {{currency: string, promoWins: string, figures: {title: string, amount: string, before: string}[]}} Results */
@@ -57,6 +57,6 @@ export function resultCards(results, query) {
       [title, money(amount, currency), [`${earlier}: `, money(before, currency)]]))),
     h('p', 'note', 'GGR is stakes less wins. NGR is GGR less the bonus cost',
       !isZero(promoWins) && ` and promotional wins of ${formatMoney(promoWins, currency)}`,
-      '. Corrections and write-offs are not deducted. A positive correction was paid to players.'),
+      '. Adjustments, corrections and write-offs are not deducted. A positive adjustment or correction was paid to players.'),
   ]));
 }

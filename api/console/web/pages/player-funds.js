@@ -3,6 +3,7 @@
 import { formatMoney, isZero, negate, sum, toUnits } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
+import { bonusDeadline } from '../lib/held.js';
 import { href } from '../lib/router.js';
 import { transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
@@ -46,7 +47,10 @@ export async function readHolds(player, balances) {
 
 /** @param {Entry} hold */
 function cause(hold) {
-  if (hold.type !== 'withdrawal') return hold.type === 'adjust' ? 'Adjustment under review' : 'Win under review';
+  if (hold.type !== 'withdrawal') {
+    const deadline = load(() => bonusDeadline(hold), (text) => text && div('alarming', text));
+    return [hold.type === 'adjust' ? 'Adjustment under review' : 'Win under review', deadline];
+  }
   return ['Pending withdrawal', div('muted', hold.expires_at ? ['Expires ', time(hold.expires_at)] : 'Never expires')];
 }
 

@@ -6,6 +6,7 @@ import { formatAmount, negate, parseAmount, sum } from '../lib/amount.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
 import { readRound } from '../lib/round.js';
 import { div, h } from '../lib/dom.js';
+import { withPresentState } from '../lib/history.js';
 import { can } from '../lib/session.js';
 import { formatCount, messageOf, typeLabel } from '../lib/text.js';
 import { periodAround, periodOf } from '../lib/time.js';
@@ -129,7 +130,8 @@ function history(player, { view, from, to, around, amount, ...filter }) {
     const period = around ? periodAround(around) : periodOf({ from, to });
     const query = { ...filter, ...period, ...amountRange(amount), before, limit: view ? 30 : 15 };
     const page = await getSome(path`/players/${player}/transactions`, 'transactions', query, 'before');
-    return { ...page, rounds: view && await roundsOf(page.transactions, player) };
+    if (view) return { ...page, rounds: await roundsOf(page.transactions, player) };
+    return { ...page, transactions: await Promise.all(page.transactions.map(withPresentState)) };
   }, ({ rounds, transactions }) =>
     rounds ? roundTable(rounds, ifEmpty) : historyTable(transactions, ifEmpty));
 }

@@ -1,14 +1,16 @@
 // The list of players.
-/** @import {Params, PlayerEvent, PlayerSummary, Status} from '../lib/types.js' */
+/** @import {Balance, Params, PlayerEvent, PlayerSummary, Status} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
+import { isZero } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
+import { identityOf } from '../lib/player.js';
 import { staffButton } from '../ui/access.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, empty, pageHeader, time } from '../ui/widgets.js';
+import { badge, clipped, empty, money, muted, pageHeader, time } from '../ui/widgets.js';
 
 const BREAK_MAX_MS = 42 * 86_400_000;
 
@@ -34,11 +36,35 @@ export async function withBreak(player) {
   return restriction ? { ...player, restriction: { ...restriction, lapses } } : { ...player, lapses };
 }
 
+/** @typedef {PlayerSummary & {balances?: Balance[]}} Listed */
+
 /**
+ * A row must not fail with its balances.
+ * @param {PlayerSummary} player
+ * @returns {Promise<Listed>}
+ */
+async function withBalances(player) {
+  try {
+    return { ...player, balances: (await get(path`/players/${player.id}/balances`)).balances };
+  } catch {
+    return player;
+  }
+}
+
+/**
+ * Adds what `playerTable` shows, and a list or search lacks.
  * @template {{players: PlayerSummary[]}} T
  * @param {T} page
  */
-export const withBreaks = async (page) => ({ ...page, players: await Promise.all(page.players.map(withBreak)) });
+export const withRowFacts = async (page) =>
+  ({ ...page, players: await Promise.all(page.players.map((player) => withBreak(player).then(withBalances))) });
+
+/** @param {Listed} player */
+function balanceCell({ balances }) {
+  if (!balances) return muted('Not checked');
+  return balances.length > 0 && balances.map(({ balance, debt = '0', currency }) =>
+    [div({}, money(balance, currency)), !isZero(debt) && div('alarming', 'Owes ', money(debt, currency))]);
+}
 
 /** @param {PlayerSummary & {restriction?: Status, lapses?: boolean}} player */
 export const statusBadges = ({ status, lapses, frozen, restriction, withdrawals_locked: locked }) => [
@@ -52,18 +78,20 @@ export const statusBadges = ({ status, lapses, frozen, restriction, withdrawals_
 export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`).then(withBreak));
 
 /**
- * @param {PlayerSummary[]} players
+ * @param {Listed[]} players
  * @param {boolean} [withDetails] Shows the metadata, which tells the matches of a search apart.
  */
 export const playerTable = (players, withDetails = false) =>
   table(players, [
     { title: 'Player', cell: (player) => playerLink(player.id) },
+    !withDetails && { title: 'Name', cell: (player) => clipped(identityOf(player).name) },
     withDetails && { title: 'Details', cell: (player) =>
       Object.values(player.metadata ?? {}).map((value) => div({}, h('bdi', {}, value))), class: 'wrap' },
     { title: 'Status', cell: statusBadges },
     { title: 'Currencies', cell: (player) => player.currencies?.join(', ') || 'Any' },
     players.some((player) => player.shard) && { title: 'Shard', cell: (player) => player.shard },
-    { title: 'Created', cell: (player) => time(player.created_at), class: 'num' },
+    { title: 'Created', cell: (player) => time(player.created_at) },
+    { title: 'Balance', cell: balanceCell, class: 'num' },
   ], empty('No players found', 'This filter is case-sensitive. The search box also finds parts of IDs.', 'player'));
 
 /** @param {Params} params */
@@ -73,6 +101,6 @@ export const playersPage = ({ prefix, status }) => [
     field('ID starts with', input('prefix', { value: prefix })),
     field('Status', select('status', [['', 'Any'], ...labelled([...STATUSES, 'frozen'])], status)),
   ], (filter) => paged(
-    (after) => get('/players', { ...filter, after, limit: 25 }).then(withBreaks),
+    (after) => get('/players', { ...filter, after, limit: 25 }).then(withRowFacts),
     (page) => playerTable(page.players)))),
 ];

@@ -5,10 +5,11 @@ import { currencyCodes } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { label } from '../lib/text.js';
-import { field, filtered, input, labelled, select } from '../ui/form.js';
+import { foldedFilters } from '../ui/folded-filters.js';
+import { field, input, labelled, select } from '../ui/form.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
-import { segmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
+import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
 import { downloadButtons, reportChart, reportTable, reportTotals } from './report-views.js';
 
@@ -51,7 +52,7 @@ const REPORTS = [
 
 const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
   'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited', 'win_with_settle',
-  'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback'];
+  'rollback_after_win', 'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 
@@ -78,7 +79,7 @@ function filterFields({ name, groups }, params, currencies) {
     name === 'exceptions' && typed('Without providers', 'exclude_provider', 'None', 8),
     name === 'players' && typed('Player', 'player', 'All', 12),
     name === 'bonuses' && typed('Campaign', 'campaign', 'All', 8),
-    name === 'statement' ? typed('Player', 'player', 'ID', 24) : segmentFields(params),
+    name === 'statement' ? typed('Player', 'player', 'ID', 24) : rememberedSegmentFields(params),
   ];
 }
 
@@ -133,6 +134,6 @@ export function reportsPage(params) {
   return load(currencyCodes, (currencies) => [
     pageHeader('Reports', { actions: downloadButtons(report.name, downloadQuery) }),
     sections,
-    filtered(filterFields(report, params, currencies), show),
+    foldedFilters(filterFields(report, params, currencies), show, report.name === 'statement' && !params.player),
   ]);
 }

@@ -9,7 +9,7 @@ import { idLink, playerLink, roundLink, scopeOf } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { badge, card, clipped, empty, notice, pageHeader, time } from '../ui/widgets.js';
-import { playerTable, withBreaks } from './players.js';
+import { playerTable, withRowFacts } from './players.js';
 import { refusedTable, unansweredNotice } from './refused.js';
 
 /**
@@ -65,7 +65,7 @@ export function searchPage({ q, provider, player }) {
     filtered([
       field('Provider', input('provider', { value: provider, placeholder: 'Any' })),
       field('Player', input('player', { value: player, placeholder: 'Any' })),
-    ], (filter) => load(() => get('/search', { q, ...filter, limit: 20 }).then(withBreaks), (matches) => {
+    ], (filter) => load(() => get('/search', { q, ...filter, limit: 20 }).then(withRowFacts), (matches) => {
       const { requests = [], unanswered = [] } = matches;
       const refused = requests.length > 0 && card('Refused requests', refusedTable(requests, true));
       const address = !refused && onlyMatch(matches, q);

@@ -7,7 +7,7 @@ import { zoneOf } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { formatCount } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
-import { filtered } from '../ui/form.js';
+import { foldedFilters } from '../ui/folded-filters.js';
 import { playerLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
@@ -181,13 +181,13 @@ function statement(player, { rows, next, operator, from, to, tz }) {
         ['Time zone', tz.replaceAll('_', ' ')],
         ['Issued', formatTime(Date.now(), tz)],
       ])),
+      currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz)),
       currencies.length === 0 ? muted('This account had no balance and no transactions.')
         : card('How to read it', facts([
           ...fundsOf(rows).map(({ title, meaning }) => /** @type {[string, string]} */ ([title, meaning])),
           ['Each line', 'Shows what it added (+) or took (−), and below that the new figure. ' +
             'A line marked ↳ is part of the transaction above it. A figure can be below zero until that transaction’s last line.'],
-        ])),
-      currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz))),
+        ]))),
   ];
 }
 
@@ -203,7 +203,7 @@ export const statementPage = (params) =>
         actions: [entries, downloadButtons('statement', () => query),
           button('Print or save as PDF', () => print(), 'primary')],
       })),
-      filtered(periodFields({ ...params, tz: params.tz ?? zoneOf(player) }), (period) => {
+      foldedFilters(periodFields({ ...params, tz: params.tz ?? zoneOf(player) }), (period) => {
         query = { ...period, player: player.id, lines: 'true' };
         entries.href = href('reports', { name: 'statement', ...period, player: player.id });
         return load(() => get('/reports/statement', { ...query, limit: ROWS_MAX }),

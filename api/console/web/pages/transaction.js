@@ -87,6 +87,8 @@ function paidAgainNotice(entry) {
 
 /** @type {Params} */
 const CATEGORIES = {
+  after_win: 'When this returned the stake, the bet had a result that had not been reversed. If the provider’s game log ' +
+    'does not show both, tell a supervisor.',
   another_win: 'Staff released this as another win, beside the missing win that they had paid in the same round. ' +
     'If the two may be the same money, tell a supervisor.',
   in_doubt: 'Someone had tried to confirm the amount that this gave back. If the gateway’s records show a payout ' +
@@ -96,7 +98,7 @@ const CATEGORIES = {
   paid_after_cancel: 'This was paid out although the withdrawal had been cancelled.',
 };
 
-/** @param {Entry & {why?: string}} entry */
+/** @param {Entry & {why?: string, deadline?: string}} entry */
 function explanation(entry) {
   const { type, outcome, state, unallocated, gateway } = entry;
   if (entry.imported) {
@@ -123,7 +125,7 @@ function explanation(entry) {
   if (lateSpin) return warningNotice(lateSpin);
   if (state === 'held') {
     return notice('warn', `This amount is not available until released. ${entry.why} ` +
-      'Compare it with the provider’s game log.');
+      `Compare it with the provider’s game log. ${entry.deadline ?? ''}`);
   }
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');

@@ -47,7 +47,7 @@ function segmentField(title, control) {
 }
 
 /** @param {Params} params */
-export const segmentFields = ({ segment, exclude_segment: excluded }) => [
+const segmentFields = ({ segment, exclude_segment: excluded }) => [
   segmentField('Only segments', input('segment', { value: segment, placeholder: 'All', size: 6 })),
   segmentField('Without segments',
     input('exclude_segment', { value: excluded, placeholder: 'None', size: 6 })),

@@ -18,7 +18,7 @@ const TONES = {
     'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone',
     'unconfirmed', 'withdrawals_locked'],
   info: ['asked', 'leader', 'open', 'waiting'],
-  plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'forfeited', 'refunded',
+  plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'forfeited', 'not_checked', 'refunded',
     'returned', 'reversed', 'spare', 'standby', 'superseded', 'voided', 'voter'],
 };
 
