@@ -84,7 +84,7 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   await anna.open('player', { id: 'lena' });
   await anna.see('anna', anna.main.getByRole('row', { name: 'Withdrawal confirm' }));
   await anna.perform('Change status', { Status: 'Self-excluded', 'Last day': '2099-06-30', Reason });
-  await anna.perform('Close and erase', { Reason: 'Asked to leave' });
+  await anna.perform('Close account', { Reason: 'Asked to leave' });
   await anna.see(/Closed.*Self-excluded/, anna.main.locator('.page-header'));
   await anna.see('Self-excluded until 2099-06-30', anna.card('Details'));
   await anna.see(/ClosedannaAsked to leave.*Self-excluded.*Ticket 4711/,

@@ -72,7 +72,7 @@ test('a lock shows whose it is, and compliance takes it over', async () => {
   assert.equal(await cleo.main.getByText('Take over lock').count(), 0);
   assert.equal((await read('players/lou')).locked_by_compliance, true);
 
-  await (await anna.prepare('Close and erase', { Reason })).click();
+  await (await anna.prepare('Close account', { Reason })).click();
   await anna.see('Ask compliance to close the account', anna.dialog);
   anna.assertNoErrors(/status of 403/);
   await anna.page.keyboard.press('Escape');

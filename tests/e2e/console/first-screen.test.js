@@ -30,8 +30,8 @@ test('an ordinary player’s first screen has the name, the funds and five trans
   await addRegular('p-1001', { first_name: 'Maren', last_name: 'Holt', email: 'maren@example.com' });
   boss.requests.length = 0;
   await boss.open('player', { id: 'p-1001' });
-  // The player, balances, providers, approvals, three reports, the history, and five lists.
-  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 13);
+  // The player, balances, providers, approvals, three reports, the history and its four wins, and five lists.
+  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 17);
   assert.equal(await boss.main.locator('h1').innerText(), 'Maren Holt');
   await boss.onBothScreens(async (width) => {
     assert.deepEqual(await boss.outOfView(essentials(boss).or(latest(boss, 5))), [], `${width} px`);
@@ -61,21 +61,29 @@ test('a player’s first screen has whatever restricts or holds the funds', asyn
   await boss.lookNarrow('player-restricted');
 });
 
-test('closing an account says what it erases, and how to keep that', async () => {
-  await cluster.addPlayer('p-1003');
+test('closing an account keeps its records, until compliance erases them', async () => {
+  await cluster.addPlayer('p-1003', '30');
   await update('p-1003', { metadata: { name: 'Ines Vale' } });
   await anna.open('player', { id: 'p-1003' });
   await (await anna.action('Change status')).click();
   assert.doesNotMatch(await anna.dialog.getByLabel('Status').innerText(), /Closed/);
   await anna.page.keyboard.press('Escape');
-  await anna.action('Close and erase');
+  await anna.action('Close account');
   await anna.look('player-menu');
   await anna.lookNarrow('player-menu');
-  const confirm = await anna.prepare('Close and erase', { Reason });
-  await anna.see(/erases the player’s name.*florinctl player export.*Erasesname, password, notes/, anna.dialog);
-  assert.doesNotMatch(await anna.dialog.innerText(), /block/i);
-  await anna.look('close-and-erase');
-  await anna.navigate(() => confirm.click());
+  await anna.perform('Close account', { Reason });
+  await anna.perform('Add note', { Note: 'Asked for the balance' });
+  await anna.see(/Ines Vale.*Asked for the balance.*RecordsKept.*ClosedRecords kept/);
+  assert.match(await (await anna.action('Erase')).getAttribute('title'), /scope “compliance”/);
+
+  await boss.open('player', { id: 'p-1003' });
+  const header = boss.main.locator('.page-header');
+  await (await boss.prepare('Erase', { Reason }, header)).click();
+  await boss.see(/Erasesname, notes.*still has a balance/, boss.dialog);
+  await boss.look('erase-account');
+  boss.assertNoErrors(/status of 4(09|22)/);
+  await send('gateway', `withdrawals/${await hold('p-1003', '30')}/confirm`, {});
+  await boss.navigate(() => boss.button('Erase account').click());
   const { status, metadata } = await read('players/p-1003');
   assert.deepEqual([status, metadata], ['closed', undefined]);
 });

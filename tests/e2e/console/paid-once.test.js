@@ -100,7 +100,7 @@ test('a withdrawal is not confirmed while a chargeback has left a debt', async (
   await send('gateway', 'chargebacks', money('dispute', 'ed', '500', { gateway: 'bank', original: 'stolen' }));
   await tab.open('transaction', { id: 'run', gateway: 'bank' });
   await (await tab.prepare('Confirm withdrawal', { Reason })).click();
-  await tab.see('Do not pay this out', tab.dialog);
+  await tab.see(/The player owes 500\.00 EUR.*Do not pay this out/, tab.dialog);
   tab.assertNoErrors(/status of 422/);
   assert.equal((await cluster.ok('platform', 'GET', '/v1/transactions/run')).state, 'pending');
 });

@@ -106,7 +106,8 @@ test('chargebacks and refunds show their whole amount, debt included', async () 
   await tab.perform('Book refund', { Amount: '100', Reference: 're_bob', Reason });
   await cards.deliver(refund('re_bob', 'pi_bob', 10000));
   await tab.perform('Book refund', { Amount: '100', Reference: 're_bob', Reason });
-  await tab.see('already booked', tab.page.locator('.toasts'));
+  await tab.see(/refund was already booked under your own name.*Do not pay before/, tab.dialog);
+  await tab.button('Close').click();
   await assertFunds('bob', 250, 250, 0);
 
   await tab.perform('Book chargeback', { Reference: 'dp_bob', Reason });

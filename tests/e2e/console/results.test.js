@@ -47,23 +47,21 @@ test('the second of two payouts shows that a colleague has made up for the write
 
 test('a payout that a colleague has ended meanwhile is not offered for payment', async () => {
   await cluster.addPlayer('abe', '30');
-  const [confirmed, cancelled, late] = [await hold('abe', '10'), await hold('abe', '10'), await hold('abe', '10')];
+  const [confirmed, cancelled, partial] = [await hold('abe', '10'), await hold('abe', '10'), await hold('abe', '10')];
   const colleague = await hire(cluster, '100');
-  const end = async (id, how) => assert.equal((await colleague.post(`withdrawals/${id}/${how}`, { gateway: 'bank' })).status, 200);
+  const end = async (id, how, more) => assert.equal((await colleague.post(`withdrawals/${id}/${how}`, { gateway: 'bank', ...more })).status, 200);
   const review = (id) => anna.prepare('Confirm', { Reason }, anna.main.getByRole('row', { name: id }));
-  await anna.open('attention', { queue: 'withdrawals' });
-  for (const [id, how, text] of [[confirmed, 'confirm', /already been confirmed.*Do not pay it again/], [cancelled, 'cancel', /cancelled, so do not pay/]]) {
-    await end(id, how);
-    await review(id);
-    await anna.see(text, anna.dialog.locator('form > .slot .notice'));
-    await anna.button('Cancel', anna.dialog).click();
+  for (const [id, how, more, text] of [
+    [confirmed, 'confirm', {}, /already confirmed by agent-.*Do not pay before/],
+    [partial, 'confirm', { amount: '4' }, /confirmed with another amount.*Do not pay before/],
+    [cancelled, 'cancel', {}, /no longer pending, so do not pay/],
+  ]) {
+    await anna.open('attention', { queue: 'withdrawals' });
+    await end(id, how, more);
+    await (await review(id)).click();
+    await anna.see(text, anna.dialog);
   }
-
-  const confirm = await review(late);
-  await confirm.waitFor();
-  await end(late, 'confirm');
-  await confirm.click();
-  await anna.see(/^Nothing was changed.*Do not pay it again/, anna.dialog);
+  anna.assertNoErrors(/status of 409/);
 });
 
 test('a refund that a colleague has recorded meanwhile is not to be made again', async () => {
@@ -82,16 +80,7 @@ test('a refund that a colleague has recorded meanwhile is not to be made again',
   await confirm.waitFor();
   assert.equal((await colleague.post('unallocated/late/refund', { gateway: adyen.gateway, reason: 'Asked for' })).status, 200);
   await confirm.click();
-  await anna.see(/^Nothing was changed.*Do not refund it again/, anna.dialog);
-  await anna.page.keyboard.press('Escape');
-
-  await adyen.deliver(adyenPayment('unread', 'nobody', 19_00));
-  await anna.open('unallocated', { id: 'unread', gateway: adyen.gateway });
-  const unchecked = await anna.prepare('Refund', { Reason });
-  await unchecked.waitFor();
-  await anna.page.route(/unallocated\/unread\?/, (route) => route.fulfill({ json: { entries: null } }), { times: 1 });
-  await unchecked.click();
-  await anna.see(/^Recorded, but not checked/, anna.dialog);
+  await anna.see(/already booked by agent-.*Do not pay before/, anna.dialog);
 });
 
 test('a payout says when its history was not checked', async () => {

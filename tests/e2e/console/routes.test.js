@@ -89,12 +89,12 @@ test('confirming a payout', async () => {
     /^This books 400.00 EUR as paid out to the player, and gives 50.00 EUR back.\n.*written off 450.00 EUR.*Ask a supervisor[^\n]*$/);
 });
 
-test('cancelling a payout that was reported as paid', async () => {
+test('cancelling a payout that someone has tried to confirm', async () => {
   await cluster.addPlayer('bo', '50');
   const payout = await refusedHold('bo', '20');
   await compare([inQueue('withdrawals', payout, 'Cancel'), ofPayment(payout, 'Cancel withdrawal')],
     { 'The gateway’s records show that it was not paid': true, Reason },
-    /^This gives 20.00 EUR of held money back to the player.\nbank reported this withdrawal as paid/);
+    /^This gives 20.00 EUR of held money back to the player.\nbank tried to confirm this withdrawal/);
   const { shown } = await review(boss, ofPayment(payout, 'Book as paid'), { Reason });
   assert.match(`${shown.result}\n${shown.warnings}`, /^This books 20.00 EUR as paid out.*\nbank reported/);
 });

@@ -27,6 +27,20 @@ export async function playDemo(cluster, seconds = 0) {
   return statement;
 }
 
+/**
+ * Cuts the connection of every change, until `page.unrouteAll()`.
+ * @param {'request' | 'response'} lost With 'response', the node gets the request first.
+ */
+export const loseWrites = (page, lost) => page.route('**/v1/**', async (route) => {
+  const request = route.request();
+  if (request.method() === 'GET') return route.continue().catch(() => {}); // the page may have dropped the read
+  if (lost === 'response') {
+    const response = await fetch(request.url(), { method: request.method(), headers: request.headers(), body: request.postData() });
+    await response.arrayBuffer();
+  }
+  return route.abort();
+});
+
 class Tab {
   /** Script errors, policy violations and failed requests. */
   errors = [];
@@ -94,7 +108,14 @@ class Tab {
     return scope.filter({ hasText: text }).waitFor();
   }
 
+  /** Opens the page's filters if they are folded. */
+  async unfoldFilters() {
+    const toggle = this.main.locator('.folded-filters > [aria-expanded=false]');
+    if (await toggle.count() > 0) await toggle.click();
+  }
+
   async fill(values, scope = this.main) {
+    if (scope === this.main) await this.unfoldFilters();
     for (const [name, value] of Object.entries(values)) {
       const control = scope.getByLabel(name, { exact: true });
       const isSelect = await control.evaluate((element) => element.matches('select'));
@@ -158,6 +179,16 @@ class Tab {
   async perform(name, values, scope) {
     const confirm = await this.prepare(name, values, scope);
     await this.navigate(() => confirm.click());
+  }
+
+  /** Confirms an action whose request or response is lost. Its dialog stays open. */
+  async lose(lost, name, values) {
+    const confirm = await this.prepare(name, values);
+    await confirm.waitFor();
+    await loseWrites(this.page, lost);
+    await this.navigate(() => confirm.click());
+    await this.see('The outcome is unknown', this.dialog);
+    await this.page.unrouteAll();
   }
 
   async download(name) {

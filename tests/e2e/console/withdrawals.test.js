@@ -24,7 +24,7 @@ test('a payout that will need approval says so first, and then cannot be cancell
 
   await anna.perform('Confirm withdrawal', { Reason });
   await anna.button('Close', anna.dialog).click();
-  await anna.see('Do not pay it again');
+  await anna.see(/anna tried to confirm this withdrawal on .*awaits approval. Check at the gateway/);
   await anna.look('payout-waiting');
   assert.equal(await anna.button('Cancel withdrawal').count(), 0);
   await (await boss.prepare('Cancel', { Reason })).click();
@@ -61,7 +61,7 @@ test('a refused confirmation shows in the queue, and its withdrawal is cancelled
   assert.match(await (await anna.action('Unlock withdrawals')).getAttribute('title'), /scope “compliance”/);
 
   await anna.open('attention', { queue: 'withdrawals' });
-  await anna.see(/Do not pay again.*bank reported this withdrawal as paid .*withdrawals locked/);
+  await anna.see(/Check at the gateway.*bank tried to confirm this withdrawal .*withdrawals locked/);
   await anna.look('payout-refused');
   await anna.button('Cancel').click();
   await anna.fill({ Reason }, anna.dialog);

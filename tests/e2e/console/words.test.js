@@ -39,3 +39,8 @@ test('an audit event is told in words, and its reason stays as typed', () => {
   assert.deepEqual(detailLines('player=Ann Lee expires_at_ms=never'), ['Player: Ann Lee', 'Expires: never']);
   assert.deepEqual([detailLines('free text'), detailLines(undefined)], [['free text'], []]);
 });
+
+test('a waiting block, kept records and their erasure have words in the audit log', () => {
+  assert.deepEqual(detailLines('next_status=blocked keep_records=true erase=true'),
+    ['After the break or self-exclusion: Blocked', 'Keep the records: yes', 'Erase the records: yes']);
+});

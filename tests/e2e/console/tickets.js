@@ -1,0 +1,146 @@
+// The work that two-people.test.js hands to its staff: every action of the console on a player.
+import { correction, payment, unique } from '../staff/desk.js';
+import { DAY_MS, moneyOf } from '../support/money.js';
+import { payment as cardPayment } from '../support/providers/stripe.js';
+
+/**
+ * @typedef {object} Ticket
+ * @property {string} button
+ * @property {object | ((player: string) => object)} [form] The values, by label.
+ * @property {(player: string) => Promise<unknown>} [setUp] The player starts with 1,000 EUR.
+ * @property {(player: string) => [string, object]} [page] By default, the player's.
+ * @property {(player: string) => Promise<number>} [paid] How often the ticket's money has moved.
+ * @property {RegExp} [shown] The ticket's entry or waiting request, on the page.
+ * @property {boolean} [paysOut] After a success, the clerk sends money at the gateway.
+ * @property {string} [topic] The kind of restriction that the ticket changes.
+ * @property {boolean} [tightens]
+ * @property {boolean} [isDaily] Staff do this so often that it meets every mishap in every run.
+ */
+
+export const ALLOWANCE = '50000';
+
+const Reason = 'Ticket 4711';
+const tomorrow = () => new Date(Date.now() + DAY_MS).toISOString().slice(0, 10);
+
+/** @returns {Record<string, Ticket>} */
+function moneyTickets(cluster, cards) {
+  const { send, read, play, settle, terms } = moneyOf(cluster);
+  const entries = (type) => async (player) =>
+    (await read(`players/${player}/transactions?type=${type}`)).transactions.filter(({ outcome }) => outcome === 'applied').length;
+  const atBank = (player) => ['transaction', { id: player, gateway: 'bank' }];
+  const atProvider = (player) => ['transaction', { id: player, provider: 'demo' }];
+  const hold = (player, amount = '500') => send('gateway', 'withdrawals', payment(player, amount, player));
+  const deposit = (player, id = player, amount = '100') => send('gateway', 'deposits', payment(player, amount, id));
+  const bet = (player) => play('bets', player, '10');
+  const referenced = (player) => ({ Amount: '30', Reference: `${player}-back`, Reason });
+
+  const credit = { button: 'Post correction', paid: entries('correction') };
+  const payout = { button: 'Confirm withdrawal', form: { Reason }, page: atBank, paid: entries('withdrawal_confirm'), paysOut: true };
+  const ofRound = { form: { Reason }, setUp: bet, page: (player) => ['round', { id: 'r', provider: 'demo', player }] };
+  const ofWin = { form: { Reason }, setUp: (player) => play('wins', player, '2000', { id: player }), page: atProvider };
+  const ofStray = {
+    setUp: (player) => cards.deliver(cardPayment(`pi_${player}`, 'nobody', 100_00)),
+    page: (player) => ['unallocated', { id: `pi_${player}`, gateway: 'cards' }],
+  };
+  return {
+    correction: { ...credit, form: { Amount: '80', Reason }, shown: /Correction.*80\.00/, isDaily: true },
+    'large correction': { ...credit, form: { Amount: '80000', Reason }, shown: /Correction.*80,000\.00/ },
+    bonus: { button: 'Grant bonus', form: { Amount: '25', Wagering: '5', Reason }, shown: /25\.00/, paid: entries('bonus_grant') },
+    forfeit: { button: 'Forfeit', form: { Reason }, setUp: (player) => send('platform', 'bonuses', terms(player, '25')), paid: entries('bonus_end') },
+    'free rounds': {
+      button: 'Grant free rounds',
+      form: { Provider: 'acme', Game: 'slot-a', 'Stake per round': '0.20', Reason },
+      shown: /slot-a/,
+      paid: async (player) => (await read(`players/${player}/free-rounds`)).free_rounds.length,
+    },
+    'end of free rounds': {
+      button: 'Cancel',
+      form: {},
+      setUp: (player) => send('platform', 'free-rounds',
+        { id: player, player, provider: 'acme', game: 'slot-a', currency: 'EUR', rounds: 5, bet: '0.20', expires_s: 86_400 }),
+    },
+    withdrawal: { button: 'Create withdrawal', form: { Amount: '70', Gateway: 'bank' }, shown: /70\.00/, paid: entries('withdrawal') },
+    payout: { ...payout, setUp: hold, isDaily: true },
+    'large payout': { ...payout, setUp: (player) => deposit(player, unique('d'), '80000').then(() => hold(player, '80000')) },
+    cancellation: { button: 'Cancel withdrawal', form: { Reason }, setUp: hold, page: atBank, paid: entries('withdrawal_cancel') },
+    return: {
+      button: 'Book return',
+      form: referenced,
+      setUp: (player) => hold(player).then(() => send('gateway', `withdrawals/${player}/confirm`, {})),
+      page: atBank,
+      paid: entries('withdrawal_return'),
+    },
+    refund: { button: 'Book refund', form: referenced, setUp: deposit, page: atBank, paid: entries('refund'), paysOut: true },
+    chargeback: { button: 'Book chargeback', form: referenced, setUp: deposit, page: atBank, paid: entries('chargeback') },
+    'won dispute': {
+      button: 'Reverse chargeback',
+      form: { Reason },
+      setUp: (player) => deposit(player, unique('d'))
+        .then(({ id }) => send('gateway', 'chargebacks', { ...payment(player, '30', player), original: id })),
+      page: atBank,
+      paid: entries('reversal'),
+    },
+    assignment: { ...ofStray, button: 'Assign', form: (Player) => ({ Player, Reason }), paid: entries('deposit&gateway=cards') },
+    'stray refund': { ...ofStray, button: 'Refund', form: { Reason }, paysOut: true },
+    release: { ...ofWin, button: 'Release win', paid: entries('win_release') },
+    void: { ...ofWin, button: 'Void win', paid: entries('rollback') },
+    'missing win': { ...ofRound, button: 'Pay missing win', form: { Amount: '40', Reason }, paid: entries('settle') },
+    'final win': { ...ofRound, button: 'Mark win final', setUp: (player) => bet(player).then(() => settle(player, 'r', '40')) },
+    'failed round': { ...ofRound, button: 'Void round', paid: entries('rollback') },
+    'lost round': { ...ofRound, button: 'Close round' },
+  };
+}
+
+/** @returns {Record<string, Ticket>} */
+function accountTickets(cluster) {
+  const { send } = moneyOf(cluster);
+  const having = (...updates) => async (player) => {
+    for (const body of updates) await cluster.ok('platform', 'PATCH', `/v1/players/${player}`, { ...body, reason: 'Earlier' });
+  };
+  const emptied = (setUp) => (player) => send('platform', 'corrections', correction(player, '-1000')).then(() => setUp(player));
+  const limit = (amount) => ({ limits: [{ kind: 'deposit', period: 'day', currency: 'EUR', amount }] });
+  const addTwin = (player) => cluster.addPlayer(`${player}-twin`);
+  const status = (Status, end) => ({ button: 'Change status', form: { Status, ...end, Reason }, topic: 'status' });
+  const form = { Reason };
+  return {
+    'short block': { ...status('blocked', { 'Last day': tomorrow() }), isDaily: true },
+    'permanent block': { ...status('blocked', { 'No end date': true }), tightens: true },
+    exclusion: { ...status('self_excluded', { 'Last day': tomorrow() }), tightens: true },
+    break: { button: 'Take a break', form, topic: 'status', tightens: true },
+    unblocking: { ...status('active'), setUp: having({ status: 'blocked', until: `${tomorrow()}T12:00:00Z` }) },
+    reopening: { ...status('active'), setUp: emptied(having({ status: 'blocked' }, { status: 'closed' })) },
+    closing: { button: 'Close account', form, topic: 'status' },
+    erasure: { button: 'Erase', form, topic: 'status', setUp: emptied(having({ status: 'closed', keep_records: true })) },
+    freeze: { button: 'Freeze', form, topic: 'freeze', tightens: true },
+    thaw: { button: 'Unfreeze', form, topic: 'freeze', setUp: having({ frozen: true }) },
+    lock: { button: 'Lock withdrawals', form, topic: 'lock', tightens: true },
+    takeover: { button: 'Take over lock', form, topic: 'lock', tightens: true, setUp: having({ withdrawals_locked: true }) },
+    unlocking: { button: 'Unlock withdrawals', form, topic: 'lock', setUp: having({ withdrawals_locked: true }) },
+    'low limit': { button: 'Set limit', form: { Amount: '10', Reason }, topic: 'limit', tightens: true },
+    'high limit': { button: 'Set limit', form: { Amount: '300', Reason }, topic: 'limit' },
+    'end of a limit': { button: 'Remove', form, topic: 'limit', setUp: having(limit('100')) },
+    'confirmed limit': { button: 'Confirm', form, topic: 'limit', setUp: having({ rule_set: 'asks-twice' }, limit('100'), limit('200')) },
+    'rule set': { button: 'Change rule set', form: { 'Rule set': 'asks-twice', Reason }, topic: 'limit' },
+    link: { button: 'Link account', form: (player) => ({ 'Other account': `${player}-twin`, Reason }), topic: 'status', setUp: addTwin },
+    unlinking: {
+      button: 'Unlink account',
+      form,
+      topic: 'status',
+      setUp: (player) => addTwin(player).then(() => having({ same_person_as: `${player}-twin` })(player)),
+    },
+    note: { button: 'Add note', form: { Note: 'Called' } },
+    check: { button: 'Mark as checked', form: { Note: 'Payslip' } },
+    'erased note': { button: 'Erase', setUp: (player) => send('platform', `players/${player}/notes`, { id: 'n', text: 'Called' }) },
+    'end of a session': { button: 'End', setUp: (player) => send('platform', 'sessions', { player, provider: 'demo', currency: 'EUR' }) },
+  };
+}
+
+/**
+ * Needs the provider `acme` with free rounds, and `cards`, a Stripe gateway of that name.
+ * @returns {Promise<(Ticket & {name: string})[]>}
+ */
+export async function openTickets(cluster, cards) {
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'asks-twice', cooling_off_s: 0, confirm_increase: true });
+  return Object.entries({ ...moneyTickets(cluster, cards), ...accountTickets(cluster) }).map(([name, ticket]) => ({ name, ...ticket }));
+}
