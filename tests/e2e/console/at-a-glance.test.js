@@ -1,8 +1,9 @@
 // The facts that lists, queues and dialogs show without a further click, on a laptop's screen.
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 
-import { correction, hire } from '../staff/desk.js';
+import { correction, hire, payment } from '../staff/desk.js';
 import { moneyOf } from '../support/money.js';
 import { openDesk, Reason } from './desk.js';
 
@@ -83,11 +84,15 @@ test('Month end has the providers’ adjustments, and the same GGR as Reports', 
 });
 
 test('every queue’s tab is in view, and Confirm stands apart from Cancel', async () => {
+  const player = randomUUID();
+  await cluster.addPlayer(player, '12500');
+  await send('gateway', 'withdrawals', payment(player, '12500', randomUUID()));
+  await update(player, { frozen: true, reason: Reason });
   await boss.open('attention', { queue: 'withdrawals' });
   await boss.look('glance-queue');
   assert.deepEqual(await boss.outOfView(boss.main.locator('.tabs a, td button')), []);
   assert.ok(await boss.main.locator('.tabs').evaluate((tabs) => tabs.scrollWidth <= tabs.clientWidth));
-  const [confirm, cancel] = await Promise.all(['Confirm', 'Cancel'].map((name) => boss.button(name).boundingBox()));
+  const [confirm, cancel] = await Promise.all(['Confirm', 'Cancel'].map((name) => boss.button(name).first().boundingBox()));
   assert.ok(cancel.x - confirm.x - confirm.width >= 8);
 });
 

@@ -149,12 +149,12 @@ test('month end begins with what the month earned, beside the month before', asy
     (await cluster.ok('auditor', 'GET', `/v1/reports/${name}?from=${from}&to=${to}&exclude_segment=test&group_by=currency`)).rows[0];
   const figuresOf = async (...period) => {
     const [ggr, liability] = [await report('ggr', ...period), await report('liability', ...period)];
-    return [ggr.bets, ggr.wins, ggr.ggr, ggr.bonus_cost, ggr.ngr, liability.corrections, ggr.written_off, liability.closing].map(Number);
+    return [ggr.bets, ggr.wins, ggr.ggr, ggr.bonus_cost, ggr.ngr, ggr.adjustments, liability.corrections, ggr.written_off, liability.closing].map(Number);
   };
   await tab.open('month-end', { month: '2024-03' });
   const first = tab.main.locator('.card').first();
   assert.deepEqual(await first.locator('.stat-name').allInnerTexts(),
-    ['Stakes', 'Wins', 'GGR', 'Bonus cost', 'NGR', 'Corrections', 'Written off', 'Player liability']);
+    ['Stakes', 'Wins', 'GGR', 'Bonus cost', 'NGR', 'Providers’ adjustments', 'Corrections', 'Written off', 'Player liability']);
   const shown = async (part) => (await first.locator(`${part} .money`).allInnerTexts()).map((text) => parseFloat(text.replace('−', '-').replace(',', '')));
   assert.deepEqual(await shown('.stat-value'), await figuresOf('2024-03-01', '2024-03-31'));
   assert.deepEqual(await shown('.muted'), await figuresOf('2024-02-01', '2024-02-29'));

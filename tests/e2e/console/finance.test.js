@@ -98,6 +98,8 @@ test('a categorized correction reaches the statement and the journal', async (t)
   await tab.look('report-statement');
   assert.match((await tab.download('CSV')).name, /^statement_qa_/);
   await tab.follow('Journal');
+  await tab.fill({ 'Without segments': '' });
+  await tab.page.getByLabel('Without segments').blur();
   await tab.see('Corrections (goodwill)', tab.card('Figures'));
   await tab.look('report-journal');
 });
@@ -129,7 +131,7 @@ test('a player is created in a segment', async (t) => {
 
 test('reports leave out a segment, also on the next tab', async (t) => {
   const tab = await signIn(t, 'auditor');
-  await tab.open('reports', PERIOD);
+  await tab.open('reports', { ...PERIOD, all_segments: true });
   await tab.see('37.00', tab.stat('GGR'));
   await tab.fill({ 'Without segments': 'test, demo', 'Group by': 'Segment' });
   await tab.page.getByLabel('Without segments').blur();
@@ -137,6 +139,13 @@ test('reports leave out a segment, also on the next tab', async (t) => {
   await tab.follow('Liability');
   await tab.see(/^Open stakes7\.00/, tab.stat('Open stakes'));
   await tab.look('report-liability');
+});
+
+test('an auditor’s list of corrections includes test players', async (t) => {
+  const tab = await signIn(t, 'auditor');
+  await tab.open('audit');
+  await tab.follow('Corrections');
+  await tab.see(/qa.*Outage/, tab.card('Figures'));
 });
 
 test('a cut download saves no file', async (t) => {

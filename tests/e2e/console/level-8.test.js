@@ -58,7 +58,7 @@ test('closing says that it erases, and never erases what a colleague keeps after
   assert.equal((await read('players/bo')).metadata, undefined);
 
   await anna.open('player', { id: 'cy' });
-  await cluster.ctlOk('cluster', 'upgrade');
+  await cluster.ctlOk('cluster', 'upgrade', '--yes');
   await update('cy', { status: 'closed', keep_records: true });
   await (await anna.prepare('Close and erase', { Reason })).click();
   await anna.see('kept its records', anna.dialog);

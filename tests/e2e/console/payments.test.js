@@ -142,12 +142,12 @@ test('a card payment that a limit rejected leads to its assignment or refund', a
   await tab.follow(/^pi_a$/, tab.card('Details'));
   await tab.see(/Assigned to\s*ann/);
 
-  await tab.follow('Unallocated payments');
+  await tab.follow('Unallocated');
   await tab.perform('Refund', { Reason });
   await tab.see(/Refund unconfirmed.*50\.00/, row('pi_r'));
   await tab.look('unallocated-queue');
   await cards.deliver(refund('re_r', 'pi_r', 5000));
-  await tab.follow('Unallocated payments');
+  await tab.follow('Unallocated');
   await tab.see('No unallocated payments');
 });
 

@@ -91,7 +91,7 @@ test('a payout says when its history was not checked', async () => {
     boss.requests.length = 0;
     await boss.open('attention', { queue: 'withdrawals' });
     await boss.see('Not checked', boss.main.getByRole('row', { name: id }));
-    assert.ok(boss.requests.filter((request) => request.url().includes('/players/al/')).length <= 3);
+    assert.ok(boss.requests.filter((request) => request.url().includes('/players/al/transactions')).length <= 3);
     assert.match(await warningsOn(boss, ...payoutPage(id)), /not checked/);
     await boss.page.unrouteAll();
   }

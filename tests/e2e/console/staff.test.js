@@ -196,7 +196,7 @@ test('support works through what needs attention', async (t) => {
   await tab.see('No held wins');
   assert.equal((await funds('player-1042')).available, '1140.00000');
 
-  await tab.follow('Unallocated payments');
+  await tab.follow('Unallocated');
   await tab.perform('Assign', { Player: 'player-1046', Reason: 'Typo' }, row('Unknown player'));
   await tab.perform('Refund', { Reason: 'Over the limit' }, row('Deposit limit reached'));
   await tab.see('Refund unconfirmed');

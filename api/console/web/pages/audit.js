@@ -79,7 +79,7 @@ function auditLog(params, shard) {
   const save = () => download({ path: '/audit', query: { ...query, format: 'csv', bom: 'true' } },
     shard ? `audit_${shard}.csv` : 'audit.csv');
   return card('Audit log', list, [
-    h('a', { href: href('reports', { name: 'exceptions', kind: 'correction' }) }, 'Corrections'),
+    h('a', { href: href('reports', { name: 'exceptions', kind: 'correction', all_segments: true }) }, 'Corrections'),
     button('CSV', save, 'small'),
   ]);
 }

@@ -181,13 +181,13 @@ function statement(player, { rows, next, operator, from, to, tz }) {
         ['Time zone', tz.replaceAll('_', ' ')],
         ['Issued', formatTime(Date.now(), tz)],
       ])),
-      currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz)),
       currencies.length === 0 ? muted('This account had no balance and no transactions.')
         : card('How to read it', facts([
           ...fundsOf(rows).map(({ title, meaning }) => /** @type {[string, string]} */ ([title, meaning])),
           ['Each line', 'Shows what it added (+) or took (−), and below that the new figure. ' +
             'A line marked ↳ is part of the transaction above it. A figure can be below zero until that transaction’s last line.'],
-        ]))),
+        ])),
+      currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz))),
   ];
 }
 

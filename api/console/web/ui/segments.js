@@ -72,11 +72,12 @@ export function segmentNotice({ segment, exclude_segment: excluded }) {
 
 /**
  * A link's filter, or else the remembered one. At first, that leaves out test players.
+ * A link drops empty parameters, so one that must hide nobody has `all_segments`.
  * @param {Params} params
  * @returns {Params}
  */
 export function rememberedSegments(params) {
-  if (params.segment || params.exclude_segment) return segmentQuery(params);
+  if (params.segment || params.exclude_segment || params.all_segments) return segmentQuery(params);
   const stored = new URLSearchParams(localStorage.getItem(STORED) ?? 'exclude_segment=test');
   return segmentQuery(Object.fromEntries(stored));
 }
