@@ -82,12 +82,12 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   assert.equal(await balanceOf('lena'), 0);
 
   await anna.open('player', { id: 'lena' });
-  await anna.see('anna', anna.main.getByRole('row', { name: 'Withdrawal confirm' }));
+  await anna.see('anna', anna.main.getByRole('row', { name: 'Withdrawal confirmation' }));
   await anna.perform('Change status', { Status: 'Self-excluded', 'Last day': '2099-06-30', Reason });
   await anna.perform('Close account', { Reason: 'Asked to leave' });
   await anna.see(/Closed.*Self-excluded/, anna.main.locator('.page-header'));
   await anna.see('Self-excluded until 2099-06-30', anna.card('Details'));
-  await anna.see(/ClosedannaAsked to leave.*Self-excluded.*Ticket 4711/,
+  await anna.see(/ClosedRecords keptannaAsked to leave.*Self-excluded.*Ticket 4711/,
     anna.card('Status and limit changes'));
   await anna.look('player');
   assert.equal((await read('/players/lena')).status, 'closed');

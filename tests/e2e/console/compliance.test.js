@@ -72,6 +72,7 @@ test('a lock shows whose it is, and compliance takes it over', async () => {
   assert.equal(await cleo.main.getByText('Take over lock').count(), 0);
   assert.equal((await read('players/lou')).locked_by_compliance, true);
 
+  await anna.open('player', { id: 'lou' });
   await (await anna.prepare('Close account', { Reason })).click();
   await anna.see('Ask compliance to close the account', anna.dialog);
   anna.assertNoErrors(/status of 403/);

@@ -53,15 +53,15 @@ test('a retried confirmation names the colleague who confirmed first', async () 
   anna.assertNoErrors(REFUSED);
 });
 
-test('an approver’s repeated approval of a payout is no success', async () => {
+test('a retried confirmation that was approved meanwhile is no success either', async () => {
   await cluster.addPlayer('bea', '500');
-  const id = await (await hire(cluster, '0', { principal: 'cleo' })).ask(`withdrawals/${await hold('bea', '500')}/confirm`, { gateway: 'bank' });
-  await boss.open('approval', { id });
-  const confirm = await boss.prepare('Approve', { Reason });
-  await confirm.waitFor();
-  await send('platform', `approvals/${id}/approve`, { reason: Reason });
-  await confirm.click();
-  await boss.see(/confirmed by cleo on .*with the approval of.*Do not pay before/, boss.dialog);
+  const id = await hold('bea', '500');
+  await anna.open('transaction', { id, gateway: 'bank' });
+  await anna.lose('response', 'Confirm withdrawal', { Reason });
+  await ben.approve((await read(`transactions/${id}`)).confirmation_approval);
+  await anna.button('Retry').click();
+  await anna.see(/under your own name, anna, on .*with the approval of ben\. Do not pay before/, anna.dialog);
+  anna.assertNoErrors(REFUSED);
 });
 
 test('a second refund under the same name is a warning', async () => {

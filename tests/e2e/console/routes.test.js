@@ -96,7 +96,7 @@ test('cancelling a payout that someone has tried to confirm', async () => {
     { 'The gateway’s records show that it was not paid': true, Reason },
     /^This gives 20.00 EUR of held money back to the player.\nbank tried to confirm this withdrawal/);
   const { shown } = await review(boss, ofPayment(payout, 'Book as paid'), { Reason });
-  assert.match(`${shown.result}\n${shown.warnings}`, /^This books 20.00 EUR as paid out.*\nbank reported/);
+  assert.match(`${shown.result}\n${shown.warnings}`, /^This books 20.00 EUR as paid out.*\nbank tried to confirm/);
 });
 
 test('creating a payout, and booking its return', async () => {

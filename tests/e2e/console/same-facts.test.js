@@ -188,8 +188,8 @@ const WORDS = {
   not_paid: 'but was not', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
-/** A dry run never waits, a request that waits keeps no maximum, and a key that has an allowance may not send `paid`. */
-const NEVER_WAITS = ['dry_run', 'max_write_off', 'paid'];
+/** A dry run never waits, a request that waits keeps no maximum or revision, and a key that has an allowance may not send `paid`. */
+const NEVER_WAITS = ['dry_run', 'max_write_off', 'if_revision', 'paid'];
 
 /** For each operation of the API, requests that together use all of its fields. */
 async function waitingRequests(player) {

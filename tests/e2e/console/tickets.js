@@ -1,4 +1,4 @@
-// The work that two-people.test.js hands to its staff: every action of the console on a player.
+// The work that two-people.test.js hands to its staff: the console's actions on a player.
 import { correction, payment, unique } from '../staff/desk.js';
 import { DAY_MS, moneyOf } from '../support/money.js';
 import { payment as cardPayment } from '../support/providers/stripe.js';
@@ -7,6 +7,7 @@ import { payment as cardPayment } from '../support/providers/stripe.js';
  * @typedef {object} Ticket
  * @property {string} button
  * @property {object | ((player: string) => object)} [form] The values, by label.
+ * @property {string} [ruleSet] The player is created with it.
  * @property {(player: string) => Promise<unknown>} [setUp] The player starts with 1,000 EUR.
  * @property {(player: string) => [string, object]} [page] By default, the player's.
  * @property {(player: string) => Promise<number>} [paid] How often the ticket's money has moved.
@@ -119,7 +120,7 @@ function accountTickets(cluster) {
     'low limit': { button: 'Set limit', form: { Amount: '10', Reason }, topic: 'limit', tightens: true },
     'high limit': { button: 'Set limit', form: { Amount: '300', Reason }, topic: 'limit' },
     'end of a limit': { button: 'Remove', form, topic: 'limit', setUp: having(limit('100')) },
-    'confirmed limit': { button: 'Confirm', form, topic: 'limit', setUp: having({ rule_set: 'asks-twice' }, limit('100'), limit('200')) },
+    'confirmed limit': { button: 'Confirm', form, topic: 'limit', ruleSet: 'asks-twice', setUp: having(limit('100'), limit('200')) },
     'rule set': { button: 'Change rule set', form: { 'Rule set': 'asks-twice', Reason }, topic: 'limit' },
     link: { button: 'Link account', form: (player) => ({ 'Other account': `${player}-twin`, Reason }), topic: 'status', setUp: addTwin },
     unlinking: {
@@ -131,7 +132,7 @@ function accountTickets(cluster) {
     note: { button: 'Add note', form: { Note: 'Called' } },
     check: { button: 'Mark as checked', form: { Note: 'Payslip' } },
     'erased note': { button: 'Erase', setUp: (player) => send('platform', `players/${player}/notes`, { id: 'n', text: 'Called' }) },
-    'end of a session': { button: 'End', setUp: (player) => send('platform', 'sessions', { player, provider: 'demo', currency: 'EUR' }) },
+    'end of a session': { button: 'End', setUp: (player) => send('platform', 'sessions', { player, provider: 'demo', game: 'dice', currency: 'EUR' }) },
   };
 }
 

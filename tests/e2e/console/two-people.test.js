@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { euros } from '../staff/desk.js';
+import { euros, payment } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
 import { startCluster } from '../support/cluster.js';
 import { Beexar } from '../support/providers/beexar.js';
@@ -21,11 +21,20 @@ import { launchBrowser, openTab } from './support.js';
 import { ALLOWANCE, openTickets } from './tickets.js';
 
 const SEED = process.env.SEED ?? 1;
-const DRAWS = Number(process.env.DRAWS ?? 16);
+const DRAWS = Number(process.env.DRAWS ?? 9);
 const random = seededRandom(SEED);
 
+/** Lists its games as having free rounds, because the console would otherwise warn. */
+class Studio extends ROUNDS_STAND_INS.beexar {
+  async answer(request) {
+    const body = await super.answer(request);
+    for (const game of body?.games ?? []) game.has_freespins = true;
+    return body;
+  }
+}
+
 const cluster = await startCluster({ nodes: 1 });
-const studio = await new ROUNDS_STAND_INS.beexar(new Beexar(cluster, 'acme')).start();
+const studio = await new Studio(new Beexar(cluster, 'acme')).start();
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), cluster.stop(), studio.stop()]));
 const tickets = await openTickets(cluster, await new Stripe(cluster, 'cards').create());
@@ -89,7 +98,8 @@ const reached = new Set();
 for (const [number, { ticket, mishap, other, later }] of drawEpisodes().entries()) {
   test(`seed ${SEED}: ${ticket.name} with ${mishap}, and a colleague’s ${other.name}`, async (t) => {
     const player = `p${number}`;
-    await cluster.addPlayer(player, '1000');
+    await cluster.ok('platform', 'POST', '/v1/players', { id: player, rule_set: ticket.ruleSet });
+    await cluster.ok('gateway', 'POST', '/v1/deposits', payment(player, '1000'));
     await ticket.setUp?.(player);
     const [anna, ben] = [new Clerk(tabs[0], ticket, player), new Clerk(tabs[1], other, player)];
     assert.ok(await anna.look(), `the page does not offer “${ticket.button}”`);

@@ -8,7 +8,6 @@ import { ApiError, get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
 import { describe, readSubject, resultOf } from '../lib/operation.js';
 import { hasPreview, isVoid, previewed } from '../lib/preview.js';
-import { bookingOf } from '../lib/repeats.js';
 import { postedResult } from '../lib/result.js';
 import { operationName } from '../lib/text.js';
 import { Obstacle, distinct, reversalWarning } from '../lib/warnings.js';
@@ -163,7 +162,6 @@ const decision = ({ approval: id, operation, requested_by: requester }, how, { r
   call: { method: 'POST', path: path`/approvals/${id}/${how}`, body: { reason } },
   result,
   warnings,
-  repeated: how === 'approve' ? bookingOf(operation) : undefined,
   facts: [['Request', operationName(operation.type)], ...facts, ['Requested by', requester], ['Your reason', reason]],
 });
 

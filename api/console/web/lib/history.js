@@ -6,7 +6,7 @@ import { get, path } from './api.js';
 const CAN_CHANGE = ['win', 'settle', 'withdrawal'];
 
 /**
- * Never fails: an entry that cannot be read gets the state `not_checked`.
+ * Never fails: an entry that cannot be read gets `isUnchecked`.
  * @param {Entry} entry
  * @returns {Promise<Entry>} With its `state` and `reversed_by` of now.
  */
@@ -17,8 +17,8 @@ export async function withPresentState(entry) {
     /** @type {Entry} */
     const { state, lifecycle, reversed_by } = await get(path`/transactions/${id}`, { provider, player });
     if (type === 'withdrawal') return { ...entry, state, lifecycle };
-    return { ...entry, reversed_by, state: reversed_by && state !== 'voided' ? 'reversed' : state };
+    return { ...entry, reversed_by, state: reversed_by && state !== 'voided' ? undefined : state };
   } catch {
-    return { ...entry, state: entry.state ?? 'not_checked' };
+    return { ...entry, isUnchecked: true };
   }
 }

@@ -27,7 +27,7 @@
  * @typedef {Schemas['Effect']} Effect
  * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated' | 'net_change' | 'written_off' |
  *   'bonus_change' | 'bonus_balance'> &
- *   {transactions?: Entry[]}} Entry
+ *   {transactions?: Entry[], isUnchecked?: boolean}} Entry
  * @typedef {{effects?: Effect[], needs_approval?: boolean}} Forecast
  * @typedef {Schemas['FreeRounds']} FreeRounds
  * @typedef {Schemas['Game']} Game

@@ -21,7 +21,8 @@ export function stateOf(entry) {
   if (entry.outcome !== 'applied') return entry.outcome;
   const state = entry.lifecycle?.endsWith('returned') ? entry.lifecycle : entry.state ?? entry.lifecycle;
   if (state) return state;
-  if (entry.reversed_by) return 'reversed'; // below feature level 3
+  if (entry.reversed_by) return 'reversed'; // in a history, or below feature level 3
+  if (entry.isUnchecked) return 'not_checked';
   return entry.held ? 'sent_for_review' : 'applied'; // entryBadge finds out how the review ended
 }
 

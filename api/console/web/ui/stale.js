@@ -42,7 +42,7 @@ async function readActions(player) {
   ]);
   return [
     ...events.map((event) => ({ at: event.at, what: eventLines(event, player).join('; '), by: event.principal, reason: event.reason })),
-    ...transactions.filter(({ key, outcome }) => key && outcome === 'applied').map(ofEntry),
+    ...transactions.filter(({ key, type, outcome }) => (key || type === 'withdrawal') && outcome === 'applied').map(ofEntry),
     ...approvals.map(({ requested_at: at, requested_by: by, operation: { type, reason } }) =>
       ({ at, what: `${operationName(type)}, waiting for approval`, by, reason })),
     ...grants.map(({ granted_at: at, granted_by: by, rounds, reason }) => ({ at, what: plural(rounds, 'free round'), by, reason })),
