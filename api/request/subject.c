@@ -49,6 +49,16 @@ static void explain_session(struct problem *p, const struct command *c)
     }
 }
 
+/* Adyen's event books an appeal as DISPUTE:second, and so would not find DISPUTE:2. */
+static void explain_chargeback(struct problem *p, const struct command *c)
+{
+    if (p->verdict == VERDICT_INVALID_STATE && c->type == COMMAND_CHARGEBACK) {
+        p->advice = "The gateway has decided a dispute of this payment, so leave a further "
+                    "chargeback to the gateway's own event. Only for Stripe can you book it as "
+                    "DISPUTE:2; Adyen's event would then take the money again.";
+    }
+}
+
 /* Names the term that a grant was rejected for. */
 static void explain_grant(struct problem *p, const struct command *c)
 {
@@ -130,6 +140,7 @@ void subject_of_command(struct problem *p, const struct command *c)
     }
     explain_key(p, c);
     explain_session(p, c);
+    explain_chargeback(p, c);
     explain_grant(p, c);
     if (is_about_player(p->verdict)) {
         quote(p, "player", c->player);
