@@ -234,7 +234,7 @@ test('a freeze, a withdrawal lock or a closure names the step that applies it', 
   }
   await refused(/would not be imported; prepare the step .*, and only then use --ignore COLUMN/, ...file('frozen', 1));
   for (const status of ['closed', 'Frozen', 'LOCKED']) await refused(step, ...file('status', status));
-  for (const column of ['blocked', 'clock']) assert.doesNotMatch((await read(...file(column, 1))).stderr, step);
+  for (const column of ['blocked', 'clock', 'locked_balance', 'FrozenAmount', 'frozen_funds']) assert.doesNotMatch((await read(...file(column, 1))).stderr, step);
 });
 
 test("a player's id that was formatted as a number is a warning, and under --strict an error", async () => {

@@ -31,6 +31,10 @@ const struct import_form player_form = {
 
 bool player_file_names_restriction(struct slice text)
 {
+    if (csv_header_matches(text,
+                           "balance|amount|funds")) { /* the step would not carry money over */
+        return false;
+    }
     return csv_header_matches(text, "frozen|freeze|(^| )(is|account)?(lock|closed|closure)|"
                                     "(withdraw|payout|cashout).*(lock|disabled|enabled|allowed)|"
                                     "(lock|can|allow) ?(withdraw|payout|cashout)");
