@@ -21,7 +21,7 @@ struct row {
     enum { AS_OBJECT, AS_CSV, AS_CSV_HEADER } format;
     struct writer w;
     unsigned scale;
-    bool original_ids;          /* as in struct settings */
+    const struct statement *statement;
     enum item_type booked_type; /* stands in for the type of an untyped row */
 };
 
@@ -126,6 +126,13 @@ static const char *describe_missing(const struct row *r, const struct item *row,
     if (row->id[0] == '\0') {
         return "the row has no id";
     }
+    if (statement_names_dispute(r->statement, row)) {
+        snprintf(text, DETAIL_MAX,
+                 "its own id is %s, or %s:2 for the dispute's second chargeback, and so on; under "
+                 "any other id it could be booked twice",
+                 row->own_id, row->own_id);
+        return text;
+    }
     if (row->own_id[0] != '\0') {
         snprintf(text, DETAIL_MAX,
                  row->type == ITEM_REVERSAL
@@ -134,7 +141,8 @@ static const char *describe_missing(const struct row *r, const struct item *row,
                  row->own_id);
         return text;
     }
-    return r->original_ids && (row->type == ITEM_REFUND || row->type == ITEM_CHARGEBACK)
+    return r->statement->settings.original_ids &&
+                   (row->type == ITEM_REFUND || row->type == ITEM_CHARGEBACK)
                ? "the id is the payment's; the gateway has this row's own id, under which it may "
                  "have been booked since"
                : "";
@@ -229,7 +237,7 @@ static void put_fields(struct row *r, const struct comparison *c, bool by_round)
 
 void difference_csv_header(const struct run *run, struct bytes *out)
 {
-    struct row r = {AS_CSV_HEADER, .w.out = out};
+    struct row r = {AS_CSV_HEADER, .w.out = out, .statement = &run->statement};
 
     put_fields(&r, &(struct comparison){0}, run->statement.by_round);
 }
@@ -238,7 +246,7 @@ void difference_render(const struct run *run, const struct comparison *c, unsign
                        struct bytes *out)
 {
     struct row r = {run->request->csv != NULL ? AS_CSV : AS_OBJECT, .scale = scale,
-                    .original_ids = run->statement.settings.original_ids};
+                    .statement = &run->statement};
 
     writer_init(&r.w, out, run->request->w->form);
     if (r.format == AS_CSV) {

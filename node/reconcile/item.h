@@ -29,6 +29,7 @@ struct item {
     bool continues;    /* a further step of a rollback that the provider sent as one list */
     bool unknown_type; /* a row that may move money, but whose type its profile does not know */
     bool paid_twice;   /* a final settle has paid this win too, and still stands */
+    bool of_webhook;   /* a record that the gateway's own event has booked */
 
     bool in_file;
     uint64_t position;               /* a row's line in the file, or a record's seq */

@@ -162,6 +162,8 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     struct record reversed;
 
     item->pair_hash = crc32c(0, pair.base, pair.len);
+    item->of_webhook =
+        run->request->form != NULL && slice_equal(r->principal, run->request->counterparty.name);
     item_set_own_id(item, pair);
     *id = listed_id(run, r, item);
     if (r->type == COMMAND_UNALLOCATED) {

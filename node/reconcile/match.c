@@ -17,9 +17,10 @@
  * they are put aside, sorted by their withdrawal, and examined in a second pass. */
 #include "node/reconcile/run.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
-enum { GROUP_MAX = 1024 };
+enum { GROUP_MAX = 1024, STRIPE_CHARGEBACKS_OF_DISPUTE = 16 };
 
 struct group {
     struct run *run;
@@ -152,6 +153,17 @@ static const struct side *repeated(const struct run *run, const struct side *sid
     return NULL;
 }
 
+/* Whether Stripe itself has given the two refunds different ids. If they were paired, the next
+ * period's equal refund would hide one that was never booked. An id that staff have typed proves
+ * nothing, nor does one that the ledger has derived. */
+static bool is_other_refund(const struct run *run, const struct item *row,
+                            const struct item *booked)
+{
+    return row->type == ITEM_REFUND && row->own_id[0] != '\0' && booked->of_webhook &&
+           statement_has_profile(&run->statement, "stripe") &&
+           strchr(booked->own_id, ':') == NULL && strcmp(row->own_id, booked->own_id) != 0;
+}
+
 /* The passes that pair a group's items, from the strictest to the most lenient. */
 enum likeness { SAME_OWN_ID, SAME_AND_SAME_PERIOD, SAME, SAME_TYPE, SAME_ID, LIKENESSES };
 
@@ -161,6 +173,9 @@ static bool alike(const struct run *run, enum likeness likeness, const struct si
     unsigned bits = mismatches(run, file, ledger);
     bool same_period = file->in_period == ledger->in_period;
 
+    if (is_other_refund(run, &file->item, &ledger->item)) {
+        return false;
+    }
     switch (likeness) {
     case SAME_OWN_ID: /* a refund's id names one row, but a dispute's id can name several */
         return file->item.own_id[0] != '\0' &&
@@ -208,13 +223,9 @@ static int pair_alike(struct group *g, enum likeness likeness)
     return 0;
 }
 
-/* Finds a row's record outside the scanned time, unless another row has taken that record. Returns
- * 1, 0 or -1. */
-static int find_distant(struct group *g, const struct item *row, struct item *distant)
+/* Like ledger_find_by_own_id, but leaves out a record that another row has taken. */
+static int find_untaken(struct group *g, const struct item *row, struct item *distant)
 {
-    if (!can_recur(g->run, row->type)) {
-        return ledger_find_distant(g->run, row, distant);
-    }
     int found = ledger_find_by_own_id(g->run, row, distant);
 
     for (size_t i = 0; found == 1 && i < g->n_file; i++) {
@@ -223,6 +234,38 @@ static int find_distant(struct group *g, const struct item *row, struct item *di
         }
     }
     return found;
+}
+
+/* Stripe lists each chargeback of a dispute under the dispute's id, but the ledger has the later
+ * ones as ID:2, ID:3 and so on. Prefers the first with the row's amount. Returns 1, 0 or -1. */
+static int find_in_dispute(struct group *g, const struct item *row, struct item *distant)
+{
+    struct item numbered = *row;
+
+    for (int n = 1; n <= STRIPE_CHARGEBACKS_OF_DISPUTE; n++) {
+        if (n > 1) {
+            char id[sizeof row->own_id + sizeof ":2147483647"];
+
+            snprintf(id, sizeof id, "%s:%d", row->own_id, n);
+            item_set_own_id(&numbered, slice_of(id));
+        }
+        int found = find_untaken(g, &numbered, distant);
+
+        if (found < 0 || (found == 1 && amounts_equal(row->amounts, distant->amounts))) {
+            return found;
+        }
+    }
+    return find_untaken(g, row, distant);
+}
+
+/* Finds a row's record outside the scanned time. Returns 1, 0 or -1. */
+static int find_distant(struct group *g, const struct item *row, struct item *distant)
+{
+    if (!can_recur(g->run, row->type)) {
+        return ledger_find_distant(g->run, row, distant);
+    }
+    return statement_names_dispute(&g->run->statement, row) ? find_in_dispute(g, row, distant)
+                                                            : find_untaken(g, row, distant);
 }
 
 static int report_lone_row(struct group *g, size_t i)

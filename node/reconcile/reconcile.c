@@ -80,6 +80,21 @@ static int load_statement(struct run *run)
     return rc == 0 ? 0 : bad_input(request->problem, &run->fault);
 }
 
+/* A statement of one day in UTC may show its times in another zone, where they touch two days. So
+ * the days of `tz`, by default UTC, apply if they are fewer than the file's own. */
+static void choose_days(struct run *run)
+{
+    const struct statement *s = &run->statement;
+    const struct zone *zone = s->settings.zone;
+    const int64_t from_ms = zone_day_start_ms(zone, zone_day(zone, s->first_ms));
+    const int64_t to_ms = zone_day_start_ms(zone, zone_day(zone, s->last_ms) + 1);
+    /* Half a day allows for a change of daylight saving time. */
+    const bool fewer = to_ms - from_ms + ZONE_DAY_MS / 2 < s->days_to_ms - s->days_from_ms;
+
+    run->from_ms = fewer ? from_ms : s->days_from_ms;
+    run->to_ms = fewer ? to_ms : s->days_to_ms;
+}
+
 /* Without from and to, the period is the days that the statement covers. */
 static void choose_period(struct run *run)
 {
@@ -90,8 +105,7 @@ static void choose_period(struct run *run)
     run->from_ms = s->settings.from_ms;
     run->to_ms = s->settings.to_ms;
     if (given->from == NULL && given->to == NULL && s->first_ms != INT64_MAX) {
-        run->from_ms = s->days_from_ms;
-        run->to_ms = s->days_to_ms;
+        choose_days(run);
     }
     run->scan_from_ms = run->from_ms > margin_ms ? run->from_ms - margin_ms : 0;
     run->scan_to_ms = run->to_ms < INT64_MAX ? run->to_ms + margin_ms : INT64_MAX;

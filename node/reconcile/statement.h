@@ -77,6 +77,13 @@ static inline bool statement_has_profile(const struct statement *s, const char *
     return slice_is(slice_of(s->settings.profile), name);
 }
 
+/* Whether the row's own id is that of a Stripe dispute, which can have several chargebacks. */
+static inline bool statement_names_dispute(const struct statement *s, const struct item *row)
+{
+    return row->type == ITEM_CHARGEBACK && row->own_id[0] != '\0' &&
+           statement_has_profile(s, "stripe");
+}
+
 /* times.c. Sets the item's time from the current row. 0 or -1. */
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault);
 

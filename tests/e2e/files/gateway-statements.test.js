@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { blocks } from '../../docs/pages.js';
 import { startCluster } from '../support/cluster.js';
+import { run } from '../support/util.js';
 import { brief, reconcile, upload } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -200,6 +202,9 @@ test("the default period is in the file's own time zone, unless tz is given", as
     ['07-15 00:10:00,PDT', '07-16 23:50:00,PDT', {}, '07-15T07:00 07-17T07:00'],
     ['01-15T00:10:00+05:30,', '01-15T23:50:00+05:30,', {}, '01-14T18:30 01-15T18:30'],
     ['01-15 00:10:00,', '01-15 23:50:00,', { file_tz: 'Asia/Tokyo' }, '01-14T15:00 01-15T15:00'],
+    ['01-15T01:10:00+01:00,', '01-16T00:50:00+01:00,', {}, '01-15T00:00 01-16T00:00'], // one day in UTC
+    ['01-15 09:10:00,', '01-17 08:50:00,', { file_tz: 'Asia/Tokyo' }, '01-15T00:00 01-17T00:00'],
+    ['10-26 08:00:00,', '10-26 09:00:00,', { file_tz: 'Europe/Berlin' }, '10-25T22:00 10-26T23:00'],
     ['01-15 00:10:00,CET', '01-15 23:50:00,CET', { tz: 'UTC' }, '01-14T00:00 01-16T00:00'],
   ]) {
     const result = await compare([`${ADYEN},Creation Date,TimeZone`, `${SETTLED},2025-${last}`, `${SETTLED},2025-${first}`], parameters);
@@ -213,7 +218,10 @@ test("one of Adyen's batches points to the manual, and the joined batches agree"
   for (const id of ['b1', 'b2']) await cluster.ctlOk('deposit', id, 'al', 'EUR', '60', gateway);
   const batch = (id) => [ADYEN, SETTLED.replace('pi_1', id)];
   assert.match((await compare(batch('b1'), { gateway })).warning, /reconciliation.md#join-adyens-batches/);
-  const joined = await compare([...batch('b1'), ...batch('b2')], { gateway });
+  for (const id of ['b1', 'b2']) cluster.write(`settlement_detail_report_batch_${id}.csv`, `\ufeff${batch(id).join('\r\n')}`);
+  const [awk] = blocks('docs/integrating/reconciliation.md').find(({ text }) => text.startsWith('awk')).text.split('\n');
+  const { stdout } = await run('sh', ['-c', `${awk} && cat march.csv`], { cwd: cluster.dir });
+  const joined = await compare([stdout], { gateway });
   assert.deepEqual([joined.agrees, joined.warning], [true, undefined]);
   assert.equal((await compare([STRIPE, PAID], { gateway })).warning, undefined);
 });

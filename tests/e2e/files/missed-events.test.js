@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import * as adyen from '../support/providers/adyen.js';
-import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
+import { Stripe, dispute, disputeHistory, payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { brief, reconcile, upload } from './support.js';
 
@@ -64,6 +64,41 @@ test("a dispute's old chargeback does not pass for a new one", async () => {
   const { stripe, compare } = await paid('appeal');
   await stripe.deliver(dispute('dp_1', 'pi_1', 30_00));
   assert.deepEqual(ownIds(await compare([row('dp_1', 'dispute', -30).replace('2025', '2099')])), ['missing_in_ledger dp_1']);
+});
+
+test("an equal refund of the next period does not hide a missed one", async () => {
+  const { stripe, compare } = await paid('hidden');
+  await stripe.deliver(refund('re_2', 'pi_1', 30_00));
+  const yesterday = new Date(Date.now() - 36 * 3600_000).toISOString();
+  const rows = [row('re_1', 'refund', -30).replace(PAST, yesterday)];
+  assert.deepEqual(ownIds(await compare(rows)), ['missing_in_ledger re_1']);
+  await home.ctlOk('refund', 'add', 're_mistyped', 'hidden', 'EUR', 'hidden', 'pi_1', 30);
+  assert.deepEqual(ownIds(await compare(rows)), ['cut_off re_1']);
+});
+
+test("the second chargeback of Stripe's dispute names its id, and is a cut-off once it is booked", async () => {
+  const { stripe, compare } = await paid('again');
+  const events = disputeHistory('dp_1', 'pi_1', 50_00, [-50_00, 50_00, -30_00]);
+  for (const event of events.slice(0, 2)) await stripe.deliver(event);
+  const rows = [row('dp_1', 'dispute', -50), row('dp_1', 'dispute', -30)];
+  assert.match((await compare(rows)).differences[1].detail, /dp_1:2 for the dispute's second/);
+  await home.ctlOk('chargeback', 'add', 'dp_1:2', 'again', 'EUR', 'again', 'pi_1', 30);
+  for (const listed of [rows, [rows[1], rows[0]], [rows[1]]]) {
+    assert.deepEqual(brief(await compare(listed)), listed.map(() => 'cut_off pi_1'));
+  }
+  await stripe.deliver(events[2]);
+  assert.equal(await balanceOf('again'), '70.00000');
+});
+
+test("staff are not told to book Adyen's second chargeback under Stripe's form of id", async () => {
+  const client = await new adyen.Adyen(home, 'second').create();
+  await site.addPlayer('sid', 's2');
+  await client.deliver(adyen.payment('P', 'sid', 100_00));
+  for (const code of ['CHARGEBACK', 'CHARGEBACK_REVERSED']) await client.deliver(adyen.event(code, 'D', 'P', 30_00));
+  const { stderr } = await home.ctl('chargeback', 'add', 'ticket-7', 'sid', 'EUR', 'second', 'P', 30);
+  assert.match(stderr, /invalid_state.*Only for Stripe.*DISPUTE:2/);
+  await client.deliver(adyen.event('SECOND_CHARGEBACK', 'D', 'P', 30_00));
+  assert.equal(await balanceOf('sid'), '70.00000');
 });
 
 test("Adyen's rows have their own id in Modification Reference", async () => {
