@@ -77,6 +77,9 @@ export class Clerk {
     await page.evaluate(() => document.querySelector('.toasts').replaceChildren());
     await this.confirmButton.click();
     this.outcomes.push(await this.readOutcome());
+    if (this.outcomes.at(-1) === 'waiting') {
+      this.approval = (await this.tab.dialog.getByRole('link').getAttribute('href')).split('id=')[1];
+    }
     if (lost) await page.unrouteAll();
     for (const [name, after] of Object.entries(await this.restrictions())) {
       if (after.strength >= before[name].strength) continue;

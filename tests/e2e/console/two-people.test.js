@@ -93,6 +93,11 @@ async function approveAll(player) {
   for (const { approval } of approvals) await cluster.request('platform', 'POST', `/v1/approvals/${approval}/approve`, { reason: 'Fine' });
 }
 
+/** A clerk whose request had to wait pays once that request is approved. */
+async function isToldToPay({ outcomes, approval }) {
+  return approval ? (await cluster.ok('auditor', 'GET', `/v1/approvals/${approval}`)).status === 'approved' : outcomes.includes('success');
+}
+
 const reached = new Set();
 
 for (const [number, { ticket, mishap, other, later }] of drawEpisodes().entries()) {
@@ -110,7 +115,7 @@ for (const [number, { ticket, mishap, other, later }] of drawEpisodes().entries(
     const outcomes = [...anna.outcomes, ...ben.outcomes];
     for (const outcome of outcomes) reached.add(outcome);
     if (ticket.paid) assert.equal(await ticket.paid(player), 1, 'the ticket was not paid exactly once');
-    if (ticket.paysOut) assert.ok(outcomes.filter((each) => each === 'success').length <= 1, 'both clerks were told to pay');
+    if (ticket.paysOut) assert.ok(!(await isToldToPay(anna) && await isToldToPay(ben)), 'both clerks were told to pay');
     for (const tab of tabs) tab.assertNoErrors(/ERR_FAILED|status of (409|422)/);
   });
 }
