@@ -6,7 +6,7 @@ import { waitFor } from '../../e2e/support/util.js';
 import { BRANDS, PROVIDERS, SILENT, TZ } from './casino.js';
 
 const CALL_BUDGET_MS = 1500;
-const DOUBTS = 'win_with_settle,win_after_final,withdrawal_in_doubt,withdrawal_forced';
+const DOUBTS = 'win_with_settle,win_after_final,rollback_after_win,withdrawal_in_doubt,withdrawal_forced';
 const GROUPS = {
   ggr: ['provider', 'game', 'day,provider', 'month,segment'],
   payments: ['gateway', 'day', 'month,segment'],
@@ -17,8 +17,8 @@ const GROUPS = {
 };
 const addDays = (day, days) => new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
 
-/** The console's reads of one record that the casino has none of, and its calls to a provider. */
-export const NOT_MEASURED = ['approvals/*', 'reconciliations/*', 'unallocated/*', 'free-rounds/bets', 'games'];
+/** The console's reads of one record by an id that the benchmark lacks, and its calls to a provider. */
+export const NOT_MEASURED = ['approvals/*', 'players/*/bonuses/*', 'reconciliations/*', 'unallocated/*', 'free-rounds/bets', 'games'];
 
 /**
  * @param {string} today
@@ -82,6 +82,7 @@ export function callsOf(today, entry) {
     list('player: history', `players/${player}/transactions`, { limit: 15 }),
     list('player: history of a day', `players/${player}/transactions`, yesterday),
     list('player: deposits of the month', `players/${player}/transactions`, { ...month, type: 'deposit' }),
+    list('player: equal corrections', `players/${player}/transactions`, { ...days(7), type: 'correction', min_amount: '80', max_amount: '80' }),
     list('player: sessions', 'sessions', { player, limit: 5 }),
     list('player: withdrawals', 'withdrawals', { player, status: 'pending' }),
     list('player: held wins', 'held-wins', { player }),

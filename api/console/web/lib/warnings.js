@@ -63,11 +63,11 @@ async function accountWarnings({ player = '' }) {
  * @param {Entry} hold
  * @returns {Promise<Found>}
  */
-async function debtWarnings(hold) {
+async function debtWarnings({ player = '', currency: paidIn }) {
   try {
     /** @type {{balances: Balance[]}} */
-    const { balances } = await get(path`/players/${hold.player ?? ''}/balances`);
-    return balances.filter(({ debt }) => !isZero(debt)).map(({ debt = '0', currency }) => (currency === hold.currency
+    const { balances } = await get(path`/players/${player}/balances`);
+    return balances.filter(({ debt }) => !isZero(debt)).map(({ debt = '0', currency }) => (currency === paidIn
       ? { mark: 'Debt: do not pay', text: `The player owes ${formatMoney(debt, currency)}, so do not pay this out.` }
       : { mark: 'Debt in another currency', text: `The player owes ${formatMoney(debt, currency)}.` }));
   } catch {
