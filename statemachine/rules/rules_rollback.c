@@ -227,8 +227,9 @@ static bool unsettles(const struct money *m)
  * rollback moves no money. */
 static bool follows_win(const struct money *m)
 {
-    return m->original.record.type == COMMAND_BET && m->original.transaction.wins > 0 &&
-           !m->options.is_import && !is_legacy(m->state, LEGACY_UNLISTED_LATE_ROLLBACKS);
+    return m->original.record.type == COMMAND_BET && !m->record.reinstates &&
+           m->original.transaction.wins > 0 && !m->options.is_import &&
+           !is_legacy(m->state, LEGACY_UNLISTED_LATE_ROLLBACKS);
 }
 
 static void set_category(struct money *m)
