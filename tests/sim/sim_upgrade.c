@@ -196,6 +196,7 @@ void upgrade_start(struct world *w)
         uint64_t pause_us = random_below(&w->random, w->profile.trouble_us / 3 * 2);
 
         pause_us /= level == FEATURE_LEVEL_4 ? 1 : 2;
+        pause_us /= level >= FEATURE_LEVEL_7 ? 4 : 1; /* or few runs would reach the last */
         at_us[level] = at_us[level - 1] + (random_chance(&w->random, 300) ? 0 : pause_us);
     }
     world_schedule(w, 0, (struct event){.run = submit});

@@ -5,6 +5,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/level.h"
 #include "tests/model/shard/commands.h"
 #include "tests/sim/reopening/episode.h"
@@ -123,6 +124,16 @@ enum verdict story_transfer(struct turn *t, unsigned slot, int sign)
     return s->verdict;
 }
 
+unsigned story_step(const struct story *s, unsigned message, unsigned n_steps)
+{
+    for (unsigned step = 0; step < n_steps; step++) {
+        if (!s->slots[step].decided) {
+            return step;
+        }
+    }
+    return message;
+}
+
 enum verdict story_create(struct turn *t, unsigned slot)
 {
     struct slot *s = &t->story->slots[slot];
@@ -158,6 +169,12 @@ static void begin_story(struct world *w, unsigned number)
     }
     if (upgrade_level(w) >= FEATURE_LEVEL_6 && random_chance(&w->random, 150)) {
         t.kind = &story_person;
+    }
+    if (upgrade_level(w) >= FEATURE_LEVEL_9 && random_chance(&w->random, 350)) {
+        static const struct story_kind *const newest[] = {&story_desk, &story_desk, &story_refused,
+                                                          &story_voided};
+
+        t.kind = newest[random_below(&w->random, sizeof newest / sizeof newest[0])];
     }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
@@ -316,6 +333,7 @@ static void add_records(struct world *w, struct node *n, const struct request *r
             w->counts[COUNT_BONUS_BET] += record.type == COMMAND_BET && record.bonus.id.len > 0;
             w->counts[COUNT_CONVERSION] += record.bonus.converted_minor > 0;
             w->counts[COUNT_IMPORT] += record.imported;
+            w->counts[COUNT_LATE_ROLLBACK] += record_is(&record, CATEGORY_AFTER_WIN);
             w->counts[COUNT_FORFEIT] += record.type == COMMAND_BONUS_END;
             w->counts[COUNT_REBOOKING] += slice_is(record.id, t->story.held_settle_id);
             w->counts[COUNT_REVIEWED_WIN] += record.type == COMMAND_WIN && record.held &&
@@ -487,6 +505,15 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     w->counts[COUNT_SPIN_SETTLE] += booked && c->type == COMMAND_SETTLE && s->bonus != 0;
     w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
+    w->counts[COUNT_OUTDATED_VIEW] += expected == VERDICT_PLAYER_CHANGED;
+    w->counts[COUNT_RECORDS_KEPT] += expected == VERDICT_APPLIED && (c->sets & SET_KEEP_RECORDS);
+    w->counts[COUNT_WAITING_BLOCK] +=
+        expected == VERDICT_APPLIED && s->excluded && c->status == PLAYER_BLOCKED;
+    w->counts[COUNT_REFUSED_ENTRY] += tracked->kind == &story_refused &&
+                                      c->type == COMMAND_PAYMENT &&
+                                      c->payload.base[0] == PAYMENT_REFUNDED;
+    w->counts[COUNT_REPLACED_VOID] +=
+        booked && tracked->kind == &story_voided && c->type == COMMAND_PLAY;
 }
 
 bool stories_applied(struct world *w, struct node *n, struct slice command, struct slice outcome)

@@ -58,7 +58,9 @@ struct story {
     uint32_t generation;    /* of its last committed handover */
     enum bonus_state bonus; /* 0 before the grant */
     uint64_t expires_at_ms;
-    char owner; /* the shard that has claimed it */
+    char owner;        /* the shard that has claimed it */
+    uint64_t revision; /* of its own account, as are these two */
+    bool excluded, records_kept;
 };
 
 /* One command while its story decides it. */
@@ -91,7 +93,7 @@ struct story_kind {
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
     story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import,
-    story_person;
+    story_person, story_desk, story_refused, story_voided;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
@@ -106,6 +108,11 @@ void story_write_step(const struct story *s, unsigned slot, struct play_step ste
                       struct bytes *payload);
 /* Moves the slot's amount to (sign 1) or from (sign -1) the player, the first time only. */
 enum verdict story_transfer(struct turn *t, unsigned slot, int sign);
+
+/* For a story whose steps must come in order, each with the slot of its number: the first step that
+ * is undecided, or the repeat `message` once all are decided. Several clients still send one step
+ * at once. */
+unsigned story_step(const struct story *s, unsigned message, unsigned n_steps);
 
 /* Decides the creation of a key or player. The slot remembers the request that succeeded. */
 enum verdict story_create(struct turn *t, unsigned slot);
