@@ -120,9 +120,16 @@ static void undo_refund_of_bet(struct trial *t)
         /* Exception: after a time zone move, level 2 may have left the usage unchanged by mistake.
          */
         bool uncounted = t->run.level < t->plan->level && rise(t, &before, STAKED) == 0;
+        unsigned figures = uncounted ? EVERYTHING & ~(USAGE(STAKED) | USAGE(LOST)) : EVERYTHING;
 
-        expect_undo(t, turn(t, turns), &before,
-                    uncounted ? EVERYTHING & ~(USAGE(STAKED) | USAGE(LOST)) : EVERYTHING);
+        /* Exception: a stake that is taken again is also a loss of a later period than its bet's,
+         * and a rollback lowers the loss only in the bet's period. */
+        for (unsigned period = 0; period < LIMIT_PERIODS; period++) {
+            if (rise(t, &before, LOST + period) > 0 && rise(t, &before, STAKED + period) == 0) {
+                figures &= ~ONLY(LOST + period);
+            }
+        }
+        expect_undo(t, turn(t, turns), &before, figures);
     }
 }
 
