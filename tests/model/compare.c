@@ -5,6 +5,7 @@
 #include "tests/model/money/rules.h"
 #include "tests/model/payment/rules.h"
 #include "tests/model/protection/rules.h"
+#include "tests/model/staff/rules.h"
 
 bool records_equal(const struct record *a, const struct record *b)
 {
@@ -314,6 +315,8 @@ static bool same_player(struct engine *e, struct model *m, struct slice name,
         a.reminder_s != p->reminder_s || a.profile.frozen != p->frozen ||
         a.profile.withdrawals_locked != p->withdrawals_locked ||
         a.profile.locked_by_compliance != p->locked_by_compliance ||
+        a.profile.records_kept != p->records_kept ||
+        a.profile.revision != model_revision(m, name) ||
         !slice_equal(a.profile.metadata, p->metadata) ||
         !slice_equal(a.profile.time_zone, p->time_zone) ||
         a.has_password != (p->password_hash.len > 0)) {

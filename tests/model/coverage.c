@@ -103,6 +103,34 @@ static void count_links(struct coverage *seen, struct model *m, const struct rec
     }
 }
 
+/* The rules of level 9. Several show only in a rejection, or book no record. */
+static void count_desk_rules(struct coverage *seen, struct model *m, const struct command *c,
+                             enum verdict verdict)
+{
+    const bool applied = verdict == VERDICT_APPLIED, booked = m->seq > m->call.seq_before;
+    const struct record *last = booked ? &m->records[m->seq - 1] : NULL;
+    const struct situation rules[DESK_RULES] = {
+        {"outdated view", verdict == VERDICT_PLAYER_CHANGED},
+        {"retry with a revision", applied && c->if_revision != 0 &&
+                                      c->type != COMMAND_PLAYER_UPDATE &&
+                                      c->type != COMMAND_FREE_ROUNDS && !c->dry_run && !booked},
+        {"records kept", applied && (c->sets & SET_KEEP_RECORDS) != 0},
+        {"plain closing refused", verdict == VERDICT_RECORDS_KEPT},
+        {"erasure decided",
+         (c->sets & SET_ERASE) != 0 && (applied || verdict == VERDICT_BALANCE_NOT_ZERO)},
+        {"block queued", m->call.block_waits},
+        {"refused entry ignored", m->call.meets_refusal},
+        {"jackpot held after a void",
+         booked && last->win_kind == WIN_JACKPOT && m->notes[m->seq - 1].corrects_void},
+        {"rollback after a win", booked && record_is(last, CATEGORY_AFTER_WIN)},
+    };
+
+    for (size_t i = 0; i < DESK_RULES; i++) {
+        seen->desk_rules[i].name = rules[i].name;
+        seen->desk_rules[i].count += m->level_9 && rules[i].met;
+    }
+}
+
 static bool has_suffix(struct slice id, const char *suffix)
 {
     return foreign_id_strip(&id, slice_of(suffix));
@@ -111,6 +139,7 @@ static bool has_suffix(struct slice id, const char *suffix)
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict)
 {
+    count_desk_rules(seen, m, c, verdict);
     if (verdict != VERDICT_APPLIED || c->dry_run || !m->level_3) {
         return;
     }
@@ -148,6 +177,12 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     for (size_t i = 0; i < LINKS; i++) {
         printf("%s%s %" PRIu64, i == 0 ? "model: from level 4: " : ", ", seen->links[i].name,
                seen->links[i].count);
+    }
+    printf("\n");
+    for (size_t i = 0; i < DESK_RULES; i++) {
+        printf("%s%s %" PRIu64, i == 0 ? "model: from level 9, each at least once: " : ", ",
+               seen->desk_rules[i].name, seen->desk_rules[i].count);
+        gaps += seen->desk_rules[i].count == 0;
     }
     printf("\n");
     for (unsigned i = 0; i <= UINT8_MAX; i++) {

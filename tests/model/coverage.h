@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 25 };
+enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
@@ -15,8 +15,8 @@ struct coverage {
     struct counted {
         const char *name;
         uint64_t count;
-    } situations[SITUATIONS];    /* hard combinations of rules */
-    struct counted links[LINKS]; /* the rules of level 4 and later */
+    } situations[SITUATIONS];                            /* hard combinations of rules */
+    struct counted links[LINKS], desk_rules[DESK_RULES]; /* the rules of level 4 and later */
 };
 
 /* Counts the command that the model has just decided. */

@@ -311,12 +311,15 @@ static const struct command *next_command(struct generator *g)
     if (g->n_made > 0 && generator_percent(g, g->repeat_percent)) {
         return repeat(g);
     }
-    if (!generator_sequel(g, &c)) {
+    if (g->model.level_8 && generator_percent(g, 7)) {
+        generator_closing(g, &c);
+    } else if (!generator_sequel(g, &c)) {
         generator_command(g, &c);
     }
     generator_shard(g, &c);
     generator_allowance(g, &c);
     generator_preview(g, &c);
+    generator_view(g, &c);
     c.resent = c.type == COMMAND_WITHDRAW && g->phase != CLUSTER_OPEN && generator_percent(g, 80);
     made = generator_remember(g, &c);
     if (g->n_late < LATE_MAX &&
@@ -444,6 +447,14 @@ static void character(struct generator *g, size_t n)
     g->level_8_step =
         g->level_7_step +
         (generator_percent(g, 60) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
+    g->level_9_step =
+        g->level_8_step +
+        (generator_percent(g, 70) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
+    if (generator_percent(g, 20)) { /* or few commands would meet the newest rules */
+        g->level_3_step = g->upgrade_step = 40 + g->upgrade_step / 16;
+        g->level_4_step = g->level_5_step = g->level_6_step = g->level_3_step;
+        g->level_7_step = g->level_8_step = g->level_9_step = g->level_3_step;
+    }
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

@@ -29,7 +29,8 @@ struct generator {
 
     size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step; /* likewise; if equal, level 2 is skipped */
-    size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step; /* likewise */
+    size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step,
+        level_9_step;                          /* likewise */
     unsigned long_percent;                     /* ids that need level 2 */
     unsigned reference_percent;                /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
@@ -159,6 +160,10 @@ void generator_correction(struct generator *g, struct command *c); /* or opening
 void generator_review(struct generator *g, struct command *c);     /* void or release */
 /* May turn a command that has a preview into one, or give it a max_write_off. */
 void generator_preview(struct generator *g, struct command *c);
+/* May give a command the present or an outdated revision of its player. */
+void generator_view(struct generator *g, struct command *c);
+/* Closings with and without records, reopenings, and blocks during a break. */
+void generator_closing(struct generator *g, struct command *c);
 /* May make a command that follows a recent void or unallocated payment, and then returns true. */
 bool generator_sequel(struct generator *g, struct command *c);
 

@@ -225,9 +225,11 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
     g->level_5 = step + EARLY_STEPS >= g->level_5_step;
     g->level_6 = step + EARLY_STEPS >= g->level_6_step;
     if (step == g->level_3_step || step == g->level_4_step || step == g->level_5_step ||
-        step == g->level_6_step || step == g->level_7_step || step == g->level_8_step) {
+        step == g->level_6_step || step == g->level_7_step || step == g->level_8_step ||
+        step == g->level_9_step) {
         g->n_old = g->n_made;
-        command_upgrade(c, step == g->level_8_step   ? FEATURE_LEVEL_8
+        command_upgrade(c, step == g->level_9_step   ? FEATURE_LEVEL_9
+                           : step == g->level_8_step ? FEATURE_LEVEL_8
                            : step == g->level_7_step ? FEATURE_LEVEL_7
                            : step == g->level_6_step ? FEATURE_LEVEL_6
                            : step == g->level_5_step ? FEATURE_LEVEL_5

@@ -370,6 +370,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_6 = m->level >= FEATURE_LEVEL_6;
         m->level_7 = m->level >= FEATURE_LEVEL_7;
         m->level_8 = m->level >= FEATURE_LEVEL_8;
+        m->level_9 = m->level >= FEATURE_LEVEL_9;
         if (rises) {
             model_keep_waiting_holds(m);
         }
@@ -434,6 +435,11 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     }
 }
 
+static void decide_from_view(struct model *m, const struct command *c, struct m_outcome *out)
+{
+    model_with_revision(decide, m, c, out);
+}
+
 /* A person's new payment counts as the gateway's. Returns c or `copy`. */
 static const struct command *name_person(struct model *m, const struct command *c,
                                          struct command *copy)
@@ -473,7 +479,7 @@ static void execute(struct model *m, const struct command *c, struct m_outcome *
         return;
     }
     model_before_rule(m, c);
-    model_on_shard(decide, m, c, out);
+    model_on_shard(decide_from_view, m, c, out);
     if (!m->call.previews) {
         model_after_rule(m, c, &out->outcome);
     }

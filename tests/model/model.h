@@ -68,6 +68,8 @@ struct m_player {
     uint32_t reminder_s;
     struct slice password_hash;
     bool frozen, closed, withdrawals_locked, locked_by_compliance;
+    bool records_kept;
+    uint64_t revised; /* its revision, or 0 if that has never risen */
     struct slice metadata, time_zone, zone_rules;
     const struct m_rule_set *rule_set, *former[MODEL_RULE_SETS + 1]; /* NULL: none */
     unsigned n_former;
@@ -290,7 +292,7 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8; /* or higher */
+    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8, level_9; /* or higher */
     uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
@@ -346,6 +348,8 @@ struct model {
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_win;           /* a play */
+        bool block_waits;       /* it has set a block during a self-exclusion */
+        bool meets_refusal;     /* an event, under whose id an entry was rejected as rolled_back */
         bool has_waiver;
         bool adopts;
         const struct record *rebooks; /* the settle that it books again as held, or NULL */

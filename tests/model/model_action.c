@@ -73,7 +73,11 @@ void model_write_action(struct model *m, const struct command *c, const struct o
     struct action *a;
 
     bytes_init(&detail);
-    action_describe(c, &detail);
+    if (m->call.block_waits && c->status == PLAYER_BLOCKED) {
+        action_describe_update(c, true, &detail);
+    } else {
+        action_describe(c, &detail);
+    }
     bytes_append(&detail, m->detail.base, m->detail.len);
     note_return(m, c, o, &detail);
     m->actions = must(reallocarray(m->actions, m->n_actions + 1, sizeof *m->actions));

@@ -384,6 +384,9 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     } else if (verdict == VERDICT_APPLIED) {
         follow_round(m, d);
         r.category = model_unsettle(m, d) ? slice_of("unsettles") : r.category;
+        if (model_follows_win(m, d)) {
+            r.category = slice_of("after_win");
+        }
         model_book_bonus(m, d, &r);
         move_money(m, d, &r);
         if (c->type == COMMAND_WITHDRAW) {

@@ -372,7 +372,7 @@ bool model_over_limit(struct model *m, struct deed *d)
 static bool forbidden(const struct model *m, const struct m_player *p, const struct command *c)
 {
     if (!(c->sets & SET_STATUS) || c->status == PLAYER_CLOSED ||
-        model_status(m, p) != PLAYER_SELF_EXCLUDED) {
+        (m->level_9 && c->status == PLAYER_BLOCKED) || model_status(m, p) != PLAYER_SELF_EXCLUDED) {
         return false;
     }
     if (m->level_7 && (c->sets & SET_LAPSES)) {
@@ -409,7 +409,7 @@ enum verdict model_limits_fit(struct model *m, const struct command *c,
     return VERDICT_APPLIED;
 }
 
-static void change_status(const struct model *m, struct m_player *p, const struct command *c)
+static void change_status(struct model *m, struct m_player *p, const struct command *c)
 {
     enum player_status now = model_status(m, p);
     uint64_t until_ms = model_until(m, p);
@@ -417,6 +417,14 @@ static void change_status(const struct model *m, struct m_player *p, const struc
     struct terms terms = is_break ? terms_default() : model_terms(m, p);
     bool awaited = p->awaits_return && now == PLAYER_SELF_EXCLUDED;
 
+    if (now == PLAYER_SELF_EXCLUDED && c->status == PLAYER_BLOCKED) {
+        if (!p->block_comes_back || c->until_ms == 0 ||
+            (p->block_until_ms != 0 && p->block_until_ms < c->until_ms)) {
+            p->block_until_ms = c->until_ms;
+        }
+        p->block_comes_back = m->call.block_waits = true;
+        return;
+    }
     if (awaited && c->status == PLAYER_ACTIVE) {
         p->returns_at_ms =
             p->returns_at_ms != 0 ? p->returns_at_ms : m->clock_ms + 1000ULL * p->return_wait_s;

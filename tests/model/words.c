@@ -91,6 +91,9 @@ static void say_money(FILE *out, const struct command *c)
     if (c->win_kind != WIN_PLAIN) {
         fprintf(out, " kind %s", win_kind_name(c->win_kind));
     }
+    if (c->if_revision != 0) {
+        fprintf(out, " if_revision %" PRIu64, c->if_revision);
+    }
     if (c->if_seq != 0) {
         fprintf(out, " if_seq %llu", (unsigned long long)c->if_seq);
     }
@@ -137,6 +140,9 @@ static void say_update(FILE *out, const struct command *c)
     if ((c->sets & (SET_PERSON | SET_LAPSES)) || c->same_person_as.len > 0) {
         fprintf(out, "%s same person as '%.*s'", c->sets & SET_LAPSES ? " lapses" : "",
                 (int)c->same_person_as.len, c->same_person_as.base);
+    }
+    if (c->sets & (SET_KEEP_RECORDS | SET_ERASE)) {
+        fputs(c->sets & SET_ERASE ? " erase" : " keep_records", out);
     }
     if (c->sets & SET_REMINDER) {
         fprintf(out, " reminder %u s", c->reminder_s);

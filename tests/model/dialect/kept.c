@@ -95,7 +95,7 @@ static bool may_repeat_import(struct model *m, const struct command *c, int64_t 
     const struct m_transaction *t = model_payment(m, &asker, c->original, false);
     const struct m_transaction *own = model_payment(m, &asker, c->id, false);
 
-    if (t == NULL || !model_evidence(m, t)->imported || (own != NULL && own->seq != 0)) {
+    if (t == NULL || !model_evidence(m, t)->imported || own != NULL) {
         return false;
     }
     const int64_t taken = model_taken_from(m, t->seq);

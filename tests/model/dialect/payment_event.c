@@ -392,8 +392,10 @@ static enum verdict staff_refund(struct m_event *e)
     int64_t minor = model_remaining(e->m, &next);
 
     if (minor <= 0) {
-        return next.player.len > 0 && next.unconfirmed_minor == 0 ? VERDICT_PAYMENT_RESOLVED
-                                                                  : VERDICT_APPLIED;
+        const bool refunded = next.player.len == 0 || next.unconfirmed_minor > 0;
+
+        e->o->replayed = refunded && e->m->level_9;
+        return refunded ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED;
     }
     if (next.unconfirmed_minor > INT64_MAX - minor) {
         return VERDICT_BALANCE_OVERFLOW;

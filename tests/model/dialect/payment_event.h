@@ -12,13 +12,25 @@ struct m_event {
     struct unallocated *payment; /* its seq is 0 if the payment never was unallocated */
 };
 
+/* Whether events ignore this record: it was entered after its reversal, and refused. */
+static inline bool is_barred_entry(const struct m_event *e, const struct record *r)
+{
+    return e->m->level_9 && r->verdict == VERDICT_ROLLED_BACK &&
+           (r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK);
+}
+
 /* The record or tombstone that the gateway knows under this id, or NULL. */
 static inline const struct record *find(const struct m_event *e, struct slice id)
 {
     const struct command asker = {.principal = e->c->principal, .gateway = e->c->principal};
     const struct m_transaction *t = model_payment(e->m, &asker, id, false);
+    const struct record *r = t == NULL ? NULL : model_evidence(e->m, t);
 
-    return t == NULL ? NULL : model_evidence(e->m, t);
+    if (r != NULL && is_barred_entry(e, r) && t->rolled_by != 0) {
+        e->m->call.meets_refusal = true;
+        return &e->m->records[t->rolled_by - 1];
+    }
+    return r;
 }
 
 static inline const struct record *find_deposit(const struct m_event *e, struct slice id)
@@ -36,7 +48,7 @@ static inline bool is_taken(const struct m_event *e, struct slice id)
 static inline bool is_by_staff(const struct m_event *e, const struct record *r)
 {
     return e->m->level_3 && r != NULL && r->actor.len > 0 && r->verdict != VERDICT_TOMBSTONE &&
-           r->type != COMMAND_UNALLOCATED;
+           r->type != COMMAND_UNALLOCATED && !is_barred_entry(e, r);
 }
 
 static inline enum verdict read_amount(const struct m_event *e, struct slice currency,

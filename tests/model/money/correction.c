@@ -95,10 +95,10 @@ bool model_corrects_void(struct model *m, const struct command *win)
     for (unsigned i = 0; m->level_8 && i < m->call.n_old_wins; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
 
-        found |=
-            model_is_named_like(old, win) && (model_end(m, old, "void")->transaction.seq != 0 ||
-                                              (m->notes[old->seq - 1].corrects_void &&
-                                               model_end(m, old, "release")->transaction.seq == 0));
+        found |= (m->level_9 || model_is_named_like(old, win)) &&
+                 (model_end(m, old, "void")->transaction.seq != 0 ||
+                  (m->notes[old->seq - 1].corrects_void &&
+                   model_end(m, old, "release")->transaction.seq == 0));
     }
-    return found && model_corrected(m, win) != NULL;
+    return found && (m->level_9 ? win->type == COMMAND_WIN : model_corrected(m, win) != NULL);
 }

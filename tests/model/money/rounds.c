@@ -180,6 +180,29 @@ void model_rejoin_leg(struct model *m, struct m_round *round, const struct recor
     }
 }
 
+bool model_follows_win(struct model *m, const struct deed *d)
+{
+    if (!m->level_9 || d->c->type != COMMAND_ROLLBACK || d->subject_seq == 0 ||
+        m->call.type == COMMAND_VOID || m->call.type == COMMAND_ROUND_VOID) {
+        return false;
+    }
+    const struct record *bet = &m->records[d->subject_seq - 1];
+
+    if (bet->type != COMMAND_BET || !slice_equal(bet->id, d->c->original)) {
+        return false;
+    }
+    for (uint64_t seq = model_player(m, bet->player)->last_seq; seq != 0;
+         seq = m->records[seq - 1].previous) {
+        const struct record *win = &m->records[seq - 1];
+
+        if (win->type == COMMAND_WIN && slice_equal(win->bet, bet->id) && model_stands(m, win) &&
+            model_bet_of(m, win) == bet && (seq > bet->seq || !is_old(m, seq))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool model_unsettle(struct model *m, const struct deed *d)
 {
     if (!m->level_7 || m->call.type != COMMAND_PLAY || !(m->call.flags & PLAY_REVERSES_ROLLBACKS) ||

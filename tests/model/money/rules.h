@@ -92,6 +92,8 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
 void model_join_leg(struct model *m, struct m_round *round, const struct command *bet);
 /* If the applied deed is a play's rollback of a round's only result, opens the round. */
 bool model_unsettle(struct model *m, const struct deed *d);
+/* Whether a provider's rollback returns the stake of a bet whose win stands. */
+bool model_follows_win(struct model *m, const struct deed *d);
 /* Before a bet is reinstated: it reopens the round that its refund had left empty. */
 void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet);
 

@@ -89,7 +89,20 @@ enum verdict model_check_controls(struct model *m, const struct command *c)
     if (c->metadata.len > 0 && (c->status == PLAYER_CLOSED || (closed && !reopens))) {
         return VERDICT_PLAYER_CLOSED;
     }
-    for (size_t i = 0; c->status == PLAYER_CLOSED && !closed && i < m->currencies.n; i++) {
+    const bool kept = model_player(m, c->player)->records_kept;
+    const bool keeps = (c->sets & SET_KEEP_RECORDS) != 0;
+    const bool erases = c->status == PLAYER_CLOSED && !keeps;
+
+    if ((c->sets & SET_METADATA) && (keeps || (kept && !reopens && !erases))) {
+        return VERDICT_PLAYER_CLOSED;
+    }
+    if ((keeps && closed && !kept) || ((c->sets & SET_ERASE) && !closed)) {
+        return VERDICT_RECORDS_NOT_KEPT;
+    }
+    if (erases && kept && !(c->sets & SET_ERASE)) {
+        return VERDICT_RECORDS_KEPT;
+    }
+    for (size_t i = 0; erases && (!closed || kept) && i < m->currencies.n; i++) {
         struct slice currency = table_part(m->currencies.list[i], 0);
 
         if (!model_is_square(m, c->player, currency)) {
@@ -128,9 +141,13 @@ void model_set_controls(struct model *m, const struct command *c)
     }
     if (c->status == PLAYER_CLOSED) {
         p->closed = true;
-        p->metadata = p->password_hash = slice_of("");
+        p->records_kept = (c->sets & SET_KEEP_RECORDS) != 0;
+        p->password_hash = slice_of("");
+        if (!p->records_kept) {
+            p->metadata = slice_of("");
+        }
     } else if ((c->sets & SET_STATUS) && c->status == PLAYER_ACTIVE) {
-        p->closed = false;
+        p->closed = p->records_kept = false;
     }
     if (c->status == PLAYER_CLOSED || c->status == PLAYER_SELF_EXCLUDED) {
         end_sessions(m, c->player);

@@ -4,6 +4,7 @@
 
 #include "tests/model/bonus/rules.h"
 #include "tests/model/protection/rules.h"
+#include "tests/model/staff/rules.h"
 
 /* A self-exclusion as it stands now. */
 struct bar {
@@ -93,6 +94,7 @@ static struct bar bar_of(struct model *m, const struct slice *names, unsigned n)
 /* `update` is what `c` does to another account. */
 static void write_action(struct model *m, const struct command *c, struct command *update)
 {
+    model_revise(m, update->player);
     if (c->n_by > 0) {
         update->by[update->n_by++] = c->by[0];
         update->origin = m->n_actions > 0 ? ~load_le64(m->actions[m->n_actions - 1].hash) : ~0ULL;

@@ -38,7 +38,7 @@ static void correct(struct generator *g, const struct record *win, struct comman
                               .id = generator_text(g, "redo%zu", (size_t)g->model.seq),
                               .amount = {chance_below(&g->chance, 4), 0},
                               .bet = copy(g, win->bet),
-                              .win_kind = win->win_kind};
+                              .win_kind = generator_percent(g, 30) ? WIN_JACKPOT : win->win_kind};
 }
 
 /* Staff refund the entry's payment or, if the entry is their own, reverse it. */
@@ -60,6 +60,38 @@ static void resolve(struct generator *g, const struct record *entry, struct comm
     c->payload = (struct slice){&refund, 1};
 }
 
+/* Staff enter the refund that a tombstone bars or, once that is refused, the gateway reports it. */
+static void enter_barred(struct generator *g, const struct record *r, struct command *c)
+{
+    static const char refunded = PAYMENT_REFUNDED;
+    const struct record *deposit = r;
+
+    while (deposit->previous != 0 &&
+           !(deposit->type == COMMAND_DEPOSIT && slice_equal(deposit->gateway, r->gateway))) {
+        deposit = &g->model.records[deposit->previous - 1];
+    }
+    if (deposit->type != COMMAND_DEPOSIT || !long_id_valid(deposit->id)) {
+        return;
+    }
+    c->original = copy(g, deposit->id);
+    c->currency = copy(g, r->currency);
+    c->amount = (struct decimal){1, 0};
+    if (r->verdict == VERDICT_ROLLED_BACK) {
+        c->type = COMMAND_PAYMENT;
+        c->principal = copy(g, r->gateway);
+        c->id = copy(g, r->id);
+        c->payload = (struct slice){&refunded, 1};
+        return;
+    }
+    c->type = COMMAND_REFUND;
+    generator_by_staff(g, c);
+    c->staff = true;
+    c->key = slice_of("key");
+    c->id = copy(g, r->original);
+    c->player = copy(g, r->player);
+    c->gateway = copy(g, r->gateway);
+}
+
 bool generator_sequel(struct generator *g, struct command *c)
 {
     enum { RECENT = 6 };
@@ -78,6 +110,9 @@ bool generator_sequel(struct generator *g, struct command *c)
         resolve(g, r, c);
     } else if (subject->type == COMMAND_WIN && (r->actor.len > 0 || note->corrects_void)) {
         correct(g, subject, c);
+    } else if (r->gateway.len > 0 &&
+               (r->verdict == VERDICT_TOMBSTONE || r->verdict == VERDICT_ROLLED_BACK)) {
+        enter_barred(g, r, c);
     } else if (generator_percent(g, 1)) {
         *c = (struct command){.type = COMMAND_PAYMENT, .amount = {9, 0}, .payload = {&received, 1}};
         c->principal = generator_gateway(g);

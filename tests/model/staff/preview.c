@@ -99,8 +99,12 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     const bool is_retry = waits && m->approvals.n == n_approvals;
 
     if (waits) {
+        struct command approved;
+
+        memcpy(&approved, c, offsetof(struct command, currencies));
+        approved.if_revision = 0;
         out->outcome = blank;
-        execute(m, c, out);
+        execute(m, &approved, out);
     }
     model_hold_deferred(m, c->origin);
     for (uint64_t seq = mark.seq; seq < m->seq; seq++) {

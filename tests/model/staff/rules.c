@@ -131,7 +131,7 @@ static void add_record(const struct model *m, struct m_effect *e, const struct r
     e->moved[i] = (struct m_moved){r->currency, r->scale, e->moved[i].minor + value_of(m, r)};
 }
 
-static struct m_effect try_command(m_rule *rule, struct model *m, const struct command *c)
+struct m_effect model_effect(m_rule *rule, struct model *m, const struct command *c)
 {
     struct m_effect e = {.player = c->player};
     struct grant *grant = c->type == COMMAND_GRANT ? model_grant(m, c->principal, c->id) : NULL;
@@ -323,7 +323,7 @@ static uint64_t seen_seq(m_rule *rule, struct model *m, const struct command *c,
     for (uint64_t seq = model_player(m, player)->last_seq; seq > 0;
          seq = m->records[seq - 1].previous) {
         copy_operation(&guarded, c, seq);
-        if (try_command(rule, m, &guarded).verdict != VERDICT_STALE) {
+        if (model_effect(rule, m, &guarded).verdict != VERDICT_STALE) {
             return seq;
         }
     }
@@ -359,6 +359,7 @@ static void wait_for_approval(m_rule *rule, struct model *m, const struct comman
 
     *a = (struct m_approval){c, seen_seq(rule, m, c, e->player), requester, .at_ms = m->clock_ms,
                              .shown = *e};
+    model_revise(m, e->player);
     o->verdict = VERDICT_PENDING;
     o->payload = approval_id_make(SHARD_HOME, number, c->origin, a->id);
 }
@@ -376,14 +377,14 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
         out->outcome.verdict = VERDICT_ALLOWANCE_EXCEEDED;
         return;
     }
-    struct m_effect e = try_command(rule, m, c);
+    struct m_effect e = model_effect(rule, m, c);
 
     if (e.verdict == VERDICT_UNCLAIMED) { /* it gets its claim only when it is booked */
         struct command claimed;
 
         copy_operation(&claimed, c, c->if_seq);
         claimed.claim_epoch = m->epoch;
-        e = try_command(rule, m, &claimed);
+        e = model_effect(rule, m, &claimed);
     }
     if (is_answered(m, c, &e, &out->outcome)) {
         return;
@@ -425,10 +426,11 @@ static enum verdict approve(m_rule *rule, struct model *m, const struct m_approv
         return VERDICT_REQUESTER_DISABLED;
     }
     copy_operation(&operation, a->command, a->if_seq);
+    operation.if_revision = 0;
     operation.claim_epoch = MAX(operation.claim_epoch, c->claim_epoch);
     m->call.type = operation.type;
     m->call.is_approved = true;
-    const struct m_effect e = try_command(rule, m, &operation);
+    const struct m_effect e = model_effect(rule, m, &operation);
     bool is_as_shown =
         same_amounts(&e, &a->shown) || (m->level_5 && operation.type == COMMAND_BONUS_END);
 

@@ -47,6 +47,16 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
 void model_decide_approval(m_rule *rule, struct model *m, const struct command *c,
                            struct outcome *o);
 
+/* What the command would do; the trial is undone. */
+struct m_effect model_effect(m_rule *rule, struct model *m, const struct command *c);
+
+/* revision.c */
+uint64_t model_revision(struct model *m, struct slice player);
+void model_revise(struct model *m, struct slice player);
+/* Decides by `rule`, unless the command's if_revision is outdated. */
+void model_with_revision(m_rule *rule, struct model *m, const struct command *c,
+                         struct m_outcome *out);
+
 /* review.c */
 bool model_staff_known(struct model *m, const struct command *c);
 /* Whether the record is an applied bet, win or held adjustment that is not reversed. */

@@ -1,0 +1,48 @@
+/* Requests that name a revision, and the updates of level 9. Level 8 must refuse the new fields. */
+#include "statemachine/types/command_fields.h"
+#include "tests/model/generate.h"
+#include "tests/model/staff/rules.h"
+
+void generator_view(struct generator *g, struct command *c)
+{
+    if (!g->model.level_8 || !(command_spec_fields(command_spec(c->type)) & BIT(KEY_IF_REVISION)) ||
+        !generator_percent(g, 60)) {
+        return;
+    }
+    c->if_revision = generator_percent(g, 75) ? model_revision(&g->model, c->player) : 1;
+}
+
+void generator_closing(struct generator *g, struct command *c)
+{
+    static const struct {
+        uint32_t sets;
+        enum player_status status;
+    } updates[] = {
+        {SET_STATUS | SET_KEEP_RECORDS, PLAYER_CLOSED},
+        {SET_STATUS | SET_ERASE, PLAYER_CLOSED},
+        {SET_STATUS, PLAYER_CLOSED},
+        {SET_STATUS, PLAYER_BLOCKED},
+        {SET_STATUS | SET_KEEPS_BLOCK | SET_LAPSES, PLAYER_SELF_EXCLUDED},
+        {SET_STATUS, PLAYER_ACTIVE},
+        {SET_STATUS, PLAYER_ACTIVE},
+        {SET_METADATA, PLAYER_ACTIVE},
+    };
+    const unsigned i = chance_below(&g->chance, sizeof updates / sizeof *updates);
+
+    command_init(c);
+    c->type = COMMAND_PLAYER_UPDATE;
+    generator_actor(g, c);
+    /* Mostly an account of its own, so that the other players go on playing. */
+    c->player = g->focused || generator_percent(g, 50) ? slice_of("leaver") : generator_player(g);
+    if (!model_player(&g->model, c->player)->exists) {
+        c->type = COMMAND_PLAYER_CREATE;
+        return;
+    }
+    c->sets = updates[i].sets | (generator_percent(g, 10) ? SET_METADATA : 0);
+    c->status = updates[i].status;
+    if (c->status == PLAYER_BLOCKED && generator_percent(g, 70)) {
+        c->until_ms = g->time_ms + 1000ULL * chance_below(&g->chance, 200000);
+    } else if (c->status == PLAYER_SELF_EXCLUDED) {
+        c->until_ms = g->time_ms + 1000ULL * chance_below(&g->chance, 100000);
+    }
+}
