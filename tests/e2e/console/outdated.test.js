@@ -141,6 +141,19 @@ test('a block during a break is shown as waiting', async () => {
   await anna.see('After the break or self-exclusion: blocked with no end', anna.card('Status and limit changes'));
 });
 
+test('a dialog names a waiting block, because the end of a break does not outdate the page', async () => {
+  await cluster.addPlayer('ida');
+  await takeBreak('ida', TOMORROW);
+  for (const body of [{ status: 'blocked' }, { status: 'closed', keep_records: true }]) {
+    await change('ida', body);
+    for (const [values, verb] of [[SHORT_BLOCK, 'shortens'], [{ Status: 'active', Reason }, 'lifts']]) {
+      await anna.open('player', { id: 'ida' });
+      await (await anna.prepare('Change status', values)).waitFor();
+      assert.match(await anna.dialog.textContent(), new RegExp(`has ended by now, this ${verb} the block with no end`));
+    }
+  }
+});
+
 test('an outdated page of a key or provider sends nothing, except to disable it', async () => {
   const operator = await openTab(anna.page.context().browser(), cluster.nodes[0], 'operator');
   const limitRate = (rate) => cluster.ok('operator', 'PATCH', '/v1/providers/demo', { rate_per_s: rate });

@@ -6,22 +6,35 @@ import { endText, findLimit, limitName } from './player.js';
 import { distinct } from './warnings.js';
 
 /**
- * A self-exclusion keeps a block beneath it, and a block that waits for one is never shortened.
+ * A waiting block cannot be loosened. But its exclusion may run out while the page is open, and that
+ * raises no revision. The browser's clock may be wrong, so the warning states the condition.
+ * @param {Player} player
+ * @param {string} [until] The block's new end. Without it, the block is lifted.
+ */
+function blockWarning(player, until) {
+  const present = player.restriction ?? player;
+  const awaitsRequest = present.return_wait_s !== undefined && !present.returns_at;
+  const mayHaveBegun = present.next_status === 'blocked' && !awaitsRequest;
+  if (present.status !== 'blocked' && !mayHaveBegun) return undefined;
+  const end = mayHaveBegun ? present.next_until : present.until;
+  if (until && end && Date.parse(until) >= Date.parse(end)) return undefined;
+  const effect = `${until ? 'shortens' : 'lifts'} the block ${endText(end, player)}.`;
+  return mayHaveBegun ? `If the break or self-exclusion has ended by now, this ${effect}` : `This ${effect}`;
+}
+
+/**
+ * A self-exclusion keeps a block beneath it, so it loosens nothing.
  * @param {Player} player
  * @param {{status: string, until?: string}} wanted
  */
 export function statusWarnings(player, { status, until }) {
   const present = player.restriction ?? player;
-  const block = present.status === 'blocked' && `the block ${endText(present.until, player)}`;
-  if (status === 'blocked') {
-    const isShorter = until !== undefined && (!present.until || Date.parse(until) < Date.parse(present.until));
-    return distinct([block && isShorter && `This shortens ${block}.`]);
-  }
+  if (status === 'blocked') return distinct([until && blockWarning(player, until)]);
   if (status !== 'active') return [];
   return distinct([
     player.status === 'closed' && 'This reopens the account.',
     player.records_kept && 'Its records are then no longer protected: they can be changed, and erased without compliance.',
-    block && `This lifts ${block}.`,
+    blockWarning(player),
     present.return_wait_s !== undefined && 'This ends the self-exclusion after its waiting period.',
   ]);
 }
