@@ -125,32 +125,76 @@ static int unallocated_list(struct ctl *ctl, char **args, int n_args)
     return ctl_show_pages(ctl, path, "payments", columns);
 }
 
-/* Assigns the payment if a player is given, and otherwise books its refund. */
-static int unallocated_resolve(struct ctl *ctl, char **args, int n_args)
+static int unallocated_assign(struct ctl *ctl, char **args, int n_args)
 {
-    const char *player = n_args > 2 ? args[2] : NULL;
     char path[CTL_PATH_MAX];
-    int rc;
 
-    if (!ctl_path_of_foreign(path, "/v1/unallocated/", args[1],
-                             player != NULL ? "/assign" : "/refund")) {
+    (void)n_args;
+    if (!ctl_path_of_foreign(path, "/v1/unallocated/", args[1], "/assign")) {
         return CTL_USAGE;
     }
-    json_t *body = json_pack("{ss ss* ss*}", "gateway", args[0], "player", player, "reason",
-                             ctl_option(ctl, "reason"));
+    return send_and_show(ctl, "POST", path,
+                         json_pack("{ss ss ss*}", "gateway", args[0], "player", args[2], "reason",
+                                   ctl_option(ctl, "reason")));
+}
+
+/* False if the payment cannot be read. */
+static bool is_resolved(struct ctl *ctl, const char *payment_path)
+{
+    struct ctl_reply reply = {0};
+    const bool resolved = ctl_consult(ctl, payment_path, NULL, &reply) == 200 &&
+                          !ctl_text_is(reply.body, "status", "open");
+
+    ctl_reply_release(&reply);
+    return resolved;
+}
+
+/* If the payment cannot be read, the warning only lacks the name and the time. */
+static void warn_of_earlier_refund(struct ctl *ctl, const char *payment_path)
+{
+    struct ctl_reply reply = {0};
+    const json_t *refund = NULL;
+
+    ctl_consult(ctl, payment_path, NULL, &reply);
+    const json_t *entries = json_object_get(reply.body, "entries");
+
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        if (ctl_text_is(json_array_get(entries, i), "debit", "house:unallocated")) {
+            refund = json_array_get(entries, i);
+        }
+    }
+    ctl_fail(CTL_OK,
+             "warning: this refund was already booked by %s at %s. Do not pay before you have "
+             "checked at the gateway.",
+             ctl_text_or(refund, "actor", ctl_text_or(refund, "provider", "someone")),
+             ctl_text_or(refund, "at", "an earlier time"));
+    ctl_reply_release(&reply);
+}
+
+/* Below feature level 9 a second refund is answered like the first, so the payment is read too. */
+static int unallocated_refund(struct ctl *ctl, char **args, int n_args)
+{
+    char payment_path[CTL_PATH_MAX], path[CTL_PATH_MAX];
     struct ctl_reply reply = {0};
 
-    rc = ctl_send(ctl, "POST", path, body, &reply);
-    const bool is_replayed = json_is_true(json_object_get(reply.body, "replayed"));
+    (void)n_args;
+    if (!ctl_path_of_foreign(payment_path, "/v1/unallocated/", args[1], "") ||
+        !ctl_path_of_foreign(path, "/v1/unallocated/", args[1], "/refund")) {
+        return CTL_USAGE;
+    }
+    ctl_path_add(payment_path, sizeof payment_path, "gateway", args[0]);
+    const bool was_resolved = is_resolved(ctl, payment_path);
+    json_t *body = json_pack("{ss ss*}", "gateway", args[0], "reason", ctl_option(ctl, "reason"));
+    int rc = ctl_send(ctl, "POST", path, body, &reply);
+    const bool is_repeat = was_resolved || json_is_true(json_object_get(reply.body, "replayed"));
 
     if (rc == CTL_OK && reply.body != NULL) {
         rc = ctl_dialect_show(ctl, reply.body);
     }
     ctl_reply_release(&reply);
-    if (is_replayed) {
-        ctl_fail(CTL_OK, "warning: this refund was already booked. Do not pay before you have "
-                         "checked at the gateway.");
-    } else if (rc == CTL_OK && player == NULL) {
+    if (rc == CTL_OK && is_repeat) {
+        warn_of_earlier_refund(ctl, payment_path);
+    } else if (rc == CTL_OK) {
         ctl_say(ctl, "Booked. Florin sends no money: also refund the payment at the gateway.");
     }
     return rc;
@@ -204,9 +248,8 @@ const struct ctl_command ctl_dialect_commands[] = {
      "List payments that could not be credited. STATUS is open (default), unresolved (also "
      "unconfirmed refunds), assigned, refunded or all."},
     {"unallocated assign", "GATEWAY ID PLAYER [--reason TEXT]", 3, 3, CTL_PLATFORM,
-     unallocated_resolve,
-     "Credit an unallocated payment to a player. Limits and exclusions apply."},
-    {"unallocated refund", "GATEWAY ID [--reason TEXT]", 2, 2, CTL_PLATFORM, unallocated_resolve,
+     unallocated_assign, "Credit an unallocated payment to a player. Limits and exclusions apply."},
+    {"unallocated refund", "GATEWAY ID [--reason TEXT]", 2, 2, CTL_PLATFORM, unallocated_refund,
      "Book the refund of an unallocated payment. You must also refund it at the gateway."},
     {"kept-event list", "[--gateway ID]", 0, 0, CTL_PLATFORM, kept_list,
      "List gateway events that were acknowledged and not applied, such as a refund that precedes "

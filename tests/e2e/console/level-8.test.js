@@ -45,6 +45,15 @@ test('a colleague’s refund is noticed although the response lacks `replayed`, 
   await anna.see(/^Recorded, but not checked/, anna.dialog);
 });
 
+test('florinctl gives no order to pay a refund that a colleague has booked', async () => {
+  await (await new Stripe(cluster, 'wallets').create()).deliver(payment('pi_twice', 'nobody', 10_00));
+  await ben.post('unallocated/pi_twice/refund', { gateway: 'wallets', reason: Reason });
+  const { code, stdout, stderr } = await cluster.ctl('unallocated', 'refund', 'wallets', 'pi_twice');
+  assert.equal(code, 0);
+  assert.doesNotMatch(stdout, /also refund the payment/);
+  assert.match(stderr, /already booked by ben at 20.*Do not pay before/);
+});
+
 test('closing says that it erases, and never erases what a colleague keeps after the upgrade', async () => {
   for (const id of ['bo', 'cy']) {
     await cluster.addPlayer(id);

@@ -78,7 +78,7 @@ test('the second refund of an unallocated payment gives no order to pay', async 
   assert.match((await refund()).stdout, /also refund the payment/);
   const { stdout, stderr } = await refund();
   assert.doesNotMatch(stdout, /also refund the payment/);
-  assert.match(stderr, NO_PAYING);
+  assert.match(stderr, new RegExp(`already booked by office at 2.*${NO_PAYING.source}`));
   assert.equal((await send('platform', 'unallocated/stray/refund', { gateway: stripe.id })).replayed, true);
 });
 
