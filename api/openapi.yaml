@@ -680,7 +680,7 @@ paths:
       summary: Add a note or a check
       description: |
         Needs feature level 5. A note never changes: its id with another text, kind or author gets 409
-        `idempotency_conflict`. The text is in no hash chain or event, and closing the account erases it.
+        `idempotency_conflict`. The text is in no hash chain or event, and is erased with the account.
         A closed account takes only a check without a text. A player has at most 10,000 notes.
       x-florin-roles: [platform]
       x-florin-scopes: [players, compliance]
