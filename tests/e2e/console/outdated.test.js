@@ -150,6 +150,7 @@ test('a dialog names a waiting block, because the end of a break does not outdat
       await anna.open('player', { id: 'ida' });
       await (await anna.prepare('Change status', values)).waitFor();
       assert.match(await anna.dialog.textContent(), new RegExp(`has ended by now, this ${verb} the block with no end`));
+      assert.equal(/unless the block is over by then/.test(await anna.dialog.textContent()), values === SHORT_BLOCK);
     }
   }
 });

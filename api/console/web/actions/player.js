@@ -82,7 +82,7 @@ async function statusChange(player, { status, day, permanent, reason }) {
     ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent'],
     ['Also covers', status === 'self_excluded' && otherAccounts(player).join(', ')],
     ['Takes effect', waits && 'After the self-exclusion’s waiting period'],
-    ['Takes effect', follows && 'When the break or self-exclusion ends'],
+    ['Takes effect', follows && `When the break or self-exclusion ends${until ? ', unless the block is over by then' : ''}`],
     ['Account', timed && player.status === 'closed' && 'Stays closed']);
   return {
     ...change,

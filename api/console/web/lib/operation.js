@@ -190,7 +190,7 @@ export async function describe(operation, subject) {
       ...ofSubject,
       ...grantFacts(operation),
       ['Held', operation.no_expiry ? 'Until it is confirmed or cancelled' : seconds !== undefined && `For ${formatDuration(seconds)}`],
-      ['Stated', operation.not_paid && 'It was reported as paid, but was not'],
+      ['Stated', operation.not_paid && 'Someone tried to confirm it, but it was not paid'],
       ['Stated', operation.resent && 'It was accepted before a restore'],
       ['Only if', operation.check_debt && 'The player has no debt'],
       ['Only if', operation.if_seq !== undefined && roundCondition(operation, subject ?? {})],
