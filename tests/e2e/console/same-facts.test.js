@@ -185,7 +185,7 @@ test('each held win says why it is held', async () => {
 /** How the fields are shown whose value is no text. */
 const WORDS = {
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
-  not_paid: 'but was not', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
+  not_paid: 'but it was not paid', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
 /** A dry run never waits, a request that waits keeps no maximum or revision, and a key that has an allowance may not send `paid`. */
