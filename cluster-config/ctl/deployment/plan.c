@@ -4,6 +4,7 @@
  * The home shard is planned first, because its leader's site is where a new shard is founded. For
  * each shard, the first case that applies decides:
  *
+ *    a host does not say whether it has data           refuse
  *    a host may be another cluster's (host.h)          refuse
  *    a host has an unfinished restore                  refuse
  *    the action is renew                               plan each host that has a node
@@ -35,30 +36,40 @@
  * on purpose. */
 #include "cluster-config/ctl/deployment/plan.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "cluster-config/ctl/deployment/drill.h"
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/host.h"
+#include "cluster-config/ctl/deployment/plan_facts.h"
 #include "cluster-config/ctl/deployment/restore.h"
+#include "statemachine/base/alloc.h"
 #include "statemachine/base/feature_level.h"
 
 #define HOME      "home"
 #define PEER_PORT ":7001"
 
 struct planner {
-    json_t *facts;
+    const struct plan_facts *facts;
     json_t *refusals, *notes, *nodes, *shards;
     const char *voting_site;
     bool is_upgrading; /* the home shard is below the highest feature level */
 };
 
+/* Some of the inventory's hosts. The list owns `all`, which has room for every host. */
+struct host_list {
+    const struct host_facts **all;
+    size_t n;
+};
+
 struct shard {
     const char *id;
-    const json_t *facts;
-    json_t *hosts;        /* the inventory's hosts of this shard */
-    const json_t *leader; /* the leader's GET /v1/cluster, or NULL */
-    json_int_t last_id;   /* the highest node id that was ever given out */
+    const struct shard_facts *facts;
+    const struct leader_facts *leader;
+    struct host_list hosts;   /* the inventory's hosts of this shard */
+    struct host_list joining; /* those that are to be added as standbys */
+    json_int_t last_id;       /* the highest node id that was ever given out */
     json_t *founders, *planned_hosts, *commands;
 };
 
@@ -69,31 +80,37 @@ static json_int_t larger(json_int_t a, json_int_t b)
 
 static bool does(const struct planner *p, const char *action)
 {
-    return ctl_text_is(p->facts, "action", action);
+    return strcmp(p->facts->action, action) == 0;
 }
 
-/* Returns the newcomer's note, or NULL if the host has no newcomer. A playbook writes the note
- * before it formats the node, so a note on a host without data does not count. */
-static const json_t *newcomer(const json_t *host)
+static struct host_list empty_host_list(const struct planner *p)
 {
-    return flag(facts_of(host), "data") ? json_object_get(facts_of(host), "newcomer") : NULL;
+    return (struct host_list){.all = xcalloc(p->facts->n_hosts + 1, sizeof(struct host_facts *))};
 }
 
-static bool is_at(const json_t *member, const char *host)
+static void add_host(struct host_list *list, const struct host_facts *host)
 {
-    const char *address = ctl_text(member, "address");
+    list->all[list->n++] = host;
+}
+
+static bool has_role(const struct member_facts *member, const char *role)
+{
+    return strcmp(member->role, role) == 0;
+}
+
+static bool is_at(const struct member_facts *member, const char *host)
+{
+    const char *address = member->address;
     size_t length = strlen(host);
 
     return strncmp(address, host, length) == 0 && strcmp(address + length, PEER_PORT) == 0;
 }
 
-static const json_t *member_at(const struct shard *s, const char *host)
+static const struct member_facts *member_at(const struct shard *s, const char *host)
 {
-    const json_t *member;
-    size_t i;
+    for (size_t i = 0; i < s->leader->n_members; i++) {
+        const struct member_facts *member = &s->leader->members[i];
 
-    json_array_foreach(json_object_get(s->leader, "members"), i, member)
-    {
         if (is_at(member, host)) {
             return member;
         }
@@ -101,63 +118,34 @@ static const json_t *member_at(const struct shard *s, const char *host)
     return NULL;
 }
 
-static const json_t *member_with_id(const struct shard *s, json_int_t id)
+static const struct member_facts *member_with_id(const struct shard *s, json_int_t id)
 {
-    const json_t *member;
-    size_t i;
+    for (size_t i = 0; i < s->leader->n_members; i++) {
+        const struct member_facts *member = &s->leader->members[i];
 
-    json_array_foreach(json_object_get(s->leader, "members"), i, member)
-    {
-        if (number(member, "id") == id) {
+        if (member->id == id) {
             return member;
         }
     }
     return NULL;
 }
 
-static const json_t *host_of(const struct shard *s, const json_t *member)
+static const struct host_facts *host_of(const struct shard *s, const struct member_facts *member)
 {
-    const json_t *host;
-    size_t i;
+    for (size_t i = 0; i < s->hosts.n; i++) {
+        const struct host_facts *host = s->hosts.all[i];
 
-    json_array_foreach(s->hosts, i, host)
-    {
-        if (is_at(member, ctl_text(host, "name"))) {
+        if (is_at(member, host->name)) {
             return host;
         }
     }
     return NULL;
 }
 
-/* A leader counts only if no node knows a later generation. */
-static const json_t *find_leader(const json_t *views)
-{
-    const json_t *view, *leader = NULL;
-    json_int_t generation = 0;
-    size_t i;
-
-    json_array_foreach(views, i, view)
-    {
-        generation = larger(generation, number(view, "generation"));
-    }
-    json_array_foreach(views, i, view)
-    {
-        if (ctl_text_is(view, "state", "leader") && number(view, "generation") == generation &&
-            number(view, "term") >= number(leader, "term")) {
-            leader = view;
-        }
-    }
-    return leader;
-}
-
 static bool is_listed(const struct planner *p, const char *shard)
 {
-    const json_t *id;
-    size_t i;
-
-    json_array_foreach(json_object_get(p->facts, "listed"), i, id)
-    {
-        if (json_is_string(id) && strcmp(json_string_value(id), shard) == 0) {
+    for (size_t i = 0; i < p->facts->n_listed; i++) {
+        if (strcmp(p->facts->listed[i], shard) == 0) {
             return true;
         }
     }
@@ -166,15 +154,16 @@ static bool is_listed(const struct planner *p, const char *shard)
 
 /* --- steps --- */
 
-static json_t *plan_node(struct planner *p, struct shard *s, const json_t *host, json_int_t id)
+static json_t *plan_node(struct planner *p, struct shard *s, const struct host_facts *host,
+                         json_int_t id)
 {
-    bool format = !flag(facts_of(host), "data");
+    bool format = !host->has_data;
     json_t *node =
         json_pack("{sI sb sb sb sI sb}", "id", id, "format", format, "founder", false, "start",
-                  format || newcomer(host) != NULL, "replaces", (json_int_t)0, "votes", false);
+                  format || host->is_newcomer, "replaces", (json_int_t)0, "votes", false);
 
-    json_object_set_new(p->nodes, ctl_text(host, "name"), node);
-    say(s->planned_hosts, "%s", ctl_text(host, "name"));
+    json_object_set_new(p->nodes, host->name, node);
+    say(s->planned_hosts, "%s", host->name);
     return node;
 }
 
@@ -183,80 +172,77 @@ static void plan_add(struct shard *s, json_int_t id, const char *host)
     say(s->commands, "cluster add %lld %s" PEER_PORT, id, host);
 }
 
-static json_int_t id_for(struct shard *s, const json_t *host)
+static json_int_t id_for(struct shard *s, const struct host_facts *host)
 {
-    return newcomer(host) != NULL ? number(facts_of(host), "node_id") : ++s->last_id;
+    return host->is_newcomer ? host->node_id : ++s->last_id;
 }
 
 /* The cluster takes ids only in rising order, so formatted newcomers go first, lowest id first. */
-static void plan_standbys(struct planner *p, struct shard *s, json_t *hosts)
+static void plan_standbys(struct planner *p, struct shard *s)
 {
-    while (json_array_size(hosts) > 0) {
-        const json_t *host, *next = json_array_get(hosts, 0);
-        size_t i, at = 0;
+    const struct host_facts **hosts = s->joining.all;
 
-        json_array_foreach(hosts, i, host)
-        {
-            if (newcomer(host) != NULL &&
-                (newcomer(next) == NULL ||
-                 number(facts_of(host), "node_id") < number(facts_of(next), "node_id"))) {
-                next = host;
-                at = i;
+    while (s->joining.n > 0) {
+        size_t next = 0;
+
+        for (size_t i = 1; i < s->joining.n; i++) {
+            if (hosts[i]->is_newcomer &&
+                (!hosts[next]->is_newcomer || hosts[i]->node_id < hosts[next]->node_id)) {
+                next = i;
             }
         }
-        json_int_t id = id_for(s, next);
+        json_int_t id = id_for(s, hosts[next]);
 
-        plan_node(p, s, next, id);
-        plan_add(s, id, ctl_text(next, "name"));
-        json_array_remove(hosts, at);
+        plan_node(p, s, hosts[next], id);
+        plan_add(s, id, hosts[next]->name);
+        s->joining.n--;
+        for (size_t i = next; i < s->joining.n; i++) {
+            hosts[i] = hosts[i + 1];
+        }
     }
 }
 
 /* --- a new shard --- */
 
-static void check_founder(struct planner *p, const struct shard *s, const json_t *host,
+static void check_founder(struct planner *p, const struct shard *s, const struct host_facts *host,
                           bool has_run)
 {
-    const json_t *facts = facts_of(host);
-
-    if (!flag(facts, "data") && has_run) {
+    if (!host->has_data && has_run) {
         say(p->refusals,
             "%s has an empty disk, but %s has already run. Mount the disk, or replace the node.",
-            ctl_text(host, "name"), ctl_text(s->facts, "cluster_id"));
-    } else if (flag(facts, "data") && !json_equal(json_object_get(facts, "members"), s->founders)) {
+            host->name, s->facts->cluster_id);
+    } else if (host->has_data && !json_equal(host->founders, s->founders)) {
         say(p->refusals,
             "%s was formatted with other founding members. Finish with the earlier inventory.",
-            ctl_text(host, "name"));
+            host->name);
     }
 }
 
-static bool is_founder(const struct planner *p, const json_t *host)
+static bool is_founder(const struct planner *p, const struct host_facts *host)
 {
-    return ctl_text_is(host, "site", p->voting_site) && !flag(host, "reports");
+    return strcmp(host->site, p->voting_site) == 0 && !host->for_reports;
 }
 
 static void plan_founding(struct planner *p, struct shard *s)
 {
-    json_t *standbys = json_array(), *host;
     bool has_run = is_listed(p, s->id); /* `shard add` was interrupted */
     json_int_t id = 0;
-    size_t i;
 
-    json_array_foreach(s->hosts, i, host)
-    {
-        const char *name = ctl_text(host, "name");
+    for (size_t i = 0; i < s->hosts.n; i++) {
+        const struct host_facts *host = s->hosts.all[i];
+        const char *name = host->name;
 
-        has_run |= number(facts_of(host), "node_id") != 0 && flag(facts_of(host), "enabled");
-        if (facts_of(host) == NULL) {
+        has_run |= host->node_id != 0 && host->is_enabled;
+        if (!host->has_answered) {
             say(p->refusals, "%s does not answer, and a new shard needs all its hosts.", name);
-        } else if (flag(facts_of(host), "data") && newcomer(host) == NULL) {
+        } else if (host->has_data && !host->is_newcomer) {
             say(p->refusals, "%s already has a node's data, so it cannot found a shard.", name);
         }
         if (is_founder(p, host)) {
             say(s->founders, "%lld %s" PEER_PORT, ++id, name);
             json_object_set(plan_node(p, s, host, id), "founder", json_true());
         } else {
-            json_array_append(standbys, host);
+            add_host(&s->joining, host);
         }
     }
     if (p->is_upgrading) {
@@ -268,56 +254,56 @@ static void plan_founding(struct planner *p, struct shard *s)
             "The shard %s has %lld hosts at the voting site %s. Give it three or five.", s->id, id,
             p->voting_site);
     }
-    json_array_foreach(s->hosts, i, host)
-    {
+    for (size_t i = 0; i < s->hosts.n; i++) {
+        const struct host_facts *host = s->hosts.all[i];
+
         if (is_founder(p, host)) {
             check_founder(p, s, host, has_run);
         }
     }
     s->last_id = larger(s->last_id, id);
-    plan_standbys(p, s, standbys);
-    json_decref(standbys);
+    plan_standbys(p, s);
 }
 
 /* --- a shard that runs --- */
 
 /* Plans an existing member. Trouble that makes install and upgrade refuse is only a note for
  * replace, which is the remedy. */
-static void plan_member(struct planner *p, struct shard *s, const json_t *member)
+static void plan_member(struct planner *p, struct shard *s, const struct member_facts *member)
 {
     json_t *trouble = does(p, "replace") ? p->notes : p->refusals;
-    const json_t *host = host_of(s, member), *facts = facts_of(host);
-    const char *address = ctl_text(member, "address");
-    json_int_t id = number(member, "id");
+    const struct host_facts *host = host_of(s, member);
+    const char *address = member->address;
+    json_int_t id = member->id;
 
     if (host == NULL) {
         say(trouble, "Node %lld at %s is a member of the shard %s. Add its host to the inventory.",
             id, address, s->id);
-    } else if (facts == NULL && does(p, "upgrade") && ctl_text_is(member, "role", "standby") &&
-               !flag(member, "connected")) {
+    } else if (!host->has_answered && does(p, "upgrade") && has_role(member, "standby") &&
+               !member->is_connected) {
         say(p->notes, "The standby at %s is down. Repeat the playbook when it is back.", address);
-    } else if (facts == NULL) {
+    } else if (!host->has_answered) {
         say(trouble,
             "The host of node %lld at %s does not answer. Start it, replace the node, or give it "
             "up with `florinctl cluster remove`.",
             id, address);
-    } else if (!flag(facts, "data")) {
+    } else if (!host->has_data) {
         say(trouble, "Node %lld at %s has an empty disk. Mount the disk, or replace the node.", id,
             address);
-    } else if (number(facts, "node_id") != id) {
+    } else if (host->node_id != id) {
         say(trouble, "The host of node %lld at %s has node %lld. Finish replacing the node.", id,
-            address, number(facts, "node_id"));
-    } else if (!flag(facts, "active") && newcomer(host) == NULL) {
+            address, host->node_id);
+    } else if (!host->is_active && !host->is_newcomer) {
         say(trouble, "Node %lld at %s is stopped. Start it by hand, or replace it.", id, address);
-    } else if (!flag(facts, "enabled") && does(p, "upgrade")) {
+    } else if (!host->is_enabled && does(p, "upgrade")) {
         say(trouble, "Node %lld at %s would not start after a reboot. Enable florind.", id,
             address);
     } else {
         json_t *node = plan_node(p, s, host, id);
 
-        json_object_set(node, "role", json_object_get(member, "role"));
+        json_object_set_new(node, "role", json_string(member->role));
         if (!does(p, "upgrade")) {
-            deployment_check_adoption(host, p->refusals);
+            deployment_check_adoption(host->json, p->refusals);
         }
         if (does(p, "replace")) {
             json_object_set(node, "start", json_false());
@@ -325,28 +311,25 @@ static void plan_member(struct planner *p, struct shard *s, const json_t *member
     }
 }
 
-static bool can_join(const struct shard *s, const json_t *host)
+static bool can_join(const struct shard *s, const struct host_facts *host)
 {
-    const json_t *facts = facts_of(host);
-
-    if (!flag(facts, "data")) {
-        return facts != NULL && !flag(facts, "active");
+    if (!host->has_data) {
+        return host->has_answered && !host->is_active;
     }
-    return newcomer(host) != NULL &&
-           number(facts, "node_id") > number(s->leader, "highest_member_id");
+    return host->is_newcomer && host->node_id > s->leader->highest_member_id;
 }
 
-static void plan_outsider(struct planner *p, const struct shard *s, json_t *host, json_t *standbys)
+static void plan_outsider(struct planner *p, struct shard *s, const struct host_facts *host)
 {
-    const char *name = ctl_text(host, "name");
+    const char *name = host->name;
 
-    if (facts_of(host) == NULL) {
+    if (!host->has_answered) {
         say(p->notes, "%s is no member and does not answer, so it is left out.", name);
     } else if (can_join(s, host) && does(p, "install")) {
-        json_array_append(standbys, host);
+        add_host(&s->joining, host);
     } else if (can_join(s, host)) {
         say(p->notes, "%s is no member yet. The playbook install adds it.", name);
-    } else if (flag(facts_of(host), "active")) {
+    } else if (host->is_active) {
         say(p->refusals, "%s runs a node that is no member of the shard %s. Stop and disable it.",
             name, s->id);
     } else {
@@ -356,13 +339,11 @@ static void plan_outsider(struct planner *p, const struct shard *s, json_t *host
 
 static bool is_in_other_shard(const struct planner *p, const struct shard *s, const char *name)
 {
-    const json_t *host;
-    size_t i;
+    for (size_t i = 0; i < p->facts->n_hosts; i++) {
+        const struct host_facts *host = &p->facts->hosts[i];
 
-    json_array_foreach(json_object_get(p->facts, "hosts"), i, host)
-    {
-        if (ctl_text_is(host, "name", name)) {
-            return ctl_text(host, "shard")[0] != '\0' && !ctl_text_is(host, "shard", s->id);
+        if (strcmp(host->name, name) == 0) {
+            return host->shard[0] != '\0' && strcmp(host->shard, s->id) != 0;
         }
     }
     return false;
@@ -371,17 +352,18 @@ static bool is_in_other_shard(const struct planner *p, const struct shard *s, co
 /* Plans the node on `host` as the successor of the lost node. An earlier `cluster replace` may have
  * been interrupted after it removed the lost node. The newcomer's note then still has the lost
  * node's id, and says whether that node voted. */
-static void plan_replacement(struct planner *p, struct shard *s, const json_t *host)
+static void plan_replacement(struct planner *p, struct shard *s, const struct host_facts *host)
 {
-    const char *name = ctl_text(host, "name"), *lost_host = ctl_text(p->facts, "lost");
-    const json_t *lost = member_at(s, lost_host), *own = member_at(s, name), *note = newcomer(host);
-    bool resumes = number(note, "replaces") != 0;
-    bool is_added = resumes && number(own, "id") == number(facts_of(host), "node_id");
-    json_int_t old = resumes ? number(note, "replaces") : number(lost, "id");
-    const json_t *old_member = member_with_id(s, old);
+    const char *name = host->name, *lost_host = p->facts->lost_host;
+    const struct member_facts *lost = member_at(s, lost_host), *own = member_at(s, name);
+    bool resumes = host->replaces != 0;
+    bool is_added = resumes && own != NULL && own->id == host->node_id;
+    json_int_t lost_id = lost != NULL ? lost->id : 0;
+    json_int_t old = resumes ? host->replaces : lost_id;
+    const struct member_facts *old_member = member_with_id(s, old);
     bool is_removed = old_member == NULL;
     bool is_lost_host = is_removed ? lost == NULL || lost == own : lost == old_member;
-    bool votes = is_removed ? flag(note, "votes") : ctl_text_is(lost, "role", "voter");
+    bool votes = is_removed ? host->inherits_vote : has_role(old_member, "voter");
 
     if (old == 0) {
         say(p->refusals, "The shard %s has no member on %s.", s->id, lost_host);
@@ -390,11 +372,11 @@ static void plan_replacement(struct planner *p, struct shard *s, const json_t *h
             "The node on %s has begun to replace node %lld, whose host was not %s. Repeat the "
             "playbook with the same florin_lost as before.",
             name, old, lost_host);
-    } else if (!is_removed && flag(lost, "connected")) {
+    } else if (!is_removed && old_member->is_connected) {
         say(p->refusals, "Node %lld on %s still runs. Stop it first.", old, lost_host);
     } else if (!is_added && own != NULL && own != lost) {
         say(p->refusals, "%s already has a member, so it cannot take the new node.", name);
-    } else if (!is_added && (!can_join(s, host) || (note != NULL && !resumes))) {
+    } else if (!is_added && (!can_join(s, host) || (host->is_newcomer && !resumes))) {
         say(p->refusals, "%s must answer, run no node and have an empty data directory.", name);
     } else {
         json_int_t id = id_for(s, host);
@@ -414,87 +396,95 @@ static void plan_replacement(struct planner *p, struct shard *s, const json_t *h
 
 static void plan_running(struct planner *p, struct shard *s)
 {
-    const char *lost = ctl_text(p->facts, "lost"), *new = ctl_text(p->facts, "new");
-    json_t *standbys = json_array(), *member, *host;
-    size_t i;
+    const char *lost = p->facts->lost_host, *new = p->facts->new_host;
 
-    if (strcmp(s->id, HOME) == 0 && json_array_size(json_object_get(p->facts, "listed")) == 0) {
+    if (strcmp(s->id, HOME) == 0 && p->facts->n_listed == 0) {
         say(p->refusals, "No node of the shard " HOME " has listed the shards. Try again, and see "
                          "`florinctl shard list`.");
     }
-    json_array_foreach(json_object_get(s->leader, "members"), i, member)
-    {
+    for (size_t i = 0; i < s->leader->n_members; i++) {
+        const struct member_facts *member = &s->leader->members[i];
+
         if (!is_at(member, lost) && !is_at(member, new)) {
             plan_member(p, s, member);
         }
         /* The cluster says who votes: a new shard is founded beside the home shard's leader. */
-        if (strcmp(s->id, HOME) == 0 && number(member, "id") == number(s->leader, "node")) {
-            p->voting_site = ctl_text(host_of(s, member), "site");
-            p->is_upgrading = number(s->leader, "feature_level") < FEATURE_LEVEL_MAX;
+        if (strcmp(s->id, HOME) == 0 && member->id == s->leader->id) {
+            const struct host_facts *host = host_of(s, member);
+
+            p->voting_site = host != NULL ? host->site : "";
+            p->is_upgrading = s->leader->feature_level < FEATURE_LEVEL_MAX;
         }
     }
-    json_array_foreach(s->hosts, i, host)
-    {
-        const char *name = ctl_text(host, "name");
+    for (size_t i = 0; i < s->hosts.n; i++) {
+        const struct host_facts *host = s->hosts.all[i];
+        const char *name = host->name;
 
         if (strcmp(name, new) == 0) {
             plan_replacement(p, s, host);
-        } else if (number(newcomer(host), "replaces") != 0) {
+        } else if (host->replaces != 0) {
             say(p->refusals, "A replacement on %s is unfinished. Repeat the playbook replace.",
                 name);
         } else if (member_at(s, name) == NULL) {
-            plan_outsider(p, s, host, standbys);
+            plan_outsider(p, s, host);
         }
     }
-    plan_standbys(p, s, standbys);
-    json_decref(standbys);
+    plan_standbys(p, s);
 }
 
 /* Renewing needs no leader, because an expired certificate may be why there is none. */
 static void plan_renewal(struct planner *p, struct shard *s)
 {
-    const json_t *host;
-    size_t i;
+    for (size_t i = 0; i < s->hosts.n; i++) {
+        const struct host_facts *host = s->hosts.all[i];
 
-    json_array_foreach(s->hosts, i, host)
-    {
-        const json_t *facts = facts_of(host);
-
-        if (!flag(facts, "data")) {
+        if (!host->has_data) {
             say(p->notes, "%s does not answer or has no node, so nothing is renewed there.",
-                ctl_text(host, "name"));
-        } else if (!flag(facts, "proxied")) {
-            say(p->refusals, "%s has no HAProxy yet. Run the playbook install first.",
-                ctl_text(host, "name"));
+                host->name);
+        } else if (!host->is_proxied) {
+            say(p->refusals, "%s has no HAProxy yet. Run the playbook install first.", host->name);
         } else {
-            json_object_set(plan_node(p, s, host, number(facts, "node_id")), "start", json_false());
+            json_object_set(plan_node(p, s, host, host->node_id), "start", json_false());
         }
     }
 }
 
-static void plan_shard(struct planner *p, const char *id, const json_t *facts)
+/* Refuses a host on whose facts no plan may rest. */
+static void check_host(struct planner *p, const struct shard *s, const struct host_facts *host)
 {
+    if (host->has_answered && !host->is_data_known) {
+        say(p->refusals,
+            "%s has answered without saying whether it has a node's data. Use the playbooks of "
+            "the workstation's package.",
+            host->name);
+    }
+    deployment_check_owner(p->facts->workstation, s->facts->json, host->json, p->refusals);
+    deployment_check_restore(host->json, p->refusals);
+}
+
+static void plan_shard(struct planner *p, const struct shard_facts *facts)
+{
+    const char *id = facts->id;
     struct shard s = {.id = id,
                       .facts = facts,
-                      .hosts = json_array(),
-                      .leader = find_leader(json_object_get(facts, "views")),
+                      .leader = &facts->leader,
+                      .hosts = empty_host_list(p),
+                      .joining = empty_host_list(p),
                       .founders = json_array(),
                       .planned_hosts = json_array(),
                       .commands = json_array()};
-    bool is_new = !flag(facts, "authority") && ctl_text(facts, "secret")[0] == '\0';
-    bool founding = does(p, "install") && s.leader == NULL && (is_new || flag(facts, "founding"));
-    size_t i, refused = json_array_size(p->refusals);
-    json_t *host;
+    bool is_new = !facts->has_authority && !facts->has_secret;
+    bool founding = does(p, "install") && !s.leader->has_answered && (is_new || facts->is_founding);
+    size_t refused = json_array_size(p->refusals);
 
-    s.last_id = larger(number(facts, "highest_issued"), number(s.leader, "highest_member_id"));
-    json_array_foreach(json_object_get(p->facts, "hosts"), i, host)
-    {
-        if (ctl_text_is(host, "shard", id)) {
-            json_array_append(s.hosts, host);
-            s.last_id = larger(s.last_id, number(facts_of(host), "node_id"));
-            deployment_check_owner(json_object_get(p->facts, "workstation"), facts, host,
-                                   p->refusals);
-            deployment_check_restore(host, p->refusals);
+    s.last_id = larger(facts->highest_issued, s.leader->highest_member_id);
+    for (size_t i = 0; i < p->facts->n_hosts; i++) {
+        const struct host_facts *host = &p->facts->hosts[i];
+
+        if (strcmp(host->shard, id) == 0) {
+            add_host(&s.hosts, host);
+            s.last_id = larger(s.last_id, host->node_id);
+            check_host(p, &s, host);
         }
     }
     if (json_array_size(p->refusals) > refused) {
@@ -505,9 +495,9 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
         plan_renewal(p, &s);
     } else if (founding) {
         plan_founding(p, &s);
-    } else if (s.leader != NULL) {
+    } else if (s.leader->has_answered) {
         plan_running(p, &s);
-    } else if (flag(facts, "denied")) {
+    } else if (facts->rejects_key) {
         say(p->refusals, "The shard %s rejects operator.key. Put an operator's key there.", id);
     } else {
         say(p->refusals,
@@ -518,7 +508,8 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
     json_object_set_new(p->shards, id,
                         json_pack("{sb so so so}", "founding", founding, "founders", s.founders,
                                   "hosts", s.planned_hosts, "commands", s.commands));
-    json_decref(s.hosts);
+    free(s.hosts.all);
+    free(s.joining.all);
 }
 
 /* --- the whole deployment --- */
@@ -528,31 +519,29 @@ static void plan_shard(struct planner *p, const char *id, const json_t *facts)
  * enables the archiver before it writes archive.env. */
 static const char *plan_archiver(struct planner *p)
 {
-    const char *recipient = ctl_text(json_object_get(p->facts, "workstation"), "recipient");
+    const char *recipient = p->facts->recipient;
     const char *chosen = "";
-    const json_t *host;
-    size_t i;
 
-    json_array_foreach(json_object_get(p->facts, "hosts"), i, host)
-    {
-        const json_t *archiver = json_object_get(facts_of(host), "archiver");
-        const char *name = ctl_text(host, "name");
+    for (size_t i = 0; i < p->facts->n_hosts; i++) {
+        const struct host_facts *host = &p->facts->hosts[i];
+        const struct archiver_facts *archiver = &host->archiver;
+        const char *name = host->name;
 
-        if (!flag(host, "archives")) {
-            if (flag(archiver, "enabled") && does(p, "install")) {
+        if (!host->archives) {
+            if (archiver->is_enabled && does(p, "install")) {
                 say(p->refusals, "%s has a second archiver. Disable florin-archive there.", name);
             }
-        } else if (facts_of(host) == NULL) {
+        } else if (!host->has_answered) {
             say(p->notes, "The archiver's host %s does not answer, so it is left out.", name);
-        } else if (flag(archiver, "configured") && !ctl_text_is(archiver, "recipient", recipient)) {
+        } else if (archiver->is_configured && strcmp(archiver->recipient, recipient) != 0) {
             say(p->refusals, "The archiver on %s does not use the workstation's archive.pub.",
                 name);
-        } else if (flag(archiver, "configured") && !flag(archiver, "enabled")) {
+        } else if (archiver->is_configured && !archiver->is_enabled) {
             say(p->notes, "The archiver on %s is disabled, and stays so.", name);
         } else {
             chosen = name;
         }
-        if (chosen == name && does(p, "install") && !flag(host, "names_remote")) {
+        if (chosen == name && does(p, "install") && !host->names_remote) {
             say(p->notes, "Without florin_archive_remote, a new archiver uploads nothing.");
         }
     }
@@ -561,51 +550,39 @@ static const char *plan_archiver(struct planner *p)
 
 static void check_inventory(struct planner *p)
 {
-    const json_t *shards = json_object_get(p->facts, "shards"), *id;
-    size_t i;
-
-    json_array_foreach(json_object_get(p->facts, "listed"), i, id)
-    {
-        if (json_is_string(id) && json_object_get(shards, json_string_value(id)) == NULL) {
-            say(p->refusals, "The inventory lacks the shard %s.", json_string_value(id));
+    for (size_t i = 0; i < p->facts->n_listed; i++) {
+        if (plan_facts_shard(p->facts, p->facts->listed[i]) == NULL) {
+            say(p->refusals, "The inventory lacks the shard %s.", p->facts->listed[i]);
         }
     }
-    if (json_object_get(shards, HOME) == NULL) {
+    if (plan_facts_shard(p->facts, HOME) == NULL) {
         say(p->refusals, "The inventory has no host of the shard " HOME ".");
     }
     if (does(p, "renew") && json_array_size(p->refusals) == 0 && json_object_size(p->nodes) == 0) {
         say(p->refusals, "No host with a node answers.");
     }
     if (does(p, "replace") && json_array_size(p->refusals) == 0 &&
-        json_object_get(p->nodes, ctl_text(p->facts, "new")) == NULL) {
-        say(p->refusals, "The inventory lacks the new node's host %s.", ctl_text(p->facts, "new"));
+        json_object_get(p->nodes, p->facts->new_host) == NULL) {
+        say(p->refusals, "The inventory lacks the new node's host %s.", p->facts->new_host);
     }
 }
 
-json_t *deployment_plan(json_t *facts)
+static json_t *plan_deployment(const struct plan_facts *facts)
 {
-    if (ctl_text_is(facts, "action", "restore")) {
-        return deployment_plan_restore(facts);
-    }
-    if (ctl_text_is(facts, "action", "drill")) {
-        return deployment_plan_drill(facts);
-    }
     struct planner p = {.facts = facts,
                         .refusals = json_array(),
                         .notes = json_array(),
                         .nodes = json_object(),
                         .shards = json_object(),
-                        .voting_site = ctl_text(facts, "voting_site")};
-    json_t *shards = json_object_get(facts, "shards"), *shard;
-    const char *id;
+                        .voting_site = facts->voting_site};
+    const struct shard_facts *home = plan_facts_shard(facts, HOME);
 
-    if (json_object_get(shards, HOME) != NULL) {
-        plan_shard(&p, HOME, json_object_get(shards, HOME));
+    if (home != NULL) {
+        plan_shard(&p, home);
     }
-    json_object_foreach(shards, id, shard)
-    {
-        if (strcmp(id, HOME) != 0) {
-            plan_shard(&p, id, shard);
+    for (size_t i = 0; i < facts->n_shards; i++) {
+        if (&facts->shards[i] != home) {
+            plan_shard(&p, &facts->shards[i]);
         }
     }
     check_inventory(&p);
@@ -618,4 +595,20 @@ json_t *deployment_plan(json_t *facts)
     }
     return json_pack("{so so so so ss}", "refusals", p.refusals, "notes", p.notes, "nodes", p.nodes,
                      "shards", p.shards, "archiver", archiver);
+}
+
+json_t *deployment_plan(json_t *facts)
+{
+    struct plan_facts read = plan_facts_read(facts);
+    json_t *plan;
+
+    if (strcmp(read.action, "restore") == 0) {
+        plan = deployment_plan_restore(facts);
+    } else if (strcmp(read.action, "drill") == 0) {
+        plan = deployment_plan_drill(facts);
+    } else {
+        plan = plan_deployment(&read);
+    }
+    plan_facts_release(&read);
+    return plan;
 }

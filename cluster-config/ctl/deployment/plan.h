@@ -33,7 +33,8 @@
 
 #include <jansson.h>
 
-/* Borrows `facts`, and returns a new reference. A missing fact counts as false, 0 or "". */
+/* Borrows `facts`, and returns a new reference. A missing fact counts as false, 0 or "", but
+ * install, renew, upgrade and replace refuse a node's host whose facts lack `data`. */
 json_t *deployment_plan(json_t *facts);
 
 #endif

@@ -363,7 +363,7 @@ static void expect(const char *action, const char *shards, const char *hosts, co
     "{'state':'leader','node':1,'feature_level':99,'members':[{'id':1,'address':'h:7001'}]}"
 #define NODE           "'cluster_id':'c','secret':'s','box':'b','node_id':1,'data':true,'active':true"
 #define HOST(facts)    "{'name':'h','shard':'home','site':'b','facts':{" facts "}}"
-#define EU(name, site) ",{'name':'" name "','shard':'eu','site':'" site "','facts':{}}"
+#define EU(name, site) ",{'name':'" name "','shard':'eu','site':'" site "','facts':{'data':false}}"
 #define ARCHIVER(archives, facts)                                                                  \
     ",{'name':'x','archives':" archives ",'facts':{'archiver':{'configured':true," facts "}}}"
 
@@ -386,10 +386,11 @@ static void a_new_shard_votes_where_the_home_shard_does(void **state)
 static void a_node_for_reports_is_no_founder(void **state)
 {
     (void)state;
-    expect("install", "'eu':{}," HOME(LEADER),
-           HOST(NODE) ",{'name':'p','shard':'eu','site':'b','reports':true,'facts':{}}" EU("q", "b")
-               EU("r", "b") EU("s", "b"),
-           "\"commands\":[\"cluster add 4 p:7001\"]");
+    expect(
+        "install", "'eu':{}," HOME(LEADER),
+        HOST(NODE) ",{'name':'p','shard':'eu','site':'b','reports':true,'facts':{'data':false}}" EU(
+            "q", "b") EU("r", "b") EU("s", "b"),
+        "\"commands\":[\"cluster add 4 p:7001\"]");
 }
 
 static void a_missing_list_of_shards_is_refused(void **state)
@@ -420,9 +421,35 @@ static void no_shard_is_added_during_an_upgrade(void **state)
 static void an_enabled_founder_with_an_empty_disk_has_run(void **state)
 {
     (void)state;
-    expect("install", "'home':{'founding':true}",
-           "{'name':'h','shard':'home','site':'a','facts':{'node_id':1,'enabled':true}}",
-           "already run");
+    expect(
+        "install", "'home':{'founding':true}",
+        "{'name':'h','shard':'home','site':'a','facts':{'node_id':1,'enabled':true,'data':false}}",
+        "already run");
+}
+
+#define FOUNDER(name, facts) "{'name':'" name "','shard':'home','site':'a','facts':{" facts "}}"
+
+static char *found_with(const char *third_facts)
+{
+    char hosts[512];
+
+    snprintf(hosts, sizeof hosts,
+             FOUNDER("p", "'data':false") "," FOUNDER("q", "'data':false") "," FOUNDER("r", "%s"),
+             third_facts);
+    return plan_for("install", "", "'home':{}", hosts);
+}
+
+static void a_host_that_does_not_say_whether_it_has_data_is_not_formatted(void **state)
+{
+    static const char *const unclear[] = {"", "'date':true", "'data':null", "'data':'True'"};
+
+    (void)state;
+    expect_in(found_with("'data':false"), "\"r\":{\"id\":3,\"format\":true");
+    for (size_t i = 0; i < sizeof unclear / sizeof *unclear; i++) {
+        expect_in(found_with(unclear[i]), "r has answered without saying whether");
+        expect_in(found_with(unclear[i]), "\"nodes\":{}");
+    }
+    expect("install", HOME(LEADER), HOST(NODE) "," FOUNDER("r", ""), "r has answered without");
 }
 
 #define ADOPTED(listen, listeners)                                                                 \
@@ -525,6 +552,7 @@ int main(void)
         cmocka_unit_test(a_listed_shard_is_not_founded_again),
         cmocka_unit_test(no_shard_is_added_during_an_upgrade),
         cmocka_unit_test(an_enabled_founder_with_an_empty_disk_has_run),
+        cmocka_unit_test(a_host_that_does_not_say_whether_it_has_data_is_not_formatted),
         cmocka_unit_test(adoption_takes_nothing_from_clients),
         cmocka_unit_test(an_upgrade_skips_only_a_standby_that_is_down),
         cmocka_unit_test(an_archiver_runs_on_one_host_unless_it_was_disabled),
