@@ -263,15 +263,22 @@ static bool has_restored_node(const struct planner *p, const struct restore_host
 /* Returns whether the host is known to run no node. */
 static bool check_stopped(struct planner *p, const struct restore_host *host)
 {
+    /* Nothing overrides the probe, because it guards against two ledgers. */
+    const char *doubt =
+        host->admits_running
+            ? ""
+            : " Only its ports show that node. If the workstation's tunnel or proxy accepts "
+              "every connection, run the playbook from a host inside the network.";
+
     if (host->runs && host->address_of[0] != '\0') {
         say(p->refusals,
-            "%s, the old address of %s, runs a node. Stop it: there must never be two ledgers.",
-            host->name, host->address_of);
+            "%s, the old address of %s, runs a node. Stop it: there must never be two ledgers.%s",
+            host->name, host->address_of, doubt);
     } else if (host->runs) {
         say(p->refusals,
             "%s runs a node. Stop it: there must never be two ledgers. To rehearse a restore, use "
-            "the playbook drill.",
-            host->name);
+            "the playbook drill.%s",
+            host->name, doubt);
     } else if (host->is_read || host->is_fenced) {
         return true;
     } else if (host->address_of[0] == '\0') {

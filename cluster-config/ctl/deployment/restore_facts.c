@@ -49,6 +49,7 @@ json_t *restore_record_to_json(const struct restore_record *record)
 static struct restore_host read_host(const json_t *json)
 {
     const json_t *files = facts_of(json), *data = json_object_get(json, "data");
+    const bool admits_running = flag(files, "active") || flag(data, "running");
 
     return (struct restore_host){
         .json = json,
@@ -59,7 +60,8 @@ static struct restore_host read_host(const json_t *json)
         .is_remembered = flag(json, "remembered"),
         .address_of = ctl_text(json, "address_of"),
         .is_fenced = flag(json, "fenced"),
-        .runs = flag(files, "active") || flag(data, "running") || flag(json, "listens"),
+        .runs = admits_running || flag(json, "listens"),
+        .admits_running = admits_running,
         .is_read = files != NULL,
         .cluster_id = ctl_text(files, "cluster_id"),
         .node_id = number(files, "node_id"),

@@ -35,7 +35,8 @@ struct restore_host {
     bool is_remembered;     /* the secrets list it as a host of the cluster */
     const char *address_of; /* if it is only an address: the name that once led there */
     bool is_fenced;
-    bool runs; /* by its own word, or because a node answers at its ports */
+    bool runs;           /* by its own word, or because a node answers at its ports */
+    bool admits_running; /* by its own word */
 
     /* The rest is known only if the host could be read. */
     bool is_read;
