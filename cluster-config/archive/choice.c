@@ -2,10 +2,9 @@
  * had. So a point that an overlapping history puts in doubt (history.h) is refused, and the
  * operator must name a history.
  *
- * A result can still have a warning in r->warning, which the caller must show. For example, an idle
+ * A result can still have warnings in r->warnings, which the caller must show. For example, an idle
  * shard writes no log entries, so its archive may end before the target's time. That end is
- * accepted with a warning, but only if another shard's archive reaches the target's time. There is
- * room for only one warning, so a later warning replaces an earlier one. */
+ * accepted with a warning, but only if another shard's archive reaches the target's time. */
 #include "cluster-config/archive/choice.h"
 
 #include <inttypes.h>
@@ -53,7 +52,7 @@ static int open_base(struct replay *r, const struct archive_target *t,
     while (base > bases->files && strcmp(base[-1].history, base->history) == 0) {
         replay_close(r);
         if (replay_open(r, t, --base, &later) == 0) {
-            fault_set(&r->warning, "used an earlier base backup: %s", fault->text);
+            fault_set(replay_new_warning(r), "used an earlier base backup: %s", fault->text);
             return 0;
         }
     }
@@ -194,7 +193,7 @@ static int check_latest(struct replay *r, const struct histories *list, struct f
                          archive_time(twin->ended_ms, theirs));
     }
     if (predecessor != NULL) {
-        fault_set(&r->warning,
+        fault_set(replay_new_warning(r),
                   "the newest history, %s, ends at %s, and %s at %s. That is taken for clock skew. "
                   "If the newest one is a rehearsal, choose the other with --history NAME",
                   r->base.history, ours, predecessor->last_base->history,
@@ -203,7 +202,7 @@ static int check_latest(struct replay *r, const struct histories *list, struct f
     int rc = archive_list_histories(r->target->shard_dir, &names, fault);
 
     if (names.n > 0 && strcmp(names.entries[names.n - 1]->d_name, r->base.history) != 0) {
-        fault_set(&r->warning,
+        fault_set(replay_new_warning(r),
                   "the newer history %s has no base backup, so its transactions are lost",
                   names.entries[names.n - 1]->d_name);
     }
@@ -331,6 +330,24 @@ static bool may_be_idle(const struct replay *r, const struct archive_bases *base
     return found;
 }
 
+/* The key may be right and the history wrong: the newest history is chosen, whoever has uploaded
+ * it. The histories' ends are not listed, because reading them takes their keys. */
+static void doubt_owner(const struct archive_bases *bases, const char *chosen, struct fault *fault)
+{
+    const struct fault cause = *fault;
+
+    for (const struct archive_file *b = bases->files; b < bases->files + bases->n; b++) {
+        if (b == bases->files || strcmp(b->history, b[-1].history) != 0) {
+            fprintf(stderr, "history %s%s\n", b->history,
+                    strcmp(b->history, chosen) == 0 ? ": the private key does not fit" : "");
+        }
+    }
+    fault_set(fault,
+              "%.330s. If another cluster has uploaded that history, choose one of the others with "
+              "--history NAME (ID=NAME in a plan of shards). Otherwise add its private key",
+              cause.text);
+}
+
 static int replay_from(struct replay *r, const struct archive_target *t,
                        const struct archive_bases *bases, const struct archive_file *base,
                        struct fault *fault)
@@ -341,8 +358,13 @@ static int replay_from(struct replay *r, const struct archive_target *t,
         r->idle_until_target = may_be_idle(r, bases);
         rc = replay_run(r, fault);
     }
-    if (rc != 0 && bases->n > 0 &&
-        strcmp(bases->files[0].history, bases->files[bases->n - 1].history) != 0) {
+    if (rc == 0 || bases->n == 0 ||
+        strcmp(bases->files[0].history, bases->files[bases->n - 1].history) == 0) {
+        return rc;
+    }
+    if (base != NULL && replay_lacks_identity(fault)) {
+        doubt_owner(bases, base->history, fault);
+    } else {
         struct fault cause = *fault;
 
         fault_set(fault, "%s. `florinctl verify` lists the other histories, for --history",

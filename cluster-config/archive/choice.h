@@ -21,7 +21,7 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
 /* Step 4 alone, for a replay that has finished. Fails if another history puts the replay's point in
  * doubt, and does nothing if the target names a history. If two generations overlap, both histories
  * are described on stderr. If the target is the archive's end, and a newer history has no base
- * backup, r->warning says so. */
+ * backup, a warning says so. */
 int choice_check_point(struct replay *r, struct fault *fault);
 
 /* Prints on stderr each history of the target's shard that has a base backup, with the time at

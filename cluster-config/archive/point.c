@@ -1,11 +1,11 @@
 /* Lets a caller inspect a backup and a point of an archive in the same way. A backup is opened
  * where it lies. A point of an archive must first be replayed from a base backup.
  *
- * If any download from a remote has failed, opening the point fails too. The replay could
+ * If the remote has kept a failure (remote.h), opening the point fails too. The replay could
  * otherwise end early, and pass an older state off as the latest one.
  *
- * A point of an archive can open with a warning in p->replay.warning, for example that newer
- * transactions are lost. The caller must show that warning. */
+ * A point of an archive can open with warnings in p->replay.warnings, for example that newer
+ * transactions are lost. The caller must show those warnings. */
 #include "cluster-config/archive/point.h"
 
 #include <stdio.h>

@@ -165,10 +165,23 @@ static void fill_placeholder(struct archive_remote *remote, const char *path, co
     archive_remove_tree(incoming, &ignored);
 }
 
+/* Whether rclone's fault says that the file has changed during its download. On some storage, such
+ * as SFTP, a file has its name while it is still being uploaded. */
+static bool has_changed_meanwhile(const struct fault *fault)
+{
+    return strstr(fault->text, "corrupted on transfer") != NULL ||
+           strstr(fault->text, "source file is being updated") != NULL;
+}
+
+static bool is_base(const struct archive_remote *remote, const char *path)
+{
+    return strstr(path + strlen(remote->dir), "/base/") != NULL;
+}
+
 static void download(struct archive_remote *remote, const char *path)
 {
     const char *name = path + strlen(remote->dir);
-    const char *stage = strstr(name, "/base/") != NULL ? "downloading the base backup" : NULL;
+    const char *stage = is_base(remote, path) ? "downloading the base backup" : NULL;
 
     if (is_placeholder(path)) {
         fill_placeholder(remote, path, stage);
@@ -184,6 +197,11 @@ int archive_remote_fetch(struct archive_remote *remote, const char *path, struct
     }
     if (remote->failure.text[0] == '\0' && remote->name != NULL) {
         download(remote, path);
+        if (is_base(remote, path) && has_changed_meanwhile(&remote->failure)) {
+            fault_set(fault, "its upload may be unfinished: %s", remote->failure.text);
+            remote->failure = (struct fault){0};
+            return -1;
+        }
     } else if (remote->failure.text[0] == '\0' && is_placeholder(path)) {
         fault_set(&remote->failure,
                   "%s is a partial download, and lacks %s. Complete it with `rclone copy REMOTE "

@@ -10,7 +10,8 @@
  *  - A placeholder is replaced whole or not at all.
  *  - The file ARCHIVE_DOWNLOAD_NOTE marks the directory as a partial download. If a later reader
  *    uses archive_remote_of_download, its fetch of a placeholder fails.
- *  - The first failure is kept, and every later fetch fails with it.
+ *  - The first failure is kept, and every later fetch fails with it. A base backup that is still
+ *    being uploaded fails only its own fetch, because an earlier one replays to the same state.
  *
  * A full `rclone copy` fills the placeholders of the files that the remote still has.
  *

@@ -11,15 +11,17 @@
  * it, the clock was wrong, and the replay continues.
  *
  * A seq inside a transaction of several ledger entries is refused, because a command is applied
- * whole. If the target's seq is reached but the next segment is missing or unreadable, the replay
- * succeeds with a warning: changes without a seq, such as exclusions, may be missing at the end. A
- * chain head that differs from the replay's own is treated in the same way. So if the difference is
- * found at exactly the target's seq, only that warning shows that the state is not the leader's.
+ * whole. If the replay stands exactly at the target's seq or time, but the next segment is missing
+ * or unreadable, the replay succeeds with a warning. That segment may have had changes without a
+ * seq, such as exclusions, or more entries of the same millisecond. After a chain head that differs
+ * from the replay's own, the replay succeeds only if an earlier head has confirmed its whole
+ * ledger.
  *
  * The replay does not audit the books. The chain heads and the seal's digest cover the ledger's
  * entries, and not the balances in the base backup, so the caller must verify the state. */
 #include "cluster-config/archive/replay.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -273,6 +275,17 @@ static int read_segment(struct replay *r, const struct archive_file *file,
                : segment_open(reader, slice_of_bytes(&r->segment), file, fault);
 }
 
+struct fault *replay_new_warning(struct replay *r)
+{
+    assert(r->n_warnings < REPLAY_WARNINGS_MAX);
+    return &r->warnings[r->n_warnings++];
+}
+
+bool replay_lacks_identity(const struct fault *fault)
+{
+    return strstr(fault->text, "no identity matched") != NULL; /* age's words */
+}
+
 struct identity_trial {
     struct replay reader;
     unsigned failures;
@@ -298,6 +311,10 @@ int replay_try_identity(const struct archive_target *target, const struct archiv
                                   try_segment, &trial, fault);
 
     replay_close(&trial.reader);
+    /* The only segment may be one whose upload was cut short. */
+    if (rc == 0 && trial.failures == 1 && !replay_lacks_identity(fault)) {
+        return 0;
+    }
     return rc == REACHED || (rc == 0 && trial.failures == 0) ? 0 : -1;
 }
 
@@ -515,9 +532,17 @@ int replay_run(struct replay *r, struct fault *fault)
         return -1;
     }
     backup_seal_of(r->machine, &r->seal);
+    if (r->divergence.index != 0 && r->divergence.agreed_seq < r->seal.seq) {
+        return name_last_point(r, fault);
+    }
+    if (rc < 0 && r->seal.clock_ms == t->time_ms) {
+        fault_set(replay_new_warning(r),
+                  "further changes of that millisecond may be missing at the end: %s", fault->text);
+        return finish(r, fault);
+    }
     if (r->seal.seq == t->seq) {
         if (rc < 0) {
-            fault_set(&r->warning,
+            fault_set(replay_new_warning(r),
                       "changes without a seq, such as exclusions, may be missing at the end: %s",
                       fault->text);
         }
@@ -533,7 +558,7 @@ int replay_run(struct replay *r, struct fault *fault)
     char time[ARCHIVE_TIME_BYTES];
 
     if (is_early && r->idle_until_target) {
-        fault_set(&r->warning,
+        fault_set(replay_new_warning(r),
                   "its archive ends at %s, and another shard's goes on. If this shard was not idle "
                   "since then, more is lost",
                   archive_time(r->seal.clock_ms, time));

@@ -26,6 +26,9 @@
 /* Appended to state_path, this names the base backup's report database, if the backup has one. */
 #define REPLAY_REPORTS_SUFFIX "-reports"
 
+/* One about the base backup, one about the end of the log, and two about other histories. */
+enum { REPLAY_WARNINGS_MAX = 4 };
+
 struct replay {
     const struct archive_target *target;
     struct archive_file base;
@@ -45,10 +48,11 @@ struct replay {
     struct fault failure;       /* empty, or why that command cannot be applied */
     uint64_t stop_ms;           /* of the first entry beyond the target's time */
     uint64_t wrong_clock_until; /* an index; the times of the entries up to it do not count */
-    struct fault warning;       /* empty, or a doubt about the result, for the operator */
     bool unreadable;            /* the log cannot be followed beyond the position in `seal` */
     bool idle_until_target; /* set by the caller: the history may end before the target's time */
     struct divergence divergence; /* from the chain heads in the log; it also sets `unreadable` */
+    struct fault warnings[REPLAY_WARNINGS_MAX]; /* doubts about the result, for the operator */
+    size_t n_warnings;
     struct bytes segment;
     struct stage_meter meter;
     uint64_t last_index; /* of the history, if the meter needs it */
@@ -61,7 +65,8 @@ int replay_open(struct replay *r, const struct archive_target *target,
 
 /* Tries the target's private key on up to three segments from that base backup on, and fails if
  * there are segments but it can read none of those tried. Segments are small, so a wrong key is
- * found before a large base backup is downloaded in vain. */
+ * found before a large base backup is downloaded in vain. A single damaged segment is left for the
+ * replay to report. */
 int replay_try_identity(const struct archive_target *target, const struct archive_file *base,
                         struct fault *fault);
 
@@ -70,6 +75,12 @@ int replay_try_identity(const struct archive_target *target, const struct archiv
  * names the last point that can be restored. An end before the target's log index is no error, so
  * the caller must check r->seal. */
 int replay_run(struct replay *r, struct fault *fault);
+
+/* Adds an entry to r->warnings, and returns it for fault_set. */
+struct fault *replay_new_warning(struct replay *r);
+
+/* Whether the fault says that a file was encrypted for none of the target's private keys. */
+bool replay_lacks_identity(const struct fault *fault);
 
 /* Adds to the fault how to try an earlier base backup, in case this one came from a faulty node.
  * Returns -1. */

@@ -24,8 +24,8 @@ int node_restore_archive(const struct archive_target *target, const struct flori
     int rc = point_open_archive(&point, target, fault);
 
     closed.closed = true;
-    if (r->warning.text[0] != '\0') {
-        fprintf(stderr, "florind: warning: %s\n", r->warning.text);
+    for (size_t i = 0; i < r->n_warnings; i++) {
+        fprintf(stderr, "florind: warning: %s\n", r->warnings[i].text);
     }
     if (rc == 0 && (rc = choice_check_opened(&point.replay, fault)) == 0) {
         printf("replayed history %s up to seq %" PRIu64 ", at %s\n", r->base.history, r->seal.seq,

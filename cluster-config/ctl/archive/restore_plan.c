@@ -210,8 +210,8 @@ static int add_archived_shard(struct planner *p, const char *shard)
     }
     int rc = point_open_archive(&point, &target, &p->fault);
 
-    if (point.replay.warning.text[0] != '\0') {
-        ctl_fail(CTL_OK, "warning: shard %s: %s", shard, point.replay.warning.text);
+    for (size_t i = 0; i < point.replay.n_warnings; i++) {
+        ctl_fail(CTL_OK, "warning: shard %s: %s", shard, point.replay.warnings[i].text);
     }
     if (rc == 0) {
         rc = check_default_history(p, &point.replay);

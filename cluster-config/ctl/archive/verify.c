@@ -203,8 +203,10 @@ static int verify_shard(struct ctl *ctl, const char *dir, const struct archive_o
     if (met_placeholder(&c)) {
         c.at_point = false;
         add_error(&c, &c.target.remote->failure);
-    } else if (c.replay.warning.text[0] != '\0') {
-        ctl_fail(CTL_OK, "warning: %s", c.replay.warning.text);
+    } else {
+        for (size_t i = 0; i < c.replay.n_warnings; i++) {
+            ctl_fail(CTL_OK, "warning: %s", c.replay.warnings[i].text);
+        }
     }
     if (c.at_point) {
         describe_point(&c);

@@ -115,6 +115,7 @@ test('restore-plan names the last good point', async () => {
   const [index, seq, hash] = stop;
   const message = `before entry ${index}, at its own seq ${seq} with hash ${hash}.*last good point is --to-seq ${AGREED}\\b`;
   await assertFails(planEu('archive'), new RegExp(message));
+  await assertFails(home.ctl('restore-plan', 'archive', '--shard', 'eu', '--out', 'plan', '--force', '--to-seq', seq), new RegExp(message));
   assert.equal((await plan(home, 'archive', '--shard', 'eu', '--to-seq', AGREED)).shards[0].seq, AGREED);
   const advice = /move (\S+) out of this copy/;
   rmSync(join(home.path('tainted'), advice.exec(await assertFails(planEu('tainted'), advice))[1]));

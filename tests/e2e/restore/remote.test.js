@@ -51,6 +51,15 @@ function newRemote() {
   return remote;
 }
 
+/** A stand-in for the node, with an empty data directory of its own. */
+function spareNode() {
+  const spare = cluster.newNode();
+  cluster.nodes.pop();
+  fs.rmSync(spare.dataDir, { recursive: true, force: true });
+  spare.config = { node_id: 1, peer_listen: node.peerAddress };
+  return spare;
+}
+
 test('a plan has the same point as from a whole copy, and fetches one base', async () => {
   const remote = newRemote();
   for (const [point, base] of [[[], bases[2]], [['--to-seq', bets[0].seq], bases[0]]]) {
@@ -105,10 +114,7 @@ test('a partial download is known as one, until a full copy makes it whole', asy
   await assertFails(cluster.ctl('restore', ...copy, '--config', node.writeConfig()), /is a partial download/);
   assert.equal((await plan(cluster, ...copy, '--to-seq', bets[0].seq)).shards[0].seq, bets[0].seq);
 
-  const spare = cluster.newNode();
-  cluster.nodes.pop();
-  spare.config = { node_id: 1, peer_listen: node.peerAddress };
-  const restored = await restoreNode(spare, early, '--identity', identity);
+  const restored = await restoreNode(spareNode(), early, '--identity', identity);
   assert.equal(restored.code, 0, restored.stderr);
 
   assert.equal((await run('rclone', ['copy', remote, early.source])).code, 0);
@@ -142,6 +148,55 @@ test('a download that was interrupted within a bucket is partial too', async () 
   await assertFails(planWith({}, remote, interrupted, dir), /offline/);
   await planFails(dir, ['--identity', identity], /is a partial download, and lacks .*\/log\//);
   assert.equal((await plan(cluster, dir, ...from(remote))).shards[0].seq, bets.at(-1).seq);
+});
+
+test('a base backup that is still being uploaded gives way to the earlier one', async () => {
+  const failing = (name, message) => `case "$*" in *${name}*) echo "Failed to copy: ${message}" >&2; exit 1;; esac`;
+  for (const message of ['corrupted on transfer: sizes differ 10 vs 20', "can't copy - source file is being updated"]) {
+    const { code, stdout, stderr } = await planWith({}, archive, failing(bases[2], message));
+    assert.equal(code, 0, stderr);
+    const [{ seq, base }] = JSON.parse(stdout).shards;
+    assert.deepEqual([seq, base], [bets.at(-1).seq, parseInt(bases[1])]);
+    assert.match(stderr, /used an earlier base backup: .*upload may be unfinished/);
+  }
+  await assertFails(planWith({}, archive, failing(bases[2], 'offline')), /offline/);
+  await assertFails(planWith({}, archive, failing('/log/', 'corrupted on transfer')), /corrupted on transfer/);
+});
+
+test('after an empty last segment, the printed time restores', async () => {
+  for (const isOnlySegment of [false, true]) {
+    const remote = newRemote();
+    const segments = files(remote, 'log');
+    const last = isOnlySegment ? segments.find((file) => parseInt(basename(file)) > parseInt(bases[2])) : segments.at(-1);
+    if (isOnlySegment) segments.filter((file) => file !== last).forEach((file) => fs.rmSync(file));
+    fs.truncateSync(last);
+    const remedy = /last point that can be restored is --to-seq (\d+), at (\S+Z)/;
+    const [, seq, time] = remedy.exec(await planFails(fresh(), from(remote), remedy));
+    await planFails(fresh(), [...from(remote), '--to-time', new Date(Date.parse(time) + 1).toISOString()], remedy);
+    const made = await plan(cluster, fresh(), ...from(remote), '--to-time', time);
+    assert.equal(made.shards[0].seq, Number(seq));
+    const restored = await restoreNode(spareNode(), made, ...from(remote));
+    assert.equal(restored.code, 0, restored.stderr);
+  }
+});
+
+test('a plan shows every warning', async () => {
+  const remote = newRemote();
+  fs.truncateSync(files(remote, 'base').at(-1), 1000);
+  fs.mkdirSync(join(remote, `shard-home/29990101T000000.000Z-${cluster.id}`));
+  const { code, stderr } = await planWith({}, remote);
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /warning: .*used an earlier base backup.*\n.*warning: .*has no base backup/);
+});
+
+test("another cluster's upload is named beside the cluster's own history", async () => {
+  const [remote, foreign, other] = [newRemote(), fresh(), await started()];
+  await other.ctlOk('archive', foreign, '--recipient', (await newKey(other)).recipient);
+  fs.cpSync(foreign, remote, { recursive: true });
+  const [ours, theirs] = fs.readdirSync(join(remote, 'shard-home')).filter((name) => /^\d/.test(name));
+  const message = await planFails(fresh(), from(remote), /no identity matched.*another cluster.*--history NAME/);
+  assert.ok(message.includes(`history ${ours}\nhistory ${theirs}: the private key does not fit\n`), message);
+  assert.equal((await plan(cluster, fresh(), ...from(remote), '--history', ours)).shards[0].seq, bets.at(-1).seq);
 });
 
 test("the operator's rclone settings apply, and none of them hides a file", async () => {
