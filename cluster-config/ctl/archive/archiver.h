@@ -135,6 +135,17 @@ int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *clu
 int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t **body,
                  struct fault *fault);
 
+/* --- destination.c --- */
+
+/* Returns a copy of the upload command, which the caller frees. In a command with rclone, several
+ * slashes before {name} become one. Some versions of rclone keep them in an S3 key, where a listing
+ * of the remote does not find the file. */
+char *archiver_tidy_command(const char *command);
+
+/* Whether rclone's configuration has changed since the first call for this history, which records
+ * it. Only the log job calls this. */
+bool archiver_storage_changed(const struct archiver *a, const char *history);
+
 /* --- upload.c --- */
 
 /* Returns the log index up to which a history's bases, or its segments, are uploaded. Returns

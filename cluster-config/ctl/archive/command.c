@@ -172,7 +172,12 @@ static int archive(struct ctl *ctl, char **args, int n_args)
     if (rc != CTL_OK) {
         return rc;
     }
-    return ctl_flag(ctl, "follow") ? archive_follow(ctl, &s) : archive_once(ctl, &s);
+    char *command = s.upload_command != NULL ? archiver_tidy_command(s.upload_command) : NULL;
+
+    s.upload_command = command;
+    rc = ctl_flag(ctl, "follow") ? archive_follow(ctl, &s) : archive_once(ctl, &s);
+    free(command);
+    return rc;
 }
 
 const struct ctl_command ctl_archive_commands[] = {

@@ -120,6 +120,9 @@ static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, uns
     if (page.commit_index != last) {
         return page.commit_index > last ? POLL_MORE : POLL_BEHIND;
     }
+    if (archiver_storage_changed(a, a->source.history)) {
+        return POLL_RECONFIGURED;
+    }
     return strcmp(archiver_settings_hash(a, settings), a->source.settings) == 0 ? POLL_CAUGHT_UP
                                                                                 : POLL_RECONFIGURED;
 }
@@ -145,8 +148,8 @@ static void report_new_history(const struct archiver *a, const char *old, enum p
         ctl_say(&a->ctl, "shard %s: started history %s", a->shard, a->source.history);
     } else if (reason == POLL_RECONFIGURED) {
         ctl_fail(CTL_OK,
-                 "warning: shard %s: the recipients or the upload command changed. Started "
-                 "history %s",
+                 "warning: shard %s: the recipients, the upload command or rclone's "
+                 "configuration changed. Started history %s",
                  a->shard, a->source.history);
     } else if (reason == POLL_COMPACTED &&
                strcmp(archive_history_cluster(old), archive_history_cluster(a->source.history)) ==
