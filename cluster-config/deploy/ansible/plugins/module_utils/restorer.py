@@ -102,26 +102,29 @@ class Restorer:
                         "--remote", self.request["remote"],
                         "--identity", self.keys / "archive-identity.txt", *options)
 
-    def list_paths(self, option: str) -> list[str]:
-        output, _ = self.run("listing the remote", "rclone", "lsjson", "-R", option, "--no-modtime",
-                             "--no-mimetype", "--progress=false", "--", self.request["remote"])
+    def list_paths(self, *options: str) -> list[str]:
+        output, _ = self.run("listing the remote", "rclone", "lsjson", "-R", *options,
+                             "--no-modtime", "--no-mimetype", "--progress=false", "--",
+                             self.request["remote"])
         return [entry["Path"] for entry in json.loads(output)]
 
     def list_remote(self) -> tuple[list[str], dict[str, int]]:
         """Returns the paths down to the bases and buckets, and each history's last log index.
 
-        A month has over a million segments, so only each history's last bucket is listed.
+        A month has over a million segments, and an expiry can leave thousands of empty buckets. So
+        only each history's last two buckets are listed. Segments are uploaded in order and expire
+        in order, but an interrupted upload can leave the last bucket empty.
         """
         paths = sorted(self.list_paths("--max-depth=4"))
+        buckets: dict[tuple[str, str], list[str]] = {}
+        for bucket in sorted(matches(BUCKET, paths), key=lambda found: int(found[3])):
+            buckets.setdefault((bucket[1], bucket[2]), []).append(bucket[0])
+        filters = [f"--include=/{path}/*" for own in buckets.values() for path in own[-2:]]
+        segments = matches(SEGMENT, self.list_paths(*filters)) if filters else []
         ends: dict[str, int] = {}
-        for bucket in sorted(matches(BUCKET, paths), key=lambda found: -int(found[3])):
-            if f"{bucket[1]}/{bucket[2]}" not in ends:
-                for segment in matches(SEGMENT, self.list_paths(f"--include=/{bucket[0]}/*")):
-                    key = f"{segment[1]}/{segment[2]}"
-                    ends[key] = max(ends.get(key, 0), int(segment[3]))
-        for base in matches(BASE, paths):
-            key = f"{base[1]}/{base[2]}"
-            ends[key] = max(ends.get(key, 0), int(base[3]))
+        for file in segments + matches(BASE, paths):
+            key = f"{file[1]}/{file[2]}"
+            ends[key] = max(ends.get(key, 0), int(file[3]))
         return paths, ends
 
     def drop_stale_downloads(self, paths: list[str]) -> None:
