@@ -8,9 +8,11 @@ CHECK_SEEDS ?= 1..300
 CHECK_TIMED   := scenarios unit-check cluster-check
 CHECK_UNTIMED := 'model N=20000' 'laws N=50' sim-guards 'sim SEEDS=1..20'
 
+# On a busy machine, count-node cannot tell a costlier bet from the node's timers.
+SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
 # jepsen-short mostly waits, so it shares a step.
-SLOW_TIMED   := e2e-check security-test count-node release-runner-test 'e2e ONLY=tests/e2e/console/' \
+SLOW_TIMED   := e2e-check security-test release-runner-test 'e2e ONLY=tests/e2e/console/' \
                 flips-check cluster-slow \
                 after:asan-programs asan-unit failpoints e2e-asan \
                 after:earlier-releases docs-test 'jepsen-short upgrade-test'
@@ -30,7 +32,7 @@ check: ## run the unit tests, the money rules, the simulator and real nodes, in 
 	@$(run_steps) --first test-parts --then $(CHECK_TIMED) --beside $(CHECK_UNTIMED)
 
 check-slow: test-deps ## run the rest of what CI runs: sanitizers, end-to-end tests, lint, docs and upgrades
-	@$(run_steps) --first tests --then $(SLOW_TIMED) --beside $(SLOW_UNTIMED) --nice 19
+	@$(run_steps) --first tests $(SLOW_ALONE) --then $(SLOW_TIMED) --beside $(SLOW_UNTIMED) --nice 19
 
 # One half of a check alone.
 check-timed:
@@ -40,7 +42,7 @@ check-untimed:
 	@$(run_steps) --then $(CHECK_UNTIMED)
 
 check-slow-timed:
-	@$(run_steps) --then $(SLOW_TIMED:after:%=%)
+	@$(run_steps) --then $(SLOW_ALONE) $(SLOW_TIMED:after:%=%)
 
 check-slow-untimed:
 	@$(run_steps) --then $(SLOW_UNTIMED)

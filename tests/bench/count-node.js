@@ -3,7 +3,7 @@
 // Callgrind counts every thread of a cluster of one, from the first batch until the reports have
 // indexed the last and the final checkpoint is written. It saves its profile in the file PROFILE.
 // One batch is in flight at a time, and idle polling adds 0.05% a second, so the machine's speed
-// hardly matters. After 30 s a timer would add a commit of the reports: a slower run prints "slow".
+// hardly matters. After 30 s a timer would add a commit of the reports: a slower run adds the word "slow".
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ try {
   assert.equal(await node.stop(), 0, node.log());
   const tookMs = performance.now() - began;
   const total = Number(/^totals: (\d+)/m.exec(readFileSync(profile, 'utf8'))[1]);
-  console.log(tookMs > LIMIT_MS ? 'slow' : String(Math.round(total / (BATCH * BATCHES))));
+  console.log(`${Math.round(total / (BATCH * BATCHES))}${tookMs > LIMIT_MS ? ' slow' : ''}`);
 } finally {
   await cluster.stop();
 }

@@ -40,17 +40,20 @@ else
     cat "$out/log" >&2
     exit 1
 fi
-if [ "$now" = slow ]; then
-    echo "count-$part: skipped: the machine is so busy that the node's timers would count too"
-    [ "${3:-}" != --renew ]
-    exit
-fi
+# Timers only add instructions, so a slow run can pass. It cannot fail, or become a baseline.
+read -r now slow <<<"$now"
+skip_if_slow() { # EXIT_CODE
+    [ -n "$slow" ] || return 0
+    echo "count-$part: skipped: $now instructions a bet, but on this busy machine the node's timers count too"
+    exit "$1"
+}
 [ "$now" -gt 0 ] || {
     echo "count-$part: nothing was counted; is apply_group still a function of bench_apply?" >&2
     exit 1
 }
 
 if [ "${3:-}" = --renew ]; then
+    skip_if_slow 1
     { grep -vF "$key: " "$baseline" 2>/dev/null || true; echo "$key: $now"; } >"$out/new"
     cp "$out/new" "$baseline"
     echo "count-$part: $now instructions a bet are the baseline for $key"
@@ -62,6 +65,7 @@ if [ -z "$known" ]; then
     exit 0
 fi
 if [ $((now * 100)) -gt $((known * (100 + allowed_percent))) ]; then
+    skip_if_slow 0
     echo "count-$part: FAILED: a bet takes $now instructions, the baseline is $known; see $profile" >&2
     echo "count-$part: if it must be so, make count-renew, and say why in the commit" >&2
     exit 1
