@@ -9,6 +9,9 @@ be built by both. In place of a step, `after:STEP` waits for that step of the ot
 
 A failure stops no other step, and is shown at the end. Each step's output goes to a file in the
 folder LOGS, and with V=1 also to the terminal.
+
+A signal interrupts the running steps, and this program waits for them. If it ended first, SIGPIPE
+would kill each make before that has deleted its half-written files.
 """
 import argparse
 import os
@@ -19,6 +22,7 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
 from pathlib import Path
 
 # Lines of the Makefile's `say`, and of tests/run.sh.
@@ -45,11 +49,24 @@ class Step:
         self.arguments = arguments
         self.log = logs / (re.sub(r"\W+", "-", arguments) + ".log")
         self.ended = threading.Event()
+        self.group = 0  # the process group of its make, until that ends or is interrupted
         self.progress = ""  # empty unless the step is running
         self.built = 0
         self.passed = 0
         self.output: list[str] = []  # without the lines that only show progress
         self.failures: list[str] = []  # for each, the command that repeats it
+
+    def command(self) -> str:
+        """Includes the variables of the check's own command line, such as SEED=5."""
+        variables = os.environ.get("MAKEFLAGS", "").partition(" -- ")[2]
+        return " ".join(filter(None, ["make", variables, self.arguments]))
+
+    def interrupt(self) -> None:
+        """Signals only once, because a second signal would end make's cleanup."""
+        group, self.group = self.group, 0
+        if group:
+            with suppress(ProcessLookupError):
+                os.killpg(group, signal.SIGINT)
 
     def read(self, line: str) -> None:
         if BUILT.match(line):
@@ -71,15 +88,17 @@ class Step:
         with self.log.open("w", buffering=1) as log, subprocess.Popen(
                 make + self.arguments.split(), env={**os.environ, "TEST_TIMES": "1"},
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                errors="replace") as process:
+                errors="replace", start_new_session=True) as process:
+            self.group = process.pid
             for line in process.stdout or ():
                 log.write(line)
                 self.read(line.rstrip())
                 if os.environ.get("V"):
                     say(line.rstrip())
+        self.group = 0
         self.progress = ""
         if process.returncode != 0 and not self.failures:
-            self.failures.append(f"make {self.arguments}")
+            self.failures.append(self.command())
         result = f"{self.passed} passed" if self.passed else "ok"
         return f"{'FAILED' if self.failures else result} in {time.monotonic() - begin:.0f} s"
 
@@ -87,6 +106,7 @@ class Step:
 class Check:
     def __init__(self, names: list[str], logs: Path) -> None:
         self.logs = logs
+        self.signal = 0  # the one that has interrupted the check
         self.steps = {name: Step(name, logs) for name in names if not name.startswith(AFTER)}
         for name in names:
             if name.removeprefix(AFTER) not in self.steps:
@@ -95,19 +115,28 @@ class Check:
     def count(self) -> str:
         return f"[{sum(step.ended.is_set() for step in self.steps.values())}/{len(self.steps)}]"
 
+    def interrupt(self, number: int, _frame: object = None) -> None:
+        self.signal = number
+        for step in self.steps.values():
+            step.interrupt()
+
     def run_sequence(self, names: list[str], make: list[str]) -> None:
         for name in names:
             step = self.steps[name.removeprefix(AFTER)]
+            if self.signal:
+                step.ended.set()  # the other sequence may be waiting
+                continue
             if name.startswith(AFTER):
                 step.ended.wait()
                 continue
             try:
                 result = step.run(make)
             except OSError as error:  # such as a full disk; the other sequence may be waiting
-                step.failures.append(f"make {name}")
+                step.failures.append(step.command())
                 result = f"FAILED: {error}"
             step.ended.set()
-            say(f"{self.count()} {name}: {result}")
+            if not self.signal:
+                say(f"{self.count()} {name}: {result}")
 
     def show_progress(self) -> None:
         text = "; ".join(f"{name}: {step.progress}"
@@ -121,7 +150,10 @@ class Check:
         with ThreadPoolExecutor(len(sequences)) as pool:
             runs = [pool.submit(self.run_sequence, *sequence) for sequence in sequences]
             while wait(runs, PROGRESS_EVERY_S).not_done:
-                self.show_progress()
+                if self.signal:
+                    self.interrupt(self.signal)  # a step may just have been starting
+                else:
+                    self.show_progress()
             for run in runs:
                 run.result()
 
@@ -150,14 +182,19 @@ def main() -> None:
         parser.add_argument(sequence, nargs="+", default=[], metavar="STEP")
     parser.add_argument("--nice", default="0")
     options = parser.parse_args()
-    # The terminal interrupts the running steps too. No thread may go on to the next one.
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
     options.logs.mkdir(parents=True, exist_ok=True)
 
     make = ["make", "--no-print-directory", "--keep-going", f"-j{options.jobs}"]
     check = Check(options.first + options.then + options.beside, options.logs)
+    signal.signal(signal.SIGINT, check.interrupt)
+    signal.signal(signal.SIGTERM, check.interrupt)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # as under nohup
+        signal.signal(signal.SIGHUP, check.interrupt)
     check.run_together((options.first, make))
     check.run_together((options.then, make), (options.beside, ["nice", "-n", options.nice, *make]))
+    if check.signal:
+        signal.signal(check.signal, signal.SIG_DFL)
+        signal.raise_signal(check.signal)
     sys.exit(0 if check.report() else 1)
 
 

@@ -9,6 +9,8 @@
 set -u
 suite=$1
 shift
+# These are meant for the user's own demo, as in `make up check SHARDS=2`.
+unset SHARDS FLORIN_RUN FLORIN_BASE_PORT
 # A limit only ends a hang. It is at least ten times the usual time, for a busy machine.
 limit=${TEST_LIMIT:-1800}
 folder=$(mktemp -d "${TMPDIR:-/tmp}/florin-test.XXXXXX")

@@ -1,7 +1,8 @@
 // tests/check.py and tests/run.sh, on a Makefile of small suites.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -15,6 +16,7 @@ after(() => rmSync(cwd, { recursive: true }));
 const CHECK = join(ROOT, 'tests/check.py');
 const env = { PATH: process.env.PATH, SHLVL: '1', RUN: join(ROOT, 'tests/run.sh') };
 writeFileSync(join(cwd, 'sleeper'), 'echo $$ >pid; exec sleep 600\n');
+writeFileSync(join(cwd, 'crasher'), 'echo "[  PASSED  ] 0 test(s)."; kill -KILL $$\n');
 writeFileSync(join(cwd, 'Makefile'), `
 good: ; @echo '  CC good.o'; "$(RUN)" good true true
 bad: ; @SEED=7 "$(RUN)" bad true 'cat nothing'
@@ -23,6 +25,11 @@ shy: ; @"$(RUN)" shy 'echo skipped: haproxy is not installed'
 maker: good ; @touch made
 user: ; @cat made
 long: ; @"$(RUN)" long 'sh sleeper'
+half: ; @exec sleep 600 >$@
+crash: ; @"$(RUN)" crash 'sh crasher'
+hang: ; @TEST_LIMIT=0.1 "$(RUN)" hang 'sleep 600'
+unbuilt: broken ; @"$(RUN)" unbuilt true
+check: ; @"${CHECK}" logs 2 --then broken
 `);
 
 /** @type {(steps: string[], settings?: object) => Promise<{ code: number, stdout: string, stderr: string }>} */
@@ -54,10 +61,34 @@ test('a missing package is listed, and fails only in CI', async () => {
   assert.equal((await check(['--then', 'shy'], { MISSING_PACKAGE: 'fail' })).code, 1);
 });
 
-test('an interrupt ends the running test, and starts no further step', async () => {
-  const runner = spawn(CHECK, ['interrupted', '2', '--then', 'long', 'good'], { cwd, env, detached: true, stdio: 'ignore' });
-  const pid = await waitFor('the test to start', () => Number(readFileSync(join(cwd, 'pid'), 'utf8')));
-  process.kill(-runner.pid, 'SIGINT');
-  await waitFor('the test to end', () => runner.signalCode && !existsSync(`/proc/${pid}`));
-  assert.ok(!existsSync(join(cwd, 'interrupted/good.log')));
+test('a test that crashes, hangs or cannot be built fails the check', async () => {
+  const { code, stdout } = await check(['--first', 'unbuilt', '--then', 'crash', '--beside', 'hang']);
+  assert.equal(code, 1);
+  assert.ok(stdout.endsWith('  make unbuilt\n  sh crasher\n  sleep 600\n0 passed, 3 failed\n'), stdout);
 });
+
+test("a step's command has the variables of the check", async () => {
+  const { stdout } = await run('make', ['check', 'SEED=5'], { cwd, env });
+  assert.match(stdout, /^ {2}make SEED=5 broken$/m);
+});
+
+test("the demo's settings do not reach a test", async () => {
+  const { stdout } = await run(env.RUN, ['suite', 'env'], { env: { ...env, TEST_SHOW: '1', SHARDS: '2' } });
+  assert.match(stdout, /^PATH=/m);
+  assert.doesNotMatch(stdout, /SHARDS/);
+});
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  test(`${signal} leaves no test running and no file half-written, and starts no further step`, async () => {
+    for (const file of ['pid', 'half']) rmSync(join(cwd, file), { force: true });
+    const steps = ['--then', 'long', 'after:maker', 'good', '--beside', 'half', 'maker'];
+    const runner = spawn(CHECK, [signal, '2', ...steps], { cwd, env, detached: true, stdio: 'ignore' });
+    const pid = await waitFor('the test to start', () => Number(readFileSync(join(cwd, 'pid'), 'utf8')));
+    await waitFor('the build to start', () => existsSync(join(cwd, 'half')));
+    process.kill(-runner.pid, signal);
+    assert.deepEqual(await once(runner, 'exit'), [null, signal]);
+    assert.ok(!existsSync(`/proc/${pid}`));
+    assert.ok(!existsSync(join(cwd, 'half')));
+    assert.deepEqual(readdirSync(join(cwd, signal)).sort(), ['half.log', 'long.log']);
+  });
+}
