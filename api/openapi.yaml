@@ -617,7 +617,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Player"}
-              example: {id: alice, status: active, created_at: "2026-03-14T12:18:55.045Z", has_password: false,
+              example: {id: alice, status: active, revision: 1773490735102, created_at: "2026-03-14T12:18:55.045Z", has_password: false,
                 frozen: false, time_zone: Europe/Malta, currencies: [EUR], limits: [{kind: deposit, period: day,
                 currency: EUR, amount: "200.00000", used: "100.00000"}], unlimited_currencies: []}
         default: {$ref: "#/components/responses/Problem"}

@@ -76,7 +76,7 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_INVALID_STATE, 409, "invalid_state", "The transaction cannot be reversed.",
      "It was rejected or reversed, is of another type, or is a dispute that the gateway has "
      "reported as lost: see GET /v1/transactions/{id}. After the gateway has decided a dispute, "
-     "leave an appeal to the gateway. Only for Stripe, you can report it as DISPUTE:2."},
+     "leave an appeal to the gateway. Only Stripe's may be booked as DISPUTE:2."},
     {VERDICT_ROUND_TOO_LARGE, 409, "round_too_large", "The round is too large to void.",
      "A void covers at most 1,000 entries. Void the round's transactions singly, then close it."},
     {VERDICT_WRONG_SHARD, 503, "unavailable", "This node's shard map is out of date.",

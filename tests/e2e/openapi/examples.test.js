@@ -22,7 +22,8 @@ const operations = Object.entries(spec.paths).flatMap(([route, item]) => Object.
 /** Florin chooses a session's id and token. This maps those of the examples to the real ones. */
 const chosen = new Map();
 const real = (value) => value && JSON.parse(JSON.stringify(value), (_, each) => chosen.get(each) ?? each);
-const comparable = (value) => JSON.parse(JSON.stringify(value).replace(TIME_OR_HASH, '?'));
+const comparable = (value) => JSON.parse(JSON.stringify(value).replace(TIME_OR_HASH, '?'),
+  (name, each) => (name === 'revision' ? typeof each : each));
 
 test('every operation with an example is part of the story', () => {
   assert.deepEqual(new Set(operations.map(({ operationId }) => operationId)), new Set(STORY));
