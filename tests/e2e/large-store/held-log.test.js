@@ -9,6 +9,8 @@ import { waitFor } from '../support/util.js';
 import { COMPACTING, bet, betUntilPast, copiesOf, flipHeldBit, lead } from './support.js';
 
 const MIB = 2 ** 20;
+// A hold lasts for at least 90 s after the member has connected, which is also the usual limit of a wait.
+const RELEASE_LIMIT_MS = 900_000;
 const heldFor = (node, member) => metric(node, `florin_peer_held_log_bytes\\{peer="${member.id}"\\}`);
 
 async function withDeadMember(t, config) {
@@ -28,7 +30,7 @@ async function fill(cluster, megabytes) {
 test('a metric shows the hold, and the doctor warns from half of it until it is released', async (t) => {
   const [cluster, one, two, three] = await withDeadMember(t, { member_hold_bytes: '8MiB' });
   const warnings = async () => (await doctor(cluster)).findings.filter(({ check }) => check === 'hold');
-  const held = (holds) => waitFor('the hold', async () => (await Promise.all([one, two].map((node) => heldFor(node, three)))).every(holds));
+  const held = (holds) => waitFor('the hold', async () => (await Promise.all([one, two].map((node) => heldFor(node, three)))).every(holds), RELEASE_LIMIT_MS);
   assert.equal(await metric(one, 'florin_peer_held_log_limit_bytes'), 8 * MIB);
 
   await fill(cluster, 2);
