@@ -3788,7 +3788,7 @@ components:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,64}$"
       example: goodwill
-      description: Gives a correction its own account in the journal. Feature level 3. From feature level 6, Florin gives one to a release beside a settle (`missing_win`, `another_win`) and to an irregular end of a withdrawal (`paid_under_lock`, `paid_after_expiry`, `paid_after_cancel`, `in_doubt`). From feature level 7, it gives `unsettles` to a play's rollback of a round's only result, which leaves the bet waiting for a result again. From feature level 9, it gives `after_win` to the rollback of a bet whose win stands.
+      description: Gives a correction its own account in the journal. Feature level 3. From feature level 6, Florin gives one to a release beside a settle (`missing_win`, `another_win`) and to an irregular end of a withdrawal (`paid_under_lock`, `paid_after_expiry`, `paid_after_cancel`, `in_doubt`). From feature level 7, it gives `unsettles` to a play's rollback of a round's only result, which leaves the bet waiting for a result again.
     PlayerCreate:
       type: object
       additionalProperties: false

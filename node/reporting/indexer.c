@@ -320,7 +320,7 @@ static void track_doubts(struct effect *e)
     } else if (record_is(r, CATEGORY_IN_DOUBT)) {
         flag(e, EXCEPTION_WITHDRAWAL_IN_DOUBT,
              e->context->freed_minor - (confirms ? r->requested_minor : 0));
-    } else if (record_is(r, CATEGORY_AFTER_WIN)) {
+    } else if (e->context->follows_win) {
         flag(e, EXCEPTION_ROLLBACK_AFTER_WIN, r->requested_minor);
     } else if (confirms && r->category.len > 0) {
         flag(e, EXCEPTION_WITHDRAWAL_FORCED, r->requested_minor);

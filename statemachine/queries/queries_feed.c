@@ -338,16 +338,21 @@ static int describe_return(const struct state *s, struct feed_entry *entry, stru
     return 0;
 }
 
-/* The record has returned the stake of a bet that had a win. The doubt ends with the reversal of
- * the bet's last win, or when the provider takes the stake again. */
+/* The rollback may have returned the stake of a bet that had a win. The doubt ends with the
+ * reversal of the bet's last win, or when the provider takes the stake again. */
 static int describe_late_rollback(const struct state *s, const struct record *bet,
                                   struct feed_entry *entry, struct fault *fault)
 {
-    struct transaction row = {0};
+    struct transaction own = {0}, row = {0};
 
-    if (state_transaction_of(s, bet, &row, fault) < 0) {
+    if (is_legacy(s, LEGACY_UNLISTED_LATE_ROLLBACKS)) {
+        return 0;
+    }
+    if (state_transaction_of(s, &entry->record, &own, fault) < 0 ||
+        (own.follows_win && state_transaction_of(s, bet, &row, fault) < 0)) {
         return -1;
     }
+    entry->context.follows_win = own.follows_win;
     entry->context.is_paid_twice = row.wins > 0 && row.rolled_by == entry->record.seq;
     return 0;
 }
@@ -367,7 +372,7 @@ static int describe_double_payment(const struct state *s, const struct record *s
     if (record_is(&entry->record, CATEGORY_IN_DOUBT)) {
         return describe_doubtful_end(s, entry, fault);
     }
-    if (record_is(&entry->record, CATEGORY_AFTER_WIN)) {
+    if (entry->record.type == COMMAND_ROLLBACK && subject->type == COMMAND_BET) {
         return describe_late_rollback(s, subject, entry, fault);
     }
     if (entry->record.type == COMMAND_WITHDRAW_RETURN) {

@@ -232,13 +232,12 @@ static bool follows_win(const struct money *m)
            !is_legacy(m->state, LEGACY_UNLISTED_LATE_ROLLBACKS);
 }
 
-static void set_category(struct money *m)
+static void mark_for_reports(struct money *m)
 {
     if (unsettles(m)) {
         m->record.category = slice_of(CATEGORY_UNSETTLES);
-    } else if (follows_win(m)) {
-        m->record.category = slice_of(CATEGORY_AFTER_WIN);
     }
+    m->transaction.follows_win = follows_win(m);
 }
 
 enum verdict rules_rollback(struct money *m)
@@ -269,7 +268,7 @@ enum verdict rules_rollback(struct money *m)
         inherit(m, &m->record.game, original->game);
     }
     if (verdict == VERDICT_APPLIED && m->reverses) {
-        set_category(m);
+        mark_for_reports(m);
     }
     return verdict;
 }

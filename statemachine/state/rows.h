@@ -84,6 +84,7 @@
  *
  * From level 9 on:
  *   player       the status has bit 64 for records_kept
+ *   transaction  the byte of a correction has bit 8 for follows_win
  *
  * Any change to these formats needs a new STATE_FORMAT.
  *
@@ -389,6 +390,9 @@ struct transaction {
     bool keeps_split;
     /* Level 8, of a win: it corrects a win that staff have voided, perhaps by way of others. */
     bool corrects_void;
+    /* Level 9, of a bet's rollback: a win that names the bet stood. The record has no such mark, so
+     * that plain play keeps the encoding that every release's verifier can hash. */
+    bool follows_win;
 };
 
 #endif

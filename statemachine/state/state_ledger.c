@@ -24,13 +24,19 @@ enum {
     ROW_CORRECTION = 16384,   /* u8: the bits below */
     ROW_PAST_PERIODS = 32768, /* u8 */
 };
-enum { CORRECTION_EARLIER_LEG = 1, CORRECTION_KEEPS_SPLIT = 2, CORRECTION_OF_VOID = 4 };
+enum {
+    CORRECTION_EARLIER_LEG = 1,
+    CORRECTION_KEEPS_SPLIT = 2,
+    CORRECTION_OF_VOID = 4,
+    CORRECTION_AFTER_WIN = 8,
+};
 
 static uint8_t correction_bits(const struct transaction *t)
 {
     return (t->of_earlier_leg ? CORRECTION_EARLIER_LEG : 0) |
            (t->keeps_split ? CORRECTION_KEEPS_SPLIT : 0) |
-           (t->corrects_void ? CORRECTION_OF_VOID : 0);
+           (t->corrects_void ? CORRECTION_OF_VOID : 0) |
+           (t->follows_win ? CORRECTION_AFTER_WIN : 0);
 }
 
 static uint16_t row_flags(const struct transaction *t)
@@ -133,6 +139,7 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->of_earlier_leg = (correction & CORRECTION_EARLIER_LEG) != 0;
     t->keeps_split = (correction & CORRECTION_KEEPS_SPLIT) != 0;
     t->corrects_void = (correction & CORRECTION_OF_VOID) != 0;
+    t->follows_win = (correction & CORRECTION_AFTER_WIN) != 0;
     t->bonus = flags & ROW_BONUS ? bonus_balance_take(in) : (struct bonus_balance){0};
     t->past_periods = flags & ROW_PAST_PERIODS ? cursor_u8(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t) || correction != correction_bits(t));

@@ -2,6 +2,8 @@
 
 #include "statemachine/types/texts.h"
 
+enum { DOUBT_STANDS = 1, DOUBT_FOLLOWS_WIN = 2 };
+
 static void append_round(struct bytes *out, const struct feed_round *round)
 {
     text_append(out, round->name);
@@ -64,7 +66,8 @@ bool feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u64(out, (uint64_t)context->freed_minor);
     bytes_append_u64(out, context->settle_seq);
     bytes_append_u8(out, context->settle_held);
-    bytes_append_u8(out, context->is_paid_twice);
+    bytes_append_u8(out, (context->is_paid_twice ? DOUBT_STANDS : 0) |
+                             (context->follows_win ? DOUBT_FOLLOWS_WIN : 0));
     return true;
 }
 
@@ -95,7 +98,10 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->freed_minor = (int64_t)cursor_u64(in);
     context->settle_seq = cursor_u64(in);
     context->settle_held = cursor_u8(in) != 0;
-    context->is_paid_twice = cursor_u8(in) != 0;
+    const uint8_t doubt = cursor_u8(in);
+
+    context->is_paid_twice = (doubt & DOUBT_STANDS) != 0;
+    context->follows_win = (doubt & DOUBT_FOLLOWS_WIN) != 0;
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");
     }

@@ -72,6 +72,7 @@ struct feed_context {
     /* As of the time of the query, the player may have got this money twice. See
      * describe_double_payment in queries/queries_feed.c. */
     bool is_paid_twice;
+    bool follows_win; /* the record has rolled back a bet while a win of that bet stood */
 };
 
 struct feed_entry {

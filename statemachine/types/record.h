@@ -187,8 +187,6 @@ static inline struct slice record_final_settle(const struct record *r)
 #define CATEGORY_IN_DOUBT "in_doubt"
 /* Level 7: of a play's rollback that leaves the win's bet waiting for a result. */
 #define CATEGORY_UNSETTLES "unsettles"
-/* Level 9: of the rollback of a bet, while a win that names the bet stands. */
-#define CATEGORY_AFTER_WIN "after_win"
 
 /* Staff choose the category of a correction, so there these names mean nothing. */
 static inline bool record_is(const struct record *r, const char *category)

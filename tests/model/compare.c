@@ -1,6 +1,7 @@
 #include "tests/model/compare.h"
 
 #include "tests/model/bonus/rules.h"
+#include "statemachine/machine_private.h"
 #include "statemachine/types/texts.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/payment/rules.h"
@@ -85,6 +86,15 @@ static bool wrong(struct engine *e, const char *what, struct slice name)
     return false;
 }
 
+static bool same_mark(struct engine *e, const struct model *m, const struct record *r)
+{
+    struct transaction row = {0};
+
+    return r->type != COMMAND_ROLLBACK ||
+           (state_transaction_of(&e->f.machine->state, r, &row, &e->f.fault) >= 0 &&
+            row.follows_win == m->notes[r->seq - 1].follows_win);
+}
+
 /* Walks one answer's records, which must be the model's at seqs given by `next_seq`. */
 static bool same_ledger(struct engine *e, struct model *m, struct bytes *bytes)
 {
@@ -98,7 +108,8 @@ static bool same_ledger(struct engine *e, struct model *m, struct bytes *bytes)
             return false;
         }
         while (answer_next_record(&a, &r, &e->f.fault) == 1) {
-            if (++seq > m->seq || !records_equal(&r, &m->records[seq - 1])) {
+            if (++seq > m->seq || !records_equal(&r, &m->records[seq - 1]) ||
+                !same_mark(e, m, &r)) {
                 return wrong(e, "the ledger differs at", r.id);
             }
         }

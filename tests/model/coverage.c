@@ -122,7 +122,7 @@ static void count_desk_rules(struct coverage *seen, struct model *m, const struc
         {"refused entry ignored", m->call.meets_refusal},
         {"jackpot held after a void",
          booked && last->win_kind == WIN_JACKPOT && m->notes[m->seq - 1].corrects_void},
-        {"rollback after a win", booked && record_is(last, CATEGORY_AFTER_WIN)},
+        {"rollback after a win", booked && m->notes[m->seq - 1].follows_win},
     };
 
     for (size_t i = 0; i < DESK_RULES; i++) {

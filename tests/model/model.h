@@ -185,6 +185,7 @@ struct m_note {
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
     bool keeps_split;       /* of a win of zero: it corrects one that was split, or all cash */
+    bool follows_win;       /* of a bet's rollback: a win of that bet stood */
     bool corrects_void;     /* of a win: staff had voided the result that it corrects */
     unsigned lost_again_in; /* of a reinstatement: the periods that began after the refund */
     bool of_earlier_leg;    /* of a win: it corrects one from before its round's leg */

@@ -336,6 +336,7 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
 
 void model_write_down(struct model *m, struct deed *d, enum verdict verdict, struct outcome *o)
 {
+    bool follows_win = false;
     wide_sum unheld_before = unheld(m, d);
     const struct command *c = d->c;
     struct record r = {
@@ -384,9 +385,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     } else if (verdict == VERDICT_APPLIED) {
         follow_round(m, d);
         r.category = model_unsettle(m, d) ? slice_of("unsettles") : r.category;
-        if (model_follows_win(m, d)) {
-            r.category = slice_of("after_win");
-        }
+        follows_win = model_follows_win(m, d);
         model_book_bonus(m, d, &r);
         move_money(m, d, &r);
         if (c->type == COMMAND_WITHDRAW) {
@@ -406,6 +405,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     m->notes[r.seq - 1].of_earlier_leg = of_earlier_leg;
     m->notes[r.seq - 1].keeps_split = keeps_split;
     m->notes[r.seq - 1].corrects_void = corrects_void;
+    m->notes[r.seq - 1].follows_win = follows_win;
     m->notes[r.seq - 1].limit = d->limit;
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
     m->notes[r.seq - 1].subject_seq = d->subject_seq;

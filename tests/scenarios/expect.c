@@ -70,7 +70,6 @@ static bool check_level_2(struct run *r, const struct outcome *o, const char *wh
         {"actor", record->actor},
         {"key", record->key},
         {"reason", record->reason},
-        {"category", record->category.len > 0 ? record->category : slice_of("none")},
         {"held", slice_of(record->held ? "yes" : "no")},
         {"limit", slice_of(limit)},
     };

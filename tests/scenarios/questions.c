@@ -172,6 +172,7 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"available", 3, check_balance},
         {"rounds", 3, run_ask_rounds},
         {"status", 2, run_ask_status},
+        {"doubts", 1, run_ask_doubts},
         {"revision", 2, run_ask_revision},
         {"profile", 2, run_ask_profile},
         {"accounts", 2, run_ask_accounts},

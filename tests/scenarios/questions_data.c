@@ -1,5 +1,6 @@
 /* Questions about rounds, players, limits, keys and principals. */
 #include "statemachine/types/texts.h"
+#include "statemachine/types/feed.h"
 #include "tests/scenarios/run.h"
 
 enum { GOT_MAX = 512 };
@@ -111,6 +112,26 @@ bool run_ask_profile(struct run *r, struct fixture *f, struct words *w)
     }
     bytes_release(&out);
     return ok && same_words(r, w, 3, got);
+}
+
+static bool add_doubt(void *got, const struct feed_entry *entry)
+{
+    if (entry->context.is_paid_twice) {
+        add(got, " ", entry->record.id);
+    }
+    return true;
+}
+
+/* doubts = ID ..., or none */
+bool run_ask_doubts(struct run *r, struct fixture *f, struct words *w)
+{
+    char got[GOT_MAX] = "";
+    const struct feed_scan scan = {1, QUERY_RECORDS_MAX, add_doubt, .context = got};
+
+    if (machine_feed(f->machine, &scan, &f->fault) < 0) {
+        return run_fail(r, "%s", f->fault.text);
+    }
+    return same_words(r, w, 2, got[0] != '\0' ? got : "none");
 }
 
 /* accounts PLAYER = PLAYER ..., or none */

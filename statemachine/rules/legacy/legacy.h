@@ -105,7 +105,7 @@ enum legacy {
     LEGACY_VOIDS_BY_NAMES = FEATURE_LEVEL_9,
     /* The repeated refund of an unallocated payment does not say `replayed`. */
     LEGACY_UNMARKED_REFUNDS = FEATURE_LEVEL_9,
-    LEGACY_UNLISTED_LATE_ROLLBACKS = FEATURE_LEVEL_9, /* nothing has CATEGORY_AFTER_WIN */
+    LEGACY_UNLISTED_LATE_ROLLBACKS = FEATURE_LEVEL_9, /* no row has follows_win */
 };
 
 /* Whether the command that is being decided has the difference. */

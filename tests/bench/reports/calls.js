@@ -94,6 +94,7 @@ export function callsOf(today, entry) {
     report('player: statement', 'statement', { player, ...month, lines: true }),
     ['transaction', `transactions/${entry.id}`, { provider, player }],
     report('transaction: payouts in doubt', 'exceptions', { player, ...days(1), kind: 'withdrawal_in_doubt' }),
+    report('transaction: rollback after a win', 'exceptions', { player, ...days(1), kind: 'rollback_after_win' }),
     ['round', `rounds/${entry.round}`, { provider, player }],
     list('audit log', 'audit'),
     list('audit log: of a subject', 'audit', { subject: player }),

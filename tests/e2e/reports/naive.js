@@ -396,11 +396,16 @@ export class NaiveReports {
     return !last || last.reinstates;
   }
 
-  /** Whether the rollback still keeps its bet reversed, while a win of that bet stands. */
-  #keepsWin({ subject: bet, seq }) {
-    const isRetaken = this.applied.some((e) => e.subject === bet && e.reinstates && e.seq > seq);
-    const isWin = (e) => e.type === 'win' && e.bet === bet.id && ['provider', 'player', 'currency'].every((key) => e[key] === bet[key]);
-    return !isRetaken && this.applied.some((e) => isWin(e) && this.#standsAt(e, Infinity));
+  /**
+   * Whether a provider's rollback has reversed a bet after its win, and both that reversal and a win
+   * still stand. A cluster that passes level 3 here goes on to the highest level at once.
+   */
+  #keepsWin({ type, subject: bet, original, actor, seq }) {
+    if (type !== 'rollback' || bet?.type !== 'bet' || original !== bet.id || actor || !(seq >= this.level3Seq)) return false;
+    if (!this.#standsAt(bet, seq) || this.applied.some((e) => e.subject === bet && e.reinstates && e.seq > seq)) return false;
+    const wins = this.applied.filter((e) => e.type === 'win' && e.bet === bet.id && (e.seq > bet.seq || e.seq >= this.level3Seq) &&
+      ['provider', 'player', 'currency'].every((key) => e[key] === bet[key]));
+    return [seq, Infinity].every((at) => wins.some((win) => win.seq < at && this.#standsAt(win, at)));
   }
 
   #winsByBet;
@@ -466,7 +471,7 @@ export class NaiveReports {
       if (e.type === 'chargeback' && !['applied', 'rolled_back'].includes(e.outcome) && !e.adopted) {
         found.push([e, 'rejected_chargeback', minor(e.requested ?? '0')]);
       }
-      if (e.category === 'after_win' && this.#keepsWin(e)) found.push([e, 'rollback_after_win', requested(e)]);
+      if (this.#keepsWin(e)) found.push([e, 'rollback_after_win', requested(e)]);
       if (e.moved?.shortfalls > 0n) found.push([e, 'shortfall', e.moved.shortfalls]);
       if (e.moved?.debt_change > 0n) found.push([e, 'debt', e.moved.debt_change]);
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);

@@ -9,8 +9,8 @@ static bool count_listed(void *context, const struct feed_entry *entry)
 {
     unsigned *n_listed = context;
 
-    *n_listed += record_is(&entry->record, CATEGORY_AFTER_WIN) &&
-                 slice_is(entry->record.original, "b") && entry->context.is_paid_twice;
+    *n_listed += entry->context.follows_win && slice_is(entry->record.original, "b") &&
+                 entry->context.is_paid_twice;
     return true;
 }
 

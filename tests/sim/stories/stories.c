@@ -313,6 +313,15 @@ static void note_correction(struct world *w, uint32_t player, const struct recor
         (r->amount_minor == s->slots[1].amount_minor || slice_is(r->category, MERGE_CATEGORY));
 }
 
+static bool follows_win(const struct node *n, const struct record *r)
+{
+    struct transaction row;
+    struct fault ignored;
+
+    return r->type == COMMAND_ROLLBACK &&
+           state_transaction_of(&n->machine->state, r, &row, &ignored) == 1 && row.follows_win;
+}
+
 /* The outcomes of plays and of staff commands leave records out, so they come from the node. */
 static void add_records(struct world *w, struct node *n, const struct request *r)
 {
@@ -333,7 +342,7 @@ static void add_records(struct world *w, struct node *n, const struct request *r
             w->counts[COUNT_BONUS_BET] += record.type == COMMAND_BET && record.bonus.id.len > 0;
             w->counts[COUNT_CONVERSION] += record.bonus.converted_minor > 0;
             w->counts[COUNT_IMPORT] += record.imported;
-            w->counts[COUNT_LATE_ROLLBACK] += record_is(&record, CATEGORY_AFTER_WIN);
+            w->counts[COUNT_LATE_ROLLBACK] += follows_win(n, &record);
             w->counts[COUNT_FORFEIT] += record.type == COMMAND_BONUS_END;
             w->counts[COUNT_REBOOKING] += slice_is(record.id, t->story.held_settle_id);
             w->counts[COUNT_REVIEWED_WIN] += record.type == COMMAND_WIN && record.held &&

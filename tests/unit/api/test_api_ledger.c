@@ -282,7 +282,6 @@ static void rebuild_hash(json_t *e, uint8_t hash[HASH_BYTES], const uint8_t prev
     r.bet = TEXT("bet");
     r.original = TEXT("original");
     r.gateway = TEXT("gateway");
-    r.category = TEXT("category");
     assert_int_equal(account_parse(TEXT("debit"), &r.debit), 0);
     assert_int_equal(account_parse(TEXT("credit"), &r.credit), 0);
     json_array_foreach(json_object_get(e, "postings"), i, p)

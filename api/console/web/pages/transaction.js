@@ -72,23 +72,32 @@ function actions(entry, round) {
 }
 
 /**
- * Only the report says that a payout was reported as paid after it had come back.
- * @param {Entry} entry A return.
+ * Some doubts about an entry stand only in the exceptions report.
+ * @param {Entry} entry
+ * @param {string} kind
+ * @param {() => Promise<Node>} makeNotice
  */
-function paidAgainNotice(entry) {
-  const { seq, player, at } = entry;
+function noticeIfListed({ seq, player, at }, kind, makeNotice) {
   const [slot, day] = [div('slot'), at.slice(0, 10)];
   /** @param {{rows: Row[]}} report */
-  const show = async ({ rows }) =>
-    fill(slot, rows.some((row) => Number(row.seq) === seq) && warningNotice(await paidAgainWarning(entry)));
-  get('/reports/exceptions', { kind: 'withdrawal_in_doubt', player, from: day, to: day, tz: 'UTC' }).then(show, () => {});
+  const show = async ({ rows }) => fill(slot, rows.some((row) => Number(row.seq) === seq) && await makeNotice());
+  get('/reports/exceptions', { kind, player, from: day, to: day, tz: 'UTC' }).then(show, () => {});
   return slot;
 }
 
+/** @param {Entry} entry A return, whose payout may have been reported as paid afterwards. */
+const paidAgainNotice = (entry) =>
+  noticeIfListed(entry, 'withdrawal_in_doubt', async () => warningNotice(await paidAgainWarning(entry)));
+
+const AFTER_WIN = 'When this returned the stake, the bet had a result that had not been reversed. ' +
+  'If the provider’s game log does not show both, tell a supervisor.';
+
+/** @param {Entry} entry */
+const afterWinNotice = (entry) => entry.type === 'rollback' && entry.outcome === 'applied' && !entry.actor &&
+  noticeIfListed(entry, 'rollback_after_win', async () => notice('warn', AFTER_WIN));
+
 /** @type {Params} */
 const CATEGORIES = {
-  after_win: 'When this returned the stake, the bet had a result that had not been reversed. If the provider’s game log ' +
-    'does not show both, tell a supervisor.',
   another_win: 'Staff released this as another win, beside the missing win that they had paid in the same round. ' +
     'If the two may be the same money, tell a supervisor.',
   in_doubt: 'Someone had tried to confirm the amount that this gave back. If the gateway’s records show a payout ' +
@@ -182,6 +191,7 @@ function render({ entry, round }) {
       actions: actions(entry, round),
     }),
     explanation(entry),
+    afterWinNotice(entry),
     pendingApprovals(entry.player),
     div('columns',
       card('Timeline', timeline(story)),
