@@ -116,6 +116,7 @@ static void block_and_records_last(struct trial *t)
 
         player_now(t, &has_name);
         expect(t, has_name != is_erased, "an erasure says what it has done");
+        sometimes(t, is_erased, "kept records are erased");
         expect(t, !is_erased || books.of[NET] == 0, "nobody is erased while money is owed");
     }
 }

@@ -124,7 +124,9 @@ static void undo_refund_of_bet(struct trial *t)
 
         /* Exception: a stake that is taken again is also a loss of a later period than its bet's,
          * and a rollback lowers the loss only in the bet's period. */
-        for (unsigned period = 0; period < LIMIT_PERIODS; period++) {
+        const bool is_retaken = turns % 2 == 0 && t->run.level >= FEATURE_LEVEL_8;
+
+        for (unsigned period = 0; is_retaken && period < LIMIT_PERIODS; period++) {
             if (rise(t, &before, LOST + period) > 0 && rise(t, &before, STAKED + period) == 0) {
                 figures &= ~ONLY(LOST + period);
             }
