@@ -119,8 +119,9 @@ step_mishaps() {
     play restore "${options[@]}"
     check_bets
     ! grep -qx rehearsed "$work/exported" || fail "the ledger has the rehearsal's deposit"
-    ! grep '10\.0\.0\.1\b' "$home/$site/secrets/node-hosts" || fail "the secrets still list the old hosts"
     operator 'florinctl cluster open --resend; florinctl cluster open' &>>"$work/guide.log"
+    play install
+    ! grep '10\.0\.0\.1\b' "$home/$site/secrets/node-hosts" || fail "the secrets still list the old hosts"
     check_public_name
     start_bets
 }

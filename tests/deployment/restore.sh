@@ -118,6 +118,7 @@ reopen() {
         [ -z "$(on "$host" 'find /etc/florin /run /var/lib/florin -name "archive-identity*" -o -name "retired-*" -o -name "copy-*"')" ] ||
             fail "the restore has left a key or a download on $host"
     done
+    play install # the secrets now forget the old hosts
 }
 
 # Only the remote and a copy of the operator's directory survive.

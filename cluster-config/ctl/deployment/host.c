@@ -18,6 +18,16 @@
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/restore_facts.h"
 
+void deployment_check_data_known(const json_t *host, json_t *refusals)
+{
+    if (facts_of(host) != NULL && !json_is_boolean(json_object_get(facts_of(host), "data"))) {
+        say(refusals,
+            "%s has answered without saying whether it has a node's data. Use the playbooks of "
+            "the workstation's package.",
+            ctl_text(host, "name"));
+    }
+}
+
 void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,
                             json_t *refusals)
 {

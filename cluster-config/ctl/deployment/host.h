@@ -7,6 +7,9 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+/* A host that has answered must say whether it has data, or it would be taken for an empty one. */
+void deployment_check_data_known(const json_t *host, json_t *refusals);
+
 /* The host must either have no configuration and no data, or belong to this shard and have the
  * workstation's cluster secret and secret box key. */
 void deployment_check_owner(const json_t *workstation, const json_t *shard, const json_t *host,

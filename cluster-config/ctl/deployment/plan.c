@@ -44,6 +44,7 @@
 #include "cluster-config/ctl/deployment/host.h"
 #include "cluster-config/ctl/deployment/plan_facts.h"
 #include "cluster-config/ctl/deployment/restore.h"
+#include "cluster-config/ctl/deployment/restore_facts.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/feature_level.h"
 
@@ -452,12 +453,7 @@ static void plan_renewal(struct planner *p, struct shard *s)
 /* Refuses a host on whose facts no plan may rest. */
 static void check_host(struct planner *p, const struct shard *s, const struct host_facts *host)
 {
-    if (host->has_answered && !host->is_data_known) {
-        say(p->refusals,
-            "%s has answered without saying whether it has a node's data. Use the playbooks of "
-            "the workstation's package.",
-            host->name);
-    }
+    deployment_check_data_known(host->json, p->refusals);
     deployment_check_owner(p->facts->workstation, s->facts->json, host->json, p->refusals);
     deployment_check_restore(host->json, p->refusals);
 }
@@ -597,6 +593,19 @@ static json_t *plan_deployment(const struct plan_facts *facts)
                      "shards", p.shards, "archiver", archiver);
 }
 
+/* Until a restored cluster opens, a repeat of the restore must still find the old hosts. */
+static bool awaits_reopening(const struct plan_facts *facts, json_t *shards)
+{
+    json_int_t generation = 0;
+
+    for (size_t i = 0; i < facts->n_hosts; i++) {
+        generation = larger(generation, facts->hosts[i].restored_generation);
+    }
+    const struct restored_cluster cluster = restored_cluster_read(shards, generation);
+
+    return generation != 0 && cluster.answers && !cluster.has_opened;
+}
+
 json_t *deployment_plan(json_t *facts)
 {
     struct plan_facts read = plan_facts_read(facts);
@@ -608,6 +617,9 @@ json_t *deployment_plan(json_t *facts)
         plan = deployment_plan_drill(facts);
     } else {
         plan = plan_deployment(&read);
+        json_object_set_new(
+            plan, "keeps_old_hosts",
+            json_boolean(awaits_reopening(&read, json_object_get(facts, "shards"))));
     }
     plan_facts_release(&read);
     return plan;

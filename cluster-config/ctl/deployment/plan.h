@@ -26,6 +26,7 @@
  *   shards        {ID: {founding: bool, founders: [member line], hosts: [HOST],
  *                  commands: [command line of florinctl]}}
  *   archiver      the host whose archiver is to run, or ""
+ *   keeps_old_hosts   whether the secrets must go on listing hosts that are no members
  *
  * A pure function, for any thread. */
 #ifndef FLORIN_CTL_DEPLOYMENT_PLAN_H
@@ -34,7 +35,7 @@
 #include <jansson.h>
 
 /* Borrows `facts`, and returns a new reference. A missing fact counts as false, 0 or "", but
- * install, renew, upgrade and replace refuse a node's host whose facts lack `data`. */
+ * every playbook but the drill refuses a node's host whose facts lack `data`. */
 json_t *deployment_plan(json_t *facts);
 
 #endif

@@ -1,7 +1,7 @@
 /* Reads the facts of the installing playbooks into the structs of plan_facts.h.
  *
  * Reading never fails: a fact that is missing or has another type becomes false, 0 or "". For
- * `data`, that default would get a host formatted, so is_data_known lets plan.c refuse instead. */
+ * `data`, that default would get a host formatted, so host.h refuses such a host. */
 #include "cluster-config/ctl/deployment/plan_facts.h"
 
 #include <stdlib.h>
@@ -27,7 +27,7 @@ static struct host_facts read_host(const json_t *json)
         .archives = flag(json, "archives"),
         .names_remote = flag(json, "names_remote"),
         .has_answered = own != NULL,
-        .is_data_known = json_is_boolean(data),
+        .restored_generation = number(json_object_get(own, "restore"), "generation"),
         .has_data = json_is_true(data),
         .node_id = number(own, "node_id"),
         .founders = json_object_get(own, "members"),
@@ -43,8 +43,7 @@ static struct host_facts read_host(const json_t *json)
     };
 }
 
-/* A leader counts only if no node knows a later generation. */
-static const json_t *find_leader(const json_t *views)
+const json_t *plan_facts_leader(const json_t *views)
 {
     const json_t *view, *leader = NULL;
     json_int_t generation = 0;
@@ -97,7 +96,8 @@ static struct shard_facts read_shard(const char *id, const json_t *json)
                                 .is_founding = flag(json, "founding"),
                                 .rejects_key = flag(json, "denied"),
                                 .highest_issued = number(json, "highest_issued"),
-                                .leader = read_leader(find_leader(json_object_get(json, "views")))};
+                                .leader =
+                                    read_leader(plan_facts_leader(json_object_get(json, "views")))};
 }
 
 struct plan_facts plan_facts_read(json_t *json)

@@ -22,10 +22,11 @@ struct host_facts {
 
     /* The rest is known only if the host has answered. */
     bool has_answered;
-    bool is_data_known, has_data;
-    json_int_t node_id;         /* in florin.conf */
-    const json_t *founders;     /* the member lines there */
-    bool is_active, is_enabled; /* florind's unit */
+    bool has_data;
+    json_int_t restored_generation; /* of its record of a restore, or 0 */
+    json_int_t node_id;             /* in florin.conf */
+    const json_t *founders;         /* the member lines there */
+    bool is_active, is_enabled;     /* florind's unit */
     bool is_proxied;
     bool is_newcomer;    /* a playbook has formatted its node, and has not finished with it */
     json_int_t replaces; /* the id of the node that the newcomer succeeds, or 0 */
@@ -74,5 +75,9 @@ void plan_facts_release(struct plan_facts *facts);
 
 /* NULL if the inventory has no such shard. */
 const struct shard_facts *plan_facts_shard(const struct plan_facts *facts, const char *id);
+
+/* The leader's view among a shard's views, or NULL. A leader counts only if no node knows a later
+ * generation. */
+const json_t *plan_facts_leader(const json_t *views);
 
 #endif

@@ -1,14 +1,5 @@
-/* A restore must not leave two ledgers running, and must not drop transactions that the operator
- * has not given up. restore.h has the guarantees. These are their conditions:
- *
- * A host is fenced if the operator names it in florin_fenced, to say that its power or network is
- * cut. That is not tested. A fenced host that does not answer at all is taken to be stopped, and
- * any later transactions on its disk go unnoticed.
- *
- * Without florin_restore_time, the restore is refused if a host's stopped node or its local archive
- * may be ahead of the remote. A node whose ledger time cannot be read counts as ahead. With
- * florin_restore_time, the operator gives up what the old nodes had when the restore began, but not
- * what they have booked since.
+/* Plans the next step of a restore. restore.h has the guarantees, and restore_old_site.c the checks
+ * of the old hosts and the remote.
  *
  * If the hosts know a generation from an earlier restore or failover, a new restore needs that
  * generation in florin_restore_over. A repeat with the same options needs none, and a repeat of a
@@ -23,46 +14,15 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "cluster-config/archive/layout.h"
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/host.h"
-#include "cluster-config/ctl/deployment/restore_facts.h"
-#include "statemachine/base/generation.h"
-
-/* The way out of each refusal that an earlier restore causes. It takes the hosts' generation. */
-#define STOP_AND_RESTORE_OVER "stop its nodes, and add -e florin_restore_over=%lld."
+#include "cluster-config/ctl/deployment/restore_planner.h"
 
 enum { VOTERS_MIN = 3, VOTERS_MAX = 5 };
 
-/* How far an earlier run of the same command has got. */
-enum progress {
-    PROGRESS_NONE,     /* no host has its record */
-    PROGRESS_RECORDED, /* old data may have been set aside, but no restored node has started */
-    PROGRESS_MAY_RUN,  /* a restored node may have started */
-    PROGRESS_FINISHED,
-};
-
-struct planner {
-    struct restore_facts facts;
-    json_int_t latest_generation; /* that any host knows */
-    enum progress progress;
-    struct restore_record record; /* what this run carries out; it owns `point` and `voters` */
-    json_t *refusals, *notes, *nodes, *shards, *old_hosts;
-};
-
-/* Names each host `host`. */
-#define each_host(p)                                                                               \
-    for (const struct restore_host *host = (p)->facts.hosts;                                       \
-         host < (p)->facts.hosts + (p)->facts.n_hosts; host++)
-
-static bool is_step(const struct planner *p, const char *step)
+static bool is_step(const struct restore_planner *p, const char *step)
 {
     return strcmp(p->facts.step, step) == 0;
-}
-
-static const char *later_time(const char *a, const char *b)
-{
-    return strcmp(a, b) > 0 ? a : b;
 }
 
 /* A digest names a position in the ledger, whichever base backup led there. */
@@ -78,20 +38,11 @@ static bool is_same_point(const json_t *plan, const json_t *other)
     return is_same;
 }
 
-/* Takes a key of a remote's listing, "SHARD/HISTORY". */
-static json_int_t generation_of_listed(const char *key)
-{
-    const char *slash = strchr(key, '/');
-    const char *cluster = slash == NULL ? NULL : archive_history_cluster(slash + 1);
-
-    return cluster == NULL ? 0 : (json_int_t)generation_of(slice_of(cluster));
-}
-
 /* --- how far an earlier run has got --- */
 
 /* Returns the record of the hosts' latest generation, or NULL. A run can be killed while the hosts
  * write their records, so a restore is finished as soon as one host says that it is. */
-static const struct restore_record *find_record(struct planner *p)
+static const struct restore_record *find_record(struct restore_planner *p)
 {
     const struct restore_record *found = NULL;
 
@@ -122,7 +73,8 @@ static bool is_surely_unstarted(const struct restore_host *voter,
            (voter->record.generation != 0 && voter->node_id != number(record->voters, voter->name));
 }
 
-static enum progress progress_of(const struct planner *p, const struct restore_record *record)
+static enum progress progress_of(const struct restore_planner *p,
+                                 const struct restore_record *record)
 {
     const char *name;
     json_t *id;
@@ -141,7 +93,7 @@ static enum progress progress_of(const struct planner *p, const struct restore_r
 
 /* --- the record of this run --- */
 
-static const char *latest_old_clock(const struct planner *p)
+static const char *latest_old_clock(const struct restore_planner *p)
 {
     const char *clock = "";
 
@@ -152,8 +104,27 @@ static const char *latest_old_clock(const struct planner *p)
     return clock;
 }
 
+/* Where the hosts' local archives end, in the form of a remote's listing. A new reference. */
+static json_t *list_local_archives(const struct restore_planner *p)
+{
+    json_t *listing = json_object(), *end;
+    const char *shard;
+
+    each_host(p)
+    {
+        json_object_foreach(host->archived, shard, end)
+        {
+            json_t *key = json_sprintf("%s/%s", shard, ctl_text(end, "history"));
+
+            json_object_set(listing, json_string_value(key), json_object_get(end, "index"));
+            json_decref(key);
+        }
+    }
+    return listing;
+}
+
 /* A generation is the time of its plan, and must exceed every generation that the hosts know. */
-static void check_new_generation(struct planner *p)
+static void check_new_generation(struct restore_planner *p)
 {
     if (p->record.point != NULL && p->record.generation <= p->latest_generation) {
         say(p->refusals, "The generation %lld is in the future. Correct the hosts' clocks.",
@@ -162,14 +133,15 @@ static void check_new_generation(struct planner *p)
 }
 
 /* Takes the point that this run has planned, with the generation that `restore-plan` has chosen. */
-static void take_planned_point(struct planner *p)
+static void take_planned_point(struct restore_planner *p)
 {
     p->record.point = json_copy(p->facts.point);
     p->record.generation = number(p->facts.point, "generation");
     p->record.remote = p->facts.planned_remote;
+    p->record.archived = list_local_archives(p);
 }
 
-static void begin_record(struct planner *p)
+static void begin_record(struct restore_planner *p)
 {
     p->record = (struct restore_record){.after = p->latest_generation,
                                         .clock = latest_old_clock(p),
@@ -178,14 +150,14 @@ static void begin_record(struct planner *p)
     take_planned_point(p);
 }
 
-static bool remote_has_later_generation(const struct planner *p, json_int_t generation)
+static bool remote_has_later_generation(const struct restore_planner *p, json_int_t generation)
 {
     const char *key;
     json_t *index;
 
     json_object_foreach(p->facts.planned_remote, key, index)
     {
-        if (generation_of_listed(key) >= generation) {
+        if (restore_listed_generation(key) >= generation) {
             return true;
         }
     }
@@ -194,7 +166,7 @@ static bool remote_has_later_generation(const struct planner *p, json_int_t gene
 
 /* The same point keeps its generation, so that the voters keep what they have staged. Another point
  * gets a new generation, because one generation must never name two different ledgers. */
-static void renew_record(struct planner *p, const struct restore_record *earlier)
+static void renew_record(struct restore_planner *p, const struct restore_record *earlier)
 {
     p->record = *earlier;
     p->record.voters = json_copy(earlier->voters);
@@ -211,14 +183,15 @@ static void renew_record(struct planner *p, const struct restore_record *earlier
     }
 }
 
-static void keep_record(struct planner *p, const struct restore_record *earlier)
+static void keep_record(struct restore_planner *p, const struct restore_record *earlier)
 {
     p->record = *earlier;
     json_incref(p->record.point);
     json_incref(p->record.voters);
+    json_incref(p->record.archived);
 }
 
-static void choose_record(struct planner *p)
+static void choose_record(struct restore_planner *p)
 {
     const struct restore_record *found = find_record(p);
     const bool may_begin = p->latest_generation == 0 || p->facts.over == p->latest_generation;
@@ -248,176 +221,10 @@ static void choose_record(struct planner *p)
     }
 }
 
-/* --- the old hosts --- */
-
-/* A standby that `install` is adding to the restored cluster has no generation at first. */
-static bool has_restored_node(const struct planner *p, const struct restore_host *host)
-{
-    if (p->progress == PROGRESS_FINISHED && host->is_newcomer &&
-        host->record.generation == p->record.generation) {
-        return true;
-    }
-    return p->progress >= PROGRESS_MAY_RUN && host->generation == p->record.generation;
-}
-
-/* Returns whether the host is known to run no node. */
-static bool check_stopped(struct planner *p, const struct restore_host *host)
-{
-    /* Nothing overrides the probe, because it guards against two ledgers. */
-    const char *doubt =
-        host->admits_running
-            ? ""
-            : " Only its ports show that node. If the workstation's tunnel or proxy accepts "
-              "every connection, run the playbook from a host inside the network.";
-
-    if (host->runs && host->address_of[0] != '\0') {
-        say(p->refusals,
-            "%s, the old address of %s, runs a node. Stop it: there must never be two ledgers.%s",
-            host->name, host->address_of, doubt);
-    } else if (host->runs) {
-        say(p->refusals,
-            "%s runs a node. Stop it: there must never be two ledgers. To rehearse a restore, use "
-            "the playbook drill.%s",
-            host->name, doubt);
-    } else if (host->is_read || host->is_fenced) {
-        return true;
-    } else if (host->address_of[0] == '\0') {
-        say(p->refusals,
-            "%s does not answer, or cannot be read. Cut its power or network, keep it cut, and "
-            "name it in florin_fenced.",
-            host->name);
-    } else {
-        /* If the name does not answer either, the name's own refusal or fence covers this. */
-        const struct restore_host *named = restore_host_named(&p->facts, host->address_of);
-
-        if (named != NULL && named->is_read) {
-            say(p->notes,
-                "%s, the old address of %s, does not answer. Make sure that it stays off.",
-                host->name, host->address_of);
-        }
-    }
-    return false;
-}
-
-static bool archive_is_ahead(const struct restore_host *host, const struct restore_point *point)
-{
-    const json_t *archived = json_object_get(host->archived, point->shard);
-    int order = strcmp(ctl_text(archived, "history"), point->history);
-
-    return order > 0 || (order == 0 && number(archived, "index") > point->index);
-}
-
-/* A node that cannot be read may be ahead too. Files without a log are different under a record:
- * they are what an interrupted run had not moved yet. */
-static bool node_is_ahead(const struct planner *p, const struct restore_host *host,
-                          const struct restore_point *point)
-{
-    const json_t *shard = json_object_get(p->facts.shards, point->shard);
-
-    if (!host->has_data || !ctl_text_is(shard, "cluster_id", host->cluster_id) ||
-        (!host->has_log && host->record.generation != 0 && !host->record.finished)) {
-        return false;
-    }
-    return host->clock[0] == '\0' || strcmp(host->clock, point->time) > 0;
-}
-
-/* The latest point of the remote must not drop transactions that a host still has. */
-static void check_tail(struct planner *p, const struct restore_host *host)
-{
-    const char *end = "";
-    bool is_ahead = false;
-
-    for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
-        const struct restore_point point = restore_point_at(p->record.point, i);
-
-        is_ahead |= archive_is_ahead(host, &point) || node_is_ahead(p, host, &point);
-        end = later_time(end, point.time);
-    }
-    if (is_ahead) {
-        say(p->refusals,
-            "%s may have later transactions than the remote. Recover its node, or upload its "
-            "archive. To drop them, add -e florin_restore_time=%s.",
-            host->name, end);
-    }
-}
-
-/* With florin_restore_time, the operator has agreed to drop what the old nodes had when the restore
- * began. That does not cover what they have booked since. */
-static void check_old_host(struct planner *p, const struct restore_host *host)
-{
-    const bool plans_latest = p->progress < PROGRESS_MAY_RUN && p->facts.time[0] == '\0';
-
-    if (host->is_read) {
-        say(p->old_hosts, "%s", host->name);
-    }
-    if (!check_stopped(p, host)) {
-        return;
-    }
-    if (plans_latest) {
-        check_tail(p, host);
-    } else if (strcmp(host->clock, p->record.clock) > 0) {
-        say(p->refusals,
-            "%s has later transactions than the unfinished restore knew. To begin that restore "
-            "again, " STOP_AND_RESTORE_OVER,
-            host->name, p->latest_generation);
-    }
-}
-
-/* --- the remote --- */
-
-/* The last log index of a listed history that the plan knew. A record of 0.8.0 has no listing, so
- * there the point stands for it, and the histories before the point's count as complete. */
-static json_int_t index_at_plan(const struct restore_record *record, const char *key)
-{
-    if (record->remote != NULL) {
-        return number(record->remote, key);
-    }
-    for (size_t i = 0; i < restore_point_count(record->point); i++) {
-        const struct restore_point point = restore_point_at(record->point, i);
-        const size_t len = strlen(point.shard);
-
-        if (strncmp(key, point.shard, len) == 0 && key[len] == '/') {
-            const int order = strcmp(key + len + 1, point.history);
-
-            return order < 0 ? INT64_MAX : order == 0 ? point.index : 0;
-        }
-    }
-    return 0;
-}
-
-/* An upload since the plan shows that an old cluster has run, and has bets that the point lacks. */
-static void check_remote(struct planner *p)
-{
-    const char *key;
-    json_t *index;
-
-    if (p->facts.remote == NULL) {
-        say(p->refusals, "The remote has no history now. Check florin_archive_remote.");
-    }
-    json_object_foreach(p->facts.remote, key, index)
-    {
-        if (generation_of_listed(key) == p->record.generation ||
-            json_integer_value(index) <= index_at_plan(&p->record, key)) {
-            continue;
-        }
-        if (p->progress == PROGRESS_MAY_RUN) {
-            say(p->refusals,
-                "The history %s has uploaded since the unfinished restore was planned, so that "
-                "restore lacks transactions. To begin it again, " STOP_AND_RESTORE_OVER,
-                key, p->latest_generation);
-        } else {
-            say(p->refusals,
-                "The history %s has uploaded since this run planned its point. Make sure that its "
-                "cluster has stopped, let its archiver finish, and repeat the playbook.",
-                key);
-        }
-    }
-}
-
 /* --- the new cluster --- */
 
 /* The site's first five hosts vote, or else its first three. They get ids that no node has had. */
-static void choose_voters(struct planner *p, const char *shard, json_int_t highest_issued)
+static void choose_voters(struct restore_planner *p, const char *shard, json_int_t highest_issued)
 {
     const char *names[VOTERS_MAX];
     json_int_t last_id = highest_issued;
@@ -446,7 +253,7 @@ static void choose_voters(struct planner *p, const char *shard, json_int_t highe
     }
 }
 
-static bool has_staged(const struct planner *p, const struct restore_host *host)
+static bool has_staged(const struct restore_planner *p, const struct restore_host *host)
 {
     return host->staged.generation == p->record.generation &&
            json_equal(host->staged.voters, p->record.voters) &&
@@ -455,10 +262,10 @@ static bool has_staged(const struct planner *p, const struct restore_host *host)
 
 /* A voter that should have its data by now, and lacks it, is left out. check_voters refuses that.
  */
-static void plan_voter(struct planner *p, const struct restore_host *host, json_t *shard)
+static void plan_voter(struct restore_planner *p, const struct restore_host *host, json_t *shard)
 {
     const json_int_t id = number(p->record.voters, host->name);
-    const bool is_placed = has_restored_node(p, host);
+    const bool is_placed = restore_has_placed(p, host);
     const bool needs_data = p->progress == PROGRESS_MAY_RUN || is_step(p, "place");
 
     if (id == 0 || !host->is_read || (needs_data && !is_placed && !has_staged(p, host))) {
@@ -471,7 +278,7 @@ static void plan_voter(struct planner *p, const struct restore_host *host, json_
     say(json_object_get(shard, "hosts"), "%s", host->name);
 }
 
-static void check_voters(struct planner *p)
+static void check_voters(struct restore_planner *p)
 {
     const char *name;
     json_t *id;
@@ -492,7 +299,7 @@ static void check_voters(struct planner *p)
     }
 }
 
-static void plan_shards(struct planner *p)
+static void plan_shards(struct restore_planner *p)
 {
     const char *id;
     json_t *shard;
@@ -508,15 +315,19 @@ static void plan_shards(struct planner *p)
     }
 }
 
-static void plan_cluster(struct planner *p)
+static void plan_cluster(struct restore_planner *p)
 {
     plan_shards(p);
     each_host(p)
     {
         const json_t *shard = json_object_get(p->facts.shards, host->shard);
 
-        if (!has_restored_node(p, host)) {
-            check_old_host(p, host);
+        deployment_check_data_known(host->json, p->refusals);
+        if (!restore_has_placed(p, host)) {
+            restore_check_old_host(p, host);
+        }
+        if (host->is_read && !restore_has_placed(p, host)) {
+            say(p->old_hosts, "%s", host->name);
         }
         if (shard != NULL) {
             deployment_check_owner(p->facts.workstation, shard, host->json, p->refusals);
@@ -527,7 +338,7 @@ static void plan_cluster(struct planner *p)
         }
     }
     if (is_step(p, "place")) {
-        check_remote(p);
+        restore_check_remote(p);
     }
     check_voters(p);
     deployment_check_points(p->facts.shards, p->record.point, p->refusals);
@@ -539,39 +350,96 @@ static void plan_cluster(struct planner *p)
     }
 }
 
-/* Returns whether the restored cluster is still closed. If it is, the playbook goes on to start its
- * standbys and its archiver, so the old hosts must still be stopped. */
-static bool plan_finished(struct planner *p)
-{
-    const json_t *home = json_object_get(p->facts.shards, "home");
-    const json_t *view = json_array_get(json_object_get(home, "views"), 0);
-    const bool runs = number(view, "generation") == p->latest_generation;
-    const bool is_closed = runs && ctl_text_is(view, "phase", "closed");
+/* --- a finished restore --- */
 
-    say(runs ? p->notes : p->refusals,
-        "This restore has already finished. To restore over its cluster, " STOP_AND_RESTORE_OVER,
-        p->latest_generation);
+static void check_old_nodes_stopped(struct restore_planner *p)
+{
     each_host(p)
     {
-        if (is_closed && !has_restored_node(p, host)) {
-            check_stopped(p, host);
+        if (!restore_has_placed(p, host)) {
+            restore_check_stopped(p, host);
         }
     }
-    return is_closed;
+}
+
+static void check_old_site(struct restore_planner *p)
+{
+    if (p->record.point == NULL) {
+        check_old_nodes_stopped(p);
+        say(p->notes,
+            "An earlier release finished this restore, and did not keep its point. Before you open "
+            "the cluster, make sure that the old hosts have booked nothing since.");
+        return;
+    }
+    each_host(p)
+    {
+        if (!restore_has_placed(p, host)) {
+            restore_check_old_host(p, host);
+        }
+    }
+    if (is_step(p, "place")) {
+        restore_check_remote(p);
+    }
+}
+
+/* Returns whether the restored cluster has yet to open. If so, the operator takes a run that passes
+ * as permission to open it, so the old site is judged as for an unfinished restore. */
+static bool plan_finished(struct restore_planner *p)
+{
+    const struct restored_cluster cluster =
+        restored_cluster_read(p->facts.shards, p->record.generation);
+
+    if (!cluster.has_opened && cluster.silent_shard != NULL) {
+        check_old_nodes_stopped(p);
+        say(p->refusals,
+            "This restore has already finished, but no leader of its shard %s answers. Once no old "
+            "node runs, start the restored nodes and their proxies, and repeat the playbook. To "
+            "restore over that cluster, and drop what it has not uploaded, " STOP_AND_RESTORE_OVER,
+            cluster.silent_shard, p->latest_generation);
+        return true;
+    }
+    say(p->notes,
+        "This restore has already finished. To restore over its cluster, " STOP_AND_RESTORE_OVER,
+        p->latest_generation);
+    if (cluster.has_opened) {
+        return false;
+    }
+    check_old_site(p);
+    if (json_array_size(p->refusals) > 0) {
+        say(p->refusals, "Do not open the restored cluster yet.%s",
+            cluster.is_resending
+                ? " It is in its resend phase, so beginning again drops the transactions that were "
+                  "resent, and their senders must send them once more."
+                : "");
+    }
+    return true;
 }
 
 /* --- the plan --- */
 
-static const char *next_step(const struct planner *p)
+static const char *next_step(const struct restore_planner *p, bool is_closed)
 {
     if (p->progress == PROGRESS_FINISHED) {
-        return "finish";
+        return is_closed && p->record.point != NULL && !is_step(p, "place") ? "list" : "finish";
     }
     return p->progress == PROGRESS_MAY_RUN && !is_step(p, "place") ? "list" : p->facts.step;
 }
 
+/* The host that reads the remote for all: the first that has, or will get, a restored node. */
+static const char *choose_reader(const struct restore_planner *p)
+{
+    each_host(p)
+    {
+        if (json_object_get(p->nodes, host->name) != NULL ||
+            (host->shard[0] != '\0' && restore_has_placed(p, host))) {
+            return host->name;
+        }
+    }
+    return "";
+}
+
 /* The voters join the old hosts there, because a later restore must find them stopped too. */
-static json_t *hosts_to_remember(const struct planner *p)
+static json_t *hosts_to_remember(const struct restore_planner *p)
 {
     json_t *names = json_array();
 
@@ -584,7 +452,7 @@ static json_t *hosts_to_remember(const struct planner *p)
     return names;
 }
 
-static json_t *plan_to_json(struct planner *p, bool is_closed)
+static json_t *plan_to_json(struct restore_planner *p, bool is_closed)
 {
     json_t *plan = json_object(), *restore = json_object();
 
@@ -593,7 +461,8 @@ static json_t *plan_to_json(struct planner *p, bool is_closed)
         json_object_clear(p->shards);
         json_array_clear(p->old_hosts);
     }
-    json_object_set_new(restore, "step", json_string(next_step(p)));
+    json_object_set_new(restore, "step", json_string(next_step(p, is_closed)));
+    json_object_set_new(restore, "reader", json_string(choose_reader(p)));
     json_object_set_new(restore, "closed", json_boolean(is_closed));
     json_object_set_new(restore, "old", p->old_hosts);
     json_object_set_new(restore, "remembered", hosts_to_remember(p));
@@ -609,12 +478,12 @@ static json_t *plan_to_json(struct planner *p, bool is_closed)
 
 json_t *deployment_plan_restore(json_t *facts)
 {
-    struct planner p = {.facts = restore_facts_read(facts),
-                        .refusals = json_array(),
-                        .notes = json_array(),
-                        .nodes = json_object(),
-                        .shards = json_object(),
-                        .old_hosts = json_array()};
+    struct restore_planner p = {.facts = restore_facts_read(facts),
+                                .refusals = json_array(),
+                                .notes = json_array(),
+                                .nodes = json_object(),
+                                .shards = json_object(),
+                                .old_hosts = json_array()};
     bool is_closed = true;
 
     choose_record(&p);
@@ -627,6 +496,7 @@ json_t *deployment_plan_restore(json_t *facts)
 
     json_decref(p.record.point);
     json_decref(p.record.voters);
+    json_decref(p.record.archived);
     restore_facts_release(&p.facts);
     return plan;
 }

@@ -6,7 +6,7 @@
  * Guarantees:
  * - Nothing is planned while an old node runs, or an old host is unread and not fenced. An old
  *   address that does not answer needs no fence of its own. The secrets forget no old host until
- *   the restore has finished.
+ *   a restored shard has opened.
  * - No old data is set aside unless every voter has staged the same point, and no other generation
  *   has uploaded since that point was planned.
  * - A record on the hosts never replaces the check that the old nodes are stopped. It lets a repeat
@@ -14,6 +14,8 @@
  * - Until a restored node may have started, a repeat plans again. From then on nothing is staged
  *   again, because a voter would forget what it has acknowledged. A repeat then only continues if
  *   no other generation has uploaded since the plan.
+ * - Until a restored shard has opened, a repeat of a finished restore makes those checks too. It
+ *   stages and places nothing.
  *
  * The facts are those of plan.h, and:
  *
@@ -29,7 +31,8 @@
  * The plan is that of plan.h, in which `format` puts a staged node in its place, and:
  *
  *   restore       {step: as asked; or `list`, which only lists the remote; or `finish`;
- *                  closed: bool; old: [each HOST that was read, and lacks this restore's node];
+ *                  closed: no restored shard has opened; reader: the HOST that reads the remote;
+ *                  old: [each HOST whose services and data give way to the restored cluster];
  *                  remembered: [each HOST that the secrets must go on listing];
  *                  record: struct restore_record of restore_facts.h}
  *

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "cluster-config/ctl/deployment/facts.h"
+#include "cluster-config/ctl/deployment/plan_facts.h"
 #include "statemachine/base/alloc.h"
 
 /* The playbook passes an empty object for what it has not found out yet. */
@@ -29,6 +30,7 @@ static struct restore_record read_record(const json_t *json)
                                    .point = filled(json, "point"),
                                    .voters = filled(json, "voters"),
                                    .remote = filled(json, "remote"),
+                                   .archived = filled(json, "archived"),
                                    .finished = flag(json, "finished")};
 }
 
@@ -43,6 +45,8 @@ json_t *restore_record_to_json(const struct restore_record *record)
     json_object_set(json, "point", record->point);
     json_object_set(json, "voters", record->voters);
     json_object_set(json, "remote", record->remote);
+    json_object_set(json, "archived", record->archived);
+    json_object_set_new(json, "finished", json_boolean(record->finished));
     return json;
 }
 
@@ -75,6 +79,27 @@ static struct restore_host read_host(const json_t *json)
         .record = read_record(json_object_get(files, "restore")),
         .staged = read_record(json_object_get(data, "staged")),
     };
+}
+
+struct restored_cluster restored_cluster_read(json_t *shards, json_int_t generation)
+{
+    struct restored_cluster cluster = {0};
+    const char *id;
+    json_t *shard;
+
+    json_object_foreach(shards, id, shard)
+    {
+        const json_t *leader = plan_facts_leader(json_object_get(shard, "views"));
+
+        if (leader == NULL || number(leader, "generation") != generation) {
+            cluster.silent_shard = id;
+            continue;
+        }
+        cluster.answers = true;
+        cluster.is_resending |= ctl_text_is(leader, "phase", "resend");
+        cluster.has_opened |= ctl_text_is(leader, "phase", "open");
+    }
+    return cluster;
 }
 
 struct restore_facts restore_facts_read(json_t *facts)

@@ -18,7 +18,8 @@ struct restore_record {
     json_t *point;         /* the output of `restore-plan` */
     json_t *voters;        /* {HOST: node id} */
     json_t *remote;        /* the remote's listing from which the point was planned */
-    bool finished;         /* if so, only generation and request are kept */
+    json_t *archived;      /* a listing of what the old hosts' local archives had by then */
+    bool finished;         /* before 1.0.0, a finished record kept only generation and request */
 };
 
 /* One shard's point in a plan of `restore-plan`. */
@@ -46,7 +47,7 @@ struct restore_host {
     bool is_newcomer;                 /* a playbook has begun to give it a new node */
     json_int_t generation, successor; /* of its data, as in lineage.h */
     const char *clock;                /* the ledger time of its stopped node, if that can be read */
-    const json_t *archived;           /* {SHARD: {history, index}}: where its own archive ends */
+    json_t *archived;                 /* {SHARD: {history, index}}: where its own archive ends */
     struct restore_record record, staged;
 };
 
@@ -63,6 +64,16 @@ struct restore_facts {
     struct restore_host *hosts; /* owned */
     size_t n_hosts;
 };
+
+/* What the leaders of one generation report. A follower's phase does not count, because a node that
+ * has yet to get the ledger calls itself open. */
+struct restored_cluster {
+    bool answers, is_resending, has_opened; /* each holds if it does for any shard */
+    const char *silent_shard;               /* a shard without such a leader, or NULL */
+};
+
+/* `shards` is the fact of plan.h. */
+struct restored_cluster restored_cluster_read(json_t *shards, json_int_t generation);
 
 struct restore_facts restore_facts_read(json_t *facts);
 void restore_facts_release(struct restore_facts *facts);

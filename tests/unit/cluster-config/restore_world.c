@@ -79,6 +79,25 @@ void world_begin_history(struct world *w, const struct node *node)
     upload(w, node);
 }
 
+void world_start_archiver(struct world *w, const struct node *node)
+{
+    if (last_history_of(w, node->generation) < 0) {
+        world_begin_history(w, node);
+    }
+}
+
+void world_go_live(struct world *w, json_int_t generation)
+{
+    const int history = last_history_of(w, generation);
+
+    world_stop_cluster(w, w->live, false);
+    w->live = generation;
+    w->histories[history].is_rehearsal = false;
+    for (int i = 0; i < w->n_uploads; i++) {
+        w->uploads[i].is_live |= w->uploads[i].history == history;
+    }
+}
+
 struct node *world_bet(struct world *w, json_int_t generation)
 {
     struct node *node = world_serving(w, generation);

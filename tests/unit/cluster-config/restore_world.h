@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #include "cluster-config/archive/history.h"
+#include "statemachine/types/reopening/phase.h"
 
 enum { HOSTS = 7, VOTERS = 3, COPIES = 2, ROUNDS = 48, EVENTS_MAX = 4 * ROUNDS };
 enum { MINUTE_MS = 60000, WEEK_MS = 7 * 24 * 60 * MINUTE_MS, SKEW_MS = 25000 };
@@ -15,6 +16,7 @@ struct node {
     bool exists;
     json_int_t id, generation;
     uint64_t ledger, clock_ms;
+    enum cluster_phase phase;
 };
 
 struct host {
@@ -89,6 +91,13 @@ struct node *world_serving(struct world *w, json_int_t generation);
 
 /* The archiver's clock, which names the history, differs from the ledger's. */
 void world_begin_history(struct world *w, const struct node *node);
+
+/* Begins the first history of a restored cluster, unless it has one. The history counts as a
+ * rehearsal's until the cluster goes live. */
+void world_start_archiver(struct world *w, const struct node *node);
+
+/* Stops the live cluster, and lets the restored one of that generation take its place. */
+void world_go_live(struct world *w, json_int_t generation);
 
 /* Returns the cluster's node, or NULL if it takes no bet. */
 struct node *world_bet(struct world *w, json_int_t generation);

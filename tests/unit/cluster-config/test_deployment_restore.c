@@ -24,6 +24,10 @@
 #define STOPPED_HOST                                                                               \
     "{'shard': 'home', 'site': 'main', 'data': {'clock': 'T10'},"                                  \
     " 'facts': {'cluster_id': 'c', 'secret': 's', 'box': 'b', 'node_id': 2, 'data': true}}"
+#define LEADER_IS(phase)                                                                           \
+    "'shards': {'home': {'views': [{'state': 'leader', 'generation': 1800000000900, 'phase': "     \
+    "'" phase "'}]}}"
+#define REMOTE_ENDS_AT(index) "'restore': {'remote': {'home/" HISTORY "': " index "}}"
 
 /* A change to the facts, and words of the one refusal or note that it causes. */
 struct example {
@@ -59,8 +63,10 @@ static void expect(json_t *facts, const struct example *example)
     json_t *plan = deployment_plan(facts);
     char *refusals = json_dumps(json_object_get(plan, "refusals"), 0);
     char *notes = json_dumps(json_object_get(plan, "notes"), 0);
+    const bool has_advice = strstr(refusals, "Do not open") != NULL; /* it follows a refusal */
 
-    if (json_array_size(json_object_get(plan, "refusals")) != (example->refusal != NULL) ||
+    if (json_array_size(json_object_get(plan, "refusals")) - has_advice !=
+            (example->refusal != NULL) ||
         (example->refusal != NULL && strstr(refusals, example->refusal) == NULL) ||
         (example->note != NULL && strstr(notes, example->note) == NULL)) {
         fail_msg("%s gives %s and %s", example->change, refusals, notes);
@@ -108,6 +114,7 @@ static void one_host_can_stop_a_restore(void **state)
         {"{'listens': true, 'facts': {'active': true}}", "use the playbook drill.\"", NULL},
         {"{'data': {'successor': 7}}", "florin_restore_over=7", NULL},
         {"{'listens': true, 'fenced': true}", "runs a node", NULL},
+        {"{'facts': {'data': null}}", "whether it has a node's data", NULL},
         {"{'facts': {'box': 'other'}}", "another secret box key", NULL},
     };
 
@@ -186,6 +193,74 @@ static void a_restore_that_0_8_0_began_continues_while_the_remote_ends_at_its_po
     }
 }
 
+/* The voters a to c run the restored cluster, which is closed. The local archive of d had two
+ * entries more than the remote, which the operator gave up. */
+static json_t *finished_site(void)
+{
+    json_t *facts = stopped_site();
+
+    change(facts,
+           "{'restore': {'request': {'time': 'T10'}, 'planned_remote': {'home/" HISTORY "': 50}}}");
+    change(host_at(facts, 3),
+           "{'data': {'archived': {'home': {'history': '" HISTORY "', 'index': 52}}}}");
+    json_t *plan = deployment_plan(facts);
+    const json_t *record = json_object_get(json_object_get(plan, "restore"), "record");
+
+    for (size_t i = 0; i < 3; i++) {
+        json_t *voter = host_at(facts, i);
+
+        json_object_set_new(json_object_get(voter, "facts"), "restore", json_deep_copy(record));
+        change(voter, "{'data': {'generation': 1800000000900, 'running': true}, 'facts': "
+                      "{'restore': {'finished': true}}}");
+    }
+    json_decref(plan);
+    change(facts, "{" LEADER_IS("closed") ", 'restore': {'step': 'place', 'remote': {'home/" HISTORY
+                                          "': 50}}}");
+    return facts;
+}
+
+static void a_finished_restore_judges_the_remote_until_a_leader_is_open(void **state)
+{
+    static const struct example examples[] = {
+        {"{" REMOTE_ENDS_AT("52") "}", NULL, "already finished"},
+        {"{'restore': {'remote': {'home/" NEW_HISTORY ".gen-1800000000900': 60}}}", NULL, NULL},
+        {"{" REMOTE_ENDS_AT("53") "}", "has uploaded since", NULL},
+        {"{" REMOTE_ENDS_AT("53") ", " LEADER_IS("resend") "}", "that were resent", NULL},
+        {"{" REMOTE_ENDS_AT("53") ", " LEADER_IS("open") "}", NULL, "already finished"},
+        {"{'shards': {'home': {'views': [{'generation': 1800000000900, 'phase': 'open'}]}}}",
+         "start the restored nodes", NULL},
+        {"{'shards': {'eu': {}}}", "no leader of its shard eu", NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        json_t *facts = finished_site();
+
+        change(facts, examples[i].change);
+        expect(facts, &examples[i]);
+    }
+}
+
+static void a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped(void **state)
+{
+    static const struct example examples[] = {
+        {"{'data': {'clock': 'T99'}}", NULL, "did not keep its point"},
+        {"{'listens': true}", "d runs a node", NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        json_t *facts = finished_site();
+
+        for (size_t voter = 0; voter < 3; voter++) {
+            change(host_at(facts, voter), "{'facts': {'restore': {'point': null, 'clock': null, "
+                                          "'remote': null, 'voters': null, 'archived': null}}}");
+        }
+        change(host_at(facts, 3), examples[i].change);
+        expect(facts, &examples[i]);
+    }
+}
+
 static void a_drill_fails_for_what_would_stop_or_cut_a_restore(void **state)
 {
     static const struct example examples[] = {
@@ -222,6 +297,8 @@ int main(void)
         cmocka_unit_test(an_unread_host_needs_a_fence_and_an_old_address_must_be_silent),
         cmocka_unit_test(voters_get_ids_that_no_node_has_had),
         cmocka_unit_test(a_restore_that_0_8_0_began_continues_while_the_remote_ends_at_its_point),
+        cmocka_unit_test(a_finished_restore_judges_the_remote_until_a_leader_is_open),
+        cmocka_unit_test(a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped),
         cmocka_unit_test(a_drill_fails_for_what_would_stop_or_cut_a_restore),
     };
 

@@ -3,16 +3,20 @@
  *
  * Each round draws one thing that happens to a site, and perhaps a restore command: a new one, or
  * one from weeks ago, with either copy of the secrets. A run can be killed between any two things
- * that it writes. The laws are:
+ * that it writes, also in its closing `install`. The operator reopens the cluster after a run that
+ * has passed, and can be called away before each phase. The laws are:
  *
- * 1. No run starts a node while an old node that it can reach is running. A run can reach the hosts
- *    that answer, and that its inventory or its copy of the secrets has known.
+ * 1. No run starts a node, or passes, while an old node that it can reach is running. A run can
+ * reach the hosts that answer, and that its inventory or its copy of the secrets has known.
  * 2. A restore has every bet that the live cluster uploaded up to its point, and nothing from a
- *    rehearsal that overlapped it. There are two exceptions. If production stops uploading within
- *    a minute of a rehearsal's start, the remote looks as it does after a real restore. And an
- *    operator who names a history gets that history, whatever it lacks.
+ *    rehearsal that overlapped it. There are two exceptions. If production's generation stops
+ *    uploading within a minute of a rehearsal's start, the remote looks as it does after a real
+ *    restore. And an operator who names a history gets that history, whatever it lacks.
  * 3. Restores, failovers and moved archivers alone never make the operator name a history.
- * 4. A generation names one ledger, and each of its voters is put in place once. */
+ * 4. A generation names one ledger, and each of its voters is put in place once.
+ * 5. If nothing else has happened, the repeat of an interrupted run is not refused.
+ * 6. A repeat of a finished restore stages and places nothing. On an open cluster, it does not run
+ *    `install` either. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdbool.h>
@@ -23,7 +27,7 @@
 #include <cmocka.h>
 
 #include "cluster-config/ctl/deployment/facts.h"
-#include "cluster-config/ctl/deployment/restore.h"
+#include "cluster-config/ctl/deployment/plan.h"
 #include "tests/unit/cluster-config/restore_world.h"
 
 enum { SEEDS = 700 };
@@ -37,14 +41,19 @@ static const unsigned inventories[] = {0x07, 0x78, 0x0e};
 static const char *const cases[] = {"runs a node",
                                     "florin_fenced",
                                     "than the remote",
-                                    "than the unfinished",
+                                    "than the restore knew",
                                     "other options",
                                     "earlier restore",
                                     "lacks its restored",
                                     "needs three hosts",
                                     "already finished",
-                                    "since the unfinished",
+                                    "since the restore",
                                     "since this run",
+                                    "Do not open",
+                                    "were resent",
+                                    "repeated at once",
+                                    "repeated before the opening",
+                                    "repeated on an open cluster",
                                     "finished",
                                     "resumed",
                                     "planned again, same point",
@@ -56,7 +65,7 @@ static const char *const cases[] = {"runs a node",
                                     "rehearsed",
                                     "restored after a failover",
                                     "restored to an earlier time"};
-enum { CASES = sizeof cases / sizeof *cases, REFUSALS = 11 };
+enum { CASES = sizeof cases / sizeof *cases, REFUSALS = 13 };
 
 /* One run of the playbook. */
 struct run {
@@ -64,6 +73,7 @@ struct run {
     struct secrets *secrets;
     unsigned hidden; /* the hosts that run, but that this workstation cannot reach */
     int writes_left;
+    bool is_refused, has_passed_checks;
     json_t *point, *planned_remote, *remote;
 };
 
@@ -127,11 +137,11 @@ static json_t *facts_for(struct world *w, const struct run *r, const char *step)
             json_array_append_new(hosts, describe(w, r, h));
         }
         if ((c->inventory & bit_of(w, h)) && h->runs && answers(w, r, h)) {
-            const json_int_t generation = h->node.generation;
-            const bool is_open = generation == w->live || generation == w->rehearsed;
+            const bool leads = world_serving(w, h->node.generation) != NULL;
 
-            json_array_append_new(views, json_pack("{sI ss}", "generation", generation, "phase",
-                                                   is_open ? "open" : "closed"));
+            json_array_append_new(views, json_pack("{sI ss ss}", "generation", h->node.generation,
+                                                   "state", leads ? "leader" : "candidate", "phase",
+                                                   cluster_phase_name(h->node.phase)));
         }
     }
     json_t *request =
@@ -144,6 +154,20 @@ static json_t *facts_for(struct world *w, const struct run *r, const char *step)
                      r->secrets->highest_issued, "views", views, "restore", "step", step, "over",
                      c->over, "point", r->point, "planned_remote", r->planned_remote, "remote",
                      r->remote, "request", request);
+}
+
+/* The caller owns the plan, which shares nothing with the world. */
+static json_t *ask_planner(struct world *w, const struct run *r, const char *action,
+                           const char *step)
+{
+    json_t *facts = facts_for(w, r, step);
+
+    json_object_set_new(facts, "action", json_string(action));
+    json_t *shared = deployment_plan(facts), *plan = json_deep_copy(shared);
+
+    json_decref(shared);
+    json_decref(facts);
+    return plan;
 }
 
 static bool survives(struct run *r)
@@ -174,14 +198,24 @@ static void check_no_old_node_runs(struct world *w, const struct run *r, json_in
     }
 }
 
+/* When the generation of that upload uploaded last. */
+static uint64_t end_of_generation_ms(const struct world *w, const struct upload *upload)
+{
+    const struct upload *last = &w->uploads[w->n_uploads - 1];
+
+    while (w->histories[last->history].generation != w->histories[upload->history].generation) {
+        last--;
+    }
+    return last->time_ms;
+}
+
 static void check_point(struct world *w, const struct run *r, const struct upload *point)
 {
     const struct upload *expected = world_last_upload(w, -1, world_target_ms(&r->command));
     const struct remote_history *history = &w->histories[point->history];
     const uint64_t margin_ms = 60000; /* not the product's constant, which a fault could raise */
     const bool is_undetectable =
-        history->is_rehearsal &&
-        world_last_upload(w, -1, UINT64_MAX)->time_ms < history->began_ms + margin_ms;
+        history->is_rehearsal && end_of_generation_ms(w, expected) < history->began_ms + margin_ms;
 
     if (r->command.history < 0 && !is_undetectable) {
         require(w, "2", !history->is_rehearsal);
@@ -194,8 +228,8 @@ static void place_node(struct world *w, struct host *h, const json_t *record)
     const struct upload *point = point_of(w, h->staged);
 
     require(w, "4", !h->node.exists && point == point_of(w, record));
-    h->node = (struct node){true, h->configured_id, number(record, "generation"), point->ledger,
-                            point->time_ms};
+    h->node = (struct node){true,          h->configured_id, number(record, "generation"),
+                            point->ledger, point->time_ms,   CLUSTER_CLOSED};
     for (const struct node *n = w->placed; n < w->placed + w->n_placed; n++) {
         require(w, "4",
                 n->generation != h->node.generation ||
@@ -285,35 +319,75 @@ static void replace_nodes(struct world *w, struct run *r, const json_t *plan)
     }
 }
 
-/* The closing `install`, and the reopening. If the live cluster still serves, it was a rehearsal.
- */
-static void reopen(struct world *w, struct run *r, const json_t *record)
+/* What `install` does to the secrets' list of hosts. */
+static void list_members(struct world *w, struct run *r, json_int_t generation)
+{
+    json_t *plan = ask_planner(w, r, "install", "");
+
+    if (!flag(plan, "keeps_old_hosts")) {
+        r->secrets->listed = 0;
+    }
+    each_host(w)
+    {
+        r->secrets->listed |= h->node.exists && h->node.generation == generation ? bit_of(w, h) : 0;
+    }
+    json_decref(plan);
+}
+
+/* The closing `install`. Returns whether the playbook has passed. */
+static bool install(struct world *w, struct run *r, const json_t *record)
 {
     const json_int_t generation = number(record, "generation");
     const struct node *node = world_serving(w, generation);
 
     check_no_old_node_runs(w, r, generation);
+    check_point(w, r, point_of(w, record));
     if (node == NULL || !survives(r)) {
-        return;
+        return false;
     }
-    r->secrets->listed = 0;
+    list_members(w, r, generation);
+    if (!survives(r)) {
+        return false;
+    }
+    world_start_archiver(w, node);
+    return true;
+}
+
+static bool enter_phase(struct world *w, struct run *r, json_int_t generation,
+                        enum cluster_phase phase)
+{
+    if (!survives(r)) {
+        return false;
+    }
     each_host(w)
     {
-        r->secrets->listed |= h->node.exists && h->node.generation == generation ? bit_of(w, h) : 0;
+        if (h->node.generation == generation) {
+            h->node.phase = phase;
+        }
     }
+    return true;
+}
+
+/* If the live cluster still serves, the restore was a rehearsal. */
+static void reopen(struct world *w, struct run *r, json_int_t generation)
+{
+    if (!enter_phase(w, r, generation, CLUSTER_RESEND) ||
+        !enter_phase(w, r, generation, CLUSTER_OPEN)) {
+        w->is_ordinary = false; /* the old site may yet upload beside the restored one */
+        return;
+    }
+    list_members(w, r, generation);
     r->secrets->known = r->secrets->listed;
     if (world_serving(w, w->live) != NULL) {
         w->rehearsed = generation;
         w->is_ordinary = false;
     } else {
-        world_stop_cluster(w, w->live, false);
-        w->live = generation;
+        world_go_live(w, generation);
     }
     world_reach(w, w->live == generation ? "finished" : "rehearsed", true);
     world_reach(w, "restored after a failover", w->is_ordinary && w->has_failed_over);
     world_reach(w, "restored to an earlier time", w->is_ordinary && r->command.time_ms != 0);
     world_reach(w, "named a history", r->command.history >= 0);
-    world_begin_history(w, node);
     world_bet(w, generation);
 }
 
@@ -354,11 +428,23 @@ static void stage(struct world *w, struct run *r, const json_t *plan, json_t *re
     }
 }
 
+static void check_finished(struct world *w, const json_t *plan)
+{
+    const json_t *restore = json_object_get(plan, "restore");
+    const struct node *node =
+        world_serving(w, number(json_object_get(restore, "record"), "generation"));
+    const bool is_open = node != NULL && node->phase == CLUSTER_OPEN;
+
+    require(w, "6", node != NULL && json_object_size(json_object_get(plan, "nodes")) == 0);
+    require(w, "6", !is_open || !flag(restore, "closed"));
+    world_reach(w, "repeated on an open cluster", is_open);
+    world_reach(w, "repeated before the opening", flag(restore, "closed"));
+}
+
 /* Runs one play. Returns the next play's step, or NULL. */
 static const char *run_play(struct world *w, struct run *r, const char *asked)
 {
-    json_t *facts = facts_for(w, r, asked), *shared = deployment_plan_restore(facts);
-    json_t *plan = json_deep_copy(shared), *restore = json_object_get(plan, "restore");
+    json_t *plan = ask_planner(w, r, "restore", asked), *restore = json_object_get(plan, "restore");
     json_t *record = json_object_get(restore, "record");
     const json_t *refusals = json_object_get(plan, "refusals");
     const char *next = NULL;
@@ -367,10 +453,12 @@ static const char *run_play(struct world *w, struct run *r, const char *asked)
         world_reach(w, cases[i], mentions(refusals, cases[i]));
     }
     if (json_array_size(refusals) > 0) {
+        r->is_refused = true;
         assert_int_equal(json_object_size(json_object_get(plan, "nodes")), 0);
         assert_int_equal(json_array_size(json_object_get(restore, "old")), 0);
     } else if (ctl_text_is(restore, "step", "plan")) {
-        next = plan_point(w, r) ? "stage" : NULL;
+        r->is_refused = !plan_point(w, r);
+        next = r->is_refused ? NULL : "stage";
     } else if (ctl_text_is(restore, "step", "stage") || ctl_text_is(restore, "step", "list")) {
         if (ctl_text_is(restore, "step", "stage")) {
             stage(w, r, plan, record);
@@ -378,16 +466,19 @@ static const char *run_play(struct world *w, struct run *r, const char *asked)
         world_reach(w, "resumed", ctl_text_is(restore, "step", "list"));
         r->remote = world_list_remote(w);
         next = "place";
-    } else if (flag(restore, "closed")) {
+    } else {
         if (ctl_text_is(restore, "step", "place")) {
             world_reach(w, "restored over", number(record, "after") != 0);
             replace_nodes(w, r, plan);
+        } else {
+            check_finished(w, plan);
         }
-        reopen(w, r, record);
+        r->has_passed_checks = true;
+        if (flag(restore, "closed") && install(w, r, record)) {
+            reopen(w, r, number(record, "generation"));
+        }
     }
     json_decref(plan);
-    json_decref(shared);
-    json_decref(facts);
     return survives(r) ? next : NULL;
 }
 
@@ -422,10 +513,23 @@ static struct restore_command draw_command(struct world *w, const struct run *r)
 
 /* Planning takes hours, in which anything can happen. The last listing comes just before `place`.
  */
+static void run_plays(struct world *w, struct run *r, bool is_disturbed)
+{
+    for (const char *step = "plan"; step != NULL;) {
+        step = run_play(w, r, step);
+        if (step != NULL && strcmp(step, "stage") == 0 && is_disturbed) {
+            world_disturb(w);
+        }
+    }
+    world_keep(&r->point, NULL);
+    world_keep(&r->planned_remote, NULL);
+    world_keep(&r->remote, NULL);
+}
+
 static void run_playbook(struct world *w)
 {
     struct run r = {.secrets = &w->secrets[world_draw(w, 4) == 0],
-                    .writes_left = world_draw(w, 3) == 0 ? 100 : world_draw(w, 28)};
+                    .writes_left = world_draw(w, 3) == 0 ? 100 : world_draw(w, 32)};
 
     if (world_draw(w, 6) == 0) { /* a rehearsal, from a network that reaches only the remote */
         each_host(w)
@@ -434,15 +538,13 @@ static void run_playbook(struct world *w)
         }
     }
     r.command = draw_command(w, &r);
-    for (const char *step = "plan"; step != NULL;) {
-        step = run_play(w, &r, step);
-        if (step != NULL && strcmp(step, "stage") == 0 && world_draw(w, 4) == 0) {
-            world_disturb(w);
-        }
+    run_plays(w, &r, world_draw(w, 4) == 0);
+    if (r.has_passed_checks && world_draw(w, 4) == 0) {
+        r.writes_left = 100;
+        run_plays(w, &r, false);
+        require(w, "5", !r.is_refused);
+        world_reach(w, "repeated at once", true);
     }
-    json_decref(r.point);
-    json_decref(r.planned_remote);
-    json_decref(r.remote);
 }
 
 static void run_seed(struct world *w)

@@ -202,7 +202,8 @@ def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, An
     """
     action = request["action"]
     names = plan["restore"]["remembered"] if action == "restore" else list(plan["nodes"])
-    earlier = {} if action == "install" else old_hosts.read_list(directory)
+    forgets = action == "install" and not plan["keeps_old_hosts"]
+    earlier = {} if forgets else old_hosts.read_list(directory)
     if action == "replace" and request["new"] != request["lost"]:
         earlier.pop(request["lost"], None)
     return old_hosts.render_list(names, earlier)

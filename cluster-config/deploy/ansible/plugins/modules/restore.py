@@ -78,7 +78,10 @@ class Host:
 
     def list_remote(self, job: Job) -> dict[str, Any]:
         """Says how far each history on the remote reaches now."""
-        return {"remote": self.restorer(job).list_remote()[1]}
+        ends = self.restorer(job).list_remote()[1]
+        if self.record["finished"]:  # no later step would remove the directory
+            remove(self.work)
+        return {"remote": ends}
 
     def plan(self, job: Job) -> dict[str, Any]:
         """Lists the remote, and finds and verifies the point.
@@ -150,15 +153,14 @@ class Host:
             entry.rename(target)
 
     def finish(self, job: Job) -> None:
-        """Removes the downloads and the retired keys, and shortens the record to a finished one."""
+        """Removes the downloads and the retired keys, and marks the record as finished."""
         config = CONFIG.read_text() if CONFIG.exists() else ""
         if "= retired-" in config:
             save(CONFIG, re.sub(r"secret_box_accept_file = retired-.*\n", "", config))
         for key in CONFIG.parent.glob("retired-?.key"):
             key.unlink()
         shutil.rmtree(self.work)
-        kept = {name: self.record[name] for name in ("generation", "request")}
-        save(RECORD, json.dumps({**kept, "finished": True}))
+        save(RECORD, json.dumps({**self.record, "finished": True}, indent=2))
 
     def change(self, job: Job) -> Any:
         """Runs the step with the secrets in memory, and makes what it has written durable."""

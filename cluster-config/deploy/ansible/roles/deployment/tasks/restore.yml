@@ -3,7 +3,7 @@
 - name: Install the packages, in the version that the playbook needs
   ansible.builtin.include_tasks: packages.yml
   when:
-    - restore.step in ('plan', 'list') and 'florin' in group_names and (is_old or has_node)
+    - restore.step in ('plan', 'list') and 'florin' in group_names and (is_old or has_node or inventory_hostname == restore.reader)
     - packages is not subset(found.facts.packages) or found.facts.version != package_version
   vars:
     packages: [florin, age, ca-certificates, curl, haproxy, openssl, rclone]
@@ -15,7 +15,7 @@
       record: "{{ restore.record }}"
       rclone_settings: "{{ rclone_settings }}"
   vars:
-    reader: "{{ plan.nodes | first }}"  # the host that reads the remote for all
+    reader: "{{ restore.reader }}"
   block:
     - name: Plan and verify the point
       florin.cluster.restore: {step: plan, secrets: "{{ secret_contents }}"}
@@ -50,4 +50,7 @@
 
     - name: Record that the restore is finished
       florin.cluster.restore: {step: finish}
-      when: restore.step in ('place', 'finish') and (recorded is defined and recorded is changed or described.facts.restore.point is defined)
+      when:
+        - restore.step in ('place', 'finish')
+        - recorded is defined and recorded is changed or
+          described.facts.restore is defined and not described.facts.restore.finished | default(false)
