@@ -51,7 +51,8 @@ static void check_age(const struct restore_point *point, const json_t *live, con
     } else if (point->seq < number(live, "due_seq")) {
         say(refusals,
             "The archive of the shard %s is stale. It ends at seq %lld, at %s, and the site had "
-            "reached seq %lld by %s. Check the archiver with `florinctl doctor`.",
+            "reached seq %lld by %s. Check the archiver with `florinctl doctor`. If the remote has "
+            "moved, copy the current rclone.conf into these secrets.",
             point->shard, point->seq, point->time, number(live, "due_seq"), due);
     }
 }
@@ -75,6 +76,18 @@ static void check_points(const json_t *drill, json_t *refusals, json_t *notes)
     }
 }
 
+/* A restored site encrypts for archive.pub. This waits for the point, because an identity that
+ * cannot even read the remote is the graver fault. */
+static void check_recipient(const json_t *workstation, const json_t *drill, json_t *refusals)
+{
+    if (restore_point_count(json_object_get(drill, "point")) > 0 &&
+        json_is_false(json_object_get(workstation, "decryptable"))) {
+        say(refusals,
+            "archive-identity.txt has no private key for archive.pub, so these secrets could not "
+            "read what a restored site uploads. Copy both files from the current secrets.");
+    }
+}
+
 json_t *deployment_plan_drill(json_t *facts)
 {
     const json_t *drill = json_object_get(facts, "drill");
@@ -95,6 +108,7 @@ json_t *deployment_plan_drill(json_t *facts)
     }
     deployment_check_points(shards, json_object_get(drill, "point"), refusals);
     check_points(drill, refusals, notes);
+    check_recipient(json_object_get(facts, "workstation"), drill, refusals);
     return json_pack("{so so s{} s{} ss}", "refusals", refusals, "notes", notes, "nodes", "shards",
                      "archiver", "");
 }

@@ -53,7 +53,11 @@ void deployment_check_owner(const json_t *workstation, const json_t *shard, cons
             "cluster named %s. Correct the inventory or florin_dir.",
             name, cluster);
     } else if (!ctl_text_is(facts, "box", ctl_text(workstation, "box"))) {
-        say(refusals, "%s has another secret box key than box.key on the workstation.", name);
+        say(refusals,
+            "%s has another secret box key than box.key on the workstation. Put the current key "
+            "into box.key, and keep the old one beside it; see "
+            "docs/operating/rotating-site-keys.md.",
+            name);
     }
 }
 

@@ -510,12 +510,19 @@ static void plan_shard(struct planner *p, const struct shard_facts *facts)
 
 /* --- the whole deployment --- */
 
+/* Another archive.pub is a rotation only if the workstation has both private keys. Secrets that are
+ * older than a rotation lack the archiver's, and must not put the retired key back. */
+static bool may_use_recipient(const struct planner *p, const struct archiver_facts *archiver)
+{
+    return strcmp(archiver->recipient, p->facts->recipient) == 0 ||
+           (archiver->is_decryptable && p->facts->is_decryptable);
+}
+
 /* Returns the host whose archiver is to run, or "". An archiver that is configured but disabled
  * stays disabled. It must have been stopped on purpose, as a failover does, because a playbook
  * enables the archiver before it writes archive.env. */
 static const char *plan_archiver(struct planner *p)
 {
-    const char *recipient = p->facts->recipient;
     const char *chosen = "";
 
     for (size_t i = 0; i < p->facts->n_hosts; i++) {
@@ -529,8 +536,11 @@ static const char *plan_archiver(struct planner *p)
             }
         } else if (!host->has_answered) {
             say(p->notes, "The archiver's host %s does not answer, so it is left out.", name);
-        } else if (archiver->is_configured && strcmp(archiver->recipient, recipient) != 0) {
-            say(p->refusals, "The archiver on %s does not use the workstation's archive.pub.",
+        } else if (archiver->is_configured && !may_use_recipient(p, archiver)) {
+            say(p->refusals,
+                "The archiver on %s does not use the workstation's archive.pub. To rotate that "
+                "key, keep both the old and the new private key in archive-identity.txt. Otherwise "
+                "use the current secrets, or copy /etc/florin/archive.pub from that host.",
                 name);
         } else if (archiver->is_configured && !archiver->is_enabled) {
             say(p->notes, "The archiver on %s is disabled, and stays so.", name);

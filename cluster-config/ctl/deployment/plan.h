@@ -10,7 +10,9 @@
  *   action        install, renew, upgrade or replace; restore.h and drill.h have the others
  *   lost, new     for replace: the host of the lost node, and the host of its successor
  *   voting_site   where the first shard is founded
- *   workstation   {box, recipient: digests of box.key and archive.pub; operator_key: bool}
+ *   workstation   {box, recipient: digests of box.key and archive.pub; operator_key: bool;
+ *                  decryptable: whether archive-identity.txt decrypts for that archive.pub, if
+ *                  known. Each host's `archiver` has the same fact for its own archive.pub.}
  *   listed        the ids of the shards that the home shard knows; empty if it has not said
  *   shards        {ID: {cluster_id, secret: digest, authority: bool, founding: bool,
  *                  highest_issued: node id, denied: bool, views: [GET /v1/cluster]}}

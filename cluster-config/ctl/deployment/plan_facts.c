@@ -39,6 +39,7 @@ static struct host_facts read_host(const json_t *json)
         .inherits_vote = flag(note, "votes"),
         .archiver = {.is_configured = flag(archiver, "configured"),
                      .is_enabled = flag(archiver, "enabled"),
+                     .is_decryptable = flag(archiver, "decryptable"),
                      .recipient = ctl_text(archiver, "recipient")},
     };
 }
@@ -112,6 +113,7 @@ struct plan_facts plan_facts_read(json_t *json)
         .voting_site = ctl_text(json, "voting_site"),
         .workstation = workstation,
         .recipient = ctl_text(workstation, "recipient"),
+        .is_decryptable = flag(workstation, "decryptable"),
         .listed = xcalloc(json_array_size(listed) + 1, sizeof *facts.listed),
         .shards = xcalloc(json_object_size(shards) + 1, sizeof *facts.shards),
         .hosts = xcalloc(json_array_size(hosts) + 1, sizeof *facts.hosts),

@@ -12,6 +12,7 @@
 struct archiver_facts {
     bool is_configured, is_enabled;
     const char *recipient; /* the digest of its archive.pub */
+    bool is_decryptable;   /* the workstation has a private key for that file */
 };
 
 struct host_facts {
@@ -64,6 +65,7 @@ struct plan_facts {
     const char *voting_site;
     const json_t *workstation; /* for the checks of host.h */
     const char *recipient;     /* the digest of the workstation's archive.pub */
+    bool is_decryptable;       /* the workstation has a private key for that file */
     const char **listed;       /* the ids of the shards that the home shard knows */
     struct shard_facts *shards;
     struct host_facts *hosts;

@@ -329,7 +329,7 @@ static char *plan_for(const char *action, const char *listed, const char *shards
 
     snprintf(text, sizeof text,
              "{'action':'%s','voting_site':'a','listed':[%s],'shards':{%s},'hosts':[%s],"
-             "'workstation':{'box':'b','operator_key':true,'recipient':'r'}}",
+             "'workstation':{'box':'b','operator_key':true,'recipient':'r','decryptable':true}}",
              action, listed, shards, hosts);
     for (char *c = strchr(text, '\''); c != NULL; c = strchr(c, '\'')) {
         *c = '"';
@@ -499,6 +499,9 @@ static void an_archiver_runs_on_one_host_unless_it_was_disabled(void **state)
            "\"archiver\":\"\"");
     expect("install", HOME(LEADER), HOST(NODE) ARCHIVER("true", "'recipient':'q','enabled':true"),
            "does not use the workstation's archive.pub");
+    expect("install", HOME(LEADER),
+           HOST(NODE) ARCHIVER("true", "'recipient':'q','decryptable':true"),
+           "is disabled, and stays so");
     expect("install", HOME(LEADER), HOST(NODE) ARCHIVER("false", "'enabled':true"),
            "a second archiver");
 }

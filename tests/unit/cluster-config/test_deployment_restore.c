@@ -275,6 +275,7 @@ static void a_drill_fails_for_what_would_stop_or_cut_a_restore(void **state)
         {"{'drill': {'due': 'T11', 'request': {'time': 'T10'}}}", NULL, "has not checked"},
         {"{'drill': {'host': {'in_site': true}}}", "a host of its own", NULL},
         {"{'drill': {'host': {'facts': {'cluster_id': 'c'}}}}", "a host of its own", NULL},
+        {"{'workstation': {'decryptable': false}}", "no private key for archive.pub", NULL},
         {"{'shards': {'home': {'authority': false}}}", "lack the pki", NULL},
         {"{'shards': {'eu': {'authority': true, 'secret': 's'}}}", "that the archive lacks", NULL},
     };

@@ -141,7 +141,13 @@ class Restorer:
         if self.request["time"]:
             options += ["--to-time", self.request["time"]]
         options += ["--json", "--force", "--out=plan.json", *shlex.split(self.request["options"])]
-        output, warnings = self.florinctl("planning", "restore-plan", *options)
+        try:
+            output, warnings = self.florinctl("planning", "restore-plan", *options)
+        except Refusal as refusal:
+            if "no identity matched" not in str(refusal):  # age's words
+                raise
+            raise Refusal(f"{str(refusal).rstrip('.')}. If archive.pub was rotated, copy the "
+                          "current archive-identity.txt into these secrets.") from refusal
         return json.loads(output), warnings
 
     def stage(self, activity: str, point: Any, config: Path, *options: str) -> None:

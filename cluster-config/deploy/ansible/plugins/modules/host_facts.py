@@ -27,6 +27,8 @@ options:
 
 ETC = Path("/etc/florin")
 PROXY = Path("/etc/haproxy")
+ARCHIVER_FILES = [ETC / f"archive.{kind}" for kind in ("env", "key", "pub")] + [ETC / "rclone.conf"]
+PUBLIC_KEY = re.compile(r"(?m)^(?:age1|ssh-)[^\r\n]*")
 PACKAGES = "age|ca-certificates|curl|florin|haproxy|openssl|rclone"
 
 
@@ -93,7 +95,9 @@ def gather() -> dict[str, Any]:
             "configured": (ETC / "archive.env").exists(),
             "uploads": bool(re.search(rb"(?m)^[^#\n]*--upload-command", read(ETC / "archive.env"))),
             "recipient": digest(ETC / "archive.pub"),
-            **unit("florin-archive", "ExecMainStartTimestamp", [ETC / "archive.env"]),
+            "public_keys": PUBLIC_KEY.findall(read(ETC / "archive.pub").decode(errors="replace")),
+            "key": digest(ETC / "archive.key"),
+            **unit("florin-archive", "ExecMainStartTimestamp", ARCHIVER_FILES),
         },
     }
     if facts["proxied"] and shutil.which("openssl"):

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import old_hosts
+from ..module_utils import archive_keys, old_hosts, site_files
 from ..module_utils.live_site import DENIED, get, position_before
 
 DOCUMENTATION = """
@@ -29,9 +29,7 @@ NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 SECRET = re.compile(rb"[0-9a-fA-F]{64}\r?\n?")
 DURATION = re.compile(r"(\d{1,5}) ?(s|m|h|d)(ec|econd|in|inute|our|ay)?s?")
 UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
-# The keys that florin.conf.j2 never takes from florin_settings, and the others that it handles.
-FIXED = ("cluster_id node_id data_dir peer_listen http_listen http_trusted_proxies advertise_url "
-         "peer_certificate_file peer_key_file peer_authority_file").split()
+# The keys that florin.conf.j2 handles, beside site_files.FIXED.
 HANDLED = re.compile(r"member|(cluster_secret|secret_box|operator_key)_file|https_.*")
 
 
@@ -108,7 +106,7 @@ def unapplied(module: AnsibleModule, host: dict[str, Any], node: dict[str, Any])
     if votes != (host["site"] == request["voting_site"] and not host["reports"]):
         yield (f"The node {'votes' if votes else 'has no vote'}, against florin_voting_site, "
                "florin_site or florin_reports. Correct those, or use `florinctl cluster`.")
-    fixed = {key: facts["settings"].get(key) for key in FIXED} | node["settings"]
+    fixed = {key: facts["settings"].get(key) for key in site_files.FIXED} | node["settings"]
     for key, value in (facts["settings"] | wanted["settings"]).items():
         if key in wanted["settings"] and str(fixed.get(key, value)) != str(value):
             hint = ", and mount the disk at the data directory" if key == "data_dir" else ""
@@ -238,11 +236,16 @@ def main() -> None:
     directory, request = Path(module.params["directory"]), module.params["request"]
     check_input(module, directory, request["hosts"])
     facts = gather(directory, module.params["cluster"], request)
-    extras: dict[str, Any] = {"secrets": {}}
+    archive_keys.complete(facts, directory)
+    extras: dict[str, Any] = {"secrets": {}, "archiver_key": digest(directory / "archive.key")}
+    try:
+        extras["files"] = site_files.find(directory)
+    except (OSError, ValueError) as fault:
+        module.fail_json(msg=str(fault))
     if request["action"] == "restore":
-        extras = prepare_restore(module, directory, facts)
+        extras |= prepare_restore(module, directory, facts)
     elif request["action"] == "drill":
-        extras = prepare_drill(module, directory, facts)
+        extras |= prepare_drill(module, directory, facts)
     florinctl = module.get_bin_path("florinctl", required=True)
     code, out, error = module.run_command([florinctl, "deployment", "plan"], data=json.dumps(facts))
     if code not in (0, 1):

@@ -50,6 +50,12 @@ def own_archive_ends() -> dict[str, Any]:
     return {id: {"history": history, "index": index} for id, (history, index) in ends.items()}
 
 
+def accept_own_key(line: re.Match[str]) -> str:
+    """Staging reads a box key of florin_settings from /etc/florin, if the host has it yet."""
+    path = CONFIG.parent / line[1]
+    return f"secret_box_accept_file = {path}" if path.is_file() else ""
+
+
 class Host:
     def __init__(self, params: dict[str, Any]) -> None:
         self.params, self.record = params, params["record"]
@@ -112,6 +118,7 @@ class Host:
             return
         self.drop_staged()
         config = re.sub(r"(?m)^\s*data_dir\b.*", "", self.params["config"])
+        config = re.sub(r"(?m)^secret_box_accept_file = (?!retired-)(.*)", accept_own_key, config)
         save(KEYS / "conf", f"data_dir = {make(self.staged)}\n{config}")
         options = {"--verify-later"} & set(shlex.split(self.record["request"]["options"]))
         self.restorer(job).stage("staging", self.record["point"], KEYS / "conf", *options)

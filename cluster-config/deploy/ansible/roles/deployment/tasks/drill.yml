@@ -32,6 +32,10 @@
       vars:
         packages: [florin, age, ca-certificates, rclone]
 
+    - name: Check the site's settings, and the files that they name
+      florin.cluster.settings: {settings: "{{ item }}", files: "{{ trial_files }}"}
+      loop: "{{ groups.florin | map('extract', hostvars) | map(attribute='florin_settings', default={}) | unique | list }}"
+
     - name: Restore, start and read a copy of each shard
       florin.cluster.drill:
         step: run

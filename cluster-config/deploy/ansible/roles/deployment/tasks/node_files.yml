@@ -1,4 +1,14 @@
 ---
+- name: Check the settings with the files of the secrets
+  florin.cluster.settings: {settings: "{{ florin_settings }}", files: "{{ trial_files }}"}
+  when: planned.files | length > 0
+
+- name: Copy the files that the settings name
+  florin.cluster.files:
+    files: "{{ site_files | dict2items(key_name='path', value_name='content') | map('combine', {'owner': 'florin'}) | list }}"
+  register: named_files
+  when: planned.files | length > 0
+
 - name: Render the files of the node and HAProxy
   florin.cluster.files:
     files:

@@ -8,6 +8,10 @@
   vars:
     packages: [florin, age, ca-certificates, curl, haproxy, openssl, rclone]
 
+- name: Check the settings, and the files that they name
+  florin.cluster.settings: {settings: "{{ florin_settings }}", files: "{{ trial_files }}"}
+  when: restore.step == 'plan' and 'florin' in group_names and is_old
+
 - name: Restore
   module_defaults:
     florin.cluster.restore:

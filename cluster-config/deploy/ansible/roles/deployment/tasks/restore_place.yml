@@ -41,6 +41,15 @@
   vars: {ansible_become: false}
   changed_when: true
 
+# The restored ledger may have disabled the key in the secrets, or be older than the archiver's key.
+- name: Make a fresh key for the archiver
+  ansible.builtin.command: "{{ new_archiver_key }}"
+  run_once: true
+  delegate_to: localhost
+  become: false
+  vars: {ansible_become: false}
+  changed_when: true
+
 - name: Let install start the archiver
   ansible.builtin.systemd: {name: florin-archive, enabled: true}
   when: "'florin_archiver' in group_names and found.facts.archiver.configured | default(false)"

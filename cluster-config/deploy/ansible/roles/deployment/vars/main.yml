@@ -19,6 +19,11 @@ plan: "{{ planned.plan }}"
 node: "{{ plan.nodes[inventory_hostname] }}"
 has_node: "{{ inventory_hostname in plan.nodes }}"
 is_archiver: "{{ inventory_hostname == plan.archiver }}"
+gives_archiver_key: "{{ not found.facts.archiver.configured or planned.archiver_key not in ('', found.facts.archiver.key) }}"
+new_archiver_key: sh {{ (role_path ~ '/files/new-archiver-key.sh') | quote }} {{ secrets_dir | quote }}
+site_files: "{{ dict(planned.files | zip(query('file', *planned.files.values()))) }}"
+# A setting may also name the CA, which new_node.yml copies.
+trial_files: "{{ site_files | combine({'/etc/florin/ca.crt': lookup('file', secrets_dir ~ '/pki/ca.crt')}) }}"
 own_api: "{{ secrets_dir }}/pki/api-{{ florin_shard }}-{{ node.id }}"
 api_files: >-
   {{ [[base_dir, florin_api_pem | expanduser] | path_join] if florin_api_pem is defined
