@@ -4,7 +4,7 @@ DEPLOYMENT  := $(BUILD)/deployment
 PACKAGE     ?= $(DEPLOYMENT)/florin.deb
 OLD_PACKAGE ?= $(DEPLOYMENT)/florin-0.6.0.deb
 PREVIOUS_PACKAGE ?= $(DEPLOYMENT)/florin-0.7.0.deb
-PACKAGE_0_8_0 ?= $(DEPLOYMENT)/florin-0.8.0.deb
+PACKAGE_0_9_0 ?= $(DEPLOYMENT)/florin-0.9.0.deb
 
 deployment-test: ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS= ONLY=door
 ifdef NO_HISTORY
@@ -12,8 +12,8 @@ ifdef NO_HISTORY
 else
 	@cluster-config/tools/deps.sh run deb node deployment
 	@$(MAKE) --no-print-directory -j$(JOBS) $(DEPLOYMENT)/image/.built $(DEPLOYMENT)/ansible-core.deb $(PACKAGE) $(OLD_PACKAGE) $(PREVIOUS_PACKAGE) \
-		$(if $(filter old_%,$(ONLY)),$(PACKAGE_0_8_0))
-	@SEED=$(or $(SEED),1) OLD_COMMIT=$(COMMIT_0.6.0) PREVIOUS_PACKAGE=$(PREVIOUS_PACKAGE) PACKAGE_0_8_0=$(PACKAGE_0_8_0) \
+		$(if $(filter old_%,$(ONLY)),$(PACKAGE_0_9_0))
+	@SEED=$(or $(SEED),1) OLD_COMMIT=$(COMMIT_0.6.0) PREVIOUS_PACKAGE=$(PREVIOUS_PACKAGE) PACKAGE_0_9_0=$(PACKAGE_0_9_0) \
 		tests/deployment/run.sh $(DEPLOYMENT)/image $(PACKAGE) $(OLD_PACKAGE)
 endif
 
@@ -29,6 +29,6 @@ $(DEPLOYMENT)/florin.deb: all
 	@mkdir -p $(@D)
 	$(call say,DEB)tests/deployment/package.sh . $(BUILD) $@
 
-$(DEPLOYMENT)/florin-0.6.0.deb $(DEPLOYMENT)/florin-0.7.0.deb $(DEPLOYMENT)/florin-0.8.0.deb: $(DEPLOYMENT)/florin-%.deb: | $(BUILD)/release-%/.built
+$(DEPLOYMENT)/florin-0.6.0.deb $(DEPLOYMENT)/florin-0.7.0.deb $(DEPLOYMENT)/florin-0.9.0.deb: $(DEPLOYMENT)/florin-%.deb: | $(BUILD)/release-%/.built
 	@mkdir -p $(@D)
 	$(call say,DEB)tests/deployment/package.sh $(COMMIT_$*) $(BUILD)/release-$*/build $@

@@ -1,22 +1,24 @@
 # shellcheck shell=bash
-# A site that release 0.8.0 installed, with its own package and playbooks, is drilled and restored
-# with this version's playbooks. Each drill and restore gets the secrets as 0.8.0 wrote them.
+# A site that release 0.9.0 installed, with its own package and playbooks, is drilled and restored
+# with this version's playbooks. Each drill and restore gets the secrets as 0.9.0 wrote them.
 # shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
+secrets_digest() { (cd "$home/$site/$1" && find . -type f -exec sha256sum {} + | sort); } # DIRECTORY
+
 # Leaves the site under bets with its archiver stopped, and a copy of the secrets in `safe`.
-set_up_by_0_8_0() {
+set_up_by_0_9_0() {
     local earlier
-    say "release 0.8.0, installed by its playbook"
-    cp "${PACKAGE_0_8_0:?}" "$home/florin-0.8.0.deb"
-    on "$WORKSTATION" 'dpkg -i /home/admin/florin-0.8.0.deb' &>>"$work/apt.log"
-    set_up_by_playbook ../florin-0.8.0.deb
+    say "release 0.9.0, installed by its playbook"
+    cp "${PACKAGE_0_9_0:?}" "$home/florin-0.9.0.deb"
+    on "$WORKSTATION" 'dpkg -i /home/admin/florin-0.9.0.deb' &>>"$work/apt.log"
+    set_up_by_playbook ../florin-0.9.0.deb
     start_bets
     add_encrypted_secret
     fill_remote
-    [ "$(versions)" = 0.8.0 ] || fail "the members began with $(versions)"
+    [ "$(versions)" = 0.9.0 ] || fail "the members began with $(versions)"
     operator 'cp -a secrets safe'
-    [ ! -e "$home/$site/safe/node-hosts" ] || fail "a later playbook than that of 0.8.0 wrote the secrets"
+    secrets_digest safe >"$work/first-secrets"
     drill_options=(-e florin_dir=safe)
 }
 
@@ -80,7 +82,7 @@ check_balance() {
 }
 
 restore_and_reopen() {
-    [ ! -e "$home/$site/secrets/node-hosts" ] || fail "the secrets are no longer those of 0.8.0"
+    secrets_digest secrets | diff "$work/first-secrets" - || fail "the secrets are no longer those of 0.9.0"
     play restore "${options[@]}"
     last_output | grep -o 'The shard [a-z]* goes back to seq [0-9]*' >"$work/points"
     reopen
@@ -105,12 +107,12 @@ step_restore_on_bare_hosts() {
     bets_flow
     lose_everything
     operator 'rm -r secrets; mv safe secrets'
-    # Only env and prometheus.yml still name the lost hosts.
+    # Only the secrets still name the lost hosts.
     restore_refuses '10.0.0.1 does not answer' -e florin_fenced=10.0.0.2,10.0.0.3
     restore_and_reopen
 }
 
-# --- ONLY=old_hosts: only the workstation is upgraded, and the hosts still run 0.8.0 ---
+# --- ONLY=old_hosts: only the workstation is upgraded, and the hosts still run 0.9.0 ---
 
 step_restore_on_old_hosts() {
     local host options=()

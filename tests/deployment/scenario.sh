@@ -14,6 +14,7 @@ set -euo pipefail
 . tests/deployment/drill.sh
 . tests/deployment/mishaps.sh
 . tests/deployment/old_site.sh
+. tests/deployment/aging.sh
 
 finish() {
     local code=$?
@@ -36,11 +37,12 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|old_secrets|old_hosts)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|aging|old_secrets|old_hosts)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
 [ "${ONLY:-}" != recover ] || : "${STEPS:=recover shard recover}"
 [ "${ONLY:-}" != drill ] || : "${STEPS:=drill shard drill}"
 [ "${ONLY:-}" != mishaps ] || : "${STEPS:=mishaps}"
+[ "${ONLY:-}" != aging ] || : "${STEPS:=age drill_aged restore_aged}"
 [ "${ONLY:-}" != old_secrets ] || : "${STEPS:=upgrade_and_drill restore_on_bare_hosts}"
 [ "${ONLY:-}" != old_hosts ] || : "${STEPS:=restore_on_old_hosts}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
@@ -59,12 +61,12 @@ playbooks)
     check_foreign_host
     steps=(adopt upgrade "${steps[@]}")
     ;;
-restore | recover | drill | mishaps)
+restore | recover | drill | mishaps | aging)
     [ "$ONLY" != mishaps ] || old_addresses_must_be_silent
     set_up_by_playbook ../florin.deb
     start_bets
     ;;
-old_secrets | old_hosts) set_up_by_0_8_0 ;;
+old_secrets | old_hosts) set_up_by_0_9_0 ;;
 *) say passed && exit ;;
 esac
 for step in "${steps[@]}"; do run_step "$step"; done
