@@ -21,10 +21,10 @@ docs-test: $(BINARIES) $(SITE) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's 
 	@BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) secret-box tls haproxy tls" \
-	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive reopening second-shard site-loss restoring-shards" \
-	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive reopening standby" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive restoring-by-hand reopening second-shard site-loss restoring-by-hand" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive standby to-the-standby restoring-by-hand reopening" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) warm-standby second-shard second-warm-shard first-site-dies warm-failover first-site-returns returning switchover" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) stop-all restores" \
-	    "$(RUNBOOKS) $(BUILD) $(INSTALL) backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) backup-restore only-a-backup restoring-by-hand reopening giving-up-a-restore disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) wrong-leader differing-replicas" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

@@ -41,6 +41,16 @@ has_paid() { # PLAYER: 1 for each id that was sent
     get "/v1/players/$1/balances" ".balances[0].balance == \"$((10000 - $(wc -l <"$1.sent"))).00000\""
 }
 
+reopen_shards() {
+    florinctl cluster open --resend
+    get /v1/shards '[.shards[] | .status, .phase] == ["up", "resend", "up", "resend"]'
+    sha256sum --check etc.sums
+    resend ann
+    resend bob
+    florinctl cluster open
+    florinctl verify
+}
+
 case $1 in # nothing answers
 install-by-hand) exit ;; # the ledger is still empty
 first-site-dies | site-loss | stop-all | wrong-leader) exit ;;
@@ -73,17 +83,21 @@ upgrading)
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;
-backup-restore) florinctl backup restored.bak | grep '^cluster *my-florin.gen-' ;;
 restores) eventually get /v1/cluster '[.members[].id] == [1] and .generation == null' ;;
-restoring-shards)
-    get /v1/shards '[.shards[] | .status, .phase] == ["up", "resend", "up", "resend"]'
-    sha256sum --check etc.sums
-    resend ann
-    resend bob
-    florinctl cluster open
-    florinctl verify
+restoring-by-hand)
+    eventually get /v1/cluster '.phase == "closed" and .generation > 0 and (.members | length) == 3'
+    florinctl backup restored.bak --shard home --force | grep '^cluster *my-florin.gen-'
+    [ ! -e ../host4/florin-archive.pid ] || eventually grep 'the cluster was restored' ../host4/florin-archive.log
+    [ ! -e eu ] || reopen_shards
     ;;
-standby) eventually get /v1/cluster '.phase == "closed" and .generation > 0 and (.members | length) == 3' ;;
+standby) # the rehearsal has left the first site open, and no copy that would start at boot
+    get /v1/cluster '.phase == "open" and .generation == null'
+    for host in ../host2[123]; do
+        test -d "$host/var/lib/florin/state"
+        test ! -e "$host/florind.pid"
+        test ! -e "$host/florind.enabled"
+    done
+    ;;
 warm-standby)
     get /v1/cluster '[.members[] | select(.role == "standby").id] == [4, 5, 6]'
     for n in 4 5 6; do
@@ -134,10 +148,6 @@ switchover)
     for shard in home eu; do
         eventually get "/v1/cluster?shard=$shard" '[.members[] | select(.role == "voter").id] == [7, 8, 9]'
     done
-    ;;
-archive)
-    eventually get /v1/cluster '.phase == "closed"'
-    eventually grep 'the cluster was restored' ../host4/florin-archive.log
     ;;
 differing-replicas) florinctl ledger compare told.jsonl | grep -i '^correct .* too-much ' ;;
 reopening)

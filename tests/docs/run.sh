@@ -54,10 +54,11 @@ for name in florind florinctl apt-get systemctl ssh scp runuser chown; do
     ln -s "$tests/stand_in.sh" "$work/bin/$name"
 done
 ln -s "$new/florin-site" "$work/bin/florin-site"
-for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26 34 35 36; do
+all_hosts=(0 1 2 3 4 11 12 13 21 22 23 24 25 26 34 35 36)
+for n in "${all_hosts[@]}"; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"
-    localize $n <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
+    localize "$n" <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
     cp cluster-config/deploy/systemd/haproxy.conf "$work/host$n/etc/florin/haproxy.service.example"
 done
 ln -sfn "$new" "$work/host4/package"
@@ -88,6 +89,19 @@ translate() { # PAGE
         standby) hosts="21 22 23" ;;
         warm) hosts="24 25 26" ;;
         warm-shard) hosts="34 35 36" ;;
+        settings)
+            echo '[ ! -e settings ] || . ./settings' >>"$block"
+            hosts=
+            ;;
+        sharded)
+            echo "if [ -e eu ]; then $(localize 0 <"$block"); fi"
+            continue
+            ;;
+        listed) # $HOSTS is known only when the page runs
+            for n in "${all_hosts[@]}"; do localize "$n" <"$block" >"$block.$n"; done
+            echo "for ip in \$HOSTS; do HOST=\${ip##*.} bash -euo pipefail '$block'.\${ip##*.}; done"
+            continue
+            ;;
         esac
         [ -n "$hosts" ] || localize 0 <"$block"
         for n in ${hosts#host=}; do

@@ -30,6 +30,6 @@ test('the changelog fits 80 columns, or lintian fails `make deb`', () => {
 test('no procedure that leads to reopening downloads the whole ledger', () => {
   const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
   const whileClosed = procedures.filter((page) => /\]\(reopening\.md|florinctl cluster open/.test(read(page)));
-  assert.ok(whileClosed.includes('docs/operating/backup-restore.md'));
+  assert.ok(whileClosed.includes('docs/operating/restoring-by-hand.md'));
   assert.deepEqual(whileClosed.filter((page) => /ledger --verify/.test(read(page))), []);
 });
