@@ -35,6 +35,13 @@ static bool is_utf8(int argc, char **argv)
     return true;
 }
 
+static bool is_for_florind(int argc, char **argv)
+{
+    const struct ctl_command *c = argc > 1 ? cli_command_named(argv[1]) : NULL;
+
+    return c != NULL && c->run == NULL && strcmp(argv[argc - 1], "--help") != 0;
+}
+
 static void exit_on_signal(int number)
 {
     _exit(128 + number);
@@ -45,7 +52,7 @@ static void exit_on_signal(int number)
  */
 static int own_up_to_write(const struct ctl *ctl, const struct ctl_command *c, int rc)
 {
-    const bool wait_ended = strstr(c->usage, "--wait") != NULL && !ferror(stdout);
+    const bool wait_ended = (c->flags & CTL_WAITS) && !ferror(stdout);
 
     if (rc != CTL_UNAVAILABLE || !ctl->has_written || ctl_flag(ctl, "dry-run") || wait_ended) {
         return rc;
@@ -66,8 +73,7 @@ static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_
         signal(SIGTERM, exit_on_signal);
         signal(SIGINT, exit_on_signal);
     }
-    if (c->role == CTL_NOBODY ||
-        (strcmp(c->name, "verify") == 0 && n_args == 1)) { /* a file is verified here */
+    if (c->role == CTL_NOBODY || ((c->flags & CTL_LOCAL_WITH_ARGUMENT) && n_args > 0)) {
         return c->run(ctl, args, n_args);
     }
     rc = ctl_endpoints_resolve(ctl);
@@ -93,7 +99,7 @@ int main(int argc, char **argv)
     if (has_control_character(argc, argv) || !is_utf8(argc, argv)) {
         return ctl_fail(CTL_USAGE, "arguments must be UTF-8 text without control characters");
     }
-    if (ctl_is_offline(argc, argv)) {
+    if (is_for_florind(argc, argv)) {
         return ctl_offline(argc, argv);
     }
     if (cli_parse(&ctl, argc, argv, &call) != CTL_OK) {

@@ -189,6 +189,7 @@ const struct ctl_command ctl_archive_commands[] = {
      "1d; `auto`: when the log since the last has a tenth of its size, or after 7d). --follow "
      "keeps running. AGE_KEY is a public key, or a file of them. CMD runs for each "
      "new file, with its path in {file} and its name below DIR in {name}. Points of the last "
-     "PERIOD (default 30d) stay restorable."},
+     "PERIOD (default 30d) stay restorable.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -7,6 +7,8 @@
 
 /* The index-th command in the order of --help, or NULL after the last one. */
 const struct ctl_command *cli_command_at(size_t index);
+/* The command with exactly this name, or NULL. */
+const struct ctl_command *cli_command_named(const char *name);
 
 /* The heading of the terminal's overview under which this command is the first, or NULL. */
 const char *cli_topic_starting_at(const struct ctl_command *command);

@@ -10,15 +10,35 @@
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/show.h"
 
+/* Which shards a command reaches, and so what --shard means to it. shard/select.h applies this. */
+enum ctl_shard_use {
+    CTL_LOCAL,         /* none: its role is CTL_NOBODY, and it reads any --shard itself */
+    CTL_ALL_SHARDS,    /* the whole deployment; it refuses --shard */
+    CTL_ONE_SHARD,     /* its requests name the shard of --shard, if that is given */
+    CTL_EACH_SHARD,    /* the same, but without --shard it runs for each shard in turn */
+    CTL_NODES_OF_ONE,  /* the nodes of one shard; a sharded deployment needs --shard */
+    CTL_NODES_OF_EACH, /* the same, but without --shard it runs for each shard in turn */
+};
+
+enum ctl_command_flag {
+    CTL_WAITS = 1 << 0,               /* for a job, so exit code 3 may follow a write */
+    CTL_FROM_IS_NUMBER = 1 << 1,      /* --from is parsed into ctl_options.from */
+    CTL_LAST_IS_FOREIGN = 1 << 2,     /* the last argument may start with a hyphen */
+    CTL_LOCAL_WITH_ARGUMENT = 1 << 3, /* given a file, it needs no endpoint or key */
+    CTL_COMPARES_SHARDS = 1 << 4,     /* once each shard has passed, duplicates are looked for */
+};
+
 struct ctl_command {
     const char *name; /* one or two words; the longest matching name wins */
     /* Arguments and options. This text also declares the options: `--name VALUE` takes a value;
      * `--name` followed by a bracket, a bar, another option or the end is a flag. */
     const char *usage;
     int min_args, max_args;
-    enum ctl_role role; /* selects the default key; CTL_NOBODY: the command contacts no node */
-    ctl_command_fn *run;
-    const char *help; /* sentences, wrapped when printed; "\n" forces a line break */
+    enum ctl_role role;  /* selects the default key; CTL_NOBODY: the command contacts no node */
+    ctl_command_fn *run; /* NULL: florind runs the command (commands/ctl_offline.h) */
+    const char *help;    /* sentences, wrapped when printed; "\n" forces a line break */
+    enum ctl_shard_use shards;
+    unsigned flags; /* of enum ctl_command_flag */
 };
 
 /* The value of option `name` (without dashes), or NULL if absent. The last occurrence wins. */

@@ -15,6 +15,7 @@
  * A word such as -5 is a positional argument, so that an amount can be negative. */
 #include "cluster-config/ctl/cli/cli.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <getopt.h>
 #include <string.h>
@@ -51,7 +52,8 @@ static const struct option *lookup(const struct option_table *t, const char *nam
 
 static void declare(struct option_table *t, const char *usage)
 {
-    while ((usage = strstr(usage, "--")) != NULL && t->n < DECLARED_MAX) {
+    while ((usage = strstr(usage, "--")) != NULL) {
+        assert(t->n < DECLARED_MAX);
         char *name = t->names[t->n];
         size_t len = strspn(usage + 2, "abcdefghijklmnopqrstuvwxyz0123456789-");
 
@@ -86,7 +88,6 @@ static void table_init(struct option_table *t, const struct ctl_command *only)
 static void find_command(int argc, char **argv, struct cli_invocation *out)
 {
     struct option_table all;
-    const struct ctl_command *c;
     const char *first = NULL;
     char name[128];
     int n = 0;
@@ -106,11 +107,10 @@ static void find_command(int argc, char **argv, struct cli_invocation *out)
         } else {
             snprintf(name, sizeof name, "%s %s", first, argv[i]);
         }
-        for (size_t k = 0; (c = cli_command_at(k)) != NULL; k++) {
-            if (strcmp(c->name, name) == 0) {
-                out->command = c;
-                out->n_name_words = n;
-            }
+        const struct ctl_command *c = cli_command_named(name);
+        if (c != NULL) {
+            out->command = c;
+            out->n_name_words = n;
         }
     }
 }
@@ -146,11 +146,10 @@ static int duration(const struct ctl *ctl, const char *name, uint64_t max_ms, ui
 }
 
 /* Fills in the options that have a field in struct ctl_options. */
-static int fill_fields(struct ctl *ctl, const char *usage)
+static int fill_fields(struct ctl *ctl, const struct ctl_command *c)
 {
     struct ctl_options *o = &ctl->options;
-    bool from_is_number =
-        strstr(usage, "--from SEQ") != NULL || strstr(usage, "--from NUMBER") != NULL;
+    bool from_is_number = c != NULL && (c->flags & CTL_FROM_IS_NUMBER);
 
     o->endpoints = ctl_option(ctl, "endpoints");
     o->key_file = ctl_option(ctl, "key-file");
@@ -217,15 +216,15 @@ static int take_option(struct ctl *ctl, const struct option_table *t, int id, co
     return remember(ctl, name, optarg);
 }
 
-/* Takes the SUBJECT of `key link` before getopt sees it. An identity provider chooses the subject,
- * which may start with a hyphen. That argument therefore counts as an option only if it names a
- * declared option. */
-static void take_subject(const struct option_table *t, int argc, char **argv,
+/* Takes a last argument that another system has chosen before getopt sees it, such as an identity
+ * provider's subject. Such an argument may start with a hyphen, so it counts as an option only if
+ * it names a declared option. */
+static void take_foreign(const struct option_table *t, int argc, char **argv,
                          struct cli_invocation *out)
 {
     const struct ctl_command *c = out->command;
 
-    if (c == NULL || strcmp(c->usage, "PRINCIPAL ROLE SUBJECT") != 0 || optind >= argc ||
+    if (c == NULL || !(c->flags & CTL_LAST_IS_FOREIGN) || optind >= argc ||
         out->n_words != out->n_name_words + c->max_args - 1) {
         return;
     }
@@ -255,10 +254,10 @@ int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out
         } else { /* getopt has named the option */
             rc = out->command != NULL ? cli_usage_error(out->command) : CTL_USAGE;
         }
-        take_subject(&table, argc, argv, out);
+        take_foreign(&table, argc, argv, out);
     }
     while (optind < argc) {
         add_word(out, argv[optind++]);
     }
-    return rc == CTL_OK ? fill_fields(ctl, out->command != NULL ? out->command->usage : "") : rc;
+    return rc == CTL_OK ? fill_fields(ctl, out->command) : rc;
 }

@@ -1,5 +1,7 @@
 #include "cluster-config/ctl/cli/cli.h"
 
+#include <string.h>
+
 /* One line for each group of commands, in the order of --help. */
 #define GROUPS(X)                                                                                  \
     X(ctl_cluster_commands)                                                                        \
@@ -59,6 +61,18 @@ const struct ctl_command *cli_command_at(size_t index)
             if (index-- == 0) {
                 return c;
             }
+        }
+    }
+    return NULL;
+}
+
+const struct ctl_command *cli_command_named(const char *name)
+{
+    const struct ctl_command *c;
+
+    for (size_t i = 0; (c = cli_command_at(i)) != NULL; i++) {
+        if (strcmp(c->name, name) == 0) {
+            return c;
         }
     }
     return NULL;

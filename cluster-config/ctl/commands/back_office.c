@@ -105,37 +105,47 @@ const struct ctl_command ctl_back_office_commands[] = {
      4, 4, CTL_PLATFORM, correction_add,
      "Correct a balance. A negative AMOUNT takes from the player. --category gives it its own "
      "account in the journal. With --if-revision, nothing happens if the revision in `player show` "
-     "is no longer N."},
+     "is no longer N.",
+     .shards = CTL_ALL_SHARDS},
     {"chargeback add", TAKE_BACK, 5, 6, CTL_PLATFORM, chargeback_add,
-     "Take back a disputed deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
+     "Take back a disputed deposit, or AMOUNT of it. What the player cannot pay becomes debt.",
+     .shards = CTL_ALL_SHARDS},
     {"chargeback reverse", REVERSE, 1, 1, CTL_PLATFORM, chargeback_reverse,
-     "Return a chargeback to the player after the dispute is won."},
+     "Return a chargeback to the player after the dispute is won.", .shards = CTL_ALL_SHARDS},
     {"refund add", TAKE_BACK, 5, 6, CTL_PLATFORM, refund_add,
-     "Record the refund of a deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
+     "Record the refund of a deposit, or AMOUNT of it. What the player cannot pay becomes debt.",
+     .shards = CTL_ALL_SHARDS},
     {"refund reverse", REVERSE, 1, 1, CTL_PLATFORM, refund_reverse,
      "Return a failed refund to the player, or reopen an unallocated payment that staff have "
-     "refunded."},
+     "refunded.",
+     .shards = CTL_ALL_SHARDS},
     {"held-win release",
      "ID --provider ID [--player PLAYER] [--missing-win] [--if-seq N] [--reason TEXT] [--dry-run]",
      1, 1, CTL_PLATFORM, win_release,
      "Make a win that is held for review available. With --missing-win it is the win that its "
-     "round's settle has paid, so that settle is voided in the same step."},
+     "round's settle has paid, so that settle is voided in the same step.",
+     .shards = CTL_ALL_SHARDS},
     {"transaction void", VOID " " PREVIEW_USAGE, 1, 1, CTL_PLATFORM, transaction_void,
      "Reverse a provider's bet or win, held or not. --dry-run shows the player's funds before and "
-     "after. With --max-write-off, nothing happens if the casino would lose more."},
+     "after. With --max-write-off, nothing happens if the casino would lose more.",
+     .shards = CTL_ALL_SHARDS},
     {"round close", END_ROUND, 2, 2, CTL_PLATFORM, round_close,
      "Close a stuck round without moving money. ID is a new transaction id, such as a ticket "
-     "number."},
+     "number.",
+     .shards = CTL_ALL_SHARDS},
     {"round void", END_ROUND " " PREVIEW_USAGE, 2, 2, CTL_PLATFORM, round_void,
      "Reverse all bets and wins of a round and close it. ID is a new transaction id, such as a "
-     "ticket number."},
+     "ticket number.",
+     .shards = CTL_ALL_SHARDS},
     {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID] [--dry-run]", 4, 4,
      CTL_PLATFORM, round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
      "show`. Give --bet if the provider's wins name their bet. From feature level 5, a free "
-     "spin is paid to the bonus that its bet names."},
+     "spin is paid to the bonus that its bet names.",
+     .shards = CTL_ALL_SHARDS},
     {"round settle-final", "ROUND " OF_ROUND, 1, 1, CTL_PLATFORM, round_settle_final,
      "Record that the provider will never send the win that the round's settle paid. No money "
-     "moves, and no later win replaces the settle."},
+     "moves, and no later win replaces the settle.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

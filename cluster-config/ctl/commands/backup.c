@@ -212,12 +212,14 @@ static int ctl_verify(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_backup_commands[] = {
     {"backup", "FILE [--force] [--stale]", 1, 1, CTL_OPERATOR, ctl_backup,
-     "Write a consistent backup to FILE. --stale backs up one node's state without a quorum."},
+     "Write a consistent backup to FILE. --stale backs up one node's state without a quorum.",
+     .shards = CTL_ONE_SHARD},
     {"verify", "[FILE | DIR] [--stale] [--replicas] [--max-idle TIME] " ARCHIVE_POINT, 0, 1,
      CTL_OPERATOR, ctl_verify,
      "Verify the backup FILE or the archive DIR locally. Without either, a node verifies its own "
      "state. For DIR it prints what can be restored; --to-time or --to-seq checks only that point, "
-     "and N may be `latest`. --replicas instead compares every table between the nodes."},
+     "and N may be `latest`. --replicas instead compares every table between the nodes.",
+     .shards = CTL_EACH_SHARD, .flags = CTL_LOCAL_WITH_ARGUMENT | CTL_COMPARES_SHARDS},
     {"restore-plan",
      "SOURCE --out PLAN [--remote REMOTE] [--abandon ID]... [--force] "
      "[--verify-later] " ARCHIVE_POINT,
@@ -227,7 +229,8 @@ const struct ctl_command ctl_backup_commands[] = {
      "shard. --abandon drops a shard that was added after the point. --verify-later leaves the "
      "verification to `restore`. --history may be repeated as ID=NAME, for several shards. "
      "--remote fetches what the point needs from that rclone remote into the directory SOURCE. It "
-     "calls no node."},
+     "calls no node.",
+     .shards = CTL_LOCAL},
     {"restore",
      "SOURCE --config NODE.conf [--plan PLAN [--force] [--remote REMOTE] [--strict] "
      "[--check-key FILE]] [--closed] [--drill] [--verify-later] " ARCHIVE_POINT,
@@ -241,7 +244,8 @@ const struct ctl_command ctl_backup_commands[] = {
      "accepts the operator's key in FILE.\n"
      "Without --plan, create the data directories of a cluster with a new cluster_id, from a "
      "backup or one shard of an archive. --config can then be repeated, and a backup starts "
-     "closed only with --closed."},
+     "closed only with --closed.",
+     .shards = CTL_LOCAL},
     {"recover",
      "--config NODE.conf [--other NODE:TERM/INDEX] [--archive DIR [--identity FILE]] "
      "[--skip INDEX:POSITION] [--overrule-leader] [--verify-later] [--closed] [--cluster-id NAME] "
@@ -258,6 +262,7 @@ const struct ctl_command ctl_backup_commands[] = {
      "Each of the others keeps its state with --follow, where DIR is a "
      "copy of the lead's before-recovery/lead. --undo takes back a recovery that has not "
      "committed. --tail appends what only DIR has, a copy of that node's raft directory. "
-     "--replaced-by only records that this generation has replaced the node. Runs offline."},
+     "--replaced-by only records that this generation has replaced the node. Runs offline.",
+     .shards = CTL_LOCAL},
     {0},
 };

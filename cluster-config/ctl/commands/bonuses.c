@@ -160,12 +160,15 @@ const struct ctl_command ctl_bonus_commands[] = {
      "--expires-s is required. With --free-spins the bonus takes the wins of free spins, and "
      "AMOUNT may be 0. GAME is PROVIDER or PROVIDER/GAME, and REFERENCE is the provider's id for "
      "those spins. A refund or chargeback of --deposit forfeits the bonus. --wagering-left is for "
-     "a bonus that began in another wallet."},
+     "a bonus that began in another wallet.",
+     .shards = CTL_ALL_SHARDS},
     {"bonus list", "PLAYER [--status STATUS] [--currency CODE] [--stale]", 1, 1, CTL_PLATFORM, list,
-     "List the player's bonuses, newest first. STATUS is active, converted, forfeited or expired."},
+     "List the player's bonuses, newest first. STATUS is active, converted, forfeited or expired.",
+     .shards = CTL_ALL_SHARDS},
     {"bonus show", "PLAYER ID [--stale]", 2, 2, CTL_PLATFORM, show,
-     "Show a bonus with its terms and wagering progress."},
+     "Show a bonus with its terms and wagering progress.", .shards = CTL_ALL_SHARDS},
     {"bonus forfeit", "PLAYER ID --reason TEXT " METADATA_USAGE, 2, 2, CTL_PLATFORM, forfeit,
-     "End an active bonus. The player loses its funds and keeps all cash."},
+     "End an active bonus. The player loses its funds and keeps all cash.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

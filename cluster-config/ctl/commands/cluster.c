@@ -118,12 +118,15 @@ static int reset_clock(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_upgrade_commands[] = {
     {"cluster upgrade", "--yes", 0, 0, CTL_OPERATOR, upgrade,
      "Raise the feature level once every member runs the new version. This cannot be undone. "
-     "It stops at level 3 while shards have duplicate players or conflicts."},
+     "It stops at level 3 while shards have duplicate players or conflicts.",
+     .shards = CTL_NODES_OF_ONE},
     {"cluster confirm-clock", "[--time TIME] --yes", 0, 0, CTL_OPERATOR, confirm_clock,
      "Let ledger time follow a forward step of the nodes' clocks. TIME is the current time in RFC "
-     "3339; the default is this machine's clock."},
+     "3339; the default is this machine's clock.",
+     .shards = CTL_NODES_OF_ONE},
     {"cluster reset-clock", "[--time TIME] --yes", 0, 0, CTL_OPERATOR, reset_clock,
      "Set ledger time back to the nodes' corrected clocks. No record changes. TIME is as for "
-     "confirm-clock."},
+     "confirm-clock.",
+     .shards = CTL_NODES_OF_ONE},
     {0},
 };

@@ -147,7 +147,8 @@ static int ctl_gateway_enable(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_catalogue_commands[] = {
     {"currency add", "CODE [SCALE] [--if-missing]", 1, 2, CTL_OPERATOR, ctl_currency_add,
-     "Create a currency. SCALE is the number of decimal places: 0 to 9, default 5."},
+     "Create a currency. SCALE is the number of decimal places: 0 to 9, default 5.",
+     .shards = CTL_ALL_SHARDS},
     {"provider add",
      "ID [--ids-scope SCOPE] [--if-missing] " PROVIDER_DIALECT_USAGE " " LAUNCH_USAGE
      " " PROVIDER_POLICY_USAGE,
@@ -156,22 +157,28 @@ const struct ctl_command ctl_catalogue_commands[] = {
      "(default) or only per `player`. It cannot be changed later.\n"
      "--dialect serves the provider's own protocol and prints the URL to hand over. `dialect list` "
      "shows whether it needs a secret or --public-key, and whether it needs --merchant-id. "
-     "--base-url is the cluster's public address."},
-    {"provider show", "ID", 1, 1, CTL_OPERATOR, ctl_provider_show, "Show a provider's policy."},
+     "--base-url is the cluster's public address.",
+     .shards = CTL_ALL_SHARDS},
+    {"provider show", "ID", 1, 1, CTL_OPERATOR, ctl_provider_show, "Show a provider's policy.",
+     .shards = CTL_ALL_SHARDS},
     {"provider disable", "ID", 1, 1, CTL_OPERATOR, ctl_provider_disable,
      "Reject the provider's requests with 403. This includes wins and rollbacks, so open rounds "
-     "are not paid. To stop only bets, see \"No new bets\" in docs/operating/keys.md."},
+     "are not paid. To stop only bets, see \"No new bets\" in docs/operating/keys.md.",
+     .shards = CTL_ALL_SHARDS},
     {"provider enable", "ID", 1, 1, CTL_OPERATOR, ctl_provider_enable,
-     "Accept the provider's requests again."},
+     "Accept the provider's requests again.", .shards = CTL_ALL_SHARDS},
     {"gateway add",
      "ID [--ids-scope SCOPE] [--if-missing] " GATEWAY_DIALECT_USAGE " " GATEWAY_POLICY_USAGE, 1, 1,
      CTL_OPERATOR, ctl_gateway_add,
      "Create a payment gateway. With --dialect and the webhook's signing secret, print the "
-     "URL to hand over."},
-    {"gateway show", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_show, "Show a gateway's policy."},
+     "URL to hand over.",
+     .shards = CTL_ALL_SHARDS},
+    {"gateway show", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_show, "Show a gateway's policy.",
+     .shards = CTL_ALL_SHARDS},
     {"gateway disable", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_disable,
-     "Reject the gateway's requests with 403, including those that end a pending withdrawal."},
+     "Reject the gateway's requests with 403, including those that end a pending withdrawal.",
+     .shards = CTL_ALL_SHARDS},
     {"gateway enable", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_enable,
-     "Accept the gateway's requests again."},
+     "Accept the gateway's requests again.", .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -316,6 +316,7 @@ const struct ctl_command ctl_audit_commands[] = {
      0, 0, CTL_OPERATOR, ctl_audit,
      "List the audit log, newest first, or oldest first with --from, which takes no filter. csv "
      "holds all matches. --verify recomputes its hash "
-     "chain and checks it against the ledger."},
+     "chain and checks it against the ledger.",
+     .shards = CTL_ONE_SHARD, .flags = CTL_FROM_IS_NUMBER},
     {0},
 };

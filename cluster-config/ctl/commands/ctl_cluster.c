@@ -317,8 +317,10 @@ const struct ctl_command ctl_cluster_commands[] = {
     {"cluster status", "", 0, 0, CTL_OPERATOR, ctl_cluster_status,
      "Show each endpoint's state, term, leader, commit index, applied index and readiness, then "
      "the members, the feature level, the clock skew, the archive's lag and each node's last "
-     "scrub."},
+     "scrub.",
+     .shards = CTL_NODES_OF_EACH},
     {"cluster transfer", "[NODE_ID]", 0, 1, CTL_OPERATOR, ctl_cluster_transfer,
-     "Transfer leadership to NODE_ID, or to the most up-to-date follower."},
+     "Transfer leadership to NODE_ID, or to the most up-to-date follower.",
+     .shards = CTL_NODES_OF_ONE},
     {0},
 };

@@ -192,6 +192,7 @@ static int ctl_ledger(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_ledger_commands[] = {
     {"ledger", "[--from SEQ] [--limit N] [--stale] | --verify [--stale]", 0, 0, CTL_PLATFORM,
-     ctl_ledger, "List ledger entries. --verify recomputes the hash chain, balances and totals."},
+     ctl_ledger, "List ledger entries. --verify recomputes the hash chain, balances and totals.",
+     .shards = CTL_ONE_SHARD, .flags = CTL_FROM_IS_NUMBER},
     {0},
 };

@@ -432,21 +432,27 @@ static int ctl_cluster_switchover(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_member_commands[] = {
     {"cluster add", "NODE_ID ADDRESS", 2, 2, CTL_OPERATOR, ctl_cluster_add,
-     "Add a non-voting node. ADDRESS is the host:port at which its peers reach it."},
+     "Add a non-voting node. ADDRESS is the host:port at which its peers reach it.",
+     .shards = CTL_NODES_OF_ONE},
     {"cluster promote", "NODE_ID [--wait TIME] [--max-idle TIME]", 1, 1, CTL_OPERATOR,
-     ctl_cluster_promote, "Make a node a voter once it has caught up."},
+     ctl_cluster_promote, "Make a node a voter once it has caught up.", .shards = CTL_NODES_OF_ONE,
+     .flags = CTL_WAITS},
     {"cluster demote", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_demote,
-     "Make a voter a standby, which replicates the ledger without voting."},
+     "Make a voter a standby, which replicates the ledger without voting.",
+     .shards = CTL_NODES_OF_ONE},
     {"cluster remove", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_remove,
-     "Remove and stop a node. Its id cannot be reused. A leader transfers leadership first."},
+     "Remove and stop a node. Its id cannot be reused. A leader transfers leadership first.",
+     .shards = CTL_NODES_OF_ONE},
     {"cluster replace", "OLD_ID NEW_ID ADDRESS [--wait TIME] [--max-idle TIME]", 3, 3, CTL_OPERATOR,
      ctl_cluster_replace,
      "Add the new node, promote it and remove the old one. If ADDRESS is the old node's, that must "
      "be stopped, and is removed first. Repeat the command to resume after an "
-     "interruption."},
+     "interruption.",
+     .shards = CTL_NODES_OF_ONE, .flags = CTL_WAITS},
     {"cluster switchover", "NODE_ID... [--wait TIME] [--max-idle TIME]", 1, MEMBERS_MAX,
      CTL_OPERATOR, ctl_cluster_switchover,
      "Make these members the voters and all others standbys, while bets go on. Repeat the command "
-     "to resume after an interruption."},
+     "to resume after an interruption.",
+     .shards = CTL_NODES_OF_ONE, .flags = CTL_WAITS},
     {0},
 };

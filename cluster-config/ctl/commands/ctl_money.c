@@ -239,30 +239,34 @@ const struct ctl_command ctl_money_commands[] = {
      "ID PLAYER CURRENCY AMOUNT [--kind freespin] [--spins REFERENCE] [--round R] [--game G] "
      "[--session S] "
      "[--dry-run] " METADATA_USAGE,
-     4, 4, CTL_PROVIDER, ctl_bet, "Debit a stake from the player."},
+     4, 4, CTL_PROVIDER, ctl_bet, "Debit a stake from the player.", .shards = CTL_ALL_SHARDS},
     {"win",
      "ID PLAYER CURRENCY AMOUNT [--bet ID] [--kind KIND] [--spins REFERENCE] [--round R] [--game "
      "G] [--session S] "
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PROVIDER, ctl_win,
      "Credit a win to the player. KIND is win, jackpot, promo or freespin. REFERENCE names the "
-     "free spins of a bonus."},
+     "free spins of a bonus.",
+     .shards = CTL_ALL_SHARDS},
     {"rollback", "ID PLAYER CURRENCY ORIGINAL [--dry-run] " METADATA_USAGE, 4, 4, CTL_PROVIDER,
-     ctl_rollback, "Reverse the bet or win with the id ORIGINAL."},
+     ctl_rollback, "Reverse the bet or win with the id ORIGINAL.", .shards = CTL_ALL_SHARDS},
     {"play",
      "PLAYER CURRENCY STEPS [--token TOKEN] [--round R] [--close-round] [--game G] [--spins "
      "REFERENCE]",
      3, 3, CTL_PROVIDER, ctl_play,
      "Apply bets, wins and rollbacks together, under the rules of the dialects. STEPS is a JSON "
-     "list, as in POST /v1/plays, or - to read it from standard input."},
+     "list, as in POST /v1/plays, or - to read it from standard input.",
+     .shards = CTL_ALL_SHARDS},
     {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--reason TEXT] [--dry-run] " METADATA_USAGE, 5,
-     5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY."},
+     5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY.",
+     .shards = CTL_ALL_SHARDS},
     {"withdrawal add",
      "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] [--reason "
      "TEXT] " REVISION_USAGE " " METADATA_USAGE,
      5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
-     "days). --resent books one that was accepted before a restore."},
+     "days). --resent books one that was accepted before a restore.",
+     .shards = CTL_ALL_SHARDS},
     {"withdrawal confirm",
      "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--check-debt] [--paid] [--reason TEXT]", 1, 2,
      CTL_PLATFORM, ctl_withdrawal_confirm,
@@ -271,15 +275,18 @@ const struct ctl_command ctl_money_commands[] = {
      "has already left, which is booked even under a lock or after its hold has ended. Use a key "
      "of the principal that "
      "created it, unless the gateway has shared ids. --player is required if ids are scoped by "
-     "player."},
+     "player.",
+     .shards = CTL_ALL_SHARDS},
     {"withdrawal cancel", "ID [--player PLAYER] [--gateway ID] [--not-paid] [--reason TEXT]", 1, 1,
      CTL_PLATFORM, ctl_withdrawal_cancel,
      "Cancel a withdrawal and release its hold. If the confirmation of someone else was refused, "
-     "check with the gateway, and give --not-paid and a reason."},
+     "check with the gateway, and give --not-paid and a reason.",
+     .shards = CTL_ALL_SHARDS},
     {"withdrawal return",
      "ID WITHDRAWAL_ID AMOUNT [--player PLAYER] [--gateway ID] [--reason TEXT] " METADATA_USAGE, 3,
      3, CTL_PLATFORM, ctl_withdrawal_return,
      "Credit AMOUNT of a confirmed payout that has failed or come back. ID is the gateway's id of "
-     "the return."},
+     "the return.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

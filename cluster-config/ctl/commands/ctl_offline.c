@@ -8,12 +8,6 @@
 
 enum { PATH_BYTES = 4096, ARGUMENTS_MAX = 64 };
 
-bool ctl_is_offline(int argc, char **argv)
-{
-    return argc > 1 && (strcmp(argv[1], "restore") == 0 || strcmp(argv[1], "recover") == 0) &&
-           strcmp(argv[argc - 1], "--help") != 0;
-}
-
 /* florind from where florinctl itself is, as both are built; or installed: bin beside sbin. */
 static void find_beside(const char *relative, char path[static PATH_BYTES])
 {

@@ -115,13 +115,15 @@ static int ctl_pki_show(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_pki_commands[] = {
     {"pki init", "DIR CLUSTER_ID [--force]", 2, 2, CTL_NOBODY, ctl_pki_init,
-     "Create a CA for connections between nodes. Do not store DIR/ca.key on a node."},
+     "Create a CA for connections between nodes. Do not store DIR/ca.key on a node.",
+     .shards = CTL_LOCAL},
     {"pki issue", "DIR NODE_ID|NAME HOST... [--days N] [--force]", 3, 2 + PKI_HOSTS_MAX, CTL_NOBODY,
-     ctl_pki_issue,
-     "Issue a certificate and key for a node or, given a NAME, for an HTTPS server."},
+     ctl_pki_issue, "Issue a certificate and key for a node or, given a NAME, for an HTTPS server.",
+     .shards = CTL_LOCAL},
     {"pki renew", "DIR NAME [--days N]", 2, 2, CTL_NOBODY, ctl_pki_renew,
-     "Reissue a certificate, such as node-1, with the same names and a new key."},
+     "Reissue a certificate, such as node-1, with the same names and a new key.",
+     .shards = CTL_LOCAL},
     {"pki show", "FILE", 1, 1, CTL_NOBODY, ctl_pki_show,
-     "Show a certificate's names and expiry date."},
+     "Show a certificate's names and expiry date.", .shards = CTL_LOCAL},
     {0},
 };

@@ -472,6 +472,7 @@ const struct ctl_command ctl_rolling_commands[] = {
     {"cluster rolling-restart", "--restart-command CMD [--wait TIME] [--max-idle TIME]", 0, 0,
      CTL_OPERATOR, ctl_cluster_rolling_restart,
      "Run CMD for each node, the leader last, substituting {id} and {address}. Each node must "
-     "catch up before the next one restarts."},
+     "catch up before the next one restarts.",
+     .shards = CTL_NODES_OF_ONE, .flags = CTL_WAITS},
     {0},
 };

@@ -304,6 +304,7 @@ static int ctl_top(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_top_commands[] = {
     {"top", "[--once]", 0, 0, CTL_OPERATOR, ctl_top,
      "Show rates, latencies, queues, lag and members every second. Press q to quit. --once prints "
-     "one sample."},
+     "one sample.",
+     .shards = CTL_NODES_OF_ONE},
     {0},
 };

@@ -126,7 +126,8 @@ static int bets(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_free_rounds_commands[] = {
     {"free-rounds bets", "PROVIDER GAME CURRENCY", 3, 3, CTL_PLATFORM, bets,
-     "Ask the provider for the stakes that free rounds of a game may have."},
+     "Ask the provider for the stakes that free rounds of a game may have.",
+     .shards = CTL_ALL_SHARDS},
     {"free-rounds grant",
      "ID PLAYER PROVIDER GAME CURRENCY BET --rounds N [--days N | --expires-s N] [--wagering N] "
      "[--max-conversion AMOUNT] [--bonus-days N] [--spend cash_first|bonus_first] "
@@ -137,15 +138,18 @@ const struct ctl_command ctl_free_rounds_commands[] = {
      "Issue free rounds at the provider, each with the stake BET. One of --days and --expires-s is "
      "required. With --wagering and --max-conversion their wins go to a bonus, and otherwise to "
      "cash. --bonus-amount adds funds to that bonus. "
-     "Repeating it never issues them twice."},
+     "Repeating it never issues them twice.",
+     .shards = CTL_ALL_SHARDS},
     {"free-rounds list", "PLAYER", 1, 1, CTL_PLATFORM, list,
-     "List the player's free rounds, newest first."},
-    {"free-rounds show", "ID", 1, 1, CTL_PLATFORM, show, "Show free rounds and their status."},
+     "List the player's free rounds, newest first.", .shards = CTL_ALL_SHARDS},
+    {"free-rounds show", "ID", 1, 1, CTL_PLATFORM, show, "Show free rounds and their status.",
+     .shards = CTL_ALL_SHARDS},
     {"free-rounds retry", "ID", 1, 1, CTL_PLATFORM, retry,
-     "Finish issuing free rounds that are pending or unconfirmed."},
+     "Finish issuing free rounds that are pending or unconfirmed.", .shards = CTL_ALL_SHARDS},
     {"free-rounds cancel", "ID [--force]", 1, 1, CTL_PLATFORM, cancel,
      "Cancel free rounds at the provider. Use --force only if it does not confirm that, and its "
      "back "
-     "office shows that the player does not have them."},
+     "office shows that the player does not have them.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

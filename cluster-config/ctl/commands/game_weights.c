@@ -154,7 +154,9 @@ const struct ctl_command ctl_game_weight_commands[] = {
      "Create a set of game weights, which says how much of a stake counts towards wagering and "
      "cannot be changed. GAME is PROVIDER/GAME, or PROVIDER for its other games. FILE holds up to "
      "1,000 rules as CSV, with the columns provider, game and percent. With --unit fraction, the "
-     "file's 0.1 is 10% and its 1 is 100%."},
-    {"game-weights show", "ID", 1, 1, CTL_PLATFORM, show, "Show a set of game weights."},
+     "file's 0.1 is 10% and its 1 is 100%.",
+     .shards = CTL_ALL_SHARDS},
+    {"game-weights show", "ID", 1, 1, CTL_PLATFORM, show, "Show a set of game weights.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

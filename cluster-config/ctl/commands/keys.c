@@ -238,16 +238,20 @@ const struct ctl_command ctl_key_commands[] = {
      "allowance "
      "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
      "the default allowance is none. --service makes a key with scopes for a back end instead of a "
-     "person. A date expires at its start, UTC."},
+     "person. A date expires at its start, UTC.",
+     .shards = CTL_ALL_SHARDS},
     {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
-     "Change a key's scopes, allowance or expiry. What is left out stays as it is."},
-    {"key presets", "", 0, 0, CTL_NOBODY, ctl_key_presets, "List the presets and their scopes."},
+     "Change a key's scopes, allowance or expiry. What is left out stays as it is.",
+     .shards = CTL_ALL_SHARDS},
+    {"key presets", "", 0, 0, CTL_NOBODY, ctl_key_presets, "List the presets and their scopes.",
+     .shards = CTL_LOCAL},
     {"key list", "[--principal NAME]", 0, 0, CTL_OPERATOR, ctl_key_list,
-     "List all keys, without their secrets."},
+     "List all keys, without their secrets.", .shards = CTL_ALL_SHARDS},
     {"key disable", "KEY_ID", 1, 1, CTL_OPERATOR, ctl_key_disable,
-     "Reject requests that use this key."},
+     "Reject requests that use this key.", .shards = CTL_ALL_SHARDS},
     {"key disable-all", "PRINCIPAL", 1, 1, CTL_OPERATOR, ctl_key_disable_all,
-     "Disable every key of a principal, including its sign-on."},
-    {"key enable", "KEY_ID", 1, 1, CTL_OPERATOR, ctl_key_enable, "Accept a disabled key again."},
+     "Disable every key of a principal, including its sign-on.", .shards = CTL_ALL_SHARDS},
+    {"key enable", "KEY_ID", 1, 1, CTL_OPERATOR, ctl_key_enable, "Accept a disabled key again.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -173,9 +173,11 @@ const struct ctl_command ctl_policy_commands[] = {
     {"provider set", "ID " PROVIDER_POLICY_USAGE, 1, 1, CTL_OPERATOR, provider_set,
      "Change a provider's policy. Settlement is unchecked, checked or once. Shortfall is clamp, "
      "reject or debt. A list is comma-separated and replaces the old one; `any` lifts the "
-     "restriction."},
+     "restriction.",
+     .shards = CTL_ALL_SHARDS},
     {"gateway set", "ID " GATEWAY_POLICY_USAGE, 1, 1, CTL_OPERATOR, gateway_set,
      "Change a gateway's policy. With shared ids, a payment reported by both the gateway and the "
-     "platform counts once. They cannot be turned off again."},
+     "platform counts once. They cannot be turned off again.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -117,11 +117,14 @@ const struct ctl_command ctl_reconciliation_commands[] = {
     {"reconciliation list", "[--status STATUS] [--provider ID] [--gateway ID]", 0, 0, CTL_PLATFORM,
      list,
      "List the saved reconciliations, newest first. STATUS is open, resolved, agrees or "
-     "incomplete."},
+     "incomplete.",
+     .shards = CTL_ALL_SHARDS},
     {"reconciliation show", "ID [--status open|resolved] [--kind KIND] " RESULT_FILE_USAGE, 1, 1,
      CTL_PLATFORM, show,
-     "Show a saved reconciliation, with its numbered differences and their notes."},
+     "Show a saved reconciliation, with its numbered differences and their notes.",
+     .shards = CTL_ALL_SHARDS},
     {"reconciliation resolve", "ID NUMBER... --note TEXT", 2, 101, CTL_PLATFORM, resolve,
-     "Resolve differences with a note, which cannot be changed. No money moves."},
+     "Resolve differences with a note, which cannot be changed. No money moves.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -78,8 +78,10 @@ static int gateway_requests(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_refusal_commands[] = {
     {"provider requests", USAGE, 1, 1, CTL_PLATFORM, provider_requests,
      "List a provider's recent requests that left no ledger entry, from all nodes. --id names a "
-     "transaction, round or request. --json adds amounts and the dialect's own error codes."},
+     "transaction, round or request. --json adds amounts and the dialect's own error codes.",
+     .shards = CTL_ALL_SHARDS},
     {"gateway requests", USAGE, 1, 1, CTL_PLATFORM, gateway_requests,
-     "List a gateway's recent requests that left no ledger entry, ignored events included."},
+     "List a gateway's recent requests that left no ledger entry, ignored events included.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

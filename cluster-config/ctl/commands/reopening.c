@@ -146,13 +146,16 @@ const struct ctl_command ctl_reopening_commands[] = {
      "--resend enters the phase before that, which takes "
      "lost transactions in any order. --waive lets those that are listed as rejected overdraw a "
      "balance on their next attempt. --force opens although some of them are unresolved; "
-     "a win that is listed as unknown_bonus is then paid as cash."},
+     "a win that is listed as unknown_bonus is then paid as cash.",
+     .shards = CTL_NODES_OF_EACH},
     {"cluster rejected", "", 0, 0, CTL_OPERATOR, list_rejected,
      "List the transactions that a restored cluster has not been able to book, each with its "
-     "cause."},
+     "cause.",
+     .shards = CTL_NODES_OF_EACH},
     {"cluster waived", "", 0, 0, CTL_OPERATOR, list_waived,
      "List the transactions that a restored cluster has booked although a limit, an exclusion or "
      "another check would have stopped them. Those with bonus_active met a bonus, so their new "
-     "order may have changed the player's cash."},
+     "order may have changed the player's cash.",
+     .shards = CTL_NODES_OF_EACH},
     {0},
 };

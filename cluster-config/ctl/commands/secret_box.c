@@ -120,9 +120,11 @@ static int reencrypt(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_secret_box_commands[] = {
     {"secret-box status", "", 0, 0, CTL_OPERATOR, status,
      "Show the secret box keys of every node of every shard, and which keys are needed. Exits with "
-     "1 if a node lacks one of those."},
+     "1 if a node lacks one of those.",
+     .shards = CTL_ALL_SHARDS},
     {"secret-box reencrypt", "", 0, 0, CTL_OPERATOR, reencrypt,
      "Encrypt every stored secret with the nodes' secret_box_file, and say which keys can be "
-     "removed."},
+     "removed.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

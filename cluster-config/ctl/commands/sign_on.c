@@ -112,10 +112,13 @@ static int link_subject(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_sign_on_commands[] = {
     {"key link", "PRINCIPAL ROLE SUBJECT", 3, 3, CTL_OPERATOR, link_subject,
      "Let the person whom the identity provider calls SUBJECT sign on as PRINCIPAL. ROLE is "
-     "platform, operator or auditor. SUBJECT may start with a hyphen."},
+     "platform, operator or auditor. SUBJECT may start with a hyphen.",
+     .shards = CTL_ALL_SHARDS, .flags = CTL_LAST_IS_FOREIGN},
     {"sign-on", "REDIRECT_URI", 1, 1, CTL_NOBODY, sign_on,
      "Sign on through the identity provider, and print a credential for FLORIN_KEY. REDIRECT_URI "
-     "is registered there and is not the console's, such as http://127.0.0.1/florinctl."},
-    {"sign-out", "", 0, 0, CTL_PLATFORM, sign_out, "End the session of a sign-on's credential."},
+     "is registered there and is not the console's, such as http://127.0.0.1/florinctl.",
+     .shards = CTL_LOCAL},
+    {"sign-out", "", 0, 0, CTL_PLATFORM, sign_out, "End the session of a sign-on's credential.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

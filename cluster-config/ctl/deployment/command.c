@@ -39,6 +39,7 @@ static int show_plan(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_deployment_commands[] = {
     {"deployment plan", "", 0, 0, CTL_NOBODY, show_plan,
      "Read the facts that a playbook of florin.cluster has gathered from standard input, and print "
-     "its steps or refusals as JSON. It changes nothing."},
+     "its steps or refusals as JSON. It changes nothing.",
+     .shards = CTL_LOCAL},
     {0},
 };

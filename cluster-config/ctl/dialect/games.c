@@ -76,15 +76,18 @@ static int game_launch(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_game_commands[] = {
     {"dialect list", "", 0, 0, CTL_PLATFORM, dialect_list,
-     "List the dialects that the nodes serve. With --json, also list their settings."},
+     "List the dialects that the nodes serve. With --json, also list their settings.",
+     .shards = CTL_ALL_SHARDS},
     {"game list", "PROVIDER", 1, 1, CTL_PLATFORM, game_list,
-     "List a provider's games. The first list after a node's start can need a longer --timeout."},
+     "List a provider's games. The first list after a node's start can need a longer --timeout.",
+     .shards = CTL_ALL_SHARDS},
     {"game tables", "PROVIDER GAME CURRENCY", 3, 3, CTL_PLATFORM, game_tables,
-     "List the tables of a game that needs one to be launched."},
+     "List the tables of a game that needs one to be launched.", .shards = CTL_ALL_SHARDS},
     {"game launch",
      "PROVIDER GAME [PLAYER CURRENCY] [--demo] [--country CODE] [--ip ADDRESS] [--language CODE] "
      "[--device desktop|mobile] [--return-url URL] [--table ID]",
      2, 4, CTL_PLATFORM, game_launch,
-     "Open a session and print the game's URL. Whoever has the URL can play as the player."},
+     "Open a session and print the game's URL. Whoever has the URL can play as the player.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

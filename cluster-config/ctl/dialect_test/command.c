@@ -174,9 +174,11 @@ const struct ctl_command ctl_dialect_test_commands[] = {
     {"provider test", TEST_USAGE " [--private-key FILE]", 1, 1, CTL_PLATFORM, provider_test,
      "Play the provider's side of its dialect and print a checklist. Calls go to URL, or to each "
      "endpoint in turn. The test books real transactions that sum to zero, for a temporary player "
-     "unless --player names one. Exits with 1 if a check fails."},
+     "unless --player names one. Exits with 1 if a check fails.",
+     .shards = CTL_ALL_SHARDS},
     {"gateway test", TEST_USAGE, 1, 1, CTL_PLATFORM, gateway_test,
      "Send payments, refunds and disputes as the gateway would, and print a checklist as "
-     "`provider test` does."},
+     "`provider test` does.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -182,6 +182,7 @@ const struct ctl_command ctl_export_commands[] = {
      "Write ledger entries to standard output, FILE or PostgreSQL, verifying the hash chain. START "
      "and END are seqs or dates, both inclusive. A PostgreSQL export resumes where it stopped, in "
      "the schema `florin` by default. --follow keeps exporting new entries. --details adds the CSV "
-     "columns of approvals, categories, merges and bonuses."},
+     "columns of approvals, categories, merges and bonuses.",
+     .shards = CTL_ONE_SHARD},
     {0},
 };

@@ -279,9 +279,11 @@ static int compare(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_ledger_tail_commands[] = {
     {"ledger save", "FILE --from SEQ [--stale] [--force]", 1, 1, CTL_OPERATOR, save,
      "Write the ledger from SEQ to its end, at most 1,000,000 entries, to FILE. --stale saves one "
-     "node's, without a quorum."},
+     "node's, without a quorum.",
+     .shards = CTL_ONE_SHARD, .flags = CTL_FROM_IS_NUMBER},
     {"ledger compare", "FILE", 1, 1, CTL_OPERATOR, compare,
      "List the transactions that have another effect in this ledger than in the FILE of `ledger "
-     "save`, or that only one of them has."},
+     "save`, or that only one of them has.",
+     .shards = CTL_ONE_SHARD},
     {0},
 };

@@ -208,8 +208,9 @@ const struct ctl_command ctl_rate_commands[] = {
      "A rate is the price of one unit of the base, which is EUR by default. With --invert, it is "
      "the price of the currency in the base. Currencies that the ledger lacks are left out, as are "
      "rates before --from. --dry-run shows the rates and stores none. Importing a file again is "
-     "safe. See docs/reference/files.md."},
+     "safe. See docs/reference/files.md.",
+     .shards = CTL_ALL_SHARDS},
     {"rates list", "[--month YYYY-MM] [--from DATE] [--to DATE] [--currency CODE]", 0, 0,
-     CTL_PLATFORM, list, "List exchange rates, oldest first."},
+     CTL_PLATFORM, list, "List exchange rates, oldest first.", .shards = CTL_ALL_SHARDS},
     {0},
 };

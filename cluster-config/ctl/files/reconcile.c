@@ -253,6 +253,7 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "--preview shows how the file is read. --save keeps the result in the cluster. --output "
      "writes all differences as CSV "
      "or xlsx. See "
-     "docs/integrating/reconciliation.md."},
+     "docs/integrating/reconciliation.md.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

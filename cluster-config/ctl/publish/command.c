@@ -312,6 +312,7 @@ const struct ctl_command ctl_publish_commands[] = {
      "the broker's password. --type takes types and families, such as player.*. A new STATE_DIR "
      "starts at --since, by default at the first event. After a restore, --rewind gives the time "
      "that was restored to. --receiver-ca names the authority of the receiver's certificate. "
-     "--follow keeps delivering new events, and outlasts outages."},
+     "--follow keeps delivering new events, and outlasts outages.",
+     .shards = CTL_ONE_SHARD},
     {0},
 };

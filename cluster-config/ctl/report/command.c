@@ -228,6 +228,7 @@ const struct ctl_command ctl_report_commands[] = {
      "--output takes the format from the file's "
      "extension. A table or JSON holds up "
      "to 10,000 rows; csv and xlsx hold all. --bom starts a CSV with the byte order mark that "
-     "Excel needs for UTF-8."},
+     "Excel needs for UTF-8.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

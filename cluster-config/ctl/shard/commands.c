@@ -177,29 +177,38 @@ const struct ctl_command ctl_shard_commands[] = {
     {"shard add", "ID URL... [--weight N] [--home-endpoints URLS] [--if-missing]", 2,
      1 + SHARD_ENDPOINTS_MAX, CTL_OPERATOR, shard_add,
      "Join the empty cluster at these API addresses as a shard. It needs this cluster's "
-     "secret_box_file. It reaches this cluster at --home-endpoints, by default florinctl's own."},
+     "secret_box_file. It reaches this cluster at --home-endpoints, by default florinctl's own.",
+     .shards = CTL_ALL_SHARDS},
     {"shard list", "", 0, 0, CTL_OPERATOR, shard_list,
      "List the shards and their status. The cluster, top, ledger, audit, backup, verify, export "
-     "and player add commands take --shard ID."},
+     "and player add commands take --shard ID.",
+     .shards = CTL_ALL_SHARDS},
     {"shard weight", "ID WEIGHT", 2, 2, CTL_OPERATOR, shard_weight,
-     "Set a shard's share of new players, from 0 to 10000. The default is 100."},
+     "Set a shard's share of new players, from 0 to 10000. The default is 100.",
+     .shards = CTL_ALL_SHARDS},
     {"shard endpoints", "ID URL...", 2, 1 + SHARD_ENDPOINTS_MAX, CTL_OPERATOR, shard_endpoints,
      "Set the addresses at which the other shards reach a shard. Addresses of its own nodes follow "
-     "its membership from then on."},
+     "its membership from then on.",
+     .shards = CTL_ALL_SHARDS},
     {"shard repair", "", 0, 0, CTL_OPERATOR, shard_repair,
      "Admit restored shards: combine the catalogues and rebuild the directory. Fails while a "
      "replaced cluster still answers, or if a player, payment or grant would be on two shards. "
-     "Below feature level 4 it freezes such players instead."},
+     "Below feature level 4 it freezes such players instead.",
+     .shards = CTL_ALL_SHARDS},
     {"shard duplicates", "", 0, 0, CTL_OPERATOR, ctl_shard_duplicates,
-     "List the players who exist on several shards and are not merged yet."},
+     "List the players who exist on several shards and are not merged yet.",
+     .shards = CTL_ALL_SHARDS},
     {"shard merge", "PLAYER --reason TEXT [--decide ENTRY=DECISION]...", 1, 1, CTL_PLATFORM,
      ctl_shard_merge,
      "Move a duplicate player's transactions to the shard in the directory. Safe to repeat. "
      "Fails until each difference has a decision: the amount that the player gains or, about the "
-     "owner's other report of a payment, same, same:AMOUNT or other."},
+     "owner's other report of a payment, same, same:AMOUNT or other.",
+     .shards = CTL_ALL_SHARDS},
     {"shard conflicts", "", 0, 0, CTL_OPERATOR, ctl_shard_conflicts,
-     "List the payments and grants that two shards have given to different players."},
+     "List the payments and grants that two shards have given to different players.",
+     .shards = CTL_ALL_SHARDS},
     {"shard retract", "GATEWAY PAYMENT PLAYER --reason TEXT", 3, 3, CTL_PLATFORM, ctl_shard_retract,
-     "Take such a payment back from the wrong player. What the player cannot pay becomes debt."},
+     "Take such a payment back from the wrong player. What the player cannot pay becomes debt.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -15,16 +15,6 @@
 
 enum { PROBE_TIMEOUT_MS = 1000 };
 
-static bool starts_with_any(const char *text, const char *const *prefixes)
-{
-    while (*prefixes != NULL && strncmp(text, *prefixes, strlen(*prefixes)) != 0) {
-        prefixes++;
-    }
-    return *prefixes != NULL;
-}
-
-#define STARTS_WITH(text, ...) starts_with_any(text, (const char *const[]){__VA_ARGS__, NULL})
-
 int ctl_shard_check_applied(const json_t *response)
 {
     const json_t *shards = json_object_get(response, "shards");
@@ -111,7 +101,8 @@ static void keep_endpoints(struct ctl *ctl, const json_t *shards, const json_t *
 
 static bool addresses_nodes(const struct ctl *ctl, const struct ctl_command *command)
 {
-    return STARTS_WITH(command->name, "cluster", "top") || ctl_flag(ctl, "replicas");
+    return command->shards == CTL_NODES_OF_ONE || command->shards == CTL_NODES_OF_EACH ||
+           ctl_flag(ctl, "replicas");
 }
 
 static int run_on_each(struct ctl *ctl, const json_t *shards, const struct ctl_command *command,
@@ -145,15 +136,12 @@ static int run_on_each(struct ctl *ctl, const json_t *shards, const struct ctl_c
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args)
 {
     bool per_node = addresses_nodes(ctl, command);
-    bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open",
-                                  "cluster rejected", "cluster waived", "verify") ||
+    bool repeatable = command->shards == CTL_EACH_SHARD || command->shards == CTL_NODES_OF_EACH ||
                       ctl->options.verify;
     struct ctl_reply reply = {0};
 
     ctl->shard = ctl_option(ctl, "shard");
-    if (ctl->shard != NULL && !per_node &&
-        !STARTS_WITH(command->name, "ledger", "audit", "backup", "verify", "export", "publish",
-                     "player add")) {
+    if (ctl->shard != NULL && command->shards == CTL_ALL_SHARDS) {
         return ctl_fail(CTL_USAGE, "%s covers all shards and takes no --shard", command->name);
     }
     if (ctl->shard != NULL ? !per_node : !((per_node || repeatable) && is_sharded(ctl))) {
@@ -167,7 +155,7 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
     if (rc == CTL_OK) {
         rc = run_on_each(ctl, json_object_get(reply.body, "shards"), command, args, n_args);
     }
-    if (rc == CTL_OK && ctl->shard == NULL && !per_node && STARTS_WITH(command->name, "verify")) {
+    if (rc == CTL_OK && ctl->shard == NULL && !per_node && (command->flags & CTL_COMPARES_SHARDS)) {
         rc = ctl_shard_verify_players(ctl, json_object_get(reply.body, "shards"));
     }
     ctl_reply_release(&reply);

@@ -5,15 +5,11 @@
 
 #include "cluster-config/ctl/cli/command.h"
 
-/* Runs a command, and applies --shard:
- *   - A command that addresses nodes, such as `cluster add` or `top`, does not see endpoints that
- *     are known to belong to other shards. In a sharded deployment it needs --shard, unless the
- *     next case applies.
- *   - Without --shard, commands such as `cluster status` and `verify` run for each shard in turn.
- *     The result is the first failure.
- *   - Commands that read one ledger, such as `backup`, keep all endpoints, and name the shard in
- *     their requests.
- *   - A command that has no use for --shard refuses it. */
+/* Runs a command on the shards that its row and --shard select (enum ctl_shard_use).
+ *   - A command that addresses nodes does not see endpoints that are known to belong to other
+ *     shards. With --replicas, a command addresses nodes whatever its row says.
+ *   - If a command runs for each shard, the result is the first failure. With --verify and no
+ *     --shard, a command runs for each shard whatever its row says. */
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args);
 
 /* CTL_UNKNOWN if a catalogue change's response lists a shard that has not applied it. */

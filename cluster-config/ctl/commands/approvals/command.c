@@ -208,16 +208,19 @@ const struct ctl_command ctl_approval_commands[] = {
     {"approval list", "[--status STATUS] [--principal NAME] [--player ID]", 0, 0, CTL_PLATFORM,
      list,
      "List the operations that were above their sender's allowance. STATUS is pending (the "
-     "default), approved, rejected, expired, failed, superseded or all."},
+     "default), approved, rejected, expired, failed, superseded or all.",
+     .shards = CTL_ALL_SHARDS},
     {"approval show", "APPROVAL", 1, 1, CTL_PLATFORM, show,
      "Show an approval: its result, operation, people and warnings. The result of a pending "
      "request is its preview, if the key may approve it. That of an approved one is what it "
-     "posted."},
+     "posted.",
+     .shards = CTL_ALL_SHARDS},
     {"approval approve", "APPROVAL --reason TEXT [--not-duplicate] " PREVIEW_USAGE, 1, 1,
      CTL_PLATFORM, approve,
      "Apply a colleague's pending operation, and print what it posted, including any write-off. "
-     "The key needs the scope approve. A possible duplicate needs --not-duplicate."},
+     "The key needs the scope approve. A possible duplicate needs --not-duplicate.",
+     .shards = CTL_ALL_SHARDS},
     {"approval reject", "APPROVAL --reason TEXT", 1, 1, CTL_PLATFORM, reject,
-     "Reject a colleague's pending operation."},
+     "Reject a colleague's pending operation.", .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -114,6 +114,7 @@ const struct ctl_command ctl_doctor_commands[] = {
      "if there is a problem; warnings alone give 0. --bundle also saves status, metrics and "
      "settings for a bug report, without secrets or players' data. --force replaces FILE. "
      "Each URL in $FLORIN_PUBLIC_ENDPOINTS is asked as a provider would ask it, under the name "
-     "$FLORIN_PUBLIC_NAME, and that name must lead to this deployment."},
+     "$FLORIN_PUBLIC_NAME, and that name must lead to this deployment.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

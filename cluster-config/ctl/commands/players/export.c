@@ -251,6 +251,7 @@ const struct ctl_command ctl_player_export_commands[] = {
      "bonuses, free rounds, transactions and unallocated payments as one JSON document. It holds "
      "no password hash or "
      "token, and names each part that the key may not read. Any other failed read leaves no file. "
-     "--force replaces an existing file. --output - writes to standard output."},
+     "--force replaces an existing file. --output - writes to standard output.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -45,9 +45,11 @@ static int list(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_note_commands[] = {
     {"note add", "PLAYER ID [TEXT] [--check]", 2, 3, CTL_PLATFORM, add,
      "Add a note about a player. Repeating it with the same ID adds no second one. --check marks "
-     "the player as checked in the reports thresholds and dormant, and needs no text."},
-    {"note list", "PLAYER", 1, 1, CTL_PLATFORM, list, "List the player's notes, newest first."},
+     "the player as checked in the reports thresholds and dormant, and needs no text.",
+     .shards = CTL_ALL_SHARDS},
+    {"note list", "PLAYER", 1, 1, CTL_PLATFORM, list, "List the player's notes, newest first.",
+     .shards = CTL_ALL_SHARDS},
     {"note erase", "PLAYER ID", 2, 2, CTL_PLATFORM, erase,
-     "Erase a note's text for good. Its kind, author and time stay."},
+     "Erase a note's text for good. Its kind, author and time stay.", .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -248,7 +248,8 @@ const struct ctl_command ctl_import_commands[] = {
      "amounts are in cents. --amount-scale 2 says so for all rows. --strict refuses a column "
      "that is neither read nor ignored. --last-row says what a row is that could be a total, "
      "and --dash what a dash means as a limit. See "
-     "docs/integrating/migration.md."},
+     "docs/integrating/migration.md.",
+     .shards = CTL_ALL_SHARDS},
     {"import transactions",
      "FILE [--dry-run] [--tz ZONE] [--amount-scale N] [--uuid-case lower|keep] "
      "[--player-uuid-case lower|keep] " INPUT_USAGE,
@@ -259,6 +260,7 @@ const struct ctl_command ctl_import_commands[] = {
      "The fields are type, id, player, currency, amount, at, provider, gateway, bet, original, "
      "reference, round, game, kind and spins. --strict refuses a column that is neither read nor "
      "ignored. --uuid-case says whether providers and gateways send in lower case the UUIDs that "
-     "the file has in capitals. See docs/integrating/migration.md."},
+     "the file has in capitals. See docs/integrating/migration.md.",
+     .shards = CTL_ALL_SHARDS},
     {0},
 };
