@@ -2,7 +2,6 @@
 #include "api/server.h"
 
 #include <civetweb.h>
-#include <dlfcn.h>
 #include <pthread.h>
 #include <sched.h>
 #include <sodium.h>
@@ -29,7 +28,6 @@
 enum {
     HEADER_MAX = 2 * HEAD_MAX, /* head_check answers 413; CivetWeb would answer 400 */
     THREADS_DEFAULT = 512,
-    STACK_BYTES_MIN = 1 << 20,
     ACCEPT_QUEUE = 1024,
     RELAY_SPARE = 512, /* relayed connections beyond one per worker */
     LARGE_BODIES = 4,  /* taken apart at once: some 3 MiB each, 7 MiB at most */
@@ -107,16 +105,6 @@ static void widen_futex_hash(void)
     enum { FUTEX_HASH = 78, SET_SLOTS = 1 }; /* bookworm's headers lack PR_FUTEX_HASH */
 
     (void)prctl(FUTEX_HASH, (unsigned long)SET_SLOTS, 4096UL, 0UL, 0UL);
-}
-
-/* Debian's CivetWeb has 100 KiB worker stacks compiled in, which SQLite and the ZIP writer
- * overflow. It has no option for the size, so this wraps the libc call. Untouched pages use no
- * memory. */
-int pthread_attr_setstacksize(pthread_attr_t *attributes, size_t bytes)
-{
-    int (*next)(pthread_attr_t *, size_t) = dlsym(RTLD_NEXT, "pthread_attr_setstacksize");
-
-    return next(attributes, bytes < STACK_BYTES_MIN ? STACK_BYTES_MIN : bytes);
 }
 
 static void *on_thread_start(const struct mg_context *context, int type)

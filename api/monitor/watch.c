@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "api/codec/time.h"
+#include "api/http/thread_stack.h"
 #include "api/shard/health.h"
 #include "statemachine/base/alloc.h"
 
@@ -27,7 +28,6 @@ enum {
     UNSHARDED_TICK_MS = 1000,
     /* a request's default timeout: a shard that answers within it is not hung */
     PROBE_TIMEOUT_US = 5000000,
-    PROBE_STACK_BYTES = 512 << 10,
 };
 
 struct probe {
@@ -119,8 +119,7 @@ struct watch *watch_start(struct shards *shards)
 
     watch->shards = shards;
     watch->stop_fd = eventfd(0, EFD_CLOEXEC);
-    pthread_attr_init(&watch->probe_attributes);
-    pthread_attr_setstacksize(&watch->probe_attributes, PROBE_STACK_BYTES);
+    thread_stack_attributes(&watch->probe_attributes);
     if (watch->stop_fd < 0 || pthread_create(&watch->thread, NULL, run_watch, watch) != 0) {
         abort_with("cannot start a thread, or open its file descriptor");
     }

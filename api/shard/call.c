@@ -17,12 +17,11 @@
 #include <stdlib.h>
 
 #include "api/codec/time.h"
+#include "api/http/thread_stack.h"
 #include "api/shard/fence.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/generation.h"
 #include "statemachine/types/level.h"
-
-enum { FAN_OUT_STACK_BYTES = 512 << 10 };
 
 unsigned shard_call_left_ms(const struct shard_call *call)
 {
@@ -388,8 +387,7 @@ uint64_t shards_fan_out(const struct shard_call *call, uint64_t set, shard_work_
     pthread_attr_t attributes;
     uint64_t failed = 0;
 
-    pthread_attr_init(&attributes);
-    pthread_attr_setstacksize(&attributes, FAN_OUT_STACK_BYTES);
+    thread_stack_attributes(&attributes);
     for (; set != 0; end++) {
         *end = (struct branch){*call, (unsigned)__builtin_ctzll(set), work, .context = context};
         end->call.problem = &end->problem;
