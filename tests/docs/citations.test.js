@@ -66,6 +66,20 @@ test('cited functions exist, in the file that the page names', () => {
   check(pages, (page) => captures(prose(page), /(`\w+\(\)`(?: in `[^`]+\.c)?)/g), defined);
 });
 
+test('cited structs exist', () => {
+  const sources = files.filter((file) => /^(?!tests\/).*\.[ch]$/.test(file));
+  const defined = new Set(sources.flatMap((file) => captures(read(file), /\bstruct (\w+) \{/g)));
+  check(pages, (page) => captures(prose(page), /`struct\s+(\w+)/g), (name) => defined.has(name));
+});
+
+for (const top of ['cluster-config', 'tests']) {
+  test(`${top}/README.md lists exactly the folders beside it`, () => {
+    const folders = captures(files.join('\n'), new RegExp(`^${top}/([^/\\n]+)/`, 'gm'));
+    const firstColumn = captures(read(`${top}/README.md`), /^\|([^|]*)/gm).join('');
+    assert.deepEqual(captures(firstColumn, /`([^`]+)\/`/g).sort(), [...new Set(folders)].sort());
+  });
+}
+
 test('cited make targets exist', () => {
   const rules = files.filter((file) => /^Makefile$|\.mk$/.test(file)).map(read).join('');
   const targets = (page) =>
