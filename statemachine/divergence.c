@@ -1,4 +1,6 @@
-/* Raft gives all replicas the same commands, but a bug or damage can still make them decide
+/* Detects that a replica's ledger differs from its leader's; divergence.h has the contract.
+ *
+ * Raft gives all replicas the same commands, but a bug or damage can still make them decide
  * differently. A replica that went on would serve wrong balances, and could become the leader.
  *
  * A record's hash covers all earlier records, so one equal hash shows that both ledgers are equal

@@ -1,4 +1,6 @@
-/* Prefetching is only a hint. The chains cover the rows that bets, wins, rollbacks and sessions
+/* Reads ahead what deciding a command will read; fetch.h has the contract.
+ *
+ * Prefetching is only a hint. The chains cover the rows that bets, wins, rollbacks and sessions
  * commonly need, and not all that a rule may read. The view can also be older than the state in
  * which the command is decided. A row that was missed, or has left the page cache again, is simply
  * read on the main loop, which costs time and changes no result. */

@@ -1,4 +1,6 @@
-/* An archiver copies the log in this form, so that an archive does not depend on the Raft library's
+/* Encodes and decodes a page of committed Raft entries; log_page.h has the contract.
+ *
+ * An archiver copies the log in this form, so that an archive does not depend on the Raft library's
  * files. A page has only committed entries, so no later leader can replace what was archived. It
  * includes the entries without commands, so that a gap in the indexes always means a loss.
  *

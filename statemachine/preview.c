@@ -1,4 +1,6 @@
-/* A preview reserves nothing, so the real request can have another result if a command comes in
+/* Implements previews (dry_run) and the limit max_write_off; preview.h has the contract.
+ *
+ * A preview reserves nothing, so the real request can have another result if a command comes in
  * between. max_write_off closes that gap for write-offs, because its check and the booking are one
  * command. The limit applies to each currency separately. An approval does not store the limit,
  * because the approver gives a limit of their own. The retry of a request that already awaits

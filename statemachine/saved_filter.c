@@ -1,4 +1,6 @@
-/* The copy's header names a checkpoint by its chain head, and by a fingerprint of its list of id
+/* Saves and loads a copy of the Bloom filter of ids; saved_filter.h has the contract.
+ *
+ * The copy's header names a checkpoint by its chain head, and by a fingerprint of its list of id
  * hashes. The store must have both. The filter's lines are copied while the main loop goes on
  * adding ids. That is safe, because every id of the checkpoint was in the filter before the copying
  * began, and an extra bit only costs a lookup. For the same reason, a copy that turns out to be

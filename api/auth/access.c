@@ -1,4 +1,6 @@
-/* A request is checked in this order: whether its principal is disabled, its address, and then
+/* Enforces a principal's policy after authentication; access.h has the contract.
+ *
+ * A request is checked in this order: whether its principal is disabled, its address, and then
  * its rate. So requests from a foreign address cannot use up the rate of the real sender. The
  * allow-list fails closed: if it has any entry, an address that is unknown or unreadable is
  * refused.

@@ -1,4 +1,6 @@
-/* A day's rate may be missing, as on a weekend, so a rate stays in use for up to seven days. If no
+/* Converts a report's amounts into one currency, in integer arithmetic.
+ *
+ * A day's rate may be missing, as on a weekend, so a rate stays in use for up to seven days. If no
  * usable rate is that recent, the conversion fails, and its fault names the currencies and the day.
  * No amount is converted at a guessed rate or silently left out.
  *

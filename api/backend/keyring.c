@@ -1,4 +1,6 @@
-/* The keys come from the node's own files and never enter the ledger, so a backup alone reveals
+/* Holds a node's secret box keys; keyring.h has the contract.
+ *
+ * The keys come from the node's own files and never enter the ledger, so a backup alone reveals
  * none of the secrets that they encrypt. For the same reason, a restore cannot recover an encrypted
  * secret without its key.
  *

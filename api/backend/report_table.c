@@ -1,4 +1,6 @@
-/* A report's rows come from many series and shards in no useful order, and one row's sums may
+/* Collects one page of a report as typed rows; report_table.h has the contract.
+ *
+ * A report's rows come from many series and shards in no useful order, and one row's sums may
  * arrive in several pieces. The table lets each source add its pieces as they come, without holding
  * the whole report in memory.
  *

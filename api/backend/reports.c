@@ -1,4 +1,6 @@
-/* Reports come from a database of their own so that a long report does not hold up the main loop,
+/* The API's side of the report database; reports.h has the contract.
+ *
+ * Reports come from a database of their own so that a long report does not hold up the main loop,
  * where bets are applied. That database trails the ledger. A report therefore names the entry that
  * it needs, and gets either a snapshot that includes the entry or an error, never older figures.
  * The interface is a table of functions because api/ may not depend on node/.

@@ -1,4 +1,6 @@
-/* Some providers post forms, and sign a text that PHP builds from the fields. Florin must build the
+/* The URL encoding of form bodies and query strings; urlencoded.h has the contract.
+ *
+ * Some providers post forms, and sign a text that PHP builds from the fields. Florin must build the
  * same text byte for byte, so the fields keep their order, and the encoding is PHP's: a space
  * becomes +, hex digits are capitals, and only letters, digits, -, _ and . stay as they are.
  *

@@ -1,4 +1,6 @@
-/* The files are part of the binary, so the console always matches its node's API, and no request
+/* Serves the web console: static files under /console/, embedded in the binary.
+ *
+ * The files are part of the binary, so the console always matches its node's API, and no request
  * can name a path on disk. A browser must revalidate each file, so an upgrade takes effect at the
  * next page load.
  *

@@ -1,4 +1,6 @@
-/* The cache is filled from this node's own state, so that authenticating a bet needs no call to the
+/* Caches the decoded settings and keys of providers and gateways that have a dialect.
+ *
+ * The cache is filled from this node's own state, so that authenticating a bet needs no call to the
  * leader. A node that lags therefore still accepts a replaced key, or a provider that has just been
  * disabled, until that node applies the change. The version is read before the settings, so a
  * change between the two reads only causes another load.

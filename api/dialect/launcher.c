@@ -1,4 +1,6 @@
-/* Providers differ only in what their requests and responses look like. Timeouts, size limits,
+/* The shared parts of the dialects' calls that launch and list games; launcher.h has the contract.
+ *
+ * Providers differ only in what their requests and responses look like. Timeouts, size limits,
  * decryption, logins and caching are the same for all, so they stay in api/launch/, and no launcher
  * can omit them.
  *

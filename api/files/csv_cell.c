@@ -1,4 +1,6 @@
-/* Reports and exports contain text that players and providers have chosen, and staff open those
+/* Writes CSV cells (RFC 4180) that a spreadsheet can open safely; csv_cell.h has the contract.
+ *
+ * Reports and exports contain text that players and providers have chosen, and staff open those
  * files in a spreadsheet. A spreadsheet may run a cell that starts with =, +, - or @ as a formula,
  * even if the cell is quoted, so such text gets an apostrophe. That includes the text -5, which is
  * why an amount must not pass through here.

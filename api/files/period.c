@@ -1,4 +1,6 @@
-/* A date is a whole day in the zone `tz`, so from=2026-03-01 and to=2026-03-31 cover all of March,
+/* Reads a period from `from`, `to` and `tz`; period.h has the contract.
+ *
+ * A date is a whole day in the zone `tz`, so from=2026-03-01 and to=2026-03-31 cover all of March,
  * even if the clocks change in that month. A time with an offset of its own ignores `tz`. The
  * callers differ in what a time of day means: a history includes the millisecond of `to`, a
  * reconciliation or an export ends before it, and a report takes only whole days.

@@ -1,4 +1,6 @@
-/* A large download or import must not fill a disk that the ledger needs, so a job fails while there
+/* Provides temporary disk space; scratch.h has the contract.
+ *
+ * A large download or import must not fill a disk that the ledger needs, so a job fails while there
  * is still room. The check reserves nothing: each job counts only its own bytes, and other writers
  * can take the space between two checks. A job below 16 MiB is never checked, and a check passes if
  * the free space cannot be read.

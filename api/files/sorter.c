@@ -1,4 +1,6 @@
-/* Statements, imports and report downloads can have more rows than fit in memory, and must be put
+/* Sorts byte strings in memcmp order with SQLite's external merge sort; sorter.h has the contract.
+ *
+ * Statements, imports and report downloads can have more rows than fit in memory, and must be put
  * in order. SQLite is already a dependency and has an external merge sort, so Florin has none of
  * its own. A caller puts the sort key at the start of each string.
  *

@@ -1,4 +1,6 @@
-/* The replacement applies to the whole process, so a library's recv is recorded too, such as
+/* Finds the socket of a CivetWeb connection by replacing libc's recv.
+ *
+ * The replacement applies to the whole process, so a library's recv is recorded too, such as
  * libcurl's in a call to another shard. The descriptor is therefore the connection's only if the
  * thread has read no other socket since. api/connection.c discards the old value when a connection
  * begins, and takes the new one as soon as the first request's head has been read.

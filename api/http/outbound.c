@@ -1,4 +1,6 @@
-/* Requests to other companies carry credentials, so url_classify accepts plain http only on
+/* Sends HTTP requests to other companies' servers; outbound.h has the contract.
+ *
+ * Requests to other companies carry credentials, so url_classify accepts plain http only on
  * loopback. outbound_send does not repeat that check: the caller must have classified the URL.
  * Without a proxy, the host is looked up through the caller's resolver, in steps, so that a slow
  * DNS server cannot outlast the deadline or a cancellation. A request's proxy is used even for a

@@ -1,4 +1,6 @@
-/* The resolver keeps a name's last good addresses, so a failing name server does not cut off a
+/* Looks up a URL's host with Florin's own resolver, and hands the addresses to libcurl.
+ *
+ * The resolver keeps a name's last good addresses, so a failing name server does not cut off a
  * provider or shard that was reachable before. In return, a host that has moved is called at its
  * old address until a later look-up succeeds. The URL keeps its name, so a certificate is still
  * checked against that name.

@@ -1,4 +1,6 @@
-/* Only requests start a fetch, and nothing is stored, so a restart empties the cache. A list has no
+/* Caches each provider's game list in memory; game_cache.h has the contract.
+ *
+ * Only requests start a fetch, and nothing is stored, so a restart empties the cache. A list has no
  * maximum age: while its refreshes fail, the old list is served. A page of games then comes with
  * its time and the error, but old stakes come without any such notice. After a failure, the next
  * fetch waits 30 s, or games_refresh_s if that is less. A change of the URL, proxy or credentials

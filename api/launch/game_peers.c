@@ -1,4 +1,6 @@
-/* The nodes are asked one after another, and each silent node costs up to 2 s. A copy may take 20
+/* Lets nodes share a list of games or stakes; game_peers.h has the contract.
+ *
+ * The nodes are asked one after another, and each silent node costs up to 2 s. A copy may take 20
  * s. The first fresh list is taken, even if a later node has a newer one. A copy keeps the time at
  * which it came from the provider, so passing a list on does not make it younger.
  *

@@ -1,4 +1,6 @@
-/* What a provider sends ends up in a player's browser, in Florin's next request or in the log, so
+/* Reads a provider's responses, which are not trusted to be well formed.
+ *
+ * What a provider sends ends up in a player's browser, in Florin's next request or in the log, so
  * each value is checked for that use. A game's URL must be a web URL, and has its unsafe characters
  * percent-encoded, but may name any host. An error code is quoted only if it is plain text of at
  * most 40 characters, which is too short for a session's token. A redirect is an error.

@@ -1,4 +1,6 @@
-/* uplink_send repeats a request only after the provider has refused its credentials, which shows
+/* Sends this node's requests to one game provider; uplink.h has the contract.
+ *
+ * uplink_send repeats a request only after the provider has refused its credentials, which shows
  * that the request had no effect. The repeat has a newer access token or, during a rotation, the
  * wallet's previous secret. A timeout or a lost response is never retried here, and a request that
  * issues free rounds uses a new connection, so that libcurl cannot resend it either. libcurl may

@@ -1,4 +1,6 @@
-/* These metrics let an alert fire when the archive or the backups have stopped. An archiver reports
+/* Writes the metrics of the archive and of backups; metrics_archive.h has the contract.
+ *
+ * These metrics let an alert fire when the archive or the backups have stopped. An archiver reports
  * only to the node that it reads, and a backup is known only to the node that made it. So an old
  * time on one node proves nothing: alerts must take the cluster's latest time or smallest lag.
  *

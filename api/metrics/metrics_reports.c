@@ -1,4 +1,6 @@
-/* The read model is the SQLite database from which reports come. A node goes on taking bets when
+/* Writes the read model's metrics; metrics_reports.h has the contract.
+ *
+ * The read model is the SQLite database from which reports come. A node goes on taking bets when
  * that database lags or fails, so an operator needs these metrics to notice it.
  *
  * The figures are those of this node's own database. A database that is found damaged is rebuilt

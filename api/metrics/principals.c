@@ -1,4 +1,6 @@
-/* A request's result comes from the status that /v1 would give it, so it means the same in every
+/* Counts the requests of each provider and gateway by result; principals.h has the contract.
+ *
+ * A request's result comes from the status that /v1 would give it, so it means the same in every
  * dialect: `rejected` is 404, 409 or 422, `denied` is 401 or 403, `throttled` is 429, `failed` is
  * any 5xx, and `invalid` is any other error. A `failed` request may still have been applied.
  *

@@ -1,4 +1,6 @@
-/* The log is an aid, and no record. A restart empties it, and old entries are dropped, so a missing
+/* Keeps a log of this node's recent refusals; refusal_log.h has the contract.
+ *
+ * The log is an aid, and no record. A restart empties it, and old entries are dropped, so a missing
  * entry proves nothing. Nor does an entry prove that a win is unpaid, because a later success does
  * not remove the entry. Staff must look the id up in the ledger before they pay.
  *

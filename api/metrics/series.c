@@ -1,4 +1,6 @@
-/* Nothing is escaped: a label's value must have no quotation mark, backslash or line break, which
+/* Writes lines of Prometheus text; series.h has the contract.
+ *
+ * Nothing is escaped: a label's value must have no quotation mark, backslash or line break, which
  * holds for a principal's id. A longer line than the header allows is cut without an error, so
  * callers must pass only values of bounded length. */
 #include "api/metrics/series.h"

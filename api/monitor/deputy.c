@@ -1,4 +1,6 @@
-/* Rebuilding a report database can take long, and a load balancer may send a report to any node.
+/* Lets a node serve reports while its own report database is behind or turned off.
+ *
+ * Rebuilding a report database can take long, and a load balancer may send a report to any node.
  * With a deputy, such a node still answers, and it can copy a database instead of rebuilding one.
  *
  * The offers are awaited for at most half a second, and the one with the most entries wins. A

@@ -1,4 +1,6 @@
-/* A wrong list would cut the other shards off from this one, so each change needs evidence from a
+/* Keeps a shard's list of endpoints in step with its members; follow.h has the contract.
+ *
+ * A wrong list would cut the other shards off from this one, so each change needs evidence from a
  * probe. A probe recognizes this cluster by its roster, because a copy may have the same
  * cluster_id. One probe without an answer in half a second is enough to drop a removed member's
  * URL. The list is never emptied. If it is full, a voter may take the place of a member that does

@@ -1,4 +1,6 @@
-/* The monitor's jobs wait for the ledger or for other shards, so they cannot run on the main loop.
+/* Runs a node's background jobs on the `monitor` thread; monitor.h has the contract.
+ *
+ * The monitor's jobs wait for the ledger or for other shards, so they cannot run on the main loop.
  * They share one thread, and every call has a deadline, so that a shard that hangs delays the other
  * jobs but does not stop them. A job has 2 s, except that following the members and the first check
  * of the fence give their steps deadlines of their own. After a success, this node's roster entry

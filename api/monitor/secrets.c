@@ -1,4 +1,6 @@
-/* A node that lacks a key still runs, but fails the requests that need a secret under that key.
+/* Tries this node's secret box keys on the stored secrets; secrets.h has the contract.
+ *
+ * A node that lacks a key still runs, but fails the requests that need a secret under that key.
  * Trying every secret shows the gap before such a request does: in the monitor, before an old key
  * is removed, and before a planned restore.
  *

@@ -1,4 +1,6 @@
-/* Ordinary calls avoid an endpoint that seems hung, so only a probe can show that the endpoint
+/* Probes other shards' endpoints to tell a slow call from a hung node; watch.h has the contract.
+ *
+ * Ordinary calls avoid an endpoint that seems hung, so only a probe can show that the endpoint
  * works again. At most one probe runs for each endpoint. Each probe has a thread of its own, so
  * that a hung endpoint delays no other probe. A probe waits up to 5 s, a request's default timeout,
  * because a shard that answers within that time is not hung.

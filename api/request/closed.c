@@ -1,4 +1,6 @@
-/* A restore loses the last transactions, so the restored balances may be wrong until providers and
+/* Keeps a restored cluster's API closed until the cluster is reopened; closed.h has the contract.
+ *
+ * A restore loses the last transactions, so the restored balances may be wrong until providers and
  * gateways have resent them. A closed cluster therefore opens no session, and moves only the money
  * that staff book. Administration that moves no money goes on, as do the reads of other roles than
  * provider and gateway. A provider may not even read a balance, because its game would show or act

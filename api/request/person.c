@@ -1,4 +1,6 @@
-/* The ledger makes the link and enforces the self-exclusion. This file only chooses the shard and
+/* Keeps the linked accounts of one person on one shard; person.h has the contract.
+ *
+ * The ledger makes the link and enforces the self-exclusion. This file only chooses the shard and
  * explains a refusal. It never moves a player, so a person whose accounts are already on two shards
  * must be excluded on each account.
  *

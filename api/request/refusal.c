@@ -1,4 +1,6 @@
-/* Besides logging, this file says which errors are worth a retry, for the dialects and for plays
+/* Puts a refused request of a provider or gateway into the refusal log; refusal.h has the contract.
+ *
+ * Besides logging, this file says which errors are worth a retry, for the dialects and for plays
  * under /v1. An unknown outcome is always worth a retry. A provider that gives up on a win of
  * 25 leaves the player unpaid, so a win or rollback is also worth a retry after some errors that
  * the operator can remedy, such as a missing currency.

@@ -1,4 +1,6 @@
-/* Most requests forward only an encoded command or query. A backup, a stream or a change of
+/* Has a node of another shard run a whole request; relay.h has the contract.
+ *
+ * Most requests forward only an encoded command or query. A backup, a stream or a change of
  * membership cannot be expressed that way, so its whole request is relayed, and the client may
  * still send it to any node.
  *

@@ -1,4 +1,6 @@
-/* The API parses an amount without knowing its currency's scale, and the ledger's `bad_amount` does
+/* Relates a request's amounts to the scale of their currency; scale.h has the contract.
+ *
+ * The API parses an amount without knowing its currency's scale, and the ledger's `bad_amount` does
  * not say what was wrong. This file looks the scale up, so that a client learns that 10.505 is not
  * exact at scale 2, and must send a multiple of 0.01.
  *

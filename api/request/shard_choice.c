@@ -1,4 +1,6 @@
-/* This node's shard map may lag. So a shard's name or number that the map lacks makes the node
+/* Chooses the shard for each command and query of a request; shard_choice.h has the contract.
+ *
+ * This node's shard map may lag. So a shard's name or number that the map lacks makes the node
  * fetch the home shard's map before it gives up. A node without any map takes itself for the home
  * shard. That can be wrong only while its ledger is empty, because only an empty cluster can join
  * as another shard. A node with an empty ledger therefore asks its leader for a map before most

@@ -1,4 +1,6 @@
-/* The ledger's outcome does not name the value at fault, so that value is inferred from the verdict
+/* Names the value of a request that a verdict is about; subject.h has the contract.
+ *
+ * The ledger's outcome does not name the value at fault, so that value is inferred from the verdict
  * and the request. The verdict and the status never change. The rejection of a play does not say
  * which step caused it, so a play of several steps names no transaction. Some rejections of keys
  * and bonuses also get a more exact detail or advice.

@@ -1,4 +1,6 @@
-/* This file adds what a single command must carry, so that a handler need not remember it: its
+/* Submits commands and queries to the ledger for a request, in any dialect.
+ *
+ * This file adds what a single command must carry, so that a handler need not remember it: its
  * origin, by which the ledger tells a node's resend from a client's retry; its sender, if the audit
  * log records it; and a staff member's key, by which the ledger finds the allowance. Batches,
  * imports and other tickets of many commands are built elsewhere, and get none of this from here.

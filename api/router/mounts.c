@@ -1,4 +1,6 @@
-/* A mount is a path prefix with its own routes, and may have its own authentication and error
+/* Finds a path's mount among all mounts of a node; mounts.h has the contract.
+ *
+ * A mount is a path prefix with its own routes, and may have its own authentication and error
  * format. That lets a provider's protocol share a listener with /v1. The first mount whose prefix
  * matches serves the request, and /v1 takes all other paths, except that a browser's GET of / goes
  * to the console. The numbers of the routes are fixed at build time, so clients cannot add series

@@ -1,4 +1,6 @@
-/* Every shard checks keys, currencies and policies against its own copy of the catalogue, so that
+/* Replicates the catalogue from the home shard to the other shards; catalogue.h has the contract.
+ *
+ * Every shard checks keys, currencies and policies against its own copy of the catalogue, so that
  * bets do not depend on the home shard. A copy can therefore be behind: a key that was disabled at
  * the home shard works on another shard until the change arrives there. catalogue_push returns such
  * shards, so that a response can name them.

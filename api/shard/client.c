@@ -1,4 +1,6 @@
-/* Certificates are not verified, and no proxy is used: the envelope authenticates both ends
+/* Sends calls to other shards; client.h has the contract.
+ *
+ * Certificates are not verified, and no proxy is used: the envelope authenticates both ends
  * (envelope.h), so shards need not trust each other's authorities. A call tries each of this node's
  * keys in turn, so it works during a rotation if the two nodes share any key.
  *

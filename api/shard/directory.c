@@ -1,4 +1,6 @@
-/* A placement comes before the player's creation, and stays if that creation fails, so a retry
+/* Finds and assigns the shards of players; directory.h has the contract.
+ *
+ * A placement comes before the player's creation, and stays if that creation fails, so a retry
  * reaches the same shard. The draw prefers shards that answer, and falls back on the home shard if
  * no shard has a weight. A change of weights moves no player. No player can be placed while the
  * home shard is down, and a player whom no shard is known to have then gets an error instead of

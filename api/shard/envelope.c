@@ -1,4 +1,6 @@
-/* Every node of a deployment already has the secret box key, so a key that is derived from it
+/* Encrypts and authenticates the messages between shards; envelope.h has the contract.
+ *
+ * Every node of a deployment already has the secret box key, so a key that is derived from it
  * authenticates both ends. Shards thus need not trust each other's certificates, and may call each
  * other over plain HTTP. A first frame is tried with each key of the ring, so calls go on working
  * during a rotation.

@@ -1,4 +1,6 @@
-/* The fence limits the damage of two clusters, and undoes nothing: bets that the old cluster took
+/* Stops a cluster that another cluster has replaced as its shard from serving players.
+ *
+ * The fence limits the damage of two clusters, and undoes nothing: bets that the old cluster took
  * before it learned of its successor stay in its ledger. The reads of staff still pass. So do the
  * TRAFFIC_ADMIN commands that name no player and make no grant, although an approval or a handover
  * can move money. From level 4 on, a read fails if it needs a linearizable lookup of a player's

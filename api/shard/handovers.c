@@ -1,4 +1,6 @@
-/* The holder commits before the old shard, because only a handover that is still reserved is
+/* Moves an unallocated payment to the shard of the player to whom staff assign it.
+ *
+ * The holder commits before the old shard, because only a handover that is still reserved is
  * resumed. In the other order, a crash between the two commits would leave the money on neither
  * shard. In this order, a payment of 50 is for a while in the house:unallocated of both shards, but
  * the old shard's 50 is frozen and cannot be assigned.

@@ -1,4 +1,6 @@
-/* Health decides where a call goes, how long it waits, and whether it fails without being sent.
+/* Tracks the health of another shard's endpoints; health.h has the contract.
+ *
+ * Health decides where a call goes, how long it waits, and whether it fails without being sent.
  * Each node learns the endpoints' health anew after a start, and shares it with no other node.
  *
  * A call normally needs evidence before it leaves its endpoint, because all endpoints are silent

@@ -1,4 +1,6 @@
-/* Each shard knows only its own players and ids. A command that went to another shard would be
+/* Finds the shard that owns a command or query; owner.h has the contract.
+ *
+ * Each shard knows only its own players and ids. A command that went to another shard would be
  * judged without its history, and a refund could be rejected although its payment exists. So a
  * shard that does not answer makes a search by id fail, unless another shard has a conclusive
  * match. A match is conclusive if the shard has the transaction, grant or payment itself. A

@@ -1,4 +1,6 @@
-/* The cache is only a shortcut, and a miss costs a lookup in the directory. An entry does not
+/* Remembers the shards of recent players; placement_cache.h has the contract.
+ *
+ * The cache is only a shortcut, and a miss costs a lookup in the directory. An entry does not
  * expire, but is pushed out by the fourth later insertion into its set, however often it is read.
  * If the memory cannot be allocated, every lookup misses.
  *

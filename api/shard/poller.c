@@ -1,4 +1,6 @@
-/* The jobs run one after another, each with a deadline of 2 s, and the thread then pauses for half
+/* Runs the background jobs of a shard's leader; poller.h has the contract.
+ *
+ * The jobs run one after another, each with a deadline of 2 s, and the thread then pauses for half
  * a second. A shard that hangs therefore stretches a round to several seconds, but every job still
  * gets its turn. Nothing runs while the cluster has no leader. The poller's positions are in memory
  * only, so a node that leads for the first time since its start goes through the handovers and kept

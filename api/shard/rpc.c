@@ -1,4 +1,6 @@
-/* Shards are upgraded one at a time, so these messages pass between different releases. A decoder
+/* Encodes and decodes the headers of the messages between shards; rpc.h has the contract.
+ *
+ * Shards are upgraded one at a time, so these messages pass between different releases. A decoder
  * rejects a header with an unknown method or with bytes left over. The layout therefore cannot
  * change, and a new field may be sent only under a flag, to a shard that is known to read it.
  *

@@ -1,4 +1,6 @@
-/* Repairs, the fence and the catalogue's replication must know whether a shard was restored, and
+/* Reads what a shard says about itself; status.h has the contract.
+ *
+ * Repairs, the fence and the catalogue's replication must know whether a shard was restored, and
  * how far its catalogue goes. A restore gives the shard's cluster another cluster_id, but leaves
  * the old one in the restored map. Comparing the two thus reveals a restore until a repair stores
  * the new id.

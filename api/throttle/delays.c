@@ -1,4 +1,6 @@
-/* The delay is not guaranteed. If the queue has no room, the worker responds at once, and the
+/* Holds responses back until the client has timed out; delays.h has the contract.
+ *
+ * The delay is not guaranteed. If the queue has no room, the worker responds at once, and the
  * provider may then not retry. A response is trusted if its request was correctly signed and was
  * not denied. Untrusted responses can fill only half of the queue, so a flood of unsigned requests
  * leaves room for a provider's wins.

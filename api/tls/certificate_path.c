@@ -1,4 +1,6 @@
-/* The expiry of the leaf alone would overlook an intermediate certificate that expires earlier and
+/* Finds when a served certificate chain stops being accepted; certificate_path.h has the contract.
+ *
+ * The expiry of the leaf alone would overlook an intermediate certificate that expires earlier and
  * that clients need. The earliest expiry of all served certificates would raise a false alarm for
  * one that no client uses. So the node's metric and florinctl build the path as a client does, and
  * take its earliest expiry.

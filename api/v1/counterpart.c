@@ -1,4 +1,6 @@
-/* A record is changed only if it names a person or principal other than the reader (record_person).
+/* Hides the casino's internal details from a counterpart, which is a provider or a gateway.
+ *
+ * A record is changed only if it names a person or principal other than the reader (record_person).
  * Its reason, actor, key and approver are then replaced, and a provider also gets no metadata. A
  * gateway still gets the metadata, so staff must write nothing confidential there. Amounts,
  * transaction ids and times are never hidden. The record's `principal` is not replaced either, so a

@@ -1,4 +1,6 @@
-/* A list is no snapshot. Each step reads the state of its own moment, so an item that changes
+/* Reads a list (statemachine/types/list.h) for one request; listing.h has the contract.
+ *
+ * A list is no snapshot. Each step reads the state of its own moment, so an item that changes
  * during a run or between pages may appear in either state, or be missed by a filter. A run fails
  * if a shard that it needs does not answer, and never skips that shard.
  *

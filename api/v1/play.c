@@ -1,4 +1,6 @@
-/* A provider that sends from queues may deliver a win before its bet. /v1/wins can record that
+/* Serves POST /v1/plays; play.h has the contract.
+ *
+ * A provider that sends from queues may deliver a win before its bet. /v1/wins can record that
  * rejection for good, but a play does not, so the same play can succeed once the bet has arrived.
  * Each step is idempotent by its own id.
  *

@@ -1,4 +1,6 @@
-/* Each ledger entry and audit event has a hash that covers all earlier ones in the same log, so one
+/* Checks that the position at which a reader resumes is part of this cluster's history.
+ *
+ * Each ledger entry and audit event has a hash that covers all earlier ones in the same log, so one
  * matching hash shows that the reader has followed this history up to that point.
  *
  * Without a hash, resume_check_ledger shows only that the seq exists. Once a restored cluster has

@@ -1,4 +1,6 @@
-/* Each row says who may call a route and where it is served, so that those rules can be read in one
+/* The route table of the native API; routes.h has the contract.
+ *
+ * Each row says who may call a route and where it is served, so that those rules can be read in one
  * place for the native API. Dialects, the console, /metrics and calls between shards have their own
  * tables (api/router/mounts.c). The router applies a row before the handler runs: the roles, the
  * scopes that a restricted key needs, the kind of body, and the shard. api/request/route.h explains

@@ -1,4 +1,6 @@
-/* Names are case-sensitive, so "eur" beside "EUR" is a second currency with its own accounts.
+/* Warns when a new currency, provider or gateway differs from an existing one only in case.
+ *
+ * Names are case-sensitive, so "eur" beside "EUR" is a second currency with its own accounts.
  * That is usually a typing error, but it is valid, so it gets only a warning. The search runs
  * after the creation has succeeded, and a failed search therefore never fails the request.
  *

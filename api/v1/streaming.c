@@ -1,4 +1,6 @@
-/* A stream holds an HTTP worker for as long as its client stays, so the number of streams is
+/* The shared parts of the streams of server-sent events; streaming.h has the contract.
+ *
+ * A stream holds an HTTP worker for as long as its client stays, so the number of streams is
  * limited, and the other workers remain for bets.
  *
  * Disabling a key must also end its open streams. To keep that check cheap, stream_grant_holds

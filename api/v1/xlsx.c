@@ -1,4 +1,6 @@
-/* A text cell is stored as a string, so a player's text is never run as a formula, and an id such
+/* Writes a table as an Excel workbook, row by row; xlsx.h has the contract.
+ *
+ * A text cell is stored as a string, so a player's text is never run as a formula, and an id such
  * as 007 keeps its zeros. A character that XML cannot hold is escaped. In a text that is not valid
  * UTF-8, bytes outside ASCII become "?".
  *

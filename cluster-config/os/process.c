@@ -1,4 +1,6 @@
-/* A caller that gives up on a helper program kills the program's descendants too, because killing
+/* Watches and signals a child process together with its descendants; process.h has the contract.
+ *
+ * A caller that gives up on a helper program kills the program's descendants too, because killing
  * only the child would leave the commands of a shell running. No fixed time limit suits a program
  * whose work grows with its data, so the I/O counters let a caller give up only when all these
  * processes have stalled.

@@ -1,4 +1,6 @@
-/* decide.h has the rules. For each shard, `look` first merges the nodes' facts into a view. Then
+/* Decides the next step of a failover or of its undo.
+ *
+ * decide.h has the rules. For each shard, `look` first merges the nodes' facts into a view. Then
  * one of three functions chooses the move:
  *   begin    no new generation is known to have had a leader: stop the nodes, and recover them
  *   finish   a new generation has or may have committed: bring in its other voters, and clean up

@@ -1,4 +1,6 @@
-/* An operator reads these messages during an outage. So a plan says what will be lost and which
+/* Explains florin-site's plan to the operator; explain.h has the contract.
+ *
+ * An operator reads these messages during an outage. So a plan says what will be lost and which
  * hosts count as cut off, before it is confirmed. A refusal names the hosts or shards that cause
  * it. It then gives a remedy, the hosts to name instead, or the page on disaster recovery. The
  * plan of a repeated run does not state the loss for a shard with a named node that has already

@@ -1,4 +1,6 @@
-/* florin-site asks nodes about themselves while their cluster may be down, so a request must not
+/* Sends one GET request to a node; fetch.h has the contract.
+ *
+ * florin-site asks nodes about themselves while their cluster may be down, so a request must not
  * hang. It is one attempt, to that URL alone, with a time-out of ten seconds. A node may answer
  * from its own data, which can be behind the cluster. A body of over 1 MiB is an error.
  *

@@ -1,4 +1,6 @@
-/* A step survives the loss of its ssh connection, so that the lock is held until the step's
+/* The part of florin-site that runs as root on a host: the command `facts`, and the steps of a run.
+ *
+ * A step survives the loss of its ssh connection, so that the lock is held until the step's
  * programs have ended. The programs that touch the data directory run as the user florin, so that
  * they leave no files which the node cannot use.
  *

@@ -1,4 +1,6 @@
-/* A host that is wrongly taken for silent could go on taking bets beside the new site. So over ssh
+/* Runs florin-site's commands on the hosts; remote.h has the contract.
+ *
+ * A host that is wrongly taken for silent could go on taking bets beside the new site. So over ssh
  * only a time-out, a missing route, "Host is down" or an unknown name counts as silence, and any
  * other message counts as an answer. With --via, any failure counts as silence, unless ssh's
  * messages show that a jump host or proxy has failed. Silence shows only that the workstation

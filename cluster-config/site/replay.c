@@ -1,4 +1,6 @@
-/* A run remembers one replay for each host: the feature level, the ledger's clock, the shard map,
+/* Remembers what a run has learned from the replay of each host's log; replay.h has the contract.
+ *
+ * A run remembers one replay for each host: the feature level, the ledger's clock, the shard map,
  * and the error if the replay failed. So a host whose replay has failed stays unreadable for as
  * long as its log ends at the same entry. The next run replays that log again.
  *

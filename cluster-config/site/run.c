@@ -1,4 +1,6 @@
-/* The hosts can change while the operator reads the plan. So phase 2 does not carry out a stored
+/* Carries out one run of `florin-site failover` or `undo`; run.h has the contract.
+ *
+ * The hosts can change while the operator reads the plan. So phase 2 does not carry out a stored
  * list of steps, but decides again after each step, and may still refuse. A --fenced without a list
  * declares the hosts that do not answer to be cut off. It covers only the hosts that phase 1 has
  * shown, so that no host is given up without the operator having seen its name.

@@ -1,4 +1,6 @@
-/* The decision of a failover works on sets of nodes, and knows nothing of hosts or JSON, so that
+/* Turns the hosts' JSON facts into the input of site_decide; survey.h has the contract.
+ *
+ * The decision of a failover works on sets of nodes, and knows nothing of hosts or JSON, so that
  * it can be tested without hosts.
  *
  * A cluster's group has every member that a surveyed node lists, and not only the hosts that the

@@ -1,4 +1,6 @@
-/* florin-site builds each command as a list of words, and starts it without a local shell, so no
+/* Builds a command line, and runs it; words.h has the contract.
+ *
+ * florin-site builds each command as a list of words, and starts it without a local shell, so no
  * word is split or expanded here. ssh does give the words to a shell on the host, so a text from
  * the operator or from a host must first pass remote_is_word (remote.h).
  *

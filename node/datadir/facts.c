@@ -1,4 +1,6 @@
-/* A failover cannot ask a cluster that is down, and may be interrupted and repeated. So each step
+/* Implements `florind --facts`, which describes a data directory; facts.h has the contract.
+ *
+ * A failover cannot ask a cluster that is down, and may be interrupted and repeated. So each step
  * is decided from what the data directories say now.
  *
  * A running node has its log locked, so its facts have its generation, but not that log's end or

@@ -1,4 +1,6 @@
-/* The saved filter only shortens a start, which would otherwise read every id in the store. So a
+/* Reads and writes the file that holds the saved filter of ids; filter_file.h has the contract.
+ *
+ * The saved filter only shortens a start, which would otherwise read every id in the store. So a
  * read that fails is no error: the node then builds the filter anew. These functions only move
  * bytes, and saved_filter.h decides whether a copy is whole and belongs to the store.
  *

@@ -1,4 +1,6 @@
-/* A node can lead only if its whole log applies. The lead refuses a survivor that is no member, is
+/* Implements `recover --lead` and `recover --follow`; follow.h has the contract.
+ *
+ * A node can lead only if its whole log applies. The lead refuses a survivor that is no member, is
  * known to be damaged or to have another chain, or is further behind than the lead's log reaches.
  * Such a node must be left out, and replaced later.
  *

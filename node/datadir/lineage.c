@@ -1,4 +1,6 @@
-/* Both files have a checksum, and a damaged one is an error. Taking it for a missing file would put
+/* Keeps the files that name a node's generation, and the generation that has replaced it.
+ *
+ * Both files have a checksum, and a damaged one is an error. Taking it for a missing file would put
  * the node in generation 0, and forget that the node was replaced. The file `committed` names its
  * generation, so it stops counting when the generation changes.
  *

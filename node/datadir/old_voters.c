@@ -1,4 +1,6 @@
-/* Only `recover --lead` makes this check; the recovery of a single node does not. The check only
+/* Refuses `recover --lead` if the cluster that it would replace still seems to run.
+ *
+ * Only `recover --lead` makes this check; the recovery of a single node does not. The check only
  * opens TCP connections, to the voters in the survivor's log. A minority may still run, because it
  * cannot commit anything.
  *

@@ -1,4 +1,6 @@
-/* A restore takes the keys back to its point too, so the operator's present key may not exist
+/* Tries an operator's key on a ledger that no node runs on; operator_key.h has the contract.
+ *
+ * A restore takes the keys back to its point too, so the operator's present key may not exist
  * there, or may have had another secret. The restored cluster starts closed, and only an operator's
  * key can open it. Without this check, the operator would learn that the key does not work only
  * after the old data was moved aside.

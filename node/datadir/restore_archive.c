@@ -1,4 +1,6 @@
-/* An archive has base backups and the log after them, so it can give a later point than any backup,
+/* Makes a new cluster from a point in an archive; restore_archive.h has the contract.
+ *
+ * An archive has base backups and the log after them, so it can give a later point than any backup,
  * or the point just before a mistake. The log is replayed on a base, and the result is then
  * restored like a backup. No node's data is made before the replay has succeeded.
  *

@@ -1,4 +1,6 @@
-/* A node that was already restored from this plan is refused, even with --force, so that repeating
+/* Restores one stopped node into a new generation, from a plan (cluster-config/archive/plan.h).
+ *
+ * A node that was already restored from this plan is refused, even with --force, so that repeating
  * the command cannot drop what the new cluster has booked since. A drill copy is the exception.
  *
  * Damage may be the reason for the restore, so the checks of the old data are best effort. They do

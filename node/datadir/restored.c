@@ -1,4 +1,6 @@
-/* The file has what the replicated state cannot always say: the cluster and point that the node
+/* Keeps the file `restored`, which says how a restore or recovery made this node.
+ *
+ * The file has what the replicated state cannot always say: the cluster and point that the node
  * came from, whether it is a drill copy, and whether it is closed below feature level 3. It belongs
  * to this node alone, so a node that joins later does not get it.
  *

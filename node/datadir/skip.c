@@ -1,4 +1,6 @@
-/* A skipped command is neither applied nor rejected, so its id stays unused. The audit event
+/* Leaves commands out of a recovered log; skip.h has the contract.
+ *
+ * A skipped command is neither applied nor rejected, so its id stays unused. The audit event
  * describes the command, but does not contain it. The command itself remains where it came from: in
  * the old log, which the recovery keeps in before-recovery, or else only in the archive or tail
  * that has extended that log (recover_archive.h).

@@ -1,4 +1,6 @@
-/* A recovery makes one node's data the whole cluster's, so damage that the other replicas would
+/* Opens and locks a stopped node's data directory for a recovery; survivor.h has the contract.
+ *
+ * A recovery makes one node's data the whole cluster's, so damage that the other replicas would
  * have covered must be found first. Opening therefore checks the store's pages and recomputes the
  * books, unless the caller postpones that. Even then it fails if the node runs, or if the log has a
  * gap after the state.

@@ -1,4 +1,6 @@
-/* A trial runs this release's rules, so it says nothing about what another release would do. It
+/* Replays a log as a trial, to learn what a start of the node would do; trial.h has the contract.
+ *
+ * A trial runs this release's rules, so it says nothing about what another release would do. It
  * replays uncommitted entries too. An entry that takes over 30 s counts as hung.
  *
  * Skipping a command for a fault of the host could lose an acknowledged transaction. So the trial

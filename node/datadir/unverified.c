@@ -1,4 +1,6 @@
-/* A marked node serves, and verifies its books in the background (node/tasks/verifier.h). A
+/* Marks a state whose books are not known to be in order; unverified.h has the contract.
+ *
+ * A marked node serves, and verifies its books in the background (node/tasks/verifier.h). A
  * verification that passes removes the mark, but installing a snapshot without a mark does not.
  * After a failed verification, the node serves only until another voter reports that its own books
  * are in order. The node then exits, so that it cannot lead with wrong balances.

@@ -1,4 +1,6 @@
-/* Rows and records become the same kind of item, so that one sort brings both sides of each id
+/* Reduces a statement's row or a ledger record to what a reconciliation compares.
+ *
+ * Rows and records become the same kind of item, so that one sort brings both sides of each id
  * together, and the comparison needs only one id's items in memory. Currencies are put in upper
  * case, so "eur" in a file matches EUR. Ids and players keep their case.
  *

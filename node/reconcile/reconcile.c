@@ -1,4 +1,6 @@
-/* Without `from` and `to`, the period is the whole days from the statement's first time to its
+/* Compares a provider's or gateway's statement with the ledger, and counts every difference.
+ *
+ * Without `from` and `to`, the period is the whole days from the statement's first time to its
  * last, in the zone `tz` or else in the file's own. So days that are missing at either end of the
  * file go unnoticed. A statement whose transactions have no times is compared with the whole
  * ledger.

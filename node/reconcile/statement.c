@@ -1,4 +1,6 @@
-/* A misread statement would give false differences, or hide real ones. So the file is refused if a
+/* Reads a statement's rows as items; statement.h has the contract.
+ *
+ * A misread statement would give false differences, or hide real ones. So the file is refused if a
  * field's column must be guessed, and two candidates differ. It can also be refused for an unread
  * column that puts the assumed currency or unit in doubt (api/files/csv/unused.h). A row that
  * cannot be read fails the whole statement, with its line.

@@ -1,4 +1,6 @@
-/* Raft, apply and queries share the main loop, so one slow turn delays every request and can cost
+/* Logs and counts the turns of the main loop that took so long that bets and heartbeats waited.
+ *
+ * Raft, apply and queries share the main loop, so one slow turn delays every request and can cost
  * the node its leadership. Clients see only latency. This watch names the node that caused it.
  *
  * Every turn of LOOP_BLOCKED_MS or more is counted, but at most one in ten seconds is logged. A

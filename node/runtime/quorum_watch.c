@@ -1,4 +1,6 @@
-/* The line names one of three causes, each with its own remedy: this node cannot reach a majority
+/* Logs that this node has no leader, and why; quorum_watch.h has the contract.
+ *
+ * The line names one of three causes, each with its own remedy: this node cannot reach a majority
  * of the voters; it reaches a majority, but too few have connected back; or a majority is connected
  * both ways and still elects nobody.
  *

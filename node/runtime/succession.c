@@ -1,4 +1,7 @@
-/* This works only between nodes that meet. An old majority that cannot reach the new cluster goes
+/* Keeps a node from before a restore or recovery from serving beside the cluster that has replaced
+ * it.
+ *
+ * This works only between nodes that meet. An old majority that cannot reach the new cluster goes
  * on taking bets, so the operator must still stop the old nodes. A restore or recovery under
  * another `cluster_id` stops no old node.
  *

@@ -1,4 +1,6 @@
-/* No expiry is booked while a restored cluster is closed, or lets providers resend the transactions
+/* Makes an idle cluster book the bonuses that have expired; bonus_timer.h has the contract.
+ *
+ * No expiry is booked while a restored cluster is closed, or lets providers resend the transactions
  * that the restore has lost, so the timer does nothing then. Nor is an expiry booked without a
  * leader.
  *

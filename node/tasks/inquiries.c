@@ -1,4 +1,6 @@
-/* Some facts are in one node's memory and not in the ledger, such as its refused requests and the
+/* Carries a worker's question to other members, and their replies back.
+ *
+ * Some facts are in one node's memory and not in the ledger, such as its refused requests and the
  * state of its report database. The peer links already connect the members, so a question needs no
  * API address, no leader and no log entry. Only the main loop may use those links, hence the
  * hand-over.

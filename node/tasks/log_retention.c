@@ -1,4 +1,6 @@
-/* A node has one hold, which each call of log_retention_hold replaces. Of two archivers that read
+/* Keeps the Raft log entries that an archiver has not read yet; log_retention.h has the contract.
+ *
+ * A node has one hold, which each call of log_retention_hold replaces. Of two archivers that read
  * from one node, the slower one is therefore not protected. The hold is this node's alone, so
  * another node may already have removed the entries.
  *

@@ -1,4 +1,6 @@
-/* Any member can serve an archiver, even without a leader, because a committed entry never changes.
+/* Serves this node's committed Raft log to archivers (api/backend/log_feed.h).
+ *
+ * Any member can serve an archiver, even without a leader, because a committed entry never changes.
  * The exception is a restored or recovered node whose generation has not committed yet: the API
  * does not serve its log (api/backend/phase_view.c).
  *

@@ -1,4 +1,6 @@
-/* A local closure belongs to one node, so below feature level 3 each restored node must be opened
+/* Keeps the API's view of a restored cluster's phase up to date; phase_keeper.h has the contract.
+ *
+ * A local closure belongs to one node, so below feature level 3 each restored node must be opened
  * by itself. A node opens locally only once the file is written, so a restart cannot close it
  * again. If the write fails, the node stays closed.
  *

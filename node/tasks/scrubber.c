@@ -1,4 +1,6 @@
-/* A scrub finds damage within a page of the store. It cannot check record counts, or find every
+/* Reads the node's whole store in the background; scrubber.h has the contract.
+ *
+ * A scrub finds damage within a page of the store. It cannot check record counts, or find every
  * page that is used twice, because that would need one snapshot of the whole store. It does not
  * recompute the books, and reads neither the Raft log nor the report database. It repairs nothing:
  * the remedy for damage is to replace the node.

@@ -1,4 +1,6 @@
-/* Verifying a large ledger takes hours, so a restored node may serve first and verify meanwhile.
+/* Runs the verification that a restore or recovery has postponed with --verify-later.
+ *
+ * Verifying a large ledger takes hours, so a restored node may serve first and verify meanwhile.
  * The price is that the node can use a wrong balance. If the verification fails, the node exits as
  * soon as another voter reports that its own books are in order (node/runtime/node_loop.c). Without
  * such a voter the node keeps serving, because stopping would help nobody.

@@ -1,4 +1,6 @@
-/* Syncing a file makes its content durable, but not its name, which belongs to the directory.
+/* Syncs a directory; directory.h has the contract.
+ *
+ * Syncing a file makes its content durable, but not its name, which belongs to the directory.
  * Without a sync of the directory, a power failure can lose a new file, or bring back the file that
  * a rename has replaced.
  *

@@ -1,4 +1,6 @@
-/* Staff often type a player's name without its accents, or in another case. The search therefore
+/* Reduces text to the form in which a search compares it; fold.h has the contract.
+ *
+ * Staff often type a player's name without its accents, or in another case. The search therefore
  * folds both the stored text and the query, and compares the results. Folding loses information, so
  * two different names can fold to the same text, and a folded text must never serve as an id.
  * Scripts other than Latin are not transliterated: a Greek name is not found by its Latin

@@ -1,4 +1,6 @@
-/* A restored cluster may keep its `cluster_id`, so the id alone cannot tell it from the cluster
+/* Names the generations that restores and recoveries begin; generation.h has the contract.
+ *
+ * A restored cluster may keep its `cluster_id`, so the id alone cannot tell it from the cluster
  * that it replaces. The generation tells them apart, so that an old node cannot bring its abandoned
  * data into the restored cluster.
  *

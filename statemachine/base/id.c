@@ -1,4 +1,6 @@
-/* The names that an operator gives are short ASCII. Other systems choose the ids of transactions,
+/* Checks the syntax of identifiers; id.h has the contract.
+ *
+ * The names that an operator gives are short ASCII. Other systems choose the ids of transactions,
  * players, rounds and games, so those may be nearly any text.
  *
  * Replicas check ids when they decode a command, and must all accept the same ones. The checks

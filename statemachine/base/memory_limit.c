@@ -1,4 +1,6 @@
-/* By default, this limit decides how large the filter of known ids (store/seen.h) may grow. The
+/* Finds how much memory this process may use; memory_limit.h has the contract.
+ *
+ * By default, this limit decides how large the filter of known ids (store/seen.h) may grow. The
  * host's memory alone would mislead in a container, where the kernel can kill or throttle the
  * process much earlier.
  *

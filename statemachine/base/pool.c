@@ -1,4 +1,6 @@
-/* Jobs run side by side, and can finish in any order. An owner that needs the results in order
+/* A thread pool for work that reads the whole ledger: a verification, or a rebuild of the reports.
+ *
+ * Jobs run side by side, and can finish in any order. An owner that needs the results in order
  * waits for the jobs in order. A job cannot be cancelled, and the pool knows nothing of failures: a
  * job reports through its own context. A lack of threads only makes the work slower, so pool_start
  * has no error result. */

@@ -1,4 +1,6 @@
-/* Text from clients is stored for good, and comes back in JSON, logs and exports. Invalid UTF-8
+/* Validates UTF-8; utf8.h has the contract.
+ *
+ * Text from clients is stored for good, and comes back in JSON, logs and exports. Invalid UTF-8
  * would make such a response unreadable, and a control character could forge a line of a log.
  * Replicas also run these checks when they decode a command, so the result must not depend on a
  * host's locale or Unicode tables.

@@ -1,4 +1,6 @@
-/* A zone's name may come from a client, and GLib would also take any path or POSIX rule for a zone.
+/* Reads IANA time zones through GLib; zone.h has the contract.
+ *
+ * A zone's name may come from a client, and GLib would also take any path or POSIX rule for a zone.
  * So a name is accepted only if it leads to a file below /usr/share/zoneinfo, through entries that
  * begin with a capital. That excludes "localtime" and "..". An offset such as "+02:00" is no zone.
  * "UTC" works even without tzdata.

@@ -1,4 +1,6 @@
-/* Some answers need the player's earlier records, and those searches are bounded, so that a player
+/* Describes what a feed entry does to stuck rounds and open stakes; feed_round.h has the contract.
+ *
+ * Some answers need the player's earlier records, and those searches are bounded, so that a player
  * with a long history cannot slow the feed down. A search reads at most 64 records, or 256 for the
  * paid bet behind a free spin. Beyond that bound, a bet counts as waiting for its result, and a
  * free spin's win counts as promotional. Only reports use these answers, so no balance depends on

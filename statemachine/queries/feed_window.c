@@ -1,4 +1,6 @@
-/* Rounds and dialect settings are read as they are now, and not as they were when the record was
+/* Reads a range of ledger records, and the rows that the feed needs for them.
+ *
+ * Rounds and dialect settings are read as they are now, and not as they were when the record was
  * booked. Two readings of one record can therefore differ, and feed_round.h says how far the
  * reports still agree. A player's segment never changes, so the caller may keep segments from scan
  * to scan. */

@@ -1,4 +1,6 @@
-/* QUERY_WALLET decides what a provider may learn about a player. Once the sessions from level 1 are
+/* Answers the queries of the dialects; queries_dialect.h has the contract.
+ *
+ * QUERY_WALLET decides what a provider may learn about a player. Once the sessions from level 1 are
  * indexed, a provider whose policy has require_session sees only the players who have had a session
  * with that provider. A provider without require_session sees every player. A token is optional,
  * but a token that is sent must be the current token of a live session of this player and this

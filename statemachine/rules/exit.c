@@ -1,4 +1,6 @@
-/* The exit undoes no write, and does not drop an open draft. It is thus no way to reject a command:
+/* Leaves a rule when the replica is broken; exit.h has the contract.
+ *
+ * The exit undoes no write, and does not drop an open draft. It is thus no way to reject a command:
  * a rule that wants to take its writes back uses a draft. exit_catch cannot be nested, and TRY
  * works only within it, so a function that rules share with queries must return its errors instead.
  * A rule may have at most EXIT_SCANS_MAX guarded scans open. */

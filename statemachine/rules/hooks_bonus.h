@@ -5,8 +5,9 @@
  * same ratio as the stakes that earned it. If bonus funds paid 5 of a stake of 20, they get 10 of a
  * win of 40.
  *
- * The steps for bets, wins and their reversals are called only for a purse that has_had_bonus, so
- * every other player costs just one test of that flag. Loop thread. */
+ * Most steps for bets, wins and their reversals are called only for a purse that has_had_bonus, so
+ * they cost every other player just one test of that flag. bonus_name_spins, bonus_doubts_win and
+ * bonus_collect run for any purse. Loop thread. */
 #ifndef FLORIN_HOOKS_BONUS_H
 #define FLORIN_HOOKS_BONUS_H
 

@@ -1,4 +1,6 @@
-/* Netting has limits. Each currency is netted by itself, and separate requests are not netted at
+/* Decides the steps of one operation by their net effect; netting.h has the contract.
+ *
+ * Netting has limits. Each currency is netted by itself, and separate requests are not netted at
  * all. The steps are still booked in their order, so under `clamp` that order decides which step
  * bears the write-off. Netting lends nothing to a bet, which must be covered when its turn comes.
  * docs/reference/money-laws.md lists the cases that depend on order.

@@ -1,4 +1,6 @@
-/* A round's row has only a summary. Some commands, such as a settle, need the round's records
+/* Finds the records of a round, or those that name a given bet or original.
+ *
+ * A round's row has only a summary. Some commands, such as a settle, need the round's records
  * themselves, and find them here without reading the player's whole history.
  *
  * The index has only hashes, and all providers share it. related_next checks each record's

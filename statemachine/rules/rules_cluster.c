@@ -1,4 +1,6 @@
-/* The feature level and ledger time decide the outcomes of later commands. They therefore change
+/* Rules for commands about the cluster as a whole; rules_cluster.h has the contract.
+ *
+ * The feature level and ledger time decide the outcomes of later commands. They therefore change
  * only through the log, at the same point on every replica. An upgrade, a reindex and a clock reset
  * are each safe to repeat. None of them rejects, so a success does not show that anything has
  * changed.

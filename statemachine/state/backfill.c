@@ -1,4 +1,6 @@
-/* New records are indexed as they are booked, so the backfill has a fixed amount of work. It
+/* Builds the secondary indexes for the data of feature level 1; backfill.h has the contract.
+ *
+ * New records are indexed as they are booked, so the backfill has a fixed amount of work. It
  * changes no record and no balance. Until it is complete, a missing index entry proves nothing. A
  * command that needs the whole index, such as the void of a round, then gets VERDICT_INDEXING. So
  * does a switch to the policy `settlement: once`, which allows one win for each bet, and would

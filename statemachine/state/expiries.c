@@ -1,4 +1,6 @@
-/* The windows are local to a node and are not stored, and no rule reads them. They are filled again
+/* Tracks the withdrawals that have expired or still may; expiries.h has the contract.
+ *
+ * The windows are local to a node and are not stored, and no rule reads them. They are filled again
  * after a restart, and after a clock reset, which may have moved the expiries. A window that is
  * full drops its latest expiries, which a reader then gets from another pass. Readers that are far
  * behind share one window, so they can slow each other down, but miss nothing because of that.

@@ -1,4 +1,6 @@
-/* Without these entries, a search for a round or for a player's withdrawals would read the player's
+/* Keeps the entries of the secondary indexes; index.h has the contract.
+ *
+ * Without these entries, a search for a round or for a player's withdrawals would read the player's
  * whole history. An entry is written by the same command as its record, so an index is never behind
  * the ledger once the backfill is complete. Before that, a missing entry proves nothing, and a
  * reader must check index_is_complete.

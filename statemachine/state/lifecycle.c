@@ -1,4 +1,6 @@
-/* A lifecycle describes the present, so it can go back: a settled bet can be open again if its only
+/* Derives the lifecycle of a bet, a round or a payment; lifecycle.h has the contract.
+ *
+ * A lifecycle describes the present, so it can go back: a settled bet can be open again if its only
  * win is rolled back. "Settled" does not mean that a win was paid. A bet without a round stays open
  * until a win names it or it is reversed.
  *

@@ -1,4 +1,6 @@
-/* Every bet reads the player's row. What only some commands need is kept in these rows instead.
+/* Stores the player state that is kept beside the player's row; profile.h has the contract.
+ *
+ * Every bet reads the player's row. What only some commands need is kept in these rows instead.
  * Metadata is outside the hash chains so that it can be erased.
  *
  * A self-exclusion must end all of a player's sessions, however many there are, so that is done by

@@ -1,4 +1,6 @@
-/* Ledger time otherwise never goes back. After a jump a year ahead, it would stand still for that
+/* Sets ledger time back after it has run ahead under a wrong clock; rewind.h has the contract.
+ *
+ * Ledger time otherwise never goes back. After a jump a year ahead, it would stand still for that
  * year: nothing would expire, and no period of a limit would end.
  *
  * The deadlines of holds, sessions and limits must move with the clock, or else an expired hold or

@@ -1,4 +1,6 @@
-/* Each reset is applied in turn, because the time that a deadline had left depends on the clock at
+/* Applies clock resets from feature level 4 on; rewinds.h has the contract.
+ *
+ * Each reset is applied in turn, because the time that a deadline had left depends on the clock at
  * that reset. The list is never shortened, because a row may keep an old stamp for ever. That sets
  * it apart from s->resets, which has only the latest resets, and serves the times of records. Code
  * that reads a stored deadline without the row's getter sees the time by the wrong clock. */

@@ -1,4 +1,6 @@
-/* A bet's count includes the wins of level 1 only as far as the backfill has reached them
+/* Links a win to its bet; settlement.h has the contract.
+ *
+ * A bet's count includes the wins of level 1 only as far as the backfill has reached them
  * (state/index.h). A count that is too low would let a bet be paid twice. So a switch to
  * `settlement: once` is rejected with VERDICT_INDEXING until the backfill is complete
  * (rules/rules_admin.c).

@@ -1,4 +1,6 @@
-/* A reader of the store borrows its rows, and may hold several at once. A row from a compressed
+/* An arena for copies of byte strings, such as the rows that were expanded from a block.
+ *
+ * A reader of the store borrows its rows, and may hold several at once. A row from a compressed
  * block has no lasting address, because the next read expands another block into the same buffer.
  * The arena gives such a row an address, without an allocation for each row or an owner who must
  * free it. The arena has no limit, and grows until it is cleared. */

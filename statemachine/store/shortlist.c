@@ -1,4 +1,6 @@
-/* A shortlist only saves time. A scan uses the list only while it is whole, and otherwise reads the
+/* Keeps a shortlist: the keys of a table whose rows may still be open.
+ *
+ * A shortlist only saves time. A scan uses the list only while it is whole, and otherwise reads the
  * whole table, so a lost or overflowed list hides no open row. A full list is emptied instead of
  * growing, because an addition moves the later keys while bets wait.
  *

@@ -1,4 +1,6 @@
-/* Only reads of the store are kept. Each run reads the memtables afresh, so a kept result cannot
+/* Lets any query that waits for the disk run in slices; slow_reads.h has the contract.
+ *
+ * Only reads of the store are kept. Each run reads the memtables afresh, so a kept result cannot
  * hide a newer write. A slice ends only between two reads: it neither interrupts a slow read nor
  * limits a query's CPU time.
  *

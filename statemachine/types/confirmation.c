@@ -1,4 +1,6 @@
-/* A gateway may pay a withdrawal out, and only then find its confirmation rejected, for example
+/* The data type of an attempt to confirm a withdrawal; confirmation.h has the contract.
+ *
+ * A gateway may pay a withdrawal out, and only then find its confirmation rejected, for example
  * because the player was frozen meanwhile. If the hold of a withdrawal of 100 then simply ended,
  * the player would have both the payout and the 100 in the wallet. The remembered attempt tells
  * staff who may have paid, when, and why the ledger refused. A hold remembers only one attempt: the

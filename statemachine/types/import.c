@@ -1,4 +1,7 @@
-/* These checks see only the form of a row. The ledger cannot check that the previous wallet has
+/* The payload of COMMAND_IMPORT (feature level 6): a transaction that the casino's previous wallet
+ * has booked.
+ *
+ * These checks see only the form of a row. The ledger cannot check that the previous wallet has
  * booked the transaction, or that the opening balance includes it, and an import cannot be removed.
  * An imported amount can still become money: the rollback of an imported bet of 10 pays the player
  * 10. No allowance would have counted that money, so a key with an allowance cannot import

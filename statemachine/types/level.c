@@ -1,4 +1,6 @@
-/* During an upgrade, nodes of two releases apply the same log. A command that only the newer
+/* Finds the feature level that a request needs; level.h has the contract.
+ *
+ * During an upgrade, nodes of two releases apply the same log. A command that only the newer
  * release understands would stop the older nodes, or make them decide differently. So a request is
  * refused until the cluster has activated the level that the request needs.
  *

@@ -1,4 +1,6 @@
-/* The steps of a list are not a snapshot. Each step reads the state of its own moment, and the node
+/* The data types of QUERY_LIST, the back office's reads; list.h has the contract.
+ *
+ * The steps of a list are not a snapshot. Each step reads the state of its own moment, and the node
  * keeps nothing between steps, so any node can continue a list. A row that is added on the part of
  * the list that the cursor has passed is not listed.
  *

@@ -1,4 +1,6 @@
-/* A transaction's metadata is part of its record, and so of the hash chain. With only one encoding,
+/* Metadata: string pairs that a client attaches to a transaction or a player.
+ *
+ * A transaction's metadata is part of its record, and so of the hash chain. With only one encoding,
  * the record does not depend on the order in which a client wrote the pairs. metadata_valid accepts
  * exactly the bytes that the builder can make, and the limits bound the size of a record.
  *

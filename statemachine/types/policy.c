@@ -1,4 +1,6 @@
-/* Providers and gateways differ in what they expect, for example when a rollback finds too little
+/* The data type of a provider's or gateway's policy; policy.h has the contract.
+ *
+ * Providers and gateways differ in what they expect, for example when a rollback finds too little
  * money. A policy holds those choices, so that one set of rules serves them all. It is replicated
  * state, so a change takes effect between two commands, and decides no earlier transaction again.
  * The API enforces rate_per_s and ip_allow, before a command is made. Each node counts rate_per_s

@@ -1,4 +1,6 @@
-/* A pair has one rate for each day. A later command may replace the rate of any day, which changes
+/* The data types of exchange rates; rate.h has the contract.
+ *
+ * A pair has one rate for each day. A later command may replace the rate of any day, which changes
  * converted reports but no balance. From level 6, setting a rate also removes the same day's rate
  * in the other direction (features/rates/rates.c).
  *

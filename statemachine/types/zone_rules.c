@@ -1,4 +1,6 @@
-/* The periods of a player's limits begin at local midnight, so the local date can decide whether a
+/* Holds a time zone's UTC offsets as plain data; zone_rules.h has the contract.
+ *
+ * The periods of a player's limits begin at local midnight, so the local date can decide whether a
  * bet is accepted. The compiled rules are a copy of tzdata as it was at the time of the request. A
  * later update of tzdata does not reach them until the zone is compiled into another command.
  *

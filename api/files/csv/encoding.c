@@ -1,4 +1,6 @@
-/* A cell is judged by its runs of non-ASCII bytes. Western European words mostly have such bytes
+/* Judges the cells of a file whose encoding is not declared; encoding.h has the contract.
+ *
+ * A cell is judged by its runs of non-ASCII bytes. Western European words mostly have such bytes
  * singly or in a few known pairs, whereas Korean, Japanese, Chinese and Cyrillic text has longer
  * runs. Bytes that are more likely Polish, Czech or Turkish letters make a cell doubtful.
  *

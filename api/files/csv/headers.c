@@ -1,4 +1,6 @@
-/* Exports spell one header in many ways, such as bonus_balance, BonusBalance and "Bonus balance". A
+/* Matches a header's words, and lists a table's unread columns; headers.h has the contract.
+ *
+ * Exports spell one header in many ways, such as bonus_balance, BonusBalance and "Bonus balance". A
  * header is therefore split into words before a pattern is tried, so that one pattern finds all of
  * these spellings. Only about the first 128 bytes of the words count.
  *

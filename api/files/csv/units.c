@@ -1,4 +1,6 @@
-/* A file may give 35.50 EUR as 3550. Read in the wrong unit, that amount is a hundred times too
+/* Reads amounts that a table gives in minor units; units.h has the contract.
+ *
+ * A file may give 35.50 EUR as 3550. Read in the wrong unit, that amount is a hundred times too
  * large, so an amount is converted only by a unit that the user has named. A header such as
  * amount_cents never chooses the unit; it can only cause a refusal.
  *

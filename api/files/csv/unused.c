@@ -1,4 +1,6 @@
-/* Exports have many columns that do not matter, so a column is not refused merely for being unused.
+/* Refuses a file that would be misread because one of its columns is not used.
+ *
+ * Exports have many columns that do not matter, so a column is not refused merely for being unused.
  * It must have a value that differs from what the reader assumes, and its values must fit the role.
  * A column `ccy` that says EUR in every row passes if EUR is assumed.
  *

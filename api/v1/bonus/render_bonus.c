@@ -1,4 +1,6 @@
-/* Balances, transactions, ledger entries and approvals all show bonuses, and share these functions
+/* Writes bonuses into responses; render_bonus.h has the contract.
+ *
+ * Balances, transactions, ledger entries and approvals all show bonuses, and share these functions
  * so that their members agree. Amounts are exact decimal strings. A balance without an active bonus
  * gets no bonus member, so a casino without bonuses sees none.
  *

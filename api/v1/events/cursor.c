@@ -1,4 +1,6 @@
-/* Events are derived from several sources: the ledger, the audit log, approvals and expired
+/* Reads and writes a reader's position in the events; cursor.h has the contract.
+ *
+ * Events are derived from several sources: the ledger, the audit log, approvals and expired
  * withdrawals. One seq cannot mark a place in all of them, so a cursor has a position in each. No
  * node stores a reader's place, so any node of the shard can continue from a cursor. The cursor
  * does not hold the filter: a reader that widens its filter does not get the events that it has

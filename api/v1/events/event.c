@@ -1,4 +1,6 @@
-/* Every ledger entry gives an event, including a rejected or imported transaction. A reader must
+/* Turns the items of the feed into events; event.h has the contract.
+ *
+ * Every ledger entry gives an event, including a rejected or imported transaction. A reader must
  * therefore check the entry's outcome before counting its money.
  *
  * A player's event shows what an applied request asked for, which can be looser than what now binds

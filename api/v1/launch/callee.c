@@ -1,4 +1,6 @@
-/* Launches, game lists and free rounds all call a provider, and share these conditions. The
+/* Finds the game provider that a request is to call, and reports a failed call.
+ *
+ * Launches, game lists and free rounds all call a provider, and share these conditions. The
  * settings are read linearizably and not from the cache, so no new request calls a provider that
  * has just been disabled or given another URL. With shards, the settings may come from a shard's
  * copy of the catalogue, and a change then holds only once it has reached that shard

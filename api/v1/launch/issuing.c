@@ -1,4 +1,6 @@
-/* issuing.h has the statuses and the rules for a retry. Nothing here runs in the background: rounds
+/* Issues and cancels free rounds at their provider.
+ *
+ * issuing.h has the statuses and the rules for a retry. Nothing here runs in the background: rounds
  * stay pending or unconfirmed until a request retries or cancels them.
  *
  * An attempt counts as under way for twice the provider's launch_timeout_ms plus one second after

@@ -1,4 +1,6 @@
-/* An unallocated payment is money that a gateway has collected, but that could not be credited to a
+/* Links a ledger entry to the unallocated payment that it belongs to.
+ *
+ * An unallocated payment is money that a gateway has collected, but that could not be credited to a
  * player. It can leave several entries: the rejected deposit, the house's entries, and the deposit
  * that assigns it to a player. Each of these gets the payment's id, so that staff can get from any
  * of them to the payment.

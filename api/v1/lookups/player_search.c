@@ -1,4 +1,6 @@
-/* The players whose id begins with the text come first. At most 100 other matches follow, because
+/* Finds players by part of their id or metadata; player_search.h has the contract.
+ *
+ * The players whose id begins with the text come first. At most 100 other matches follow, because
  * each costs a read of the ledger. Those are taken from each shard in turn, because each shard
  * lists its exact matches first. There is no cursor: a caller who gets `more` must narrow the text.
  *

@@ -1,4 +1,6 @@
-/* The list helps staff to see why a transaction has not arrived, but is no record: an empty list
+/* Lists the refused requests of providers and gateways; refusals.h has the contract.
+ *
+ * The list helps staff to see why a transaction has not arrived, but is no record: an empty list
  * does not prove that no request came. A node forgets its refusals when it restarts, and drops old
  * ones when its bounded lists are full. The response's `since` accounts only for the restarts.
  *

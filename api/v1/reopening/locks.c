@@ -1,4 +1,6 @@
-/* An opening (open.c) repeats passes until one finds no lock missing, and only then opens the
+/* Locks, when a restored cluster opens, the withdrawals of players whose cash may be wrong.
+ *
+ * An opening (open.c) repeats passes until one finds no lock missing, and only then opens the
  * cluster, so that those players cannot withdraw in between. From feature level 5 on, the ledger
  * rejects the opening if an unlocked player has been listed since the last pass. At level 4, such a
  * player is locked only by one more pass after the opening. If the request fails before that pass

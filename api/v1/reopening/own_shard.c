@@ -1,4 +1,6 @@
-/* Each shard is reopened by itself, and the others may still be down or restored at that time.
+/* Reads from this node's own shard; own_shard.h has the contract.
+ *
+ * Each shard is reopened by itself, and the others may still be down or restored at that time.
  * These reads therefore bypass the routing between shards. A caller that needs current data from
  * stale reads must first wait until this node has caught up, as locks.c does.
  *

@@ -1,4 +1,6 @@
-/* JSON, CSV and workbooks all take their columns and cell texts from here, so the three formats
+/* Defines each report's columns, and the text of a cell; columns.h has the contract.
+ *
+ * JSON, CSV and workbooks all take their columns and cell texts from here, so the three formats
  * show the same figures. The columns depend only on the report and its query, and never on the
  * rows.
  *

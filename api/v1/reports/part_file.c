@@ -1,4 +1,6 @@
-/* A download has every row of a report, which need not fit in memory. So each shard writes its rows
+/* Keeps one shard's rows of a report in a temporary file; part_file.h has the contract.
+ *
+ * A download has every row of a report, which need not fit in memory. So each shard writes its rows
  * to a file and closes its database snapshot, and the response is then merged from the sorted
  * files. A slow client thus holds no snapshot open.
  *

@@ -1,4 +1,6 @@
-/* From level 4 on, a repair fails if it finds a duplicate player that is not merged. A duplicate
+/* Checks that a sharded deployment may activate feature level 4; activation.h has the contract.
+ *
+ * From level 4 on, a repair fails if it finds a duplicate player that is not merged. A duplicate
  * from before the upgrade must therefore be merged first.
  *
  * The check fails if a shard does not answer, and stops at the first obstacle. It locks nothing and

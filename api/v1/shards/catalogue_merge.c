@@ -1,4 +1,6 @@
-/* Rows are merged whole, and not field by field. If two shards have changed different policies of
+/* Merges the catalogue logs of all shards during a repair; catalogue_merge.h has the contract.
+ *
+ * Rows are merged whole, and not field by field. If two shards have changed different policies of
  * one provider, only the later row survives, and the other change is lost without a warning. The
  * exceptions are the flag that disables a key or principal, and a key's rights, so that a restore
  * does not give back access that was taken away. A principal's row with the default policy may have

@@ -1,4 +1,6 @@
-/* Because the client holds the state, any node can continue a walk, also after a restart. A cursor
+/* Reads and writes the cursors of the walks over all shards; cursor.h has the contract.
+ *
+ * Because the client holds the state, any node can continue a walk, also after a restart. A cursor
  * comes back as untrusted input and is not signed. Parsing therefore bounds every length and shard
  * number. It cannot tell whether the earlier stages were really run, so a client that edits a
  * cursor can skip a part of a walk.

@@ -1,4 +1,6 @@
-/* A merge keeps one copy of a duplicate player, the owner. If the owner and a stray copy have
+/* Handles the differences that the merge of a duplicate player lists.
+ *
+ * A merge keeps one copy of a duplicate player, the owner. If the owner and a stray copy have
  * different outcomes under one id, no rule can tell which one the provider or gateway acted on, so
  * the merge leaves that item to staff. Staff also decide a bet or win that the owner lacks and in
  * which the stray's bonus had a part, because the owner would book that part as cash. Each

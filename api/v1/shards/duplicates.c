@@ -1,4 +1,6 @@
-/* Containment is a series of commands to several shards, and is not atomic. Each step can be
+/* Finds and contains duplicate players; duplicates.h has the contract.
+ *
+ * Containment is a series of commands to several shards, and is not atomic. Each step can be
  * repeated, so the next repair finishes an interrupted attempt. The marks come last, because a
  * duplicate counts as contained once its strays are frozen and marked. At feature level 2 nothing
  * is suspended, and the frozen owner still takes wins and rollbacks. From level 4 on, a repair

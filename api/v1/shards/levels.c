@@ -1,4 +1,6 @@
-/* Each shard has its own feature level, but some steps concern all of them, such as an upgrade or a
+/* Reads the feature levels of a deployment's shards; levels.h has the contract.
+ *
+ * Each shard has its own feature level, but some steps concern all of them, such as an upgrade or a
  * new kind of catalogue row. A shard that got a row above its level could not apply it, and would
  * stop following the catalogue.
  *

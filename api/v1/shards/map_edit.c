@@ -1,4 +1,6 @@
-/* A commit takes effect at the home shard, and the push to the other shards is only an attempt. A
+/* Reads, changes and commits the shard map; map_edit.h has the contract.
+ *
+ * A commit takes effect at the home shard, and the push to the other shards is only an attempt. A
  * shard that does not answer does not fail the commit, and gets the map later. A commit can also
  * return -1 after the map has been stored, because it then reads the map back. A rejected commit is
  * not retried here.

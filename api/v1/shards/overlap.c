@@ -1,4 +1,6 @@
-/* The check reads every player outside the home shard, and then the payment and grant ids of the
+/* Checks, at the start of a repair, that the shards do not overlap; overlap.h has the contract.
+ *
+ * The check reads every player outside the home shard, and then the payment and grant ids of the
  * restored shards. It lets a conflict pass if neither of the two shards was restored. Such a
  * conflict is not the restore's doing, and staff resolve it by retracting a payment or grant. If
  * the shards continue histories that were admitted together, only the newest records are read

@@ -1,4 +1,6 @@
-/* Every endpoint is probed by itself, because an ordinary call stops at the first one that answers,
+/* Finds rival clusters that answer as the same shard; rivals.h has the contract.
+ *
+ * Every endpoint is probed by itself, because an ordinary call stops at the first one that answers,
  * and a rival may be behind any other. A rival is recognized by its cluster_id. Two restores of one
  * backup have the same id, and are told apart only while exactly one of them has been repaired.
  *

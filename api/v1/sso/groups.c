@@ -1,4 +1,6 @@
-/* A person's groups decide their access, and identity providers send groups in different shapes. A
+/* Finds a person's groups among the identity provider's claims; groups.h has the contract.
+ *
+ * A person's groups decide their access, and identity providers send groups in different shapes. A
  * name must match exactly, in case too. A claim that is missing or has an unknown shape names no
  * group, and so gives no access.
  *

@@ -1,4 +1,6 @@
-/* The verifier is not signed, so a caller can make one up, with any time. That gains nothing
+/* The client side of OpenID Connect's authorization code flow with PKCE; oidc.h has the contract.
+ *
+ * The verifier is not signed, so a caller can make one up, with any time. That gains nothing
  * without a code that was issued for this verifier, because the ID token must have the verifier's
  * nonce. This file does not bar a second use of a verifier; the ledger does (handlers.c).
  *

@@ -1,4 +1,6 @@
-/* Approvals exist so that one person cannot move more than their allowance alone. A decision names
+/* Serves the routes under /v1/approvals; approvals.h has the contract.
+ *
+ * Approvals exist so that one person cannot move more than their allowance alone. A decision names
  * only the approval, and the ledger applies the operation that it has stored. So the approver
  * cannot change the operation, and it runs against the state at the time of the approval, where it
  * can still fail. `dry_run` shows the effect first, and changes nothing, but only some operations

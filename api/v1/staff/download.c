@@ -1,4 +1,6 @@
-/* Staff take these files as complete, so a list that exceeds a limit is refused instead of being
+/* Sends a whole list as a CSV attachment; download.h has the contract.
+ *
+ * Staff take these files as complete, so a list that exceeds a limit is refused instead of being
  * cut. The limits bound the memory and the time that one request takes from a worker. They are
  * checked between pages, so a file can exceed them by one page.
  *

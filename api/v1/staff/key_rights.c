@@ -1,4 +1,6 @@
-/* An update must be able to change one right and leave the others alone, so a request can say three
+/* Reads and writes a key's `scopes`, `allowance` and `expires_at`; key_rights.h has the contract.
+ *
+ * An update must be able to change one right and leave the others alone, so a request can say three
  * things about each right. An absent member leaves the right as it is, null lifts the restriction,
  * and a value sets it. A generated client may send null for every member that its caller has not
  * set, so the update of a key (api/v1/operators.c) ignores the nulls that seem to be of that kind.

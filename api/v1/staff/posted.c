@@ -1,4 +1,6 @@
-/* An approval stores only the seq of its last entry, so the figures are summed from the ledger on
+/* Finds what an approved request has posted; posted.h has the contract.
+ *
+ * An approval stores only the seq of its last entry, so the figures are summed from the ledger on
  * each read. They are the net changes of the player's cash, bonus funds and debt, and the amount
  * written off, for each currency. They cover only the entries that the approval booked, and so do
  * not change if those entries are reversed later.

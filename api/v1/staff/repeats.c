@@ -1,4 +1,6 @@
-/* The search is bounded, so an empty list proves nothing. It matches only the exact amount and
+/* Warns an approver of what a pending request seems to repeat; repeats.h has the contract.
+ *
+ * The search is bounded, so an empty list proves nothing. It matches only the exact amount and
  * currency, and shows at most five matches. Rejected requests, reversed wins and voided settles are
  * left out, because they have paid nothing.
  *

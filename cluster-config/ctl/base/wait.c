@@ -1,4 +1,6 @@
-/* --wait alone lifts the default limit on idle time, so even a stalled job gets the whole time that
+/* Decides how long florinctl waits for a long job; wait.h has the contract.
+ *
+ * --wait alone lifts the default limit on idle time, so even a stalled job gets the whole time that
  * the operator has given. With --max-idle as well, the limit that is reached first ends the wait.
  *
  * Only a rise of `done` within one stage counts as progress. A new stage does not, and neither does

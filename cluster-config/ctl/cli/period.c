@@ -1,4 +1,6 @@
-/* Reports, exports, reconciliations and rates share these options, so that a month means the same
+/* Reads the options --month, --from and --to; period.h has the contract.
+ *
+ * Reports, exports, reconciliations and rates share these options, so that a month means the same
  * days in each. --month 2028-02 stands for --from 2028-02-01 --to 2028-02-29. It cannot be combined
  * with either option, because one of the two periods would have to be ignored.
  *

@@ -1,4 +1,6 @@
-/* This loop keeps a command from taking a part of a list for the whole. A list ends only with a
+/* Reads a list page by page, following each response's `next`; pager.h has the contract.
+ *
+ * This loop keeps a command from taking a part of a list for the whole. A list ends only with a
  * response that has no `next`. A short or empty page does not end it, because a node examines only
  * so many rows for one request. A response that lacks the list is an error. So is a `next` that
  * repeats the request's cursor, which would otherwise be followed forever.

@@ -1,4 +1,6 @@
-/* An id may contain characters such as "/", "?" and "&". Unencoded, the player "a/balances" would
+/* Builds request paths that contain users' ids; path.h has the contract.
+ *
+ * An id may contain characters such as "/", "?" and "&". Unencoded, the player "a/balances" would
  * select another route, and the value "a&limit=1" would add a parameter. These functions therefore
  * percent-encode each id, key and value. `before` and `after` are copied as they are.
  *

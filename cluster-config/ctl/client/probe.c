@@ -1,4 +1,6 @@
-/* `florinctl doctor` uses these probes to see what a provider would see. A node can call itself
+/* Probes a port as an outside client would: on a new connection, and without an API key.
+ *
+ * `florinctl doctor` uses these probes to see what a provider would see. A node can call itself
  * healthy while its proxy serves nothing, or while an intermediate certificate is about to expire.
  *
  * Each probe is one attempt with a time limit, and tries no other endpoint, because a retry would

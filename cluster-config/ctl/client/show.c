@@ -1,4 +1,6 @@
-/* Simple commands end through these functions, so that a script can treat them alike. A failed call
+/* Prints a result as JSON under --json, and otherwise as fields or rows; show.h has the contract.
+ *
+ * Simple commands end through these functions, so that a script can treat them alike. A failed call
  * prints nothing here, and keeps its exit code. ctl_show_pages prints a list only after its last
  * page has arrived, so a failure cannot leave a part of a list that looks complete. The price is
  * that the whole list is held in memory.

@@ -1,4 +1,6 @@
-/* The list of held wins does not say which rounds have a settle, so each settle is looked up where
+/* Lists held wins together with the settles that may already have paid them.
+ *
+ * The list of held wins does not say which rounds have a settle, so each settle is looked up where
  * a release would look: in the round of the win's bet, and then in the win's own round. Only a
  * settle in the win's currency counts. A settle in any other round is not shown, although the
  * policy `review_settles` holds wins because of such a settle. So an empty column does not prove

@@ -1,4 +1,6 @@
-/* Only the options that were given go into the request, so a change of one setting leaves the
+/* Reads the dialect options of `provider add` and `gateway add`; setup.h has the contract.
+ *
+ * Only the options that were given go into the request, so a change of one setting leaves the
  * others as they are. The node decides which settings a dialect takes, so --set passes any name on.
  *
  * Secrets, tokens and passwords can come from a file, or from standard input as "-", which keeps

@@ -1,4 +1,6 @@
-/* A new reconciliation and a saved one are printed here, so that both read alike. A list of
+/* Prints the result of a reconciliation, saved or not, for a person; result.h has the contract.
+ *
+ * A new reconciliation and a saved one are printed here, so that both read alike. A list of
  * differences may be incomplete, and must not pass for the whole, so a line below such a list says
  * how to get the rest. The exit code of result_show says only whether printing worked, and not
  * whether the statement agrees with the ledger.

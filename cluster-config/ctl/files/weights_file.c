@@ -1,4 +1,6 @@
-/* A game's weight is the percentage of a stake that counts towards wagering. A set of weights
+/* Reads the rules of `florinctl game-weights add` into the JSON of its request.
+ *
+ * A game's weight is the percentage of a stake that counts towards wagering. A set of weights
  * cannot be changed once it is created, so the reader refuses a file that it could misread:
  * - The weight 1 may mean 1% or 100%. If the weights without a percent sign include a 1 and nothing
  *   higher, the file needs --unit.

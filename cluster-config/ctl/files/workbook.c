@@ -1,4 +1,6 @@
-/* A workbook's sheet is converted to CSV, so that it passes the same checks as any other table.
+/* Reads xlsx workbooks through workbook.py; workbook.h has the contract.
+ *
+ * A workbook's sheet is converted to CSV, so that it passes the same checks as any other table.
  * A library in a child process does the parsing, so a workbook that crashes the parser ends only
  * that process. The script is embedded in florinctl, so the two always have the same version.
  *

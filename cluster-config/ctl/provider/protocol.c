@@ -1,4 +1,6 @@
-/* A protocol only turns a call into a request, and a response into a result. client.c does the
+/* The helpers that the protocols of a dialect test share; protocol.h has the contract.
+ *
+ * A protocol only turns a call into a request, and a response into a result. client.c does the
  * sending and the retries, so a new dialect needs no network code, and all dialects retry alike.
  *
  * The client exists to test the wallet, so a protocol can judge a malformed response as

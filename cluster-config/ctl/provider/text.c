@@ -1,4 +1,6 @@
-/* A dialect test checks the server's amounts, so it converts them with code of its own, and never
+/* Converts ids and amounts as providers write them; text.h has the contract.
+ *
+ * A dialect test checks the server's amounts, so it converts them with code of its own, and never
  * through floating point. provider_decimal is exact. provider_decimal_parse drops the digits beyond
  * the fifth decimal place, and accepts no sign or exponent, so it cannot read back a negative
  * amount.

@@ -1,4 +1,6 @@
-/* A streaming parser finds where each event begins and ends, and copies only the fields that the
+/* Parses a response of GET /v1/events; page.h has the contract.
+ *
+ * A streaming parser finds where each event begins and ends, and copies only the fields that the
  * publisher itself needs. The id and the type go into HTTP headers and AMQP properties, so a value
  * that is too long, or is not visible ASCII, counts as missing.
  *

@@ -1,4 +1,6 @@
-/* The directory lets a publisher continue where it stopped. Three rules keep it from skipping
+/* Keeps a publisher's state directory; state.h has the contract.
+ *
+ * The directory lets a publisher continue where it stopped. Three rules keep it from skipping
  * events:
  * - The directory is locked, so that two publishers cannot advance one position.
  * - position.json is replaced whole, so that a crash leaves either the old or the new position.

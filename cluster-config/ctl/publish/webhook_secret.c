@@ -1,4 +1,6 @@
-/* A signature lets the receiver check that an event is from this publisher. Florin follows the
+/* Reads the secrets of webhooks, and signs with them; webhook_secret.h has the contract.
+ *
+ * A signature lets the receiver check that an event is from this publisher. Florin follows the
  * standard so that the receiver can use an existing library. The HMAC-SHA256 covers the event's id
  * and the time of sending as well as the body, so an old request cannot be sent again under a new
  * id or time.

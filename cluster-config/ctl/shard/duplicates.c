@@ -1,4 +1,6 @@
-/* A duplicate or conflict means that money may have been booked twice, and only a comparison of the
+/* Implements the commands for duplicate players and conflicts; duplicates.h has the contract.
+ *
+ * A duplicate or conflict means that money may have been booked twice, and only a comparison of the
  * shards can show it. A `verify` of all shards, without --replicas, therefore fails until each is
  * resolved. While a restored shard still awaits `shard repair`, `verify` can succeed without this
  * comparison, and then says so.

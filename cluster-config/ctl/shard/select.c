@@ -1,4 +1,6 @@
-/* Node ids repeat between shards, so a command such as `cluster remove 2` could reach the wrong
+/* Runs a command on one shard, or on each in turn; select.h has the contract.
+ *
+ * Node ids repeat between shards, so a command such as `cluster remove 2` could reach the wrong
  * cluster. In a sharded deployment, a command that changes a shard's nodes therefore needs --shard,
  * and does not use the endpoints that are known to belong to other shards. An endpoint whose shard
  * is unknown is kept, because it may be a new member's.

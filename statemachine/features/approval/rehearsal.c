@@ -1,4 +1,6 @@
-/* The charge cannot be read from the command. A void, for example, names no amount, and what it
+/* Measures in a trial run what a command charges against an allowance.
+ *
+ * The charge cannot be read from the command. A void, for example, names no amount, and what it
  * moves depends on the state. Running the real rule means that the charge cannot drift from what
  * the rule does.
  *

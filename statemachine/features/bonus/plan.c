@@ -1,4 +1,6 @@
-/* Every command derives its bonus postings here from the bonus's value, so a win or rollback that
+/* Plans the bonus's side of one money command; plan.h has the contract.
+ *
+ * Every command derives its bonus postings here from the bonus's value, so a win or rollback that
  * arrives after the bonus has ended needs no rule of its own. Planning writes nothing, so a command
  * that is rejected later leaves the bonus as it was. An amount that would overflow rejects the
  * command.

@@ -1,4 +1,6 @@
-/* An import trusts that the opening balance includes the transaction, and is rejected where the
+/* Moves a casino in from another wallet (level 6); import.h has the contract.
+ *
+ * An import trusts that the opening balance includes the transaction, and is rejected where the
  * ledger shows that it cannot. The win of a bet that was placed in Florin is an example: imported,
  * that win would never be paid. So is the rollback or refund of a transaction that Florin has
  * booked.

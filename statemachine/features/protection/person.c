@@ -1,4 +1,6 @@
-/* A person who has excluded themselves must not be able to play on through another account. Florin
+/* Links the accounts of one person; person.h has the contract.
+ *
+ * A person who has excluded themselves must not be able to play on through another account. Florin
  * does not find such accounts itself: a link exists only because a caller has named it.
  *
  * Linking two accounts joins their persons, up to PERSON_ACCOUNTS_MAX accounts in all. Unlinking

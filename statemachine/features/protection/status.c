@@ -1,4 +1,6 @@
-/* A self-exclusion protects players from their own later wish to play, so no update can lift it
+/* Changes a player's status; status.h has the contract.
+ *
+ * A self-exclusion protects players from their own later wish to play, so no update can lift it
  * early, whoever sends it. An exclusion that is set without an end is permanent. The terms of
  * return say whether the player must ask to return, and how long the player must then wait. The
  * request is an update to the status active. A break is a self-exclusion that adds no such terms.

@@ -1,4 +1,6 @@
-/* Rates are replicated state of the home shard, so that every node converts a report with the same
+/* Stores and reads exchange rates (types/rate.h), which only reports use; rates.h has the contract.
+ *
+ * Rates are replicated state of the home shard, so that every node converts a report with the same
  * figures. A later command may correct the rate of any day. That changes no balance, but it changes
  * every report that uses the rate, which may include those of later days that have no rate of their
  * own.

@@ -1,4 +1,6 @@
-/* Not every rejection is deferred. Some verdicts, such as idempotency_conflict and bad_amount,
+/* Books the transactions that a restore has lost, in whatever order they are resent.
+ *
+ * Not every rejection is deferred. Some verdicts, such as idempotency_conflict and bad_amount,
  * reach the caller unchanged and are not listed, because no other resent transaction could change
  * them. A dry run is never deferred either, and nor are a few commands, such as an import.
  *

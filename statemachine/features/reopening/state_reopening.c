@@ -1,4 +1,6 @@
-/* The phase and the list of rejections are replicated, so that a restart or a new leader cannot
+/* Stores the phase of a restored cluster, and what the cluster has rejected.
+ *
+ * The phase and the list of rejections are replicated, so that a restart or a new leader cannot
  * open the cluster, or forget a transaction that still awaits its resend.
  *
  * All retries of a transaction share one entry, which keeps its number and shows the latest

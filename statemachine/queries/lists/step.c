@@ -1,4 +1,6 @@
-/* A list runs on the main loop, where bets wait for it. So step_scan ends a step when the step has
+/* Builds one step of a list; step.h has the contract.
+ *
+ * A list runs on the main loop, where bets wait for it. So step_scan ends a step when the step has
  * the query's limit of items, has examined LIST_STEP_ROWS rows, or has LIST_STEP_BYTES of items.
  * Rows that a filter rejects count too, so a step may end without any item.
  *

@@ -1,4 +1,6 @@
-/* Providers' protocols often name a session only by its token, and may leave out the currency of a
+/* Look-ups that a provider's commands and queries share; wallet.h has the contract.
+ *
+ * Providers' protocols often name a session only by its token, and may leave out the currency of a
  * balance query or of a rollback. Plays and queries share these look-ups, so that both resolve a
  * token and choose a default currency in the same way. A bet always names its currency.
  *

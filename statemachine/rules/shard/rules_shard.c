@@ -1,4 +1,6 @@
-/* No transaction spans shards, so a sender may repeat a command, or act on a view that is out of
+/* The rules of sharding: the shard map, the directory of players and ids, and the catalogue.
+ *
+ * No transaction spans shards, so a sender may repeat a command, or act on a view that is out of
  * date. The rules therefore make these checks:
  * - A shard map is accepted only as the next revision, and never with fewer shards. Of two
  *   concurrent changes, one is rejected.

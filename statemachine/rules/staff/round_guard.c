@@ -1,4 +1,6 @@
-/* The check is part of the command, so no win can arrive between the check and the booking. Where
+/* Checks `if_seq`, so that staff act on a round only while it is as they saw it.
+ *
+ * The check is part of the command, so no win can arrive between the check and the booking. Where
  * the guard cannot tell, it does not let the command pass. It gives VERDICT_INDEXING while the
  * index is incomplete. A search for a paid win or a reversal gives up after 1,000 applied records
  * of the round, so that a long round does not stall apply, and the command is then stale. */

@@ -1,4 +1,6 @@
-/* A session is a key in the replicated state. So every node accepts it, a sign-out holds on each
+/* The rules of single sign-on; rules_sign_on.h has the contract.
+ *
+ * A session is a key in the replicated state. So every node accepts it, a sign-out holds on each
  * node that has applied it, and the ordinary checks of rights and allowances apply to it. The rules
  * never see the identity provider's token, and trust the API to have verified it.
  *

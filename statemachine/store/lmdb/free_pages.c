@@ -1,4 +1,6 @@
-/* A commit changes only a few of LMDB's lists of free pages, so the bitmap is moved from snapshot
+/* Keeps a bitmap of an LMDB snapshot's free pages; free_pages.h has the contract.
+ *
+ * A commit changes only a few of LMDB's lists of free pages, so the bitmap is moved from snapshot
  * to snapshot instead of being built again. The pages of the lists that have gone are cleared
  * before those of the new lists are set, because a page can be in both.
  *

@@ -1,4 +1,6 @@
-/* Read-ahead is only advice to the kernel. It changes no result, and a failure is ignored. The
+/* Reads ahead for a cursor that walks a tree in key order; read_ahead.h has the contract.
+ *
+ * Read-ahead is only advice to the kernel. It changes no result, and a failure is ignored. The
  * window stops growing at 128 KiB. A jump to another part of the file requests nothing and begins a
  * new walk, so a tree whose pages are scattered is still read one page at a time. */
 #include "statemachine/store/lmdb/read_ahead.h"

@@ -1,4 +1,6 @@
-/* These checks look only at the pages that a lookup or write touches. Damage elsewhere stays
+/* Detects the damage to an LMDB file that a record's checksum cannot show.
+ *
+ * These checks look only at the pages that a lookup or write touches. Damage elsewhere stays
  * unnoticed until it is read or a scrub finds it (store_lmdb_scrub.c). The checks report damage,
  * and repair none.
  *

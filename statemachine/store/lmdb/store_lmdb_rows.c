@@ -1,4 +1,6 @@
-/* Blocks shrink the tables that grow with the ledger, and this file hides them, so that the rest of
+/* Reads and writes rows as LMDB records; store_lmdb_rows.h has the contract.
+ *
+ * Blocks shrink the tables that grow with the ledger, and this file hides them, so that the rest of
  * the store deals only in rows. Both kinds of record are always read, so a store from before blocks
  * needs no conversion. A row that is too long for a block is written as a record of its own.
  *

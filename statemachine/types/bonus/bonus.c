@@ -1,4 +1,6 @@
-/* A bonus keeps the terms of its grant for good, because a win or rollback may need them long after
+/* The data types of bonus funds; bonus.h has the contract.
+ *
+ * A bonus keeps the terms of its grant for good, because a win or rollback may need them long after
  * the bonus has ended. The terms are also part of the grant's record, and so of the hash chain.
  * Decoding therefore accepts only the bytes that encoding would write, and refuses an unknown flag.
  *

@@ -1,4 +1,6 @@
-/* bonus_tally_add needs only the records of one bonus, in order from its grant. So the node's
+/* The part of a ledger record that says what the record does to a bonus (bonus.h).
+ *
+ * bonus_tally_add needs only the records of one bonus, in order from its grant. So the node's
  * verification and the check of an exported ledger (cluster-config/verify/ledger_verify.c) share
  * it. It proves that each record's bonus postings follow from the bonus's value, state and cap,
  * that an ended bonus stays ended, and that a conversion had its full wagering.

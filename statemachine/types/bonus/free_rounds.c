@@ -1,4 +1,6 @@
-/* The rounds' bonus must have the rounds' provider and reference, so that their wins reach that
+/* The data types of the free rounds that Florin issues at a provider.
+ *
+ * The rounds' bonus must have the rounds' provider and reference, so that their wins reach that
  * bonus. The bonus must also outlast the rounds by FREE_ROUNDS_MARGIN_S, because a win that arrives
  * after the bonus has expired gives the player nothing.
  *

@@ -1,4 +1,6 @@
-/* Games with little risk would let a player complete a bonus's wagering almost without loss, so a
+/* Game weights (feature level 3): the percentage of a stake that counts towards wagering.
+ *
+ * Games with little risk would let a player complete a bonus's wagering almost without loss, so a
  * casino counts their stakes only in part. At a weight of 10%, a stake of 5 adds 0.50. A set never
  * changes, so a bonus keeps the weights under which it was granted.
  *

@@ -1,4 +1,6 @@
-/* A gateway's events can arrive in any order, so a refund may be booked before the payment's hint
+/* The data types of partial captures; capture.h has the contract.
+ *
+ * A gateway's events can arrive in any order, so a refund may be booked before the payment's hint
  * shows that it was the release. The row therefore remembers the refunds that may still turn out to
  * be the release.
  *

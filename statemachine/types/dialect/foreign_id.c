@@ -1,4 +1,6 @@
-/* A provider chooses its own ids, and cannot send a transaction again under another id, so an id
+/* Maps a provider's id of any length and alphabet to a ledger id; foreign_id.h has the contract.
+ *
+ * A provider chooses its own ids, and cannot send a transaction again under another id, so an id
  * that the ledger cannot store is mapped instead of refused. The hash covers the whole id, so two
  * ids with the same first 48 bytes stay distinct. Those bytes are there only for people to read:
  * the original id cannot be recovered from the result.

@@ -1,4 +1,6 @@
-/* The ledger has rejected a kept event, but its gateway has had a success and need not send it
+/* The data types of kept events; kept.h has the contract.
+ *
+ * The ledger has rejected a kept event, but its gateway has had a success and need not send it
  * again. The row therefore has the fields from which the API rebuilds the command. A second
  * delivery of an event that is still waiting is recognized by kept_events_equal, and is not kept
  * twice.

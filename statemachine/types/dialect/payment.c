@@ -1,4 +1,6 @@
-/* This file checks only a command's form. rules/dialect/gateway_event.c says how each event is
+/* The payload of COMMAND_PAYMENT, and unallocated payments; payment.h has the contract.
+ *
+ * This file checks only a command's form. rules/dialect/gateway_event.c says how each event is
  * decided, and when a payment that cannot be credited is rejected instead of becoming unallocated.
  * For example, the ledger cannot express a payment whose currency is unknown, or whose amount does
  * not fit that currency's scale. And while a restored cluster reopens, a payment whose deposit is

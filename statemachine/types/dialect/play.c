@@ -1,4 +1,6 @@
-/* A step's amount stays text until the play is applied, because only the state machine knows the
+/* The payload of COMMAND_PLAY and of its outcome: one call of a game provider's protocol.
+ *
+ * A step's amount stays text until the play is applied, because only the state machine knows the
  * currency's scale. Only a win is rounded: in a currency with two places, a win of 1.239 pays 1.23,
  * and its metadata keeps the exact amount. A bet of 1.239 is rejected (rules/dialect/play_step.c).
  *

@@ -1,4 +1,6 @@
-/* Replicas may differ in their encryption keys, and must still decide alike. So the API decrypts
+/* The stored secrets of HMAC keys and dialects; secret.h has the contract.
+ *
+ * Replicas may differ in their encryption keys, and must still decide alike. So the API decrypts
  * and encrypts, and the state machine only exchanges bytes. It cannot check that `to` has the same
  * secret as `from`. Comparing `from` keeps a re-encryption from undoing a rotation that came in
  * between.

@@ -1,4 +1,6 @@
-/* A change has only the settings that it names, and is merged when it is applied, so two concurrent
+/* The dialect settings of a provider or gateway, and changes to them; settings.h has the contract.
+ *
+ * A change has only the settings that it names, and is merged when it is applied, so two concurrent
  * changes of different settings do not undo each other. The rule refuses a change of the dialect's
  * name, because another dialect would map the retries of old transactions to other ids.
  *

@@ -1,4 +1,6 @@
-/* Two sets of terms are combined field by field, so the terms that apply during a change may be
+/* The data type of a rule set: one jurisdiction's player protection; rule_set.h has the contract.
+ *
+ * Two sets of terms are combined field by field, so the terms that apply during a change may be
  * those of neither set. The wait for looser terms is the cooling-off period that was in force
  * before the change, and not the new set's. If a player moves from a set with 7 days to a set with
  * 1 day, the stricter terms stay for 7 days. A further move to looser terms within those days

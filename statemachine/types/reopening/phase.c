@@ -1,4 +1,6 @@
-/* Which commands wait depends on their traffic (command_spec.h). A closed cluster refuses sessions
+/* The phases in which a restored cluster returns to service (feature level 3).
+ *
+ * Which commands wait depends on their traffic (command_spec.h). A closed cluster refuses sessions
  * and the money of providers and gateways. Staff and gateways share the commands that end a
  * withdrawal, so for those the rule also looks at the caller's role
  * (features/reopening/rules_phase.c). In the resend phase, sessions and dry runs of that money

@@ -1,4 +1,6 @@
-/* The ledger has no record of such a rejection, so that the transaction's id stays free for the
+/* The data type of a rejection by a cluster that was not open; rejection.h has the contract.
+ *
+ * The ledger has no record of such a rejection, so that the transaction's id stays free for the
  * next attempt. The list shows staff which transactions still wait, and a plain opening is refused
  * while any entry is unresolved.
  *

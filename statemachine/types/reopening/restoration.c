@@ -1,4 +1,6 @@
-/* A restored cluster may have lost its last transactions, and an auditor must be able to see where
+/* The data type that says where a restored or recovered cluster came from.
+ *
+ * A restored cluster may have lost its last transactions, and an auditor must be able to see where
  * its ledger was cut. A restoration is the payload of COMMAND_RESTORE (phase.h), which tells every
  * replica where the cut is, and whether to start closed. The node also keeps it in a file beside
  * its log (node/datadir/restored.h).

@@ -1,4 +1,6 @@
-/* claim_of_command names the id that a command could take, and does not say that the id needs a
+/* The data types of claims, which keep ids unique across shards; claim.h has the contract.
+ *
+ * claim_of_command names the id that a command could take, and does not say that the id needs a
  * claim. That depends on the gateway's policy and on the sender (state_claims_payment). Bets, wins,
  * withdrawals and refunds claim nothing, and neither does a deposit's dry run.
  *

@@ -1,4 +1,6 @@
-/* Only a payment that has money left and was never assigned can be handed over. The reservation is
+/* The data types of handovers, which move unallocated payments between shards.
+ *
+ * Only a payment that has money left and was never assigned can be handed over. The reservation is
  * refused, and nothing is frozen, if the payment has more than HANDOVER_ENTRIES_MAX entries or does
  * not fit in a command.
  *

@@ -1,4 +1,6 @@
-/* A holding lets a search for an id (api/shard/directory.c) tell the transaction that counts from
+/* The data type of a holding: what one shard has under an id; holding.h has the contract.
+ *
+ * A holding lets a search for an id (api/shard/directory.c) tell the transaction that counts from
  * one that was retracted, or that belongs to a *stray*, the extra copy of a player who is on two
  * shards. A higher standing does not always win, because the search first weighs how well each
  * shard's transaction fits the request (enum owner_match), and whose it is.

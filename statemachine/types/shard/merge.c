@@ -1,4 +1,6 @@
-/* The owner's rules cannot read the stray's shard, so an item carries all that they need to know of
+/* The payload of COMMAND_MERGE, which joins the two copies of a duplicate player.
+ *
+ * The owner's rules cannot read the stray's shard, so an item carries all that they need to know of
  * a record. A record's digest covers only its sealed bytes. The facts beside the record may thus
  * differ between two exports, and the owner still recognizes the item.
  *

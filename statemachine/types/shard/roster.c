@@ -1,4 +1,6 @@
-/* An entry is a node's last report, and no sign of life or of membership. A node that is down keeps
+/* The data types of the roster, in which nodes report their configuration.
+ *
+ * An entry is a node's last report, and no sign of life or of membership. A node that is down keeps
  * the URLs and keys that it last reported. The roster has only the ids of secret box keys, and
  * never a key.
  *

@@ -1,4 +1,6 @@
-/* Each player lives on one shard, and no transaction involves two players, so shards need no
+/* The data types of sharding (feature level 2).
+ *
+ * Each player lives on one shard, and no transaction involves two players, so shards need no
  * distributed transaction. They must agree only on the data that is defined here, and the home
  * shard alone changes that data. Another shard's copy of the map or the catalogue can be behind, so
  * the rules check again that a command has reached the right shard (rules/shard/rules_shard.h).

@@ -1,4 +1,6 @@
-/* A pending approval does not reserve its operation's id. The operation is decided against the
+/* The data types of approvals; approval.h has the contract.
+ *
+ * A pending approval does not reserve its operation's id. The operation is decided against the
  * state at the time of the approval, so it can still fail, or be superseded. Every status but
  * pending is final, so the operation is applied at most once.
  *

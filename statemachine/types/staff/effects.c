@@ -1,4 +1,6 @@
-/* The result of a staff command can differ from the amount that it names, so staff are shown the
+/* The payload of a preview's outcome; effects.h has the contract.
+ *
+ * The result of a staff command can differ from the amount that it names, so staff are shown the
  * result before they confirm. The void of a win of 500 may take 50 from the player and write off
  * 450. An effect has the funds before and after, and the write-off separately, because the house's
  * loss does not show in the player's funds.

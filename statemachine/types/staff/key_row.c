@@ -1,4 +1,6 @@
-/* After a restore, the shards can have different rows of one key, and the older row may have rights
+/* Reads and narrows the rights inside a key's stored row (state/rows.h).
+ *
+ * After a restore, the shards can have different rows of one key, and the older row may have rights
  * that were taken away since. A repair must not give those rights back. So the merged row has only
  * the scopes that both rows grant, the lower allowance, and the earlier expiry. The price is that a
  * right which was added on only one side may have to be granted again.

@@ -1,4 +1,6 @@
-/* The reason of a transaction stays in a hash chain for good, so staff need another place for
+/* The data types of staff's notes about a player; note.h has the contract.
+ *
+ * The reason of a transaction stays in a hash chain for good, so staff need another place for
  * personal details. An erasure removes only the text. The author, the time and the kind remain, so
  * that a check can still be shown to have happened.
  *

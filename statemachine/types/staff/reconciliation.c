@@ -1,4 +1,6 @@
-/* A saved reconciliation is a record of one comparison. It is not updated when the ledger changes,
+/* The data types of saved reconciliations; reconciliation.h has the contract.
+ *
+ * A saved reconciliation is a record of one comparison. It is not updated when the ledger changes,
  * and the state machine does not check its differences against the ledger. The statement itself is
  * not stored. Saving under a used id is a replay if the digest of the statement and its options is
  * the same, and is otherwise rejected.

@@ -1,4 +1,6 @@
-/* A role alone would let every member of staff do all that a platform can, so rights narrow the
+/* The data type of a key's rights: scopes, an allowance and an expiry; rights.h has the contract.
+ *
+ * A role alone would let every member of staff do all that a platform can, so rights narrow the
  * role. Zero restricts nothing, so that keys from before level 3 keep working.
  *
  * An empty list is the opposite of no list: a scoped key without scopes is granted none, and a

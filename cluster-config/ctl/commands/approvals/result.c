@@ -1,4 +1,6 @@
-/* The figures of a pending request come from a dry run, which changes nothing and binds nobody: if
+/* Describes in words what an approval does to the player's money; result.h has the contract.
+ *
+ * The figures of a pending request come from a dry run, which changes nothing and binds nobody: if
  * the player bets before the approval, the effect can differ. The figures of an approved request
  * come from what it posted. They give the net change of the player's cash, bonus and held money,
  * less new debt. Withdrawals get no such sum, because it would mislead: a payout of 30 does not

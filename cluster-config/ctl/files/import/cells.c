@@ -1,9 +1,9 @@
 /* Reads the ids, currencies and amounts in a row of either import: players or transactions.
  *
- * A cell that could be read in two ways is not guessed. A UUID in capitals needs an option that
- * says which case the requests use, and a padded dash as a limit needs --dash. An amount must be
- * zero or more, and must fit its currency: 10.005 is refused for a currency with two decimal
- * places.
+ * A UUID in capitals needs an option that says which case the requests use, and a padded dash as a
+ * limit needs --dash. docs/reference/files.md has the rules for an ambiguous amount such as 1.234.
+ * An amount must be zero or more, and must fit its currency: 10.005 is refused for a currency with
+ * two decimal places.
  *
  * Currencies, providers, gateways and rule sets must exist in the cluster. Each is looked up once,
  * and the answer is cached for the other rows. */

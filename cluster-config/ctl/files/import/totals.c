@@ -1,4 +1,6 @@
-/* The check is a heuristic, and can err both ways. A real player whose balance happens to be within
+/* Finds the total rows of a player file by their amounts; totals.h has the contract.
+ *
+ * The check is a heuristic, and can err both ways. A real player whose balance happens to be within
  * 1% of a sum may stop the import. A total passes as a player if it has a status, a segment or a
  * rule set, or if it stands among the other rows and has no rare trait. The control totals that the
  * import prints must therefore still be compared with the old wallet's.
