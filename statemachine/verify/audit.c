@@ -211,6 +211,9 @@ static int audit_all(struct state *s, struct pool *pool, struct audit_report *re
         rc = audit_index_end(&a, fault);
     }
     if (rc == 0) {
+        rc = audit_other_tables(&a, fault);
+    }
+    if (rc == 0) {
         rc = report_totals(&a, fault);
     }
     free(a.bets);

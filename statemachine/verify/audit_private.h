@@ -79,6 +79,8 @@ struct audit {
     size_t n_bets;
     uint8_t *marks; /* a bit for each seq whose rows are checked against the record */
 
+    bool is_scanned[TABLE_COUNT]; /* by audit_rows_in_pieces */
+
     bool unseen;    /* the filter of seen ids lacks the row that audit_each is passing */
     bool by_lookup; /* checks each id and currency entry by itself, to name the wrong one */
 };
@@ -170,6 +172,9 @@ int audit_actions(struct audit *a, struct fault *fault);
 /* Pass every record; then, after audit_tables, compare what is stored. */
 int audit_bonus_of_record(struct audit *a, const struct record *r, struct fault *fault);
 int audit_bonuses(struct audit *a, struct fault *fault);
+
+/* Reads the tables that no check has read, so that the store checks their order and checksums. */
+int audit_other_tables(struct audit *a, struct fault *fault);
 
 int audit_reconciliations(struct audit *a, struct fault *fault);
 

@@ -1,5 +1,7 @@
 /* Passes each row of a table to a check, exactly once: either in key order on one thread, or in
  * pieces. The pieces are adjacent ranges of keys, which the store chooses by their number of pages.
+ * A piece begins with a search, which could pass over a row that is out of order; the store refuses
+ * the leaf of such a row (store_lmdb_proof.h).
  *
  * Before each call, a->unseen is set to whether the table's Bloom filter wrongly lacks the row.
  * Rows are read ROWS_AHEAD at a time, so that the filter's cache misses overlap. */
@@ -120,6 +122,7 @@ int audit_rows_in_pieces(struct audit *a, const struct audit_rows *rows, uint64_
     const struct audit_stage stage = {sizeof(struct piece), &progress, plan, read_rows, count_rows};
     int rc = audit_in_pieces(a, &stage, fault);
 
+    a->is_scanned[rows->table] = true;
     *n = progress.n_rows;
     return rc;
 }
@@ -128,4 +131,29 @@ int audit_each(struct audit *a, enum store_table table, audit_row_fn *each, uint
                struct fault *fault)
 {
     return audit_rows_in_pieces(a, &(struct audit_rows){table, .each = each}, n, fault);
+}
+
+static int accept_row(struct audit *a, struct slice key, struct slice value, struct fault *fault)
+{
+    (void)a;
+    (void)key;
+    (void)value;
+    (void)fault;
+    return 0;
+}
+
+int audit_other_tables(struct audit *a, struct fault *fault)
+{
+    uint64_t n;
+
+    for (enum store_table table = 0; table < TABLE_COUNT; table++) {
+        /* The filter of ids is made from all of TABLE_SEEN. The other two are read by number. */
+        const bool is_read = a->is_scanned[table] || table == TABLE_SEEN || table == TABLE_LEDGER ||
+                             table == TABLE_ACTION;
+
+        if (!is_read && audit_each(a, table, accept_row, &n, fault) != 0) {
+            return -1;
+        }
+    }
+    return 0;
 }

@@ -21,9 +21,13 @@ static int audit_purse(struct audit *a, struct slice player, struct slice curren
     }
     for (i = 0; i < p.n_holds; i++) {
         if (state_record(a->state, p.holds[i].seq, &r, fault) != 0 ||
-            state_id_space(a->state, r.principal, player, &ids, fault) != 0 ||
-            state_hold(a->state, ids, r.id, &h, fault) != 1) {
+            state_id_space(a->state, r.principal, player, &ids, fault) != 0) {
             return -1;
+        }
+        int rc = state_hold(a->state, ids, r.id, &h, fault);
+
+        if (rc != 1) {
+            return rc < 0 ? -1 : audit_wrong(fault, r.seq, "its hold is missing");
         }
         if (h.seq != p.holds[i].seq || h.closed_by != 0 ||
             h.expires_at_ms != p.holds[i].expires_at_ms ||

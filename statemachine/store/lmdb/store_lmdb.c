@@ -280,6 +280,7 @@ static void lmdb_close(void *impl)
 
 void store_lmdb_bind_reads(struct store_lmdb *s, struct store *store)
 {
+    store_proof_demand_order(s);
     *store = (struct store){
         .impl = s,
         .get = lmdb_get,

@@ -49,6 +49,8 @@ struct store_tree {
     struct store_rows rows; /* of the record that was found last */
     struct lmdb_tree root;  /* as of the cursor's transaction */
     uint64_t checked_leaf;  /* since the cursor's last search; 0: none */
+    bool proves_order;      /* see store_proof_demand_order */
+    uint64_t ordered_leaf;  /* the last one whose order was checked; 0: none */
 };
 
 /* Numbers the tables of each layout: MERGED_INDEX_t is the count of merged tables before t. The

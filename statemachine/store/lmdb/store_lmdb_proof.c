@@ -230,6 +230,42 @@ int store_prove_adjacent(const struct store_lmdb *s, enum store_table table, str
     return wrong == NULL ? 0 : store_lmdb_damaged_table(s, table, wrong, fault);
 }
 
+void store_proof_demand_order(struct store_lmdb *s)
+{
+    for (int table = 0; table < TABLE_COUNT; table++) {
+        s->trees[table].proves_order = true;
+    }
+    for (int table = 0; table < RUN_TABLES; table++) {
+        for (int slot = 0; slot < RUN_SLOTS; slot++) {
+            s->runs[table]->walks[slot].proves_order = true;
+        }
+    }
+}
+
+int store_prove_ordered(const struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                        MDB_val key, struct fault *fault)
+{
+    const uint64_t number = number_of(s, key.mv_data);
+
+    if (number == t->ordered_leaf) {
+        return 0;
+    }
+    const char *wrong = check_page(s, &s->free, number, PAGE_LEAF);
+
+    if (wrong != NULL) {
+        return store_lmdb_damaged_table(s, table, wrong, fault);
+    }
+    const uint8_t *leaf = page_at(s, number);
+
+    for (unsigned i = 1; i < lmdb_page_nodes(leaf); i++) {
+        if (key_compare(lmdb_page_node(leaf, i - 1).key, lmdb_page_node(leaf, i).key) >= 0) {
+            return store_lmdb_damaged_table(s, table, DISORDER, fault);
+        }
+    }
+    t->ordered_leaf = number;
+    return 0;
+}
+
 /* ---- writing ---- */
 
 int store_guard_renew(struct store_lmdb *s, struct fault *fault)

@@ -7,11 +7,13 @@
  *
  *   a key is found     its record is on a page that is in use, and not in that page's gap
  *   a key is absent    the keys before and after it are adjacent, on intact pages
+ *   a table is read    in a file or a view, the keys of each leaf ascend, because a search passes
+ *                      over a record that is out of place
  *   a key is written   the pages that LMDB will copy are intact, because a copy could erase the
  *                      evidence of damage
  *
- * The store_prove functions make the first two checks. They belong to the reader's thread, and
- * return 0 or -1. The store_guard functions make the third, and belong to the checkpointer. Those
+ * The store_prove functions make the first three checks. They belong to the reader's thread, and
+ * return 0 or -1. The store_guard functions make the last, and belong to the checkpointer. Those
  * that take a guard return 0, LMDB's error or STORE_BAD_PAGE. */
 #ifndef FLORIN_STORE_LMDB_PROOF_H
 #define FLORIN_STORE_LMDB_PROOF_H
@@ -43,6 +45,14 @@ int store_prove_current(const struct store_lmdb *s, enum store_table table, MDB_
  * for that end of the tree. */
 int store_prove_adjacent(const struct store_lmdb *s, enum store_table table, struct store_tree *t,
                          struct slice before, struct slice after, struct fault *fault);
+
+/* For a store that is never renewed. From now on, its reads call store_prove_ordered, except for
+ * lookups in a table that has runs: those are many, and each meets another leaf. */
+void store_proof_demand_order(struct store_lmdb *s);
+
+/* Checks that the keys ascend on the leaf of `key`, which t's cursor returned. */
+int store_prove_ordered(const struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                        MDB_val key, struct fault *fault);
 
 /* Call this before each write transaction. It takes a snapshot of the last commit, whose pages the
  * guards of that transaction check. Returns 0 or -1. */

@@ -44,6 +44,7 @@ int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_t
 {
     /* A run's records never change, so an old copy of one is as good. */
     if ((t->run == 0 && store_prove_current(s, table, key, stored, fault) != 0) ||
+        (t->proves_order && store_prove_ordered(s, table, t, key, fault) != 0) ||
         store_rows_open(s, table, t->run, key, stored, &t->rows, fault) != 0) {
         return -1;
     }

@@ -4,7 +4,10 @@
 
 #include <fcntl.h>
 
+#include "tests/unit/support/swapped_rows.h"
+
 enum { N_PLAYERS = 150, ROUNDS = 250, CHECKPOINTS = 4, ROW_TRIALS = 12, BIT_TRIALS = 30 };
+enum { SWAP_TRIALS = 6 };
 
 static unsigned first_seed(void)
 {
@@ -263,6 +266,90 @@ static void flipped_bits_give_the_same_first_fault(void **state)
     drop_ledger(f);
 }
 
+/* Gives a table rows that mean nothing, if the ledger has left it with fewer than two. Unless the
+ * table is packed, they share one leaf, so that a reader meets their order before their content. */
+static void fill_table(struct fixture *f, enum store_table table, unsigned *seed)
+{
+    struct layers *l = &f->machine->state.layers;
+    struct slice key, value;
+    struct scan scan;
+    char name[24];
+    unsigned n = 0;
+
+    scan_open(&scan, l, table);
+    while (scan_next(&scan, &key, &value, &f->fault) == 1) {
+        n++;
+    }
+    scan_close(&scan);
+    for (unsigned i = 0; n < 2 && i < (store_table_is(table, STORE_PACKED) ? 1000 : 9); i++) {
+        snprintf(name, sizeof name, "filler-%08x", (unsigned)rand_r(seed));
+        layers_put(l, table, slice_of(name), slice_of(name));
+    }
+}
+
+static struct fault verdict_of_file(const char *path, unsigned threads)
+{
+    static const uint8_t hash_key[16] = {1};
+    struct machine *file;
+    struct fault verdict;
+
+    if (backup_open_state(path, hash_key, &file, &verdict) == 0) {
+        verdict = audit_verdict(file, threads);
+        machine_close(file);
+    }
+    return verdict;
+}
+
+/* Every other swap is at the start of a leaf, where a piece may begin. Some tables' filler is
+ * refused by itself, so a swap must also change the verdict. */
+static unsigned count_missed_swaps(const char *path, enum store_table table, unsigned *seed)
+{
+    const int fd = open(path, O_RDWR | O_CLOEXEC);
+    const struct fault unswapped = verdict_of_file(path, 0);
+    struct leaves leaves = {0};
+    unsigned n_missed = 0;
+
+    find_leaves(path, table, &leaves);
+    assert_true(leaves.n > 0);
+    for (unsigned trial = 0; trial < (leaves.n == 1 ? 2 : SWAP_TRIALS); trial++) {
+        const struct leaf leaf = leaves.all[draw(seed, leaves.n)];
+        const unsigned first = trial % 2 == 0 ? 0 : draw(seed, leaf.n_records - 1);
+
+        swap_records(fd, leaf, first);
+        const struct fault verdict = verdict_of_file(path, 1);
+
+        assert_string_equal(verdict_of_file(path, 8).text, verdict.text);
+        if (is_sound(verdict) || verdict.text[0] == '\0' ||
+            strcmp(verdict.text, unswapped.text) == 0) {
+            print_error("%s, record %u: %s\n", store_lmdb_names[table], first, verdict.text);
+            n_missed++;
+        }
+        swap_records(fd, leaf, first);
+    }
+    close(fd);
+    return n_missed;
+}
+
+static void swapped_rows_are_refused_in_every_table(void **state)
+{
+    unsigned seed = first_seed(), n_missed = 0;
+    char path[300];
+
+    (void)state;
+    for (enum store_table table = 0; table < TABLE_COUNT; table++) {
+        struct fixture *f = make_ledger(&seed);
+
+        fill_table(f, table, &seed);
+        assert_int_equal(fixture_checkpoint(f), 0);
+        machine_close(f->machine);
+        f->machine = NULL;
+        snprintf(path, sizeof path, "%s/data.mdb", f->folder);
+        n_missed += count_missed_swaps(path, table, &seed);
+        drop_ledger(f);
+    }
+    assert_int_equal(n_missed, 0);
+}
+
 static bool until_half_way(void *last_percent, unsigned percent)
 {
     *(unsigned *)last_percent = percent;
@@ -290,6 +377,7 @@ int main(void)
         cmocka_unit_test(wrong_rows_give_the_same_first_fault),
         cmocka_unit_test(the_chain_of_actions_is_checked_across_pieces),
         cmocka_unit_test(flipped_bits_give_the_same_first_fault),
+        cmocka_unit_test(swapped_rows_are_refused_in_every_table),
         cmocka_unit_test(the_watcher_can_stop_the_threads),
     };
 

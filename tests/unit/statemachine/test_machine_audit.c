@@ -68,6 +68,8 @@ static void test_audit_finds_more(void **state)
     c = money(COMMAND_WITHDRAW, "bank", "x1", "alice", "EUR", 10);
     c.gateway = slice_of("bank");
     apply(f, c);
+    apply(f, money(COMMAND_BET, "demo", "b3", "alice", "EUR", 1));
+    apply(f, money(COMMAND_BET, "demo", "b4", "alice", "EUR", 1));
     c.id = slice_of("x2");
     apply(f, c);
     c = (struct command){.type = COMMAND_WITHDRAW_CONFIRM, .principal = slice_of("bank")};
@@ -93,6 +95,9 @@ static void test_audit_finds_more(void **state)
                      1);
     tampered(f, TABLE_BALANCE, balance_key(alice, slice_of("EUR"), buffer), value.len - 16,
              "what it asked for");
+    /* Its seq, which then is that of the bet after the withdrawal. */
+    tampered(f, TABLE_BALANCE, balance_key(alice, slice_of("EUR"), buffer), value.len - 24,
+             "its hold is missing");
 }
 
 /* A record that fits the chain but not the books: forged by somebody who recomputes hashes. */
