@@ -4,15 +4,18 @@
  *
  * Only `http_threads = auto` is reduced. It then gets three quarters of the workers that would fit,
  * which leaves the rest to calls between shards and to other processes. A number that the operator
- * has set must fit, or the node refuses to start. */
+ * has set must fit, or the node refuses to start. If only the threads of a rebuild do not fit
+ * beside that number, the node warns, because a rebuild also works with fewer threads. */
 #define _GNU_SOURCE /* gettid, tgkill */
 #include "node/os/threads.h"
 
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "statemachine/base/alloc.h"
@@ -57,8 +60,9 @@ static void wait_until_released(const struct probe *probe)
     }
 }
 
-/* How many more threads can run at once, up to `wanted`. */
-static unsigned threads_available(unsigned wanted)
+/* How many more threads can run at once, up to `wanted`. The late threads are tried first, then
+ * `workers` HTTP workers, and then the rest. */
+static unsigned threads_available(unsigned wanted, unsigned workers)
 {
     struct probe *probes = xcalloc(wanted, sizeof *probes);
     pthread_rwlock_t barrier = PTHREAD_RWLOCK_INITIALIZER;
@@ -71,7 +75,8 @@ static unsigned threads_available(unsigned wanted)
     for (started = 0; started < wanted; started++) {
         struct probe *probe = &probes[started];
         /* The node's own threads have the default stack, which is larger. */
-        const pthread_attr_t *attributes = started < LATE_THREADS ? NULL : &worker;
+        const bool is_worker = started >= LATE_THREADS && started < LATE_THREADS + workers;
+        const pthread_attr_t *attributes = is_worker ? &worker : NULL;
 
         probe->barrier = &barrier;
         if (pthread_create(&probe->thread, attributes, idle, probe) != 0) {
@@ -104,7 +109,7 @@ static void do_nothing(uv_work_t *request)
 int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault)
 {
     unsigned needed = EARLY_THREADS + LATE_THREADS + HTTP_THREADS_MIN;
-    unsigned available = threads_available(needed);
+    unsigned available = threads_available(needed, needed - LATE_THREADS);
 
     if (available < needed) {
         return too_few_threads(available, needed, fault);
@@ -121,7 +126,7 @@ int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct f
     /* Reserve the heap's address space during the measurement, so that the probes' stacks cannot
      * count on it. */
     void *heap = mmap(NULL, LATE_HEAP_BYTES, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    unsigned available, room;
+    unsigned available, room, missing;
 
     if (heap == MAP_FAILED) {
         return fault_set(
@@ -130,14 +135,23 @@ int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct f
             "the limit (LimitAS of the service, or ulimit -v) or lower store_map_bytes",
             LATE_HEAP_BYTES >> 20);
     }
-    available = threads_available(wanted + LATE_THREADS);
+    available = threads_available(LATE_THREADS + wanted + REBUILD_THREADS, wanted);
     munmap(heap, LATE_HEAP_BYTES);
     if (available < LATE_THREADS + HTTP_THREADS_MIN) {
         return too_few_threads(available, LATE_THREADS + HTTP_THREADS_MIN, fault);
     }
     room = available - LATE_THREADS;
-    if (room == wanted) {
+    missing = wanted + REBUILD_THREADS - room;
+    if (missing == 0) {
         *http_threads = wanted;
+        return 0;
+    }
+    if (*http_threads != 0 && room >= wanted) {
+        report(reporter, LEVEL_WARN, "node",
+               "too few threads for a rebuild of the reports: during one, backups and snapshots "
+               "can fail",
+               "http_threads=%u remedy=\"lower http_threads, or " RAISE_THE_LIMIT " by %u\"",
+               wanted, missing);
         return 0;
     }
     if (*http_threads != 0) {
@@ -145,14 +159,15 @@ int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct f
                          "too few threads: http_threads is %u, but the limits of this process "
                          "leave room for %u; lower http_threads, set it to auto, "
                          "or " RAISE_THE_LIMIT " by %u",
-                         wanted, room, wanted - room);
+                         wanted, room, missing);
     }
+    room -= MIN(REBUILD_THREADS, room - HTTP_THREADS_MIN);
     /* A quarter is left to calls between shards, and to other processes under the same limit. */
     *http_threads = room - room / 4;
     report(reporter, LEVEL_WARN, "node",
            "http_threads reduced to fit the host's limits: fewer connections are served at once",
            "http_threads=%u wanted=%u remedy=\"if the clients need more, " RAISE_THE_LIMIT
            " by %u\"",
-           *http_threads, wanted, wanted - room);
+           *http_threads, wanted, missing);
     return 0;
 }

@@ -15,7 +15,12 @@
 
 #include "statemachine/base/report.h"
 
-enum { HTTP_THREADS_AUTO_MAX = 1600 };
+enum {
+    HTTP_THREADS_AUTO_MAX = 1600,
+    /* For a rebuild of the reports. More than the cores, because each waits for one disk read at a
+     * time. */
+    REBUILD_THREADS = 8,
+};
 
 /* Before any other thread: checks that the smallest node fits, and starts libuv's thread pool.
  * `request` must stay valid until the loop has run. */

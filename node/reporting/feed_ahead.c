@@ -1,28 +1,21 @@
-/* Most of a rebuild's time goes into reading the feed, so these threads speed up the rebuild of an
- * idle node. They change no result, because the owner still indexes every entry in order. Each
- * thread has a page in memory, and there are SPARE_PAGES more.
+/* Reads pages of the feed on several threads, because reading takes most of a rebuild's time. The
+ * threads change no result: the owner still indexes every entry in order. Each thread has a page in
+ * memory, and there are SPARE_PAGES more.
  *
- * The threads give up when they notice bets, because they would delay those bets (meets_bets). Any
- * write to the log counts as a bet, also on a follower or standby. A reading that has ended never
- * resumes: the owner must start another. */
+ * The threads do not rest for bets, because a casino always takes bets. Despite their low priority,
+ * they can delay a bet by tens of milliseconds: a thread may lose its core while it holds one of
+ * the allocator's locks. */
 #define _GNU_SOURCE /* pthread_setname_np */
 #include "node/reporting/feed_ahead.h"
 
 #include <assert.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "consensus/os/background.h"
-#include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/pool.h"
 
-enum {
-    SPARE_PAGES = 2, /* keep the threads busy while the owner visits a page */
-    STEPS_PER_LOOK = 16,
-    REST_US = 5000,
-    IDLE_US = 10000000,
-};
+enum { SPARE_PAGES = 2 }; /* keep the threads busy while the owner visits a page */
 
 struct page {
     struct pool_job job;
@@ -30,7 +23,6 @@ struct page {
     uint64_t first_seq;
     uint32_t n_entries;
     struct bytes entries; /* from feed_append */
-    unsigned n_steps;
     bool is_given_up;
 };
 
@@ -38,7 +30,6 @@ struct feed_ahead {
     struct feed_ahead_options options;
     struct pool *pool;
     pthread_t owner; /* reads the pages itself if the pool got no thread */
-    uint64_t began_us;
     atomic_bool is_discarded;
     uint64_t next_seq;        /* the owner's next entry */
     uint64_t unplanned_seq;   /* the first that no page is for */
@@ -53,30 +44,11 @@ static bool is_unwanted(const struct feed_ahead *ahead)
     return ahead->is_discarded || *ahead->options.stopping || ahead->options.source->detaching;
 }
 
-/* The threads end when the node takes bets. A low priority is not enough: the threads share the
- * allocator's locks with those that serve bets, and one that loses its core inside the allocator
- * delays a bet until it gets the core back.
- *
- * A rebuild begins when the node starts, and the start writes to the log too. So the threads wait
- * out the writes of their first `patience_us`. */
-static bool meets_bets(const struct feed_ahead *ahead)
-{
-    for (uint64_t now_us = monotonic_us(); pressure_is_busy(ahead->options.pressure, now_us);
-         now_us = monotonic_us()) {
-        if (now_us > ahead->began_us + ahead->options.patience_us || is_unwanted(ahead)) {
-            return true;
-        }
-        usleep(REST_US);
-    }
-    return false;
-}
-
 static bool proceed(void *context)
 {
     struct page *page = context;
-    const bool looks = ++page->n_steps % STEPS_PER_LOOK == 0;
 
-    if (is_unwanted(page->ahead) || (looks && meets_bets(page->ahead))) {
+    if (is_unwanted(page->ahead)) {
         page->is_given_up = true;
     }
     return !page->is_given_up;
@@ -118,11 +90,6 @@ static void plan_page(struct feed_ahead *ahead, struct page *page)
     pool_submit(ahead->pool, &page->job);
 }
 
-bool feed_ahead_is_worth_starting(const struct pressure *pressure, uint64_t now_us)
-{
-    return now_us >= IDLE_US && !pressure_is_busy(pressure, now_us - IDLE_US);
-}
-
 struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options)
 {
     const size_t n_pages = options->threads + SPARE_PAGES;
@@ -131,7 +98,6 @@ struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options)
     assert(options->threads > 0 && options->page_entries > 0 && options->first_seq > 0);
     ahead->options = *options;
     ahead->owner = pthread_self();
-    ahead->began_us = monotonic_us();
     ahead->pool = pool_start(options->threads);
     ahead->next_seq = ahead->unplanned_seq = options->first_seq;
     ahead->n_pages = n_pages;

@@ -4,14 +4,13 @@
  * have a low priority.
  *
  * The first page that is not complete ends the reading. That happens at the end of the checkpoint,
- * when the source detaches, when the node takes bets (pressure_is_busy), and after an error. The
- * owner then reads on by itself, and so meets an error that persists.
+ * when the source detaches, and after an error. The owner then reads on by itself, and so meets an
+ * error that persists.
  *
  * All functions belong to the owner's thread. */
 #ifndef FLORIN_FEED_AHEAD_H
 #define FLORIN_FEED_AHEAD_H
 
-#include "consensus/os/pace.h"
 #include "node/reporting/feed_source.h"
 
 struct feed_ahead;
@@ -19,19 +18,11 @@ struct feed_ahead;
 /* The pointers are borrowed until feed_ahead_stop. */
 struct feed_ahead_options {
     struct feed_source *source;
-    const struct pressure *pressure; /* or NULL */
-    const atomic_bool *stopping;     /* ends the reading */
+    const atomic_bool *stopping; /* ends the reading */
     uint64_t first_seq;
     uint32_t page_entries;
     unsigned threads; /* at least 1 */
-    /* For so long after their start, the threads wait out writes to the log instead of ending. */
-    uint64_t patience_us;
 };
-
-/* Whether the node has not written to its log for about 10 s. Threads that start on a busier node
- * would soon end, and the pages that they have begun would be wasted. `now_us` is of
- * monotonic_us. */
-bool feed_ahead_is_worth_starting(const struct pressure *pressure, uint64_t now_us);
 
 struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options);
 /* Discards what has been read ahead, and waits for the threads. NULL is fine. */

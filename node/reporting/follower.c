@@ -3,7 +3,7 @@
  * 1. Open the database, and check that its last entry is in this ledger. If it lacks most of the
  *    ledger, replace it with a copy of another member's that passes the same check.
  * 2. Index each checkpoint's entries in memory, while their rounds are in the store's newest run.
- *    While the database is far behind, other threads read those entries (feed_ahead.h).
+ *    During a rebuild, other threads read those entries (feed_ahead.h).
  * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
  *    passed.
  * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
@@ -21,6 +21,7 @@
 #include "consensus/os/background.h"
 #include "consensus/os/pace.h"
 #include "node/os/folders.h"
+#include "node/os/threads.h"
 #include "node/reporting/feed_ahead.h"
 #include "node/reporting/indexer.h"
 #include "node/reporting/player_indexer.h"
@@ -36,10 +37,7 @@ enum {
     SEGMENTS_MAX = 1 << 17, /* players */
     PAGE_ENTRIES_MIN = 100,
     AHEAD_ENTRIES_MIN = 2000,
-    READERS = 8, /* more than the cores, because each waits for one disk read at a time */
     READERS_LEDGER_MIN = 50000, /* entries; a shorter ledger is rebuilt within a second or two */
-    READERS_RETRY_MS = 10000,
-    READERS_PATIENCE_US = 2000000, /* for the writes of the node's start */
     LOGGED_LAG_ENTRIES = 400000,
     STEPS_PER_YIELD = 16, /* a step is as short as a comparison, or as long as a disk read */
     BATCH_EVERY_MS = 30000,
@@ -64,12 +62,13 @@ struct follower {
     struct work_pace pace;
     unsigned n_steps;
     unsigned retry_ms; /* 0 until an attempt has failed */
-    uint64_t batch_due_us, progress_due_us, copy_due_us, readers_due_us;
+    uint64_t batch_due_us, progress_due_us, copy_due_us;
     unsigned copy_retry_ms;
     char copy_directory[PATH_MAX + sizeof "/copy"];
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
     int64_t committed_ms; /* the position's last_ms at the last commit */
     uint32_t page_entries;
+    bool just_opened; /* no page has been read for this database yet */
     bool page_cut;    /* the rollup had no room for the next entry */
     bool far_behind;  /* by more than a batch */
     bool catching_up; /* progress has been logged */
@@ -208,28 +207,25 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
     return !f->page_cut;
 }
 
+/* A rebuild begins with an empty database, or goes on after a restart with one that lacks more than
+ * a batch. A database that falls behind while it is open gets no threads, because its node is
+ * already short of CPU or disk. */
 static bool wants_readers(const struct follower *f)
 {
-    if (time_steady_us() < f->readers_due_us) {
-        return false;
-    }
-    /* A rebuild's first threads start in any case, because the node's own start writes too. */
-    if (database_position(f->db)->seq == 0) {
-        return applied_seq(f) >= READERS_LEDGER_MIN;
-    }
-    return f->far_behind && feed_ahead_is_worth_starting(f->model->pressure, monotonic_us());
+    uint64_t seq = database_position(f->db)->seq;
+
+    return f->just_opened &&
+           applied_seq(f) >= (seq == 0 ? READERS_LEDGER_MIN : seq + BATCH_ENTRIES);
 }
 
 static void start_readers(struct follower *f, uint64_t first_seq)
 {
     const struct feed_ahead_options options = {
         .source = &f->model->source,
-        .pressure = f->model->pressure,
         .stopping = &f->model->stopping,
         .first_seq = first_seq,
         .page_entries = PAGE_ENTRIES,
-        .threads = READERS,
-        .patience_us = database_position(f->db)->seq == 0 ? READERS_PATIENCE_US : 0,
+        .threads = REBUILD_THREADS,
     };
 
     f->readers = feed_ahead_start(&options);
@@ -246,12 +242,12 @@ static void stop_readers(struct follower *f)
 /* False if this thread must read the entries by itself. */
 static bool scan_with_readers(struct follower *f, const struct feed_scan *scan)
 {
-    if (f->readers == NULL && wants_readers(f)) {
+    if (wants_readers(f)) {
         start_readers(f, scan->seq);
     }
+    f->just_opened = false;
     if (f->readers != NULL && !feed_ahead_scan(f->readers, scan)) {
         stop_readers(f);
-        f->readers_due_us = in_ms(READERS_RETRY_MS);
     }
     return f->readers != NULL;
 }
@@ -443,6 +439,7 @@ static int follow(struct follower *f)
     database_set_yield(f->db, yield, f);
     f->rollup = rollup_new(f->db);
     f->batch_due_us = f->reduced_seq = 0;
+    f->just_opened = true;
     if (database_position(f->db)->seq == 0) {
         database_position(f->db)->clock_epoch = model->source.clock_epoch;
     }

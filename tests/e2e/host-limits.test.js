@@ -41,12 +41,12 @@ async function failedStart(node) {
   return node.log();
 }
 
-test('the default fits a task limit, with room for a backup', needsRoot, async (t) => {
+test('the default fits a task limit, with room for a backup and a rebuild', needsRoot, async (t) => {
   const cluster = await confined(t, 'prlimit --nproc=100');
   const [node] = cluster.nodes;
   await node.start().ready();
   assert.match(node.log(), new RegExp(`http_threads reduced.* http_threads=${workersOf(node)} `));
-  assert.ok(workersOf(node) >= 45 && tasksOf(node) <= 76, `${tasksOf(node)} tasks:\n${node.log()}`);
+  assert.ok(workersOf(node) >= 39 && workersOf(node) <= 46 && tasksOf(node) <= 68, `${tasksOf(node)} tasks:\n${node.log()}`);
   await waitFor('the operator key', () => cluster.ok('operator', 'GET', '/v1/keys'));
   await cluster.ctlOk('backup', 'ledger.backup');
 });
@@ -80,6 +80,7 @@ test('a number that does not fit fails, and the number it names works', needsRoo
   await node.start().ready();
   assert.equal(workersOf(node), node.config.http_threads);
   assert.doesNotMatch(node.log(), /http_threads reduced/);
+  assert.match(node.log(), /level=warn.*too few threads for a rebuild of the reports/);
 });
 
 for (const tasks of [1, 3, 20]) {

@@ -12,7 +12,7 @@ $(UNIT_TESTS):
 
 $(BUILD)/tests/unit/api/test_api_openapi: LIBS += -lyaml
 $(BUILD)/tests/unit/node/test_trial: LIBS += -Wl,--wrap=replay_caches_load,--wrap=machine_end_entry
-$(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield,--wrap=feed_source_head,--wrap=read_model_download
+$(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield,--wrap=feed_source_scan,--wrap=feed_source_head,--wrap=read_model_download
 $(BUILD)/tests/unit/api/test_issuing: LIBS += -Wl,--wrap=callee_find,--wrap=commands_apply
 
 # DIR=api: only the tests of that top folder.

@@ -1,18 +1,16 @@
 /* Threads that read the feed ahead give the entries of one plain scan, and end when they must. */
 #include "tests/unit/support/machine_fixture.h"
 
-#include "consensus/os/monotonic.h"
 #include "node/reporting/feed_ahead.h"
 
-enum { ROUNDS = 600, PAGE_ENTRIES = 25, THREADS = 8, SECOND_US = 1000000 };
+enum { ROUNDS = 600, PAGE_ENTRIES = 25, THREADS = 8 };
 
 struct reading {
     struct feed_source source;
-    struct pressure pressure;
     atomic_bool stopping;
     struct feed_ahead *ahead;
     struct bytes entries;
-    uint64_t next_seq, patience_us;
+    uint64_t next_seq;
     unsigned n_offers, refuse_every;
 };
 
@@ -64,9 +62,8 @@ static void begin(struct reading *r, const struct fixture *f)
 static void start_threads(struct reading *r, unsigned threads)
 {
     feed_ahead_stop(r->ahead);
-    r->ahead = feed_ahead_start(&(struct feed_ahead_options){&r->source, &r->pressure, &r->stopping,
-                                                             r->next_seq, PAGE_ENTRIES, threads,
-                                                             r->patience_us});
+    r->ahead = feed_ahead_start(
+        &(struct feed_ahead_options){&r->source, &r->stopping, r->next_seq, PAGE_ENTRIES, threads});
 }
 
 static bool step(struct reading *r)
@@ -155,64 +152,6 @@ static void it_ends_when_the_node_stops(void **state)
     finish_and_compare(&r, *state);
 }
 
-static void it_gives_up_if_bets_go_on(void **state)
-{
-    struct reading r;
-
-    begin(&r, *state);
-    r.patience_us = 20000;
-    r.pressure.busy_until_us = UINT64_MAX;
-    start_threads(&r, THREADS);
-    read_until_it_ends(&r);
-    assert_true(r.next_seq < PAGE_ENTRIES);
-    r.pressure.busy_until_us = 0;
-    start_threads(&r, THREADS);
-    finish_and_compare(&r, *state);
-}
-
-/* Threads that rested instead would read on after the bet, and reach the end of the ledger. */
-static void one_bet_ends_it_after_its_start(void **state)
-{
-    struct fixture *f = *state;
-    struct reading r;
-
-    begin(&r, f);
-    start_threads(&r, THREADS);
-    assert_true(step(&r));
-    r.pressure.busy_until_us = monotonic_us() + 60 * SECOND_US;
-    read_until_it_ends(&r);
-    assert_true(r.next_seq < machine_sequence(f->machine));
-    r.pressure.busy_until_us = 0;
-    assert_false(step(&r));
-    start_threads(&r, THREADS);
-    finish_and_compare(&r, f);
-}
-
-static void new_threads_need_ten_idle_seconds(void **state)
-{
-    struct pressure pressure = {0};
-
-    (void)state;
-    pressure_note(&pressure, LATENCY_LOG_WRITE, 100, 100 * SECOND_US);
-    assert_false(feed_ahead_is_worth_starting(&pressure, 101 * SECOND_US));
-    assert_false(feed_ahead_is_worth_starting(&pressure, 109 * SECOND_US));
-    assert_true(feed_ahead_is_worth_starting(&pressure, 111 * SECOND_US));
-}
-
-static void it_waits_out_the_writes_of_a_start(void **state)
-{
-    struct reading r;
-
-    begin(&r, *state);
-    r.patience_us = 60 * SECOND_US;
-    pressure_note(&r.pressure, LATENCY_LOG_WRITE, 100, monotonic_us());
-    assert_false(pressure_is_on(&r.pressure, monotonic_us()));
-    start_threads(&r, THREADS);
-    assert_true(step(&r));
-    assert_false(pressure_is_busy(&r.pressure, monotonic_us()));
-    finish_and_compare(&r, *state);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -220,10 +159,6 @@ int main(void)
         cmocka_unit_test(a_refused_entry_comes_again),
         cmocka_unit_test(it_ends_when_the_source_detaches),
         cmocka_unit_test(it_ends_when_the_node_stops),
-        cmocka_unit_test(it_gives_up_if_bets_go_on),
-        cmocka_unit_test(one_bet_ends_it_after_its_start),
-        cmocka_unit_test(new_threads_need_ten_idle_seconds),
-        cmocka_unit_test(it_waits_out_the_writes_of_a_start),
     };
 
     return cmocka_run_group_tests(tests, setup_ledger, teardown);

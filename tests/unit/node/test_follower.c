@@ -5,6 +5,7 @@
 #include "consensus/gate/gate.h"
 #include "node/os/folders.h"
 #include "node/reporting/database/database.h"
+#include "node/reporting/feed_source.h"
 #include "node/reporting/read_model.h"
 
 enum { PLAYERS_ADDED = 300, PATIENCE_MS = 600000 };
@@ -152,6 +153,67 @@ static void it_asks_for_a_copy_once_it_lacks_most_of_a_large_ledger(void **state
     assert_int_equal(folder_remove(directory, &f->fault), 0);
 }
 
+int scan_without_a_loop(struct feed_source *source, const struct feed_scan *scan,
+                        struct fault *fault) __asm__("__wrap_feed_source_scan");
+
+/* No main loop runs here, so the entries beyond the checkpoint never arrive. */
+int scan_without_a_loop(struct feed_source *source, const struct feed_scan *scan,
+                        struct fault *fault)
+{
+    return feed_source_scan_checkpoint(source, scan, fault);
+}
+
+static atomic_uint n_thread_starts, n_progress_lines;
+
+static void count_line(struct reporter *reporter, enum level level, const char *room,
+                       const char *message, const char *fields)
+{
+    (void)reporter;
+    (void)level;
+    (void)room;
+    (void)fields;
+    n_thread_starts += strcmp(message, "reading the ledger on more threads") == 0;
+    n_progress_lines += strcmp(message, "indexing the ledger") == 0;
+}
+
+/* Frees the model once it has tried to read a page while far behind. */
+static void stop_after_a_page(struct read_model *model)
+{
+    for (int ms = 0; n_progress_lines == 0 && ms < PATIENCE_MS; ms++) {
+        usleep(1000);
+    }
+    read_model_stop(model);
+    read_model_free(model);
+    assert_true(n_progress_lines > 0);
+    n_progress_lines = 0;
+}
+
+static void only_a_database_that_opens_far_behind_gets_threads(void **state)
+{
+    struct fixture *f = *state;
+    struct gate *gate = gate_new(&(struct gate_options){0});
+    struct reporter reporter = {.line = count_line};
+    const uint64_t seq = machine_sequence(f->machine);
+    char directory[256];
+    const struct read_model_options options = {
+        .directory = directory, .gate = gate, .machine = f->machine, .reporter = &reporter};
+
+    fixture_folder(directory);
+    gate_close(gate);
+    gate_publish(gate, &(struct gate_view){.applied_seq = seq});
+    struct read_model *model = read_model_start(&options);
+
+    reports = read_model_backend(model);
+    assert_int_equal(ask_for(seq, PATIENCE_MS), seq);
+    gate_publish(gate, &(struct gate_view){.applied_seq = seq + 2000000});
+    stop_after_a_page(model);
+    assert_int_equal(n_thread_starts, 0);
+    stop_after_a_page(read_model_start(&options));
+    assert_int_equal(n_thread_starts, 1);
+    gate_free(gate);
+    assert_int_equal(folder_remove(directory, &f->fault), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -159,6 +221,7 @@ int main(void)
         cmocka_unit_test(it_does_not_yield_while_a_request_waits_for_this_batch),
         cmocka_unit_test(a_request_does_not_hurry_a_long_rebuild),
         cmocka_unit_test(it_asks_for_a_copy_once_it_lacks_most_of_a_large_ledger),
+        cmocka_unit_test(only_a_database_that_opens_far_behind_gets_threads),
     };
 
     return cmocka_run_group_tests(tests, setup_ledger, teardown);
