@@ -6,6 +6,7 @@
 
 #include "jepsen/runner/dialect.h"
 #include "jepsen/runner/run.h"
+#include "jepsen/runner/writers.h"
 
 enum { TRIES = 4, REFUSED_PAUSE_US = 50000, FIRST_NODE_ID = 1 };
 
@@ -51,7 +52,7 @@ static struct answer_seen record_end(struct client *c, const struct op *op, unsi
 
 static void retire_process(struct client *c)
 {
-    c->process += c->run->options.clients;
+    c->process += clients_count(c->run);
     http_reset(&c->http);
 }
 

@@ -23,6 +23,7 @@
 #include "jepsen/power/power.h"
 #include "jepsen/runner/reports.h"
 #include "jepsen/runner/workload.h"
+#include "jepsen/runner/writers.h"
 #include "statemachine/base/alloc.h"
 
 extern char **environ;
@@ -241,6 +242,10 @@ static const struct workload *workload_of(const struct client *c)
 
 static void step(struct client *c, const struct workload *w)
 {
+    if (client_is_writer(c)) {
+        writer_step(c);
+        return;
+    }
     if (c->run->options.shards > 1 && chance_in(&c->chance, 1, 10)) {
         workload_split_batch(c);
     } else {
@@ -253,7 +258,7 @@ static void only_read(struct client *c)
 {
     struct op op = {.f = FN_BALANCE};
 
-    if (c->number == 0) { /* the nemesis uses this client */
+    if (c->number == 0 || client_is_writer(c)) { /* the nemesis uses the first client */
         usleep(LOOK_US);
         return;
     }
@@ -286,8 +291,8 @@ static void open_clients(struct run *run)
 {
     unsigned i;
 
-    run->clients = xcalloc(run->options.clients, sizeof *run->clients);
-    for (i = 0; i < run->options.clients; i++) {
+    run->clients = xcalloc(clients_count(run), sizeof *run->clients);
+    for (i = 0; i < clients_count(run); i++) {
         struct client *c = &run->clients[i];
         *c = (struct client){
             .run = run, .number = i, .process = i, .chance = {run->options.seed * 1000003 + i}};
@@ -316,7 +321,7 @@ static void start_clients(struct run *run)
 {
     unsigned i;
 
-    for (i = 0; i < run->options.clients; i++) {
+    for (i = 0; i < clients_count(run); i++) {
         if (pthread_create(&run->clients[i].thread, NULL, client_run, &run->clients[i]) != 0) {
             run_die("can't start a thread");
         }
@@ -332,7 +337,7 @@ static void stop_clients(struct run *run)
     unsigned i;
 
     atomic_store(&run->stop, true);
-    for (i = 0; i < run->options.clients; i++) {
+    for (i = 0; i < clients_count(run); i++) {
         pthread_join(run->clients[i].thread, NULL);
         http_release(&run->clients[i].http);
     }
