@@ -10,6 +10,7 @@ CLUSTER_PARTS   := $(filter-out $(CLUSTER_TESTS:=.o),$(call objects,tests/cluste
 SIM_OBJECTS     := $(call objects,tests/sim)
 SIM             := $(BUILD)/tests/sim/sim
 SCENARIOS       := $(BUILD)/tests/scenarios/runner
+DEMO            := $(BUILD)/tests/demo/demo
 POWER           := $(BUILD)/jepsen/power.so
 NAMES           := $(BUILD)/jepsen/names.so
 COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance

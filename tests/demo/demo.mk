@@ -1,6 +1,5 @@
 # The traffic generator invents money, so it is a program of its own that is never installed.
 .PHONY: demo
-DEMO := $(BUILD)/tests/demo/demo
 
 $(DEMO): $(call objects,tests/demo) $(CTL_OBJECTS)
 	$(link)

@@ -41,6 +41,7 @@ piece sim-mutants 60m '' "${make[@]}" sim-mutants
 piece laws-mutants 60m '' "${make[@]}" laws-mutants
 piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=$results/jepsen-nodes"
 piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
+piece soak 90m '' "${parallel[@]}" soak TIME=1800
 piece failover-test 60m '' "${parallel[@]}" failover-test
 piece publish-test 30m rabbitmq "${parallel[@]}" publish-test
 piece cross-test 90m root "${make[@]}" cross-test
