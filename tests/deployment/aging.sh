@@ -98,6 +98,7 @@ step_drill_aged() {
     write_inventory
     on "$WORKSTATION" 'install -d -o admin /srv/safe'
     follow_rotation 'Copy the secrets, and drill'
+    drill_fails 'A restore needs lost.pem' -e florin_api_pem=lost.pem
 
     drill_fails 'sso.json.*from files/NAME' "${first_day[@]}"
     operator 'cp -a secrets/files first-day/'

@@ -24,12 +24,15 @@ options:
   files: {description: "The content of each file that the host will get, by its path.", type: dict}
 """
 
+# A new node gets the last two lines too, so florin_settings must not repeat them.
 TRIAL_NODE = """cluster_id = trial
 node_id = 1
 data_dir = data
 peer_listen = 127.0.0.1:7001
 http_listen = 127.0.0.1:8081
 http_trusted_proxies = 127.0.0.1
+cluster_secret_file = secret
+secret_box_file = box.key
 """
 
 
@@ -42,8 +45,7 @@ def write_trial(trial: Path, settings: dict[str, Any], files: dict[str, str]) ->
             content = content.replace(f'"{old}"', f'"{new}"')
         save(Path(moved[path]), content)
     lines = []
-    defaults = {"cluster_secret_file": "secret", "secret_box_file": "box.key"}
-    for key, value in (defaults | settings).items():
+    for key, value in settings.items():
         if isinstance(value, bool):
             value = "yes" if value else "no"
         elif key.endswith("_file") and value:
@@ -66,7 +68,7 @@ def main() -> None:
         command = [*AS_FLORIN, "florind", "--config", str(config), "--check"]
         code, _, error = module.run_command(command, cwd=trial)
     if code != 0:
-        module.fail_json(msg="A node could not start here with florin_settings: "
+        module.fail_json(msg="A new node could not start here with florin_settings: "
                              f"{error.replace(trial, str(ETC)).strip()}. Correct the setting or "
                              "its file. The hosts get /etc/florin/NAME from files/NAME, so put "
                              "the file there in every copy of the secrets.")

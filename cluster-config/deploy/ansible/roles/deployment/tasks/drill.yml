@@ -23,6 +23,9 @@
   become: false
   vars: {ansible_become: false}
 
+- name: Check the inventory
+  ansible.builtin.import_tasks: inventory_files.yml
+
 - name: Run the drill
   when: not ansible_check_mode
   block:

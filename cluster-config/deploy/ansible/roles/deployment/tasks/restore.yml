@@ -1,5 +1,9 @@
 ---
 # One play's part of a restore. docs/internals/restore.md has the table of the steps.
+- name: Check the inventory
+  ansible.builtin.import_tasks: inventory_files.yml
+  when: restore.step == 'plan'
+
 - name: Install the packages, in the version that the playbook needs
   ansible.builtin.include_tasks: packages.yml
   when:
