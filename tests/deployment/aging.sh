@@ -69,14 +69,14 @@ move_remote() {
     await 120 eval 'ls "$home"/offsite/moved/florin/shard-home/*/base/*'
 }
 
-# The history in use expires whole, and leaves its empty directories, once a new one has begun.
+# The histories expire whole, and leave their empty directories, once a new one has begun.
 expire_remote() {
     local expired
     say "  the remote expires"
-    expired=$(echo "$home"/offsite/moved/florin/shard-home/*)
+    expired=("$home"/offsite/moved/florin/shard-home/*)
     on "$archiver" "$(block_under operating/archive 'End an overlap')"
     bets_flow && await_archive
-    find "$expired" -type f -delete
+    find "${expired[@]}" -type f -delete
 }
 
 step_age() {
