@@ -13,6 +13,8 @@
  * each other (duplicates.h) only without --shard, and only if every shard has passed. */
 #include "cluster-config/ctl/shard/select.h"
 
+#include <assert.h>
+
 #include "cluster-config/ctl/shard/duplicates.h"
 
 enum { PROBE_TIMEOUT_MS = 1000 };
@@ -142,6 +144,7 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
                       ctl->options.verify;
     struct ctl_reply reply = {0};
 
+    assert(command->shards != CTL_LOCAL);
     ctl->shard = ctl_option(ctl, "shard");
     if (ctl->shard != NULL && command->shards == CTL_ALL_SHARDS) {
         return ctl_fail(CTL_USAGE, "%s covers all shards and takes no --shard", command->name);
