@@ -3,7 +3,7 @@
 AGED_PARTS = $(shell echo '$(or $(ONLY),bets lag failover site restore away cold whole)' | tr , ' ')
 AGED_PAIRS = $(filter-out away cold whole,$(AGED_PARTS))
 SLOW_FILE  := $(BUILD)/tests/bench/aged/slow_file
-AGED_EARLIER := $(BUILD)/release-0.8.0-optimized
+AGED_EARLIER := $(BUILD)/release-0.9.0-optimized
 
 bench-aged: $(if $(filter whole,$(AGED_PARTS)),$(SLOW_FILE) $(AGED_EARLIER)/.shipped)
 bench-aged: $(BINARIES) $(SITE) $(BUILD)/tests/bench/bench_send ## an old ledger beside a young one (as root): ENTRIES=50000000 WHOLE_ENTRIES=2000000 STORE=folder RUNS=3 TIME=20 ONLY=bets,lag,failover,site,restore,away,cold,whole

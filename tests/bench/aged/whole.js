@@ -1,5 +1,5 @@
 // The jobs that read the whole ledger, against an earlier release: `verify FILE`, and a rebuild of
-// the reports. Each runs in memory, and on slow volumes with a tenth of the store cached.
+// the reports beside bets. Each runs in memory, and on slow volumes with a tenth of the store cached.
 // Run it as root, in a mount namespace of its own.
 //
 // usage: whole.js FOLDER ENTRIES RUNS EARLIER_BUILD    FOLDER keeps the ledger.
@@ -7,27 +7,29 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync, statSync } from 'node:fs';
+import { Agent } from 'node:http';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { allRows } from '../../e2e/reports/support.js';
 import { BUILD } from '../../e2e/support/cluster.js';
-import { waitFor } from '../../e2e/support/util.js';
 import { cpuSeconds, median, timed } from '../reports/support.js';
-import { printTable, range, sendLoad } from '../support/launch.js';
-import { DAY_MS, PLAYERS, must, openLedger } from './ledger.js';
+import { openLoop } from '../stress/client.js';
+import { printTable, range } from '../support/launch.js';
+import { PLAYERS, must, openLedger } from './ledger.js';
 
 /** @typedef {{ name: string, readUs: number }} Disk */
-/** @typedef {{ entries: number, seconds: number, cpuS: number, waits: number, peakMiB: number }} Run */
+/** @typedef {{ entries: number, seconds: number, cpuS: number, waits: number, peakMiB: number, p99Ms?: number }} Run */
 /** @typedef {(build: string, disk: Disk) => Promise<Run>} Job */
 
 const MEMORY = { name: 'in memory', readUs: 0 };
 const LOCAL = { name: 'reads of 0.1 ms', readUs: 100 };
 const CLOUD = { name: 'reads of 0.6 ms', readUs: 600 };
 const SLOW_REBUILD_ENTRIES = 512_000; // one thread would need many minutes for all
-const BETS = { players: PLAYERS, connections: 16, seconds: 10, rate: 1000 }; // spans a commit of the reports in both releases
-const BETS_FROM_SEQ = 300_000; // by then the threads run, and no longer pause for writes
+// The bets have a currency of their own, so that each rebuild must give the same reports in the other.
+const BETS = { rate: 230, currency: 'USD', players: Array.from({ length: 1000 }, (_, i) => `p${(i * PLAYERS) / 1000}`) };
 const SIZES = { 'a year (730 million entries)': 730e6, 'a terabyte (4 billion entries)': 4e9 };
+const EARLIER_LEVEL = 8; // the highest feature level that the earlier release opens
 const POLL_MS = 25;
 
 const folder = resolve(process.argv[2]);
@@ -37,7 +39,7 @@ if (!(entries >= SLOW_REBUILD_ENTRIES && runs > 0) || process.getuid() !== 0) {
   console.error(`bench-aged needs root, a number for RUNS, and at least ${SLOW_REBUILD_ENTRIES} WHOLE_ENTRIES`);
   process.exit(2);
 }
-const ledger = await openLedger(folder, entries);
+const ledger = await openLedger(folder, entries, { initial_feature_level: EARLIER_LEVEL });
 const { cluster, node } = ledger;
 const backup = join(folder, 'backup');
 const store = join(node.dataDir, 'state/data.mdb');
@@ -100,9 +102,34 @@ let firstReports;
 async function assertSameReports() {
   const groups = { ggr: 'game,currency', liability: 'currency', 'trial-balance': 'name,currency', players: 'currency' };
   const reports = [];
-  for (const [name, keys] of Object.entries(groups)) reports.push(await allRows(node, name, { group_by: keys, limit: 10_000 }));
+  for (const [name, keys] of Object.entries(groups)) {
+    const rows = await allRows(node, name, { group_by: keys, limit: 10_000 });
+    reports.push(rows.filter(({ currency }) => currency !== BETS.currency));
+  }
   firstReports ??= reports;
   assert.deepEqual(reports, firstReports);
+}
+
+async function fundBets() {
+  const { currency, players } = BETS;
+  await cluster.ctlOk('currency', 'add', currency, 2, '--if-missing');
+  for (const player of players) {
+    await cluster.ok('platform', 'POST', '/v1/deposits', { id: `whole-${player}`, player, currency, amount: '1000000', gateway: 'bank' });
+  }
+}
+
+/** @returns {() => Promise<number>} ends the bets, and gives their p99 in milliseconds */
+function startBets() {
+  const agent = new Agent({ keepAlive: true, maxSockets: 64 });
+  const end = new AbortController();
+  const betting = openLoop({ ...BETS, targets: [{ url: node.url, agent }], key: cluster.keys.provider }, Infinity, end.signal);
+  return async () => {
+    end.abort();
+    const { share, statuses, p99Ms } = await betting;
+    agent.destroy();
+    if (share < 1) console.log(`${node.binary} did not serve every bet: ${statuses}`);
+    return p99Ms;
+  };
 }
 
 /** @type {(build: string, disk: Disk, goal: number) => Promise<Run>} */
@@ -110,10 +137,12 @@ const rebuildUpTo = (build, disk, goal) => onDisk(store, disk, async () => {
   const began = performance.now();
   await beginRebuild(build);
   const endWatch = watchMemory(node.process.pid);
+  const endBets = startBets();
   let indexed;
   while ((indexed = await ledger.metric('reports_seq')) < goal) await sleep(4 * POLL_MS);
   const seconds = (performance.now() - began) / 1000;
   const run = { entries: indexed, seconds, cpuS: cpuSeconds(node), waits: statOf(node.process.pid)[12], peakMiB: endWatch() };
+  run.p99Ms = await endBets();
   if (disk === MEMORY) await assertSameReports();
   await node.stop();
   return run;
@@ -121,17 +150,6 @@ const rebuildUpTo = (build, disk, goal) => onDisk(store, disk, async () => {
 
 /** @type {Job} */
 const rebuild = (build, disk) => rebuildUpTo(build, disk, disk === MEMORY ? ledger.entries : SLOW_REBUILD_ENTRIES);
-
-/** @param {string} build @returns {Promise<number>} in milliseconds */
-async function p99BesideRebuild(build) {
-  await beginRebuild(build);
-  await waitFor('the rebuild', async () => (await ledger.metric('reports_seq')) >= BETS_FROM_SEQ, DAY_MS);
-  const { p99Ms } = await sendLoad([node.port], cluster.keys.provider, BETS);
-  const hasEnded = (await ledger.metric('reports_seq')) >= ledger.entries;
-  await node.stop();
-  if (hasEnded) console.error('the rebuild ended before the bets did: use more WHOLE_ENTRIES');
-  return p99Ms;
-}
 
 /** Alternates between the builds. @template T @type {(builds: string[], times: number, work: (build: string) => Promise<T>) => Promise<T[][]>} */
 async function alternate(builds, times, work) {
@@ -160,7 +178,8 @@ async function measure(name, job) {
         i === 0 && sides.length > 1 ? (median(rates[0]) / median(rates[1])).toFixed(2) : '',
         typical((run) => (1e6 * run.cpuS) / run.entries).toFixed(1),
         typical((run) => run.waits / run.entries).toFixed(3),
-        typical((run) => run.peakMiB).toFixed(0),
+        Math.max(...side.map((run) => run.peakMiB)).toFixed(0),
+        side.map((run) => run.p99Ms?.toFixed(1)).filter(Boolean).join('; '),
       ]);
     }
     hours.push([`${name}, ${disk.name}`, ...Object.values(SIZES).map((size) => (size / median(rates[0]) / 3600).toFixed(1))]);
@@ -168,17 +187,16 @@ async function measure(name, job) {
 }
 
 await node.start().ready();
+await fundBets();
 rmSync(backup, { force: true });
 await cluster.ctlOk('backup', backup);
 await node.stop();
 await measure('verify', verify);
 rmSync(backup);
-await measure('rebuild', rebuild);
-const p99s = await alternate([BUILD, earlier], runs, p99BesideRebuild);
+await measure(`rebuild beside ${BETS.rate} bets/s`, rebuild);
 await cluster.stop();
 
 console.log(`${ledger.entries} entries in ${(ledger.storeBytes / 1e9).toFixed(2)} GB\n`);
-printTable(['job', 'release', 'entries/s', 'times as fast', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)'], rows);
+printTable(['job', 'release', 'entries/s', 'times as fast', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)', 'p99 of the bets in each run (ms)'], rows);
 console.log();
 printTable(['hours, calculated for this release', ...Object.keys(SIZES)], hours);
-console.log(`\np99 of ${BETS.rate} bets a second beside a rebuild (ms): ${range(p99s[0], 1)}; earlier release: ${range(p99s[1], 1)}`);

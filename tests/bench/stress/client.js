@@ -8,7 +8,7 @@ export const DEADLINE_MS = 2000;
 
 /** @typedef {{ url: string, agent?: http.Agent, localAddress?: string }} Target */
 /** @typedef {{ dueMs: number, tookMs: number, status: number | string }} Sample */
-/** @typedef {{ targets: Target[], key: string, players: string[], rate: number }} Load */
+/** @typedef {{ targets: Target[], key: string, players: string[], rate: number, currency?: string }} Load */
 
 /**
  * One request, never retried. Resolves to its status, to 'late', or to the code of a network error.
@@ -46,24 +46,25 @@ export function call({ url, agent, localAddress }, path, { key, body, deadlineMs
  * Sends each bet when it is due, to the targets in turn. Latency counts from the due time.
  * @param {Load} load
  * @param {number} seconds
+ * @param {AbortSignal} [signal] Ends the run early.
  */
-export async function openLoop({ targets, key, players, rate }, seconds) {
+export async function openLoop({ targets, key, players, rate, currency = 'EUR' }, seconds, signal) {
   const began = performance.now();
   const bet = async (i, dueMs) => {
     const id = randomUUID();
-    const body = JSON.stringify({ id, player: players[i % players.length], currency: 'EUR', amount: '1', round: id });
+    const body = JSON.stringify({ id, player: players[i % players.length], currency, amount: '1', round: id });
     const status = await call(targets[i % targets.length], '/v1/bets', { key, body });
     const tookMs = performance.now() - began - dueMs;
     return { dueMs, tookMs, status: tookMs > DEADLINE_MS ? 'late' : status };
   };
   const bets = [];
-  for (let i = 0; i < rate * seconds; i++) {
+  for (let i = 0; i < rate * seconds && !signal?.aborted; i++) {
     const dueMs = (1000 * i) / rate;
     const earlyMs = began + dueMs - performance.now();
     if (earlyMs > 0) await sleep(Math.ceil(earlyMs));
     bets.push(bet(i, dueMs));
   }
-  return new Run(await Promise.all(bets), seconds);
+  return new Run(await Promise.all(bets), Math.min(seconds, bets.length / rate));
 }
 
 /** @type {(sample: Sample) => number} */

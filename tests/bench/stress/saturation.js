@@ -1,5 +1,5 @@
 // No false alarm: a cluster that is only busy keeps its leader, and every node stays ready.
-import { statfsSync } from 'node:fs';
+import { rmSync, statfsSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -41,6 +41,15 @@ async function backUp(trial, leader) {
   return { ...result, tookMs: performance.now() - began };
 }
 
+/**
+ * Deletes the reports a third of the way into the trial. It does so on every node, because a node
+ * would otherwise copy another's. @param {Trial} trial @param {object[]} nodes
+ */
+async function deleteReports(trial, nodes) {
+  await sleep((1000 * trial.seconds) / 3);
+  for (const node of nodes) rmSync(`${node.dataDir}/reports/reports.db`);
+}
+
 /** @param {Trial} trial */
 async function saturate(trial) {
   const cluster = await trial.start();
@@ -53,7 +62,9 @@ async function saturate(trial) {
     await trial.neighbour('batches', { ...noisy, connections: 8, size: 1024 }),
   ];
   const backingUp = backUp(trial, leader);
-  const [, ...watched] = await Promise.all([trial.runSick(load), ...cluster.nodes.map((node) => watch(trial, node))]);
+  const watching = Promise.all(cluster.nodes.map((node) => watch(trial, node)));
+  const [watched] = await Promise.all([watching, trial.runSick(load), deleteReports(trial, cluster.nodes)]);
+  const rebuilders = cluster.nodes.filter((node) => /rebuilding the report database[^]*on more threads/.test(node.log()));
   const [singles, batches] = await Promise.all(loads.map((stop) => stop()));
   const backup = await backingUp;
   const checkpoints = Math.min(...(await Promise.all(cluster.nodes.map((node) => metric(node, 'florin_checkpoints_total')))));
@@ -64,6 +75,8 @@ async function saturate(trial) {
   for (const { node, status, fromMs, toMs } of periods) {
     trial.note(`node ${node}: ${status} from ${inSeconds(fromMs)} to ${inSeconds(toMs)}`);
   }
+  const roles = rebuilders.map((node) => (node === leader ? 'the leader' : 'a follower')).join(', ');
+  trial.check(rebuilders.length > 0, `rebuilds on threads: ${roles || 'none'}`, 'at least one');
   trial.check(backup.code === 0, `the backup exits with ${backup.code} after ${inSeconds(backup.tookMs)}`, '0');
   if (backup.code !== 0) trial.note(backup.stderr.trim().split('\n').at(-1));
   trial.check(checkpoints >= RUNS_PER_MERGE, `checkpoints on each node: ${checkpoints}`, `at least ${RUNS_PER_MERGE}, for a compaction`);
@@ -71,4 +84,4 @@ async function saturate(trial) {
 }
 
 /** @type {import('./trial.js').Case} */
-export const SATURATION = { name: 'saturation', title: 'saturation, with a backup and compactions', seconds: 30, run: saturate };
+export const SATURATION = { name: 'saturation', title: 'saturation, with a backup, compactions and a rebuild of the reports', seconds: 30, run: saturate };
