@@ -47,7 +47,6 @@ void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us,
 
     extend(&p->slow_until_us, took_us, 2 * quiet_us + PRESSURE_MARGIN_US, now_us);
     extend(&p->high_until_us, took_us, 2 * quiet_us + PRESSURE_HIGH_MARGIN_US, now_us);
-    p->busy_until_us = idle_us;
     p->until_us = MIN(p->slow_until_us, idle_us);
 }
 
@@ -59,11 +58,6 @@ bool pressure_is_on(const struct pressure *p, uint64_t now_us)
 bool pressure_is_high(const struct pressure *p, uint64_t now_us)
 {
     return pressure_is_on(p, now_us) && now_us < p->high_until_us;
-}
-
-bool pressure_is_busy(const struct pressure *p, uint64_t now_us)
-{
-    return p != NULL && now_us < p->busy_until_us;
 }
 
 struct work_pace pace_begin(const struct pressure *pressure)

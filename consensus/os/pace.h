@@ -48,7 +48,6 @@ struct pressure {
     atomic_uint_fast64_t until_us;
     atomic_uint_fast64_t slow_until_us; /* when the pressure ends if the node stays busy */
     atomic_uint_fast64_t high_until_us;
-    atomic_uint_fast64_t busy_until_us; /* PRESSURE_IDLE_MS after the last write or commit */
     struct quiet_latency quiet[LATENCY_KINDS];
 };
 
@@ -56,8 +55,6 @@ struct pressure {
 void pressure_note(struct pressure *p, enum latency_kind kind, uint64_t took_us, uint64_t now_us);
 bool pressure_is_on(const struct pressure *p, uint64_t now_us);
 bool pressure_is_high(const struct pressure *p, uint64_t now_us);
-/* Whether the node has written to its log lately, however fast. */
-bool pressure_is_busy(const struct pressure *p, uint64_t now_us);
 
 /* The pacing of one background job. One thread at a time may use it. */
 struct work_pace {
