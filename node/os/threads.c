@@ -18,6 +18,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "api/http/thread_stack.h"
 #include "statemachine/base/alloc.h"
 
 enum {
@@ -27,7 +28,6 @@ enum {
      * the scrub and the cache loader up to eight together. */
     LATE_THREADS = 24,
     HTTP_THREADS_MIN = 2,
-    WORKER_STACK_BYTES = 1 << 20,
     /* Address space that malloc arenas and report indexing take while the workers start. */
     LATE_HEAP_BYTES = 384 << 20,
 };
@@ -69,8 +69,7 @@ static unsigned threads_available(unsigned wanted, unsigned workers)
     pthread_attr_t worker;
     unsigned started;
 
-    pthread_attr_init(&worker);
-    pthread_attr_setstacksize(&worker, WORKER_STACK_BYTES);
+    thread_stack_attributes(&worker);
     pthread_rwlock_wrlock(&barrier);
     for (started = 0; started < wanted; started++) {
         struct probe *probe = &probes[started];
