@@ -1,4 +1,6 @@
-/* A child's standard error goes to a file in memory instead of a pipe. So the child never blocks
+/* Runs another program, such as age or rclone; child.h has the contract.
+ *
+ * A child's standard error goes to a file in memory instead of a pipe. So the child never blocks
  * on its messages while the caller is busy with its input or output.
  *
  * The child gets the default action for SIGPIPE, even if the caller ignores that signal, so that

@@ -1,4 +1,6 @@
-/* A restore from the wrong history succeeds, and silently has other transactions than production
+/* Chooses the history and the base backup from which a target is restored, and replays them.
+ *
+ * A restore from the wrong history succeeds, and silently has other transactions than production
  * had. So a point that an overlapping history puts in doubt (history.h) is refused, and the
  * operator must name a history.
  *

@@ -1,4 +1,6 @@
-/* The rules know only what the archive shows, which limits the guarantee of history.h. A rehearsal
+/* Decides which history of a shard's archive a point comes from, and whether that is beyond doubt.
+ *
+ * The rules know only what the archive shows, which limits the guarantee of history.h. A rehearsal
  * is noticed only if production's archive goes on for at least a minute after the rehearsal's
  * history began. If production was idle or was not being archived from then on, the rehearsal
  * passes for a real restore. A history without a base backup is not compared at all.

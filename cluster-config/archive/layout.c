@@ -1,4 +1,6 @@
-/* The names are the archive's only index, so any tool that copies files can copy an archive, and no
+/* Names and lists an archive's files; layout.h has the contract.
+ *
+ * The names are the archive's only index, so any tool that copies files can copy an archive, and no
  * catalogue can disagree with the files. A history's name begins with a time in UTC, so that the
  * order of the names is the order in which the histories began.
  *

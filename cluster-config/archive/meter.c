@@ -1,4 +1,6 @@
-/* Downloading, unpacking and replaying a large ledger can take hours, and an operator must be able
+/* Shows the progress of one stage of a restore; meter.h has the contract.
+ *
+ * Downloading, unpacking and replaying a large ledger can take hours, and an operator must be able
  * to tell a slow restore from a stuck one. The meter only informs: it cannot fail, and it leaves
  * standard output to the command's result. The estimate covers the current stage alone, and assumes
  * that the rest of that stage goes as fast as its first part. */

@@ -1,4 +1,6 @@
-/* Standard formats keep an archive readable without Florin. Encryption needs only public keys, so
+/* Compresses and encrypts an archive's files, and reads them back; packed.h has the contract.
+ *
+ * Standard formats keep an archive readable without Florin. Encryption needs only public keys, so
  * the archiver's host need not be able to read what it has archived.
  *
  * A read succeeds only if the zstd frame is whole and its checksum holds, so a truncated or damaged

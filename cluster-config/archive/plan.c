@@ -1,4 +1,6 @@
-/* Each node is restored by itself. If each chose "the latest point" from its own copy of the
+/* Reads and writes a restore plan; plan.h has the contract.
+ *
+ * Each node is restored by itself. If each chose "the latest point" from its own copy of the
  * archive, the nodes could begin one generation with different states. The plan fixes that choice
  * once, and has the digest of each point, so that a node can check that it has reached the same
  * point. For a point of an archive, the digest covers the log position and the ledger's hash chain,

@@ -1,4 +1,6 @@
-/* rclone does all access to a remote, so Florin needs no client or credentials of its own for any
+/* Runs rclone to read a remote; rclone.h has the contract.
+ *
+ * rclone does all access to a remote, so Florin needs no client or credentials of its own for any
  * kind of storage. Nothing here writes to the remote, retries, or limits the time; rclone's own
  * settings decide the last two.
  *

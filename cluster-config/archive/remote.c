@@ -1,4 +1,6 @@
-/* The remote is listed once, by archive_remote_open, so a history, base backup or bucket that is
+/* Reads an archive from an rclone remote on demand; remote.h has the contract.
+ *
+ * The remote is listed once, by archive_remote_open, so a history, base backup or bucket that is
  * uploaded later is not seen. A bucket is brought up to date on every fetch, because the archiver
  * may have added segments to it. A later reader that has no remote cannot do that, and takes any
  * bucket that has a file for complete. Its log may thus end earlier than the remote's.

@@ -1,4 +1,6 @@
-/* replay.h has the guarantees. Two kinds of target need more than one pass over the log.
+/* Rebuilds a state from an archive.
+ *
+ * replay.h has the guarantees. Two kinds of target need more than one pass over the log.
  *
  * A seq. Only applying a command shows whether it books a ledger entry beyond the target, and a
  * command cannot be taken back. So the first pass runs until it overshoots, and notes the command.

@@ -1,4 +1,6 @@
-/* A restore chooses segments by their paths, but a file can be renamed, or copied into another
+/* Handles the content of an archive's segment: consecutive log pages; segment.h has the contract.
+ *
+ * A restore chooses segments by their paths, but a file can be renamed, or copied into another
  * history. So a segment also states its history and its entries inside, and segment_open
  * compares those with the path.
  *

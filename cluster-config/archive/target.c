@@ -1,4 +1,6 @@
-/* `verify` and `restore` read their options here, so that the options mean the same in both
+/* Reads the options that choose a point of an archive; target.h has the contract.
+ *
+ * `verify` and `restore` read their options here, so that the options mean the same in both
  * commands. Without a seq or a time, the target is the latest point.
  *
  * A wrong point loses transactions, so an unclear target is refused instead of guessed: a date

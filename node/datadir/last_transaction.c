@@ -1,4 +1,6 @@
-/* The store has only the last checkpoint, so the log after it is searched too. Its commands are
+/* Finds the time of a stopped node's last transaction; last_transaction.h has the contract.
+ *
+ * The store has only the last checkpoint, so the log after it is searched too. Its commands are
  * decoded but not applied, because one of them may be the reason for the restore. A money command
  * there thus counts even if it was rejected or never committed. In the log, dry runs, sessions and
  * administrative commands do not count. The merge of a duplicate player is administrative, although

@@ -1,4 +1,6 @@
-/* An entry that replaces one of the survivor's also drops all the survivor's later entries. That is
+/* Extends a survivor's log for `recover --archive` and `--tail`.
+ *
+ * An entry that replaces one of the survivor's also drops all the survivor's later entries. That is
  * safe for an archive, which has only committed entries. A tail is used only if it ends later than
  * the log, by term and then by index, which is the rule that also chooses the survivor
  * (recover_choice.h). The tail's uncommitted entries are taken too, because each may have been

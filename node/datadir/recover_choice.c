@@ -1,4 +1,6 @@
-/* The comparison contacts no node. It knows only the survivors in --other and --other-config, so a
+/* Compares survivors, to choose which one to recover; recover_choice.h has the contract.
+ *
+ * The comparison contacts no node. It knows only the survivors in --other and --other-config, so a
  * better survivor that the operator has left out goes unnoticed, and what only that node has is
  * lost.
  *

@@ -1,4 +1,6 @@
-/* A recovery never writes the state, and a pending one has applied nothing. So putting the old log
+/* Recognizes a pending recovery, and takes it back; recover_undo.h has the contract.
+ *
+ * A recovery never writes the state, and a pending one has applied nothing. So putting the old log
  * back is enough, and the old generation comes back with it. Entries that the recovery took from an
  * archive or a tail are dropped again. A mark from --verify-later (unverified.h) stays.
  *

@@ -1,4 +1,6 @@
-/* Modules such as the submission queue take their clock as a callback, so that tests can supply the
+/* Reads the process's clocks; clocks.h has the contract.
+ *
+ * Modules such as the submission queue take their clock as a callback, so that tests can supply the
  * time. These are the real clocks for those callbacks, in milliseconds.
  *
  * Use node_now_ms for timeouts and intervals. It never goes back, but its values mean nothing after

@@ -1,4 +1,6 @@
-/* A replica that continued after a fatal error, such as a failed read while it applies a command,
+/* Ends the process; fatal.h has the contract.
+ *
+ * A replica that continued after a fatal error, such as a failed read while it applies a command,
  * could diverge from the others. So node_fatal ends the process at once. Nothing is flushed and no
  * checkpoint is written, because the state in memory may be wrong. That loses no acknowledged
  * command: each is in the Raft log, which the next start replays.

@@ -1,4 +1,6 @@
-/* The store cannot outgrow its map, and a larger map needs a restart. All nodes hold the same data,
+/* Chooses the size of the store's memory map for `store_map_bytes = auto`.
+ *
+ * The store cannot outgrow its map, and a larger map needs a restart. All nodes hold the same data,
  * so nodes with equal maps would stop taking writes at about the same time. A map takes only
  * address space, and neither memory nor disk, so the automatic size is generous.
  *

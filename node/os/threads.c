@@ -1,4 +1,6 @@
-/* The measurement reserves nothing. If other processes later use up a shared limit, the node can
+/* Fits the node's threads to what the host allows; threads.h has the contract.
+ *
+ * The measurement reserves nothing. If other processes later use up a shared limit, the node can
  * still fail to start a thread. The numbers of threads that a node needs are estimates in this
  * file, so a new thread elsewhere must be counted here.
  *

@@ -1,4 +1,6 @@
-/* A node remembers in this way when the last backup began, and how far the archive has come.
+/* Keeps a point in time as the modification time of an empty file; time_mark.h has the contract.
+ *
+ * A node remembers in this way when the last backup began, and how far the archive has come.
  * Without the file, every restart would report "never". A modification time needs no format, and
  * cannot be half written.
  *

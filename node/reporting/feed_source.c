@@ -1,4 +1,6 @@
-/* Most functions read this node's own state, and so need no leader, but may lag behind the cluster.
+/* Reads this node's ledger feed (statemachine/types/feed.h) from any thread but the main loop.
+ *
+ * Most functions read this node's own state, and so need no leader, but may lag behind the cluster.
  * Only feed_source_head, feed_source_has_action and feed_source_silent_providers can ask the
  * leader. A question to the main loop waits at most 2 s.
  *

@@ -1,4 +1,7 @@
-/* An entry counts at its own time (effective_ms), but never before the previous entry. So a
+/* Turns ledger entries into report figures: changes to series, exceptions, and events of rounds and
+ * stakes.
+ *
+ * An entry counts at its own time (effective_ms), but never before the previous entry. So a
  * rollback in April of a bet from March lowers April's bets, and leaves March as it was. Bonus
  * funds have measures of their own, which come from bonus_flows_of.
  *

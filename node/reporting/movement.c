@@ -1,4 +1,6 @@
-/* Reports and reconciliation share this table, so that both classify a type of record in one place.
+/* Says what each type of ledger record means to reports and reconciliation.
+ *
+ * Reports and reconciliation share this table, so that both classify a type of record in one place.
  * A rollback or COMMAND_REVERSAL has no measure of its own, so the rollback of a bet of 10 lowers
  * the bets by 10, and is not counted as a win.
  *

@@ -1,4 +1,6 @@
-/* The indexer stores a player's current metadata, and never its history. So erased metadata leaves
+/* Keeps the searchable text of players current; player_indexer.h has the contract.
+ *
+ * The indexer stores a player's current metadata, and never its history. So erased metadata leaves
  * the search once the update has been indexed and committed.
  *
  * The metadata comes from the last checkpoint if that has the action, and from the main loop

@@ -1,4 +1,6 @@
-/* The buffered series are in a hash table with linear probing. Each has a few "terms", which are
+/* Buffers the indexer's writes; rollup.h has the contract.
+ *
+ * The buffered series are in a hash table with linear probing. Each has a few "terms", which are
  * the changes of single measures in its latest bucket. When the series changes in a later bucket,
  * the terms move to a list of its earlier buckets. The series and their terms live in one arena,
  * which a flush empties. */

@@ -1,4 +1,6 @@
-/* Staff use these lists to find the players who need a check, such as those who have deposited
+/* Computes the reports `thresholds` and `dormant`; rows_players.h has the contract.
+ *
+ * Staff use these lists to find the players who need a check, such as those who have deposited
  * 2,000, or who have long been idle. A player's series is the player's running totals in one
  * currency (database/database.h). Each series is rewound to the end of the period, so a row has the
  * balance of that time. Without a conversion, a player has a row for each currency that meets the

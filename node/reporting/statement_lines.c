@@ -1,4 +1,7 @@
-/* The effects of an entry get their lines from its postings and bonus flows, and the transaction's
+/* Splits a ledger entry into the things that happened to its player, each with a description that
+ * the player can read.
+ *
+ * The effects of an entry get their lines from its postings and bonus flows, and the transaction's
  * own line is whatever those leave of the entry. That is why the lines always add up, even for a
  * type that has no description here, which reads "Adjustment".
  *

@@ -1,4 +1,6 @@
-/* A drill compares the restored point with the live site, because a stale archive restores as well
+/* Decides whether the playbook `drill` may use its host, and whether the drill has passed.
+ *
+ * A drill compares the restored point with the live site, because a stale archive restores as well
  * as a current one (drill.h). In two cases a drill can pass without that comparison, and a note
  * then says so. If the operator has chosen a time or a history, the age of the archive is not
  * checked at all. If a shard does not answer, its point must only be no older than `due`, so the

@@ -1,4 +1,6 @@
-/* A playbook overwrites a host's configuration and secrets, so a slip in the inventory could
+/* Checks whether a playbook may take charge of a host; host.h has the contract.
+ *
+ * A playbook overwrites a host's configuration and secrets, so a slip in the inventory could
  * take a host from another cluster. These checks refuse such a run, and change nothing.
  *
  * - The cluster's id does not prove that a host is ours, because two clusters can have the same

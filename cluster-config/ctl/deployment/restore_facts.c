@@ -1,4 +1,6 @@
-/* Reading never fails and validates nothing: a fact that is missing or has another type becomes
+/* Reads the facts from which a restore is planned; restore_facts.h has the contract.
+ *
+ * Reading never fails and validates nothing: a fact that is missing or has another type becomes
  * false, 0 or "". restore.c decides what such a gap means. An empty point, listing or set of voters
  * becomes NULL, because the playbook passes an empty object for what it has not found out yet.
  *

@@ -1,4 +1,6 @@
-/* Only the pages of the main file have this checksum. A page that is read from the WAL is not
+/* An SQLite VFS that keeps a CRC32C at the end of each database page.
+ *
+ * Only the pages of the main file have this checksum. A page that is read from the WAL is not
  * checked, which is why database_commit moves the WAL's pages to the main file as soon as it can. A
  * page gets its checksum in that move, so damage that it has taken in the WAL may never show.
  * Temporary files are not checked either, and damage shows only when its page is read.
