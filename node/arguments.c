@@ -52,7 +52,7 @@ void arguments_print_usage(void)
           "  florind --restore SOURCE --plan PLAN --config FILE [--identity FILE] [--drill]\n"
           "          [--force] [--remote REMOTE] [--strict] [--check-key FILE]\n"
           "      Restore this node to its point in a plan of `florinctl restore-plan`.\n"
-          "      --force does so even if the node has transactions that are newer than the plan.\n"
+          "      --force does so even if the old data is damaged, or is newer than the plan.\n"
           "      --remote fetches what the point needs from that rclone remote into SOURCE.\n"
           "      --strict refuses if the node would lack a secret box key or its disk_reserve.\n"
           "      --check-key refuses unless the point accepts the operator's key in FILE.\n"

@@ -6,10 +6,11 @@
 #include "cluster-config/config/config.h"
 #include "consensus/os/disk.h"
 
-/* Returns the Unix time in ms of the last record in the node's store or, if the log has a later
+/* Finds the Unix time in ms of the last record in the node's store or, if the log has a later
  * money command, of that command. `log_disk` is the node's log directory, which the caller has
- * locked. A store or log that cannot be opened is skipped as a whole, and the result is 0 if
- * nothing is found. */
-uint64_t last_transaction_ms(const struct florin_config *config, struct disk *log_disk);
+ * locked. *last_ms is 0 if the node has no transaction. Returns 0, or -1 with the fault if
+ * damage hides the answer. Forks, so call it before any other thread runs. */
+int last_transaction_ms(const struct florin_config *config, struct disk *log_disk,
+                        uint64_t *last_ms, struct fault *fault);
 
 #endif

@@ -39,8 +39,17 @@ static int check_age(const struct florin_config *c, struct disk *log, uint64_t g
                      struct fault *fault)
 {
     char planned[ARCHIVE_TIME_BYTES], last[ARCHIVE_TIME_BYTES];
-    uint64_t last_ms = last_transaction_ms(c, log);
+    uint64_t last_ms;
+    struct fault why;
 
+    if (last_transaction_ms(c, log, &last_ms, &why) != 0) {
+        /* The text after the semicolon is the remedy for a node that is to run on this data. */
+        return fault_set(fault,
+                         "cannot tell whether this node has a transaction from after the plan was "
+                         "made; nothing was done. If the plan is current, add --force, which sets "
+                         "the old data aside unread. The cause: %.*s",
+                         (int)strcspn(why.text, ";"), why.text);
+    }
     if (last_ms <= generation) {
         return 0;
     }

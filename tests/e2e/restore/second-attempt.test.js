@@ -1,6 +1,6 @@
 // A restore that is started again, or given up.
 import assert from 'node:assert/strict';
-import { readdirSync, truncateSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { verify } from '../archive/support.js';
@@ -102,7 +102,7 @@ test('one restored node stops nobody, and a node that a restored majority has st
   await forgotten.start().exits(3);
 });
 
-test('a plan is refused for a transaction in the store, but not for damage or other changes', async (t) => {
+test('a plan is refused for a transaction in the store, but not for other changes', async (t) => {
   const { cluster } = await started(t, 1);
   const [node] = cluster.nodes;
   await cluster.ctlOk('backup', 'backup');
@@ -116,9 +116,6 @@ test('a plan is refused for a transaction in the store, but not for damage or ot
   await cluster.ctlOk('backup', 'a-checkpoint');
   await node.stop();
   await assertFails(restoreNode(node, second), /has a later transaction/);
-  truncateSync(`${node.dataDir}/state/data.mdb`, 100);
-  await restoreAll([cluster], await plan(cluster, 'backup'));
-  assert.equal(await balance(cluster, 'ann'), 1000);
 });
 
 test('the data from before a restore is archived again after a recovery', async (t) => {
