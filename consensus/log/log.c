@@ -8,6 +8,8 @@
  *    that a crash leaves either the old tail or the new entries.
  *  - Before a segment exists, everything before it is synced; before a record is written to it, the
  *    segment and its name are. So only the newest segment can end in something torn.
+ *  - Before a segment's first record, the end mark (vote.h) names that segment. So a start can tell
+ *    that the newest segment is missing or cut.
  *  - After any failure nothing is tried again: `broken` makes every later call fail. */
 #include "consensus/log/log_private.h"
 
@@ -248,6 +250,11 @@ int log_segment_begin(struct log *log, uint64_t next_index, bool restart, uint32
         return -1;
     }
     FAILPOINT("log: segment's name synced");
+    /* After a crash in a restart, the previous segment is the newest again, and must still have the
+     * size in the end mark. */
+    if (restart && !MUTANT(log, MUTANT_TRIM_RESTART)) {
+        return 0;
+    }
     /* Gives back what the previous one reserved and never used. */
     rv = log->disk->truncate(log->disk->impl, previous->handle, previous->end);
     FAILPOINT("log: previous segment cut to its length");
@@ -334,12 +341,21 @@ static int check_entries(struct log *log, const struct log_entry *entries, size_
     return 0;
 }
 
+/* The mark waits for the segment's first record: log_open removes the empty segment of an
+ * interrupted restart, and would then miss it. */
+static int mark_end(struct log *log, struct fault *fault)
+{
+    const struct end_mark end = {log->active->number, log->active_bytes};
+
+    return log->active->end == SEGMENT_HEADER ? vote_file_mark_end(&log->vote, end, fault) : 0;
+}
+
 static int append_one(struct log *log, const struct log_entry *entry, struct fault *fault)
 {
     struct log_segment *s;
     uint32_t offset;
 
-    if (make_room(log, entry->len, fault) != 0) {
+    if (make_room(log, entry->len, fault) != 0 || mark_end(log, fault) != 0) {
         return -1;
     }
     s = log->active;
@@ -386,6 +402,9 @@ int log_set_vote(struct log *log, uint64_t term, uint64_t vote, struct fault *fa
 {
     if (log_check(log, fault) != 0) {
         return -1;
+    }
+    if (MUTANT(log, MUTANT_FORGET_END)) {
+        log->vote.end = (struct end_mark){0};
     }
     if (vote_file_store(&log->vote, term, vote, fault) != 0) {
         return log_break(log, fault);

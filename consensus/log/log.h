@@ -3,7 +3,7 @@
  * Guarantees: what log_sync returned 0 for is found again by log_open, whatever happens in between;
  * a torn tail that was never synced is cut silently (told in the report); damage to what was synced
  * is never cut: log_open refuses and names the file and the remedy. Only a damaged segment that the
- * snapshot covers whole is removed, with the segments before it. Any failed write, sync or rename
+ * snapshot covers whole is given up, with the segments before it. Any failed write, sync or rename
  * is fatal: the caller stops the process, there is no retry.
  *
  * Format: docs/internals/formats.md. Segments `NNNNNNNNNNNNNNNN.seg` (their own number in hex,
@@ -61,6 +61,10 @@ struct log;
 struct log_options {
     size_t segment_bytes;   /* 0: 64 MiB */
     void (*progress)(void); /* log_open and log_walk call it for each segment; or NULL */
+    /* A node will vote with this log, so the log is refused if it has lost its end. Damaged old
+     * segments are removed. A tool leaves this false: it gets a warning in both cases, reads what
+     * is left, and removes no entry. */
+    bool starts_node;
     /* For a tool that only reads and appends: the log is opened from the segment that has this
      * entry, or the snapshot's if that is earlier. Older segments are neither read nor checked.
      * 0: all are. */

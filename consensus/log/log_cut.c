@@ -16,7 +16,8 @@ static int remove_segment(struct log *log, struct log_segment *s, struct fault *
     char name[DISK_NAME_MAX];
     int rv;
 
-    assert(log->unopened_from == 0); /* the removal would leave a gap after those segments */
+    /* The removal would leave a gap after segments that were not opened. */
+    assert(log->unopened_from == 0 && log->damaged_through == 0);
     memcpy(name, s->name, sizeof name);
     log_segment_drop(log, s);
     rv = log->disk->remove(log->disk->impl, name);

@@ -6,8 +6,8 @@
  * written once more and synced, because a sync that failed in an earlier life may have left bytes
  * in memory that read well and never reached the disk.
  *
- * A damaged segment whose entries the snapshot covers is removed with the older ones, as a cut
- * would remove them, and the opening of the segments begins again. */
+ * A damaged segment whose entries the snapshot covers is left out with the older ones, and the
+ * opening of the segments begins again. A node's start removes them once the rest has passed. */
 #include "consensus/log/log_private.h"
 
 #include <errno.h>
@@ -174,6 +174,9 @@ static int load_segments(struct opening *o, const struct log_numbers *numbers, s
 
     for (i = leave_out(log, numbers); i < numbers->n; i++) {
         uint64_t number = numbers->base[i];
+        if (number <= log->damaged_through) {
+            continue;
+        }
         if (number < log->manifest.first_segment) { /* a restart was interrupted */
             segment_name(number, name);
             if (log_remove_file(log->disk, name, fault) != 0) {
@@ -378,28 +381,8 @@ out:
     return rv;
 }
 
-/* Closes every segment, and removes those up to `last`. Oldest first, each durably before the
- * next: a crash must not leave a gap. */
-static int remove_through(struct log *log, uint64_t last, struct fault *fault)
-{
-    struct log_numbers numbers;
-    char name[DISK_NAME_MAX];
-
-    while (log->n_segments > 0) {
-        log_segment_drop(log, log_newest(log));
-    }
-    log->last_term = 0;
-    int rv = log_numbers_list(&numbers, log->disk, fault);
-
-    for (size_t i = 0; rv == 0 && i < numbers.n && numbers.base[i] <= last; i++) {
-        segment_name(numbers.base[i], name);
-        rv = log_remove_file(log->disk, name, fault) != 0 ? -1 : disk_sync_names(log->disk, fault);
-    }
-    free(numbers.base);
-    return rv;
-}
-
-static int open_segments(struct log *log, struct fault *fault)
+/* Opens the segments after the last damaged one that can be spared. *why gets that damage. */
+static int open_sound_segments(struct log *log, struct fault *why, struct fault *fault)
 {
     uint64_t damaged;
 
@@ -413,12 +396,25 @@ static int open_segments(struct log *log, struct fault *fault)
             MUTANT(log, MUTANT_FATAL_START)) {
             return -1;
         }
-        log_report_dropped(log->reporter, next - 1, fault);
-        if (remove_through(log, damaged, fault) != 0) {
-            return -1;
+        *why = *fault;
+        log->damaged_through = damaged;
+        log->last_term = 0;
+        while (log->n_segments > 0) {
+            log_segment_drop(log, log_newest(log));
         }
     }
     return 0;
+}
+
+static int open_segments(struct log *log, struct fault *fault)
+{
+    struct fault damage;
+
+    if (open_sound_segments(log, &damage, fault) != 0 || check_snapshot(log, fault) != 0 ||
+        log_judge_end(log, fault) != 0) {
+        return -1;
+    }
+    return log->damaged_through == 0 ? 0 : log_give_up_damaged(log, &damage, fault);
 }
 
 static uint32_t segment_size(const struct log_options *options)
@@ -446,6 +442,7 @@ int log_open(struct log **out, struct disk *disk, const struct log_identity *ide
     log->disk = disk;
     log->reporter = reporter;
     log->progress = options == NULL ? NULL : options->progress;
+    log->starts_node = options != NULL && options->starts_node;
     log->needed_from = options == NULL ? 0 : options->needed_from;
     log->segment_bytes = segment_size(options);
 #ifdef FLORIN_MUTANTS
@@ -460,7 +457,7 @@ int log_open(struct log **out, struct disk *disk, const struct log_identity *ide
     if (check_identity(log, identity, fault) != 0 || log_remove_leftovers(disk, fault) != 0 ||
         vote_file_open(&log->vote, disk, reporter, fault) != 0 ||
         manifest_read(disk, &log->manifest, &found, fault) != 0 || open_segments(log, fault) != 0 ||
-        check_snapshot(log, fault) != 0 || disk_sync_names(disk, fault) != 0) {
+        disk_sync_names(disk, fault) != 0) {
         log_close(log);
         return -1;
     }

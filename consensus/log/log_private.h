@@ -27,8 +27,10 @@ struct log {
     struct reporter *reporter;
     uint32_t segment_bytes;
     void (*progress)(void);
-    uint64_t needed_from;   /* of log_options */
-    uint64_t unopened_from; /* the first index in the segments that were left out; 0: none were */
+    bool starts_node;         /* of log_options */
+    uint64_t needed_from;     /* of log_options */
+    uint64_t unopened_from;   /* the first index in the segments that were left out; 0: none were */
+    uint64_t damaged_through; /* segments up to this number are given up, but still there; or 0 */
     struct vote_file vote;
     struct manifest manifest; /* snapshot.index 0: there is none */
 
@@ -103,6 +105,10 @@ uint64_t log_segment_begins_at(struct disk *disk, const struct manifest *manifes
 /* How many of the oldest segments have only entries before both `index` and the snapshot's. */
 size_t log_segments_before(struct disk *disk, const struct manifest *manifest,
                            const struct log_numbers *numbers, uint64_t index);
+
+/* log_loss.c: the last steps of log_open, which differ between a node's start and a tool. */
+int log_judge_end(struct log *log, struct fault *fault);
+int log_give_up_damaged(struct log *log, const struct fault *why, struct fault *fault);
 
 /* 0 also when there is no such file. */
 int log_remove_file(struct disk *disk, const char *name, struct fault *fault);

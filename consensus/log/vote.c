@@ -22,6 +22,7 @@ struct slot {
     uint64_t sequence;
     uint64_t term;
     uint64_t vote;
+    struct end_mark end;
 };
 
 enum slot_check { SLOT_OK, SLOT_BAD, SLOT_NEWER };
@@ -39,6 +40,8 @@ static int slot_write(struct disk *disk, int handle, int which, const struct slo
     bytes_append_u64(&b, s->sequence);
     bytes_append_u64(&b, s->term);
     bytes_append_u64(&b, s->vote);
+    bytes_append_u64(&b, s->end.segment);
+    bytes_append_u32(&b, s->end.bytes);
     bytes_append(&b, zeros, SLOT_CRC_AT - b.len);
     bytes_append_u32(&b, crc32c(0, b.base, b.len));
     rv = disk_write_all(disk, handle, vote_name, b.base, b.len, (uint64_t)which * SLOT_DISTANCE,
@@ -58,7 +61,7 @@ static int slot_read(struct disk *disk, int handle, int which, struct slot *s,
     uint32_t version;
 
     *check = SLOT_BAD;
-    *s = (struct slot){0, 0, 0};
+    *s = (struct slot){0};
     if (disk_read_upto(disk, handle, vote_name, in, sizeof in, (uint64_t)which * SLOT_DISTANCE,
                        &got, fault) != 0) {
         return -1;
@@ -76,13 +79,15 @@ static int slot_read(struct disk *disk, int handle, int which, struct slot *s,
     s->sequence = cursor_u64(&c);
     s->term = cursor_u64(&c);
     s->vote = cursor_u64(&c);
+    s->end.segment = cursor_u64(&c);
+    s->end.bytes = cursor_u32(&c);
     *check = SLOT_OK;
     return 0;
 }
 
 int vote_file_format(struct disk *disk, uint64_t term, struct fault *fault)
 {
-    struct slot s = {1, term, 0};
+    struct slot s = {.sequence = 1, .term = term};
     int handle = disk->open(disk->impl, vote_name, 1);
     int rv;
 
@@ -108,7 +113,7 @@ out:
  * be read back but never reached the disk. */
 static int vote_repair(struct vote_file *v, int first, struct fault *fault)
 {
-    struct slot s = {v->sequence, v->term, v->vote};
+    struct slot s = {v->sequence, v->term, v->vote, v->end};
 
     if (slot_write(v->disk, v->handle, first, &s, fault) != 0) {
         return -1;
@@ -155,6 +160,7 @@ int vote_file_open(struct vote_file *v, struct disk *disk, struct reporter *repo
     v->sequence = slots[newer].sequence;
     v->term = slots[newer].term;
     v->vote = slots[newer].vote;
+    v->end = slots[newer].end;
     if (vote_repair(v, 1 - newer, fault) != 0) {
         goto err;
     }
@@ -173,11 +179,24 @@ void vote_file_close(struct vote_file *v)
     v->handle = -1;
 }
 
+static int store_both(struct vote_file *v, const struct slot *s, struct fault *fault)
+{
+    for (int i = 0; i < 2; i++) {
+        if (slot_write(v->disk, v->handle, i, s, fault) != 0) {
+            return -1;
+        }
+        FAILPOINT("vote: a new copy synced");
+    }
+    FAILPOINT("vote: both new copies synced");
+    v->sequence = s->sequence;
+    v->term = s->term;
+    v->vote = s->vote;
+    v->end = s->end;
+    return 0;
+}
+
 int vote_file_store(struct vote_file *v, uint64_t term, uint64_t vote, struct fault *fault)
 {
-    struct slot s = {v->sequence + 1, term, vote};
-    int i;
-
     if (term < v->term || (term == v->term && v->vote != 0 && vote != v->vote)) {
         return fault_set(fault,
                          "refused to go back from term %llu, vote %llu to term %llu, vote %llu: "
@@ -185,17 +204,12 @@ int vote_file_store(struct vote_file *v, uint64_t term, uint64_t vote, struct fa
                          (unsigned long long)v->term, (unsigned long long)v->vote,
                          (unsigned long long)term, (unsigned long long)vote);
     }
-    for (i = 0; i < 2; i++) {
-        if (slot_write(v->disk, v->handle, i, &s, fault) != 0) {
-            return -1;
-        }
-        FAILPOINT("vote: a new copy synced");
-    }
-    FAILPOINT("vote: both new copies synced");
-    v->sequence = s.sequence;
-    v->term = term;
-    v->vote = vote;
-    return 0;
+    return store_both(v, &(struct slot){v->sequence + 1, term, vote, v->end}, fault);
+}
+
+int vote_file_mark_end(struct vote_file *v, struct end_mark end, struct fault *fault)
+{
+    return store_both(v, &(struct slot){v->sequence + 1, v->term, v->vote, end}, fault);
 }
 
 bool vote_file_unused(struct disk *disk)

@@ -97,9 +97,11 @@ void driver_link(struct driver *d, uint64_t peer, bool up);
 void driver_release_write(struct storage_write *w);
 int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fault);
 
-/* Whether to give up the copy under way, which has had no byte from `sender` for `idle_ms`. That is
- * so when another node leads and cannot commit, because that leader may need this node. */
-bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t idle_ms);
+/* Whether to give up the copy under way, which ran for `ran_ms` and has then had no byte from
+ * `sender` for `idle_ms`. That is so if the sender is not the known leader, and the silence is as
+ * long as both the run and an election timeout. copy.h limits the wait in every case. */
+bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t ran_ms,
+                             uint64_t idle_ms);
 
 /* The state up to `index` (applicable, durable in the store) is a snapshot now: write its manifest,
  * tell the core, cut the log `trailing` entries behind it, or less while a member lacks them.

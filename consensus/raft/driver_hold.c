@@ -150,13 +150,6 @@ bool driver_hold_serves_us(struct driver *d, uint64_t peer)
            !MUTANT(&d->options, MUTANT_STALE_OFFER);
 }
 
-uint64_t driver_hold_stored(struct driver *d, uint64_t peer)
-{
-    const struct hold *h = hold_of(d, peer);
-
-    return h != NULL && h->at.known ? h->at.stored : UINT64_MAX;
-}
-
 /* How far the member's log is taken to reach. The entries that this node has skipped by a copy were
  * not written here, so they use up no hold. */
 static uint64_t assumed_index(const struct driver *d, const struct hold *h)

@@ -2,9 +2,8 @@
  *
  * A follower notes the commit index in each AppendEntries of the current leader, and when the
  * message arrived. replica_standing.c uses that to judge whether the node is behind. The follower
- * also notes how long the leader has had an uncommitted entry. It can then give up a broken
- * snapshot transfer when the cluster may need it for a majority (driver_snapshot.c), or replace a
- * leader that a partition has left with too few followers (driver_lead.c). */
+ * also notes how long the leader has had an uncommitted entry. It can then replace a leader that a
+ * partition has left with too few followers (driver_lead.c). */
 #include "consensus/raft/driver_private.h"
 
 #include <sys/param.h>
@@ -46,28 +45,15 @@ void driver_note_append(struct driver *d, const struct raft_append_entries *m)
     if (m->term != d->leader_heard_term) {
         d->leader_heard_term = m->term;
         d->leader_inherited = UINT64_MAX;
-        d->leader_waits_since_ms = d->stored_ahead_since_ms = 0;
+        d->stored_ahead_since_ms = 0;
     }
     if (m->leader_commit > d->leader_commit) {
-        d->leader_waits_since_ms = d->stored_ahead_since_ms = 0;
-    }
-    /* Notes when the leader began to wait for a commit. While this node receives a snapshot, its
-     * heartbeats name the snapshot and not the end of the leader's log. So the end is taken from
-     * the position that the leader advertises. */
-    if (d->leader_waits_since_ms == 0 &&
-        driver_hold_stored(d, driver_leader(d)) > m->leader_commit) {
-        d->leader_waits_since_ms = d->now_ms;
+        d->stored_ahead_since_ms = 0;
     }
     note_stored_ahead(d, m->leader_commit);
     d->leader_inherited = MIN(d->leader_inherited, inherited_bound(d, m));
     d->leader_heard_ms = d->now_ms;
     d->leader_commit = m->leader_commit;
-}
-
-bool driver_leader_cannot_commit(const struct driver *d)
-{
-    return d->leader_heard_term == driver_term(d) && d->leader_waits_since_ms != 0 &&
-           d->leader_heard_ms - d->leader_waits_since_ms >= d->options.election_timeout_ms / 2;
 }
 
 uint64_t driver_stored_ahead_ms(const struct driver *d)

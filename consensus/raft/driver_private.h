@@ -113,9 +113,8 @@ struct driver {
     uint64_t leader_seen;
     uint64_t leader_heard_ms; /* when it last sent entries or a heartbeat */
     uint64_t leader_heard_term;
-    /* Since when the leader has shown an uncommitted entry and no new commit; 0: it has not. */
-    uint64_t leader_waits_since_ms;
-    /* Since when this follower has stored such an entry of the leader's term; 0: it has not. */
+    /* Since when this follower has stored an uncommitted entry of the leader's term, and seen no
+     * new commit; 0: it has not. */
     uint64_t stored_ahead_since_ms;
     /* No entry of an earlier term that is committed lies beyond this; UINT64_MAX: not known yet. */
     uint64_t leader_inherited;
@@ -151,9 +150,6 @@ int driver_replace_stuck_leader(struct driver *d, const struct raft_request_vote
 
 /* driver_news.c: after the core has taken a message from the leader. */
 void driver_note_append(struct driver *d, const struct raft_append_entries *m);
-/* On a follower: the leader has had an uncommitted entry, and has sent the same commit index,
- * for half an election timeout. */
-bool driver_leader_cannot_commit(const struct driver *d);
 /* On a follower: for how long the leader has failed to commit an entry that this node has stored.
  */
 uint64_t driver_stored_ahead_ms(const struct driver *d);
@@ -207,8 +203,6 @@ int driver_manifest_read(const struct bytes *manifest, uint64_t *highest_id, str
 void driver_hold_link(struct driver *d, uint64_t peer); /* it has come up */
 /* Whether the peer has said that its log reaches back to this node's. */
 bool driver_hold_serves_us(struct driver *d, uint64_t peer);
-/* Where the peer has last said that its log ends; UINT64_MAX if it has not said so. */
-uint64_t driver_hold_stored(struct driver *d, uint64_t peer);
 /* Moves first_index as far as the snapshot at `index` and the members allow. */
 void driver_hold_cut(struct driver *d, uint64_t index);
 /* The entry at `index` cannot be read. True if only other members could need it: the log is then

@@ -168,6 +168,9 @@ int driver_review_hold(struct driver *d, uint64_t now_ms, bool disk_low, struct 
 
     w->cut_before = d->first_index;
     driver_submit_write(d, w);
+    /* libraft has no event that only moves the log's start, so the same snapshot is announced
+     * again. Its trail.c handles that, but asserts against it unless it is built with NDEBUG, as
+     * Debian's is. docs/internals/architecture.md lists this among the internals. */
     return announce_snapshot(d, d->first_index, fault);
 }
 
@@ -251,17 +254,20 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
     return 0;
 }
 
-/* A copy may have taken hours, so it waits for its sender while the cluster commits without this
- * node. The node's own role is no guide: its log may end before its promotion. */
-bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t idle_ms)
+/* A short copy is cheap to repeat, and a long one is worth a wait. If the cluster needs this node,
+ * the wait at most doubles the pause for a new copy. The rule also applies while no leader is
+ * known, because the election may be waiting for this node. */
+bool driver_should_drop_copy(const struct driver *d, uint64_t sender, uint64_t ran_ms,
+                             uint64_t idle_ms)
 {
     const uint64_t leader = driver_leader(d);
 
-    if (leader == 0 || leader == sender || idle_ms < d->options.election_timeout_ms ||
-        MUTANT(&d->options, MUTANT_AWAIT_SENDER)) {
+    if (leader == sender || idle_ms < d->options.election_timeout_ms ||
+        MUTANT(&d->options, MUTANT_AWAIT_SENDER) ||
+        (leader == 0 && MUTANT(&d->options, MUTANT_AWAIT_LEADER))) {
         return false;
     }
-    return driver_leader_cannot_commit(d) || MUTANT(&d->options, MUTANT_DROP_COPY);
+    return idle_ms >= ran_ms || MUTANT(&d->options, MUTANT_DROP_COPY);
 }
 
 /* The state is in place (or not): only now does the core hear of it. A delayed message is always

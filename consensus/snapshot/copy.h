@@ -65,9 +65,9 @@ void copy_close(struct copy *c, void (*done)(void *context), void *context);
 /* Begins to fetch the state from `peer`; does nothing while another fetch is under way. */
 void copy_fetch(struct copy *c, uint64_t peer);
 
-/* The peer from which the fetch still awaits bytes, or 0. *idle_ms gets the time since the fetch
- * last moved. */
-uint64_t copy_fetch_sender(const struct copy *c, uint64_t *idle_ms);
+/* The peer from which the fetch still awaits bytes, or 0. *ran_ms gets the time until the fetch
+ * last moved, and *idle_ms the time since. */
+uint64_t copy_fetch_sender(const struct copy *c, uint64_t *ran_ms, uint64_t *idle_ms);
 
 /* Gives up the fetch under way: logs `why`, tells the sender, and calls `fetched`. */
 void copy_fetch_fail(struct copy *c, const char *why);

@@ -156,10 +156,11 @@ void copy_fetch_end(struct copy *c, uint64_t bytes, const uint8_t *sum)
     copy_file_finish(f->file);
 }
 
-uint64_t copy_fetch_sender(const struct copy *c, uint64_t *idle_ms)
+uint64_t copy_fetch_sender(const struct copy *c, uint64_t *ran_ms, uint64_t *idle_ms)
 {
     const struct copy_fetch_state *f = &c->fetch;
 
+    *ran_ms = f->moved_ms - f->began_ms;
     *idle_ms = copy_now_ms() - f->moved_ms;
     return f->active && !f->ended ? f->peer : 0;
 }

@@ -373,13 +373,14 @@ void install_close(struct node *n)
     removal_end(&n->removal);
 }
 
-static void drop_copy_if_awaited(struct node *n)
+static void drop_copy_if_silent(struct node *n)
 {
-    uint64_t idle_ms;
-    const uint64_t sender = copy_fetch_sender(n->copy, &idle_ms);
+    uint64_t ran_ms, idle_ms;
+    const uint64_t sender = copy_fetch_sender(n->copy, &ran_ms, &idle_ms);
 
-    if (sender != 0 && driver_should_drop_copy(replica_driver(n->replica), sender, idle_ms)) {
-        copy_fetch_fail(n->copy, "the sender is silent, and the new leader cannot commit");
+    if (sender != 0 &&
+        driver_should_drop_copy(replica_driver(n->replica), sender, ran_ms, idle_ms)) {
+        copy_fetch_fail(n->copy, "the sender is silent, and no longer leads");
     }
 }
 
@@ -389,7 +390,7 @@ int install_advance(struct node *n, struct fault *fault)
     int read;
 
     copy_look(n->copy);
-    drop_copy_if_awaited(n);
+    drop_copy_if_silent(n);
     begin_when_due(n);
     if (errand_done(&n->scrub)) {
         read = errand_end(&n->scrub, false, &why);

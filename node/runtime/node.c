@@ -59,7 +59,8 @@ static int open_log(struct node *n, struct fault *fault)
 {
     struct log_identity identity = {.node_id = n->config.node_id};
     struct log_options options = {.segment_bytes = n->config.segment_bytes,
-                                  .progress = supervisor_starting};
+                                  .progress = supervisor_starting,
+                                  .starts_node = true};
     struct writer_options writer = {.own_bytes = OWN_WRITE_BYTES,
                                     .pressure = &n->pressure,
                                     .own_us = OWN_WRITE_US,

@@ -104,7 +104,7 @@ enum mutant {
     MUTANT_STALE_OFFER,   /* take a copy from a leader whose log would do */
     MUTANT_AWAIT_SENDER,  /* wait for a lost sender although commands wait for this node */
     MUTANT_FOLLOW_STUCK,  /* follow a leader that cannot commit, although other voters want one */
-    MUTANT_DROP_COPY,     /* give up a copy that stands still although the cluster commits */
+    MUTANT_DROP_COPY,     /* give up a long copy as soon as a short one */
     MUTANT_HOLD_UNHEARD,  /* hold the log for ever for a member that has never spoken */
     MUTANT_LINK_IS_WORD,  /* take a member that was connected and silent for one without a log */
     MUTANT_HOLD_SEGMENTS, /* count a short segment as a full one */
@@ -112,6 +112,11 @@ enum mutant {
     MUTANT_FATAL_HOLD,    /* stop at a damaged entry that only another member needs */
     MUTANT_FATAL_START,   /* refuse to open a log with a damaged segment that the snapshot covers */
     MUTANT_CUT_HEADER,    /* take a file that ends inside a record header for a torn write */
+    MUTANT_AWAIT_LEADER,  /* wait for a lost sender for as long as no leader is known */
+    MUTANT_LOST_END,      /* start with a log whose newest segment is missing or cut */
+    MUTANT_FORGET_END,    /* forget the newest segment when a vote is stored */
+    MUTANT_TRIM_RESTART,  /* trim the newest segment before an installed snapshot counts */
+    MUTANT_TOOL_DROPS,    /* let a tool remove damaged segments, as a start does */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -15,7 +15,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static const struct log_identity identity = {.cluster_id = "fuzz", .node_id = 1};
-static const struct log_options options = {.segment_bytes = 4096};
+static const struct log_options options = {.segment_bytes = 4096, .starts_node = true};
 
 static void put_u32(uint8_t *at, uint32_t v)
 {

@@ -471,7 +471,8 @@ int guards_run(enum mutant mutant)
                 {guards_member, n_guards_member},
                 {guards_read, n_guards_read},
                 {guards_lead, n_guards_lead},
-                {guards_hold, n_guards_hold}};
+                {guards_hold, n_guards_hold},
+                {guards_end, n_guards_end}};
     size_t all = 0;
     int failed = 0;
 

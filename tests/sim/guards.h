@@ -30,6 +30,10 @@ extern const size_t n_guards_lead;
 extern const struct guard guards_hold[];
 extern const size_t n_guards_hold;
 
+/* guards_end.c */
+extern const struct guard guards_end[];
+extern const size_t n_guards_end;
+
 /* Plays all scripts and prints a line for each. Returns how many failed. */
 int guards_run(enum mutant mutant);
 

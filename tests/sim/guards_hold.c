@@ -1,4 +1,4 @@
-/* Scripts of copies, of the log that is held for members, and of damage to the log. Node 1 is on
+/* Scripts of copies, of the log that is held for members, and of damage to that log. Node 1 is on
  * the rig, and nodes 2 and 3 are voters. The election timeout is 1 s. */
 #include <stdlib.h>
 
@@ -108,40 +108,21 @@ static int ask_for_held_log(struct scene *s)
 
 /* ---- copies ---- */
 
-/* Node 2 leads for a second, with so many entries uncommitted. Its heartbeats name its snapshot. */
-static void hear_leader(struct scene *s, uint64_t *commit, unsigned commits_per_beat,
-                        unsigned uncommitted)
-{
-    enum { SNAPSHOT_INDEX = 100 };
-
-    for (unsigned beat = 0; beat < 10; beat++) {
-        s->rig.now_ms += 100;
-        *commit += commits_per_beat;
-        driver_take_position(s->rig.driver, s->rig.now_ms, 2,
-                             &(struct member_position){true, .stored = *commit + uncommitted});
-        must(rig_append(&s->rig, 2, 3, SNAPSHOT_INDEX, 3, 0, 0, *commit));
-        rig_write_all(&s->rig);
-    }
-}
-
-static const char *a_copy_is_dropped_only_for_a_waiting_leader(enum mutant mutant)
+static const char *a_copy_waits_as_long_as_it_has_run(enum mutant mutant)
 {
     struct scene s;
-    uint64_t commit = 100;
 
     open_scene(&s, mutant, 0);
     const struct driver *d = s.rig.driver;
 
-    expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped without another source");
-    hear_leader(&s, &commit, 1, 10);
-    expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped while the cluster commits");
-    commit += 10;
-    hear_leader(&s, &commit, 0, 0);
-    expect(&s, !driver_should_drop_copy(d, 3, 5000), "a copy is dropped for an idle leader");
-    hear_leader(&s, &commit, 0, 1);
-    expect(&s, !driver_should_drop_copy(d, 3, 100), "a copy is dropped although it moves");
-    expect(&s, !driver_should_drop_copy(d, 2, 5000), "the leader's own copy is dropped");
-    expect(&s, driver_should_drop_copy(d, 3, 1000), "commands wait for a lost sender");
+    expect(&s, !driver_should_drop_copy(d, 3, 12000, 11999), "an election ends a long copy");
+    expect(&s, driver_should_drop_copy(d, 3, 12000, 12000), "an election waits for a lost sender");
+    must(rig_append(&s.rig, 2, 3, 100, 3, 0, 0, 100));
+    rig_write_all(&s.rig);
+    expect(&s, !driver_should_drop_copy(d, 3, 12000, 11999), "a pause ends a long copy");
+    expect(&s, driver_should_drop_copy(d, 3, 12000, 12000), "commands wait for a lost sender");
+    expect(&s, !driver_should_drop_copy(d, 3, 0, 999), "a copy is dropped although it moves");
+    expect(&s, !driver_should_drop_copy(d, 2, 0, 5000), "the leader's own copy is dropped");
     return close_scene(&s);
 }
 
@@ -272,44 +253,30 @@ static const char *a_start_drops_a_damaged_hold(enum mutant mutant)
                : NULL;
 }
 
-/* The newest segment has the entries 2 to 4, and is cut off after so many bytes of records. */
-static bool opens_after_cut(enum mutant mutant, size_t record_bytes)
+static const char *a_tool_leaves_a_damaged_hold(enum mutant mutant)
 {
-    static const uint64_t terms[] = {1, 1, 1};
-    uint8_t kept[SEGMENT_HEADER + 3 * RECORD_BYTES];
     char name[DISK_NAME_MAX];
-    struct rig rig;
+    struct scene s;
 
-    rig_init(&rig, 1, 3, mutant);
-    rig_entries(&rig, terms, 3, 0);
-    rig_crash(&rig);
-    segment_name(2, name);
-    sim_disk_get(rig.disk, name, kept, sizeof kept, 0);
-    sim_disk_put(rig.disk, name, kept, SEGMENT_HEADER + record_bytes);
-    const bool opens = rig_open_log(&rig) == 0;
-
-    rig_release(&rig);
-    return opens;
-}
-
-static const char *a_file_that_ends_inside_a_header_is_damaged(enum mutant mutant)
-{
-    for (size_t part = 1; part < SEGMENT_RECORD_HEADER; part++) {
-        if (opens_after_cut(mutant, 2 * RECORD_BYTES + part)) {
-            return "an acknowledged entry vanishes unnoticed";
-        }
-    }
-    return opens_after_cut(mutant, 3 * RECORD_BYTES) ? NULL : "a short, sound segment is refused";
+    open_holder(&s, mutant, 100 * RIG_SEGMENT_BYTES);
+    rig_crash(&s.rig);
+    flip(&s, HELD_SEGMENT, HELD_OFFSET);
+    s.rig.is_tool = true;
+    expect(&s, rig_open_log(&s.rig) == 0 && log_last_index(s.rig.log) >= 601,
+           "a tool fails for an entry that the store has");
+    segment_name(HELD_SEGMENT, name);
+    expect(&s, sim_disk_size(s.rig.disk, name) > 0, "a tool removes a segment");
+    return close_scene(&s);
 }
 
 const struct guard guards_hold[] = {
-    {"a_copy_is_dropped_only_for_a_waiting_leader", a_copy_is_dropped_only_for_a_waiting_leader},
+    {"a_copy_waits_as_long_as_it_has_run", a_copy_waits_as_long_as_it_has_run},
     {"an_unheard_member_is_held_the_log_once", an_unheard_member_is_held_the_log_once},
     {"a_link_without_a_word_keeps_the_hold", a_link_without_a_word_keeps_the_hold},
     {"restarts_do_not_use_up_a_hold", restarts_do_not_use_up_a_hold},
     {"nothing_is_read_for_a_disconnected_follower", nothing_is_read_for_a_disconnected_follower},
     {"damage_in_a_hold_costs_only_the_hold", damage_in_a_hold_costs_only_the_hold},
     {"a_start_drops_a_damaged_hold", a_start_drops_a_damaged_hold},
-    {"a_file_that_ends_inside_a_header_is_damaged", a_file_that_ends_inside_a_header_is_damaged},
+    {"a_tool_leaves_a_damaged_hold", a_tool_leaves_a_damaged_hold},
 };
 const size_t n_guards_hold = sizeof guards_hold / sizeof guards_hold[0];

@@ -135,7 +135,7 @@ void rig_init(struct rig *rig, uint64_t id, unsigned members, enum mutant mutant
 int rig_open_log(struct rig *rig)
 {
     struct log_identity me = identity(rig);
-    struct log_options options = {.segment_bytes = RIG_SEGMENT_BYTES};
+    struct log_options options = {.segment_bytes = RIG_SEGMENT_BYTES, .starts_node = !rig->is_tool};
 
 #ifdef FLORIN_MUTANTS
     options.mutant = rig->mutant;

@@ -21,6 +21,7 @@ struct rig {
     unsigned members;
     struct sim_disk *disk;
     struct disk files;
+    bool is_tool; /* rig_open_log opens the log as a tool does, and not as a start */
     struct log *log;
     struct driver *driver;
     enum mutant mutant;

@@ -79,6 +79,7 @@ enum sim_count {
     COUNT_TIMED_HANDOVER,
     COUNT_DIED_OF_DISK, /* a process ended by an error of its disk, or for want of room */
     COUNT_CUT_MID_CALL, /* ... by a power cut in the middle of a call */
+    COUNT_LOST_END,     /* of a stopped node's log */
     COUNT_FRAME_LOST,
     COUNT_FRAME_DOUBLED,
     COUNT_FRAME_LATE,
@@ -134,7 +135,8 @@ enum sim_count {
     COUNT_DECISION, /* of a merge, or its reversal */
     COUNT_OFFSET,
     COUNT_HELD_COPY,    /* a long one, under the law of copies */
-    COUNT_DROPPED_COPY, /* for a leader that could not commit */
+    COUNT_DROPPED_COPY, /* its sender was silent for too long */
+    COUNT_RESUMED_COPY, /* after more than an election timeout */
     COUNT_FAILOVER,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */

@@ -223,9 +223,13 @@ static void await_sender(struct world *w, const struct event *e)
 {
     struct node *n = e->node;
     struct event later = *e;
-    const bool drops =
-        driver_should_drop_copy(replica_driver(n->replica), n->fetch_peer, n->fetch_idle_us / 1000);
+    const bool drops = driver_should_drop_copy(replica_driver(n->replica), n->fetch_peer,
+                                               n->fetch_ran_us / 1000, n->fetch_idle_us / 1000);
 
+    if (drops && !copies_has_waited_enough(n)) {
+        world_fail(w, "node %u gives up a copy of %.1f s after %.1f s", (unsigned)n->id,
+                   (double)n->fetch_ran_us / 1e6, (double)n->fetch_idle_us / 1e6);
+    }
     w->counts[COUNT_DROPPED_COPY] += drops;
     if (drops || n->fetch_idle_us >= COPY_RESUME_US || w->calm) {
         world_say(w, "node %u gives up the copy from node %u", (unsigned)n->id,
@@ -254,7 +258,9 @@ static void copy(struct world *w, const struct event *e)
         await_sender(w, e);
         return;
     }
+    w->counts[COUNT_RESUMED_COPY] += n->fetch_idle_us / 1000 > w->profile.election_timeout_ms;
     n->fetch_idle_us = 0;
+    n->fetch_ran_us = w->now_us - n->fetch_began_us;
     if (w->now_us < e->b && !w->calm) {
         n->fetch_steps++;
         world_schedule(w, COPY_STEP_US, *e);
@@ -302,6 +308,8 @@ static void start(void *impl, uint64_t peer, uint64_t index, struct slice manife
     }
     n->fetching = true;
     n->fetch_peer = peer;
+    n->fetch_began_us = w->now_us;
+    n->fetch_ran_us = 0;
     n->fetch_index = index;
     n->fetch_manifest_len = manifest.len < sizeof n->fetch_manifest ? manifest.len : 0;
     memcpy(n->fetch_manifest, manifest.base, n->fetch_manifest_len);

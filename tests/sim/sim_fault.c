@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "tests/sim/sim_check.h"
+#include "tests/sim/sim_lost_end.h"
 #include "tests/sim/sim_net.h"
 #include "tests/sim/sim_progress.h"
 
@@ -35,6 +36,7 @@ const char *count_name(enum sim_count c)
         [COUNT_TIMED_HANDOVER] = "timed-handover",
         [COUNT_DIED_OF_DISK] = "died-of-disk",
         [COUNT_CUT_MID_CALL] = "cut-mid-call",
+        [COUNT_LOST_END] = "lost-end",
         [COUNT_FRAME_LOST] = "frame-lost",
         [COUNT_FRAME_DOUBLED] = "frame-doubled",
         [COUNT_FRAME_LATE] = "frame-late",
@@ -91,6 +93,7 @@ const char *count_name(enum sim_count c)
         [COUNT_OFFSET] = "offset",
         [COUNT_HELD_COPY] = "held copy",
         [COUNT_DROPPED_COPY] = "dropped copy",
+        [COUNT_RESUMED_COPY] = "resumed copy",
         [COUNT_FAILOVER] = "failover",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",
@@ -151,9 +154,13 @@ static void restart(struct world *w, const struct event *e)
 {
     struct node *n = &w->nodes[e->a - 1];
 
-    if (n->life == e->b) {
-        node_start(n);
+    if (n->life != e->b) {
+        return;
     }
+    if (!w->calm && random_chance(&w->random, 150)) {
+        lose_log_end(n);
+    }
+    node_start(n);
 }
 
 void fault_restart_later(struct world *w, struct node *n)

@@ -325,10 +325,21 @@ struct machine_options node_machine_options(const struct node *n)
     return options;
 }
 
-static int open_all(struct node *n, struct fault *fault)
+int node_open_log(const struct node *n, struct disk *files, struct log **log, struct fault *fault)
 {
     struct log_identity identity = identity_of_all;
-    struct log_options log_options = {.segment_bytes = n->world->profile.segment_bytes};
+    struct log_options options = {.segment_bytes = n->world->profile.segment_bytes,
+                                  .starts_node = true};
+
+    identity.node_id = n->id;
+#ifdef FLORIN_MUTANTS
+    options.mutant = n->world->options.mutant;
+#endif
+    return log_open(log, files, &identity, &options, NULL, fault);
+}
+
+static int open_all(struct node *n, struct fault *fault)
+{
     struct machine_options machine_options = node_machine_options(n);
     struct gate_options gate_options = {.node_id = n->id,
                                         .max_tickets = 6,
@@ -339,11 +350,7 @@ static int open_all(struct node *n, struct fault *fault)
     struct replica_options options;
     struct store store;
 
-    identity.node_id = n->id;
-#ifdef FLORIN_MUTANTS
-    log_options.mutant = n->world->options.mutant;
-#endif
-    if (log_open(&n->log, &n->files, &identity, &log_options, NULL, fault) != 0) {
+    if (node_open_log(n, &n->files, &n->log, fault) != 0) {
         return -1;
     }
     sim_store_open(n->store, &store);

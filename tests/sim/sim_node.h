@@ -80,6 +80,8 @@ struct node {
     size_t fetch_manifest_len;
     struct sim_store *fetch_store; /* the sender's, as of the request; or NULL */
     uint64_t fetch_peer_life, fetch_steps;
+    uint64_t fetch_began_us;
+    uint64_t fetch_ran_us;  /* until its last byte */
     uint64_t fetch_idle_us; /* for how long the transfer has waited for its sender */
 
     struct copy_account {
@@ -125,6 +127,8 @@ void node_wake(struct node *n);
 uint64_t node_clock_ms(void *node);
 
 struct machine_options node_machine_options(const struct node *n);
+/* Opens the log in `files` as this node's start does. */
+int node_open_log(const struct node *n, struct disk *files, struct log **log, struct fault *fault);
 
 /* sim_fsm.c */
 void node_fsm(struct node *n, struct fsm *fsm);

@@ -5,6 +5,7 @@
 
 #include "consensus/raft/driver_private.h"
 #include "consensus/replica/replica_private.h"
+#include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_net.h"
 
@@ -14,8 +15,8 @@ enum {
     PROBE_PRINCIPAL = 1000,
     BOUND_US = 2000000, /* plus BOUND_TIMEOUTS election timeouts */
     BOUND_TIMEOUTS = 20,
-    OUTSIDER_US = 3000000, /* for two reports of the leader's position */
-    OUTSIDER_TIMEOUTS = 2,
+    OUTSIDER_US = 500000,
+    OUTSIDER_TIMEOUTS = 2,     /* to learn that the sender no longer leads */
     PATIENCE_MIN_US = 2000000, /* as in replica_standing.c */
     PATIENCE_TIMEOUTS = 3,
     TERMS_MAX = 8, /* for split votes, and handovers by sick nodes that won */
@@ -39,7 +40,7 @@ struct progress {
     uint64_t n_indexes;      /* committed at the previous look */
     struct probe probes[SIM_NODES_MAX];
 
-    unsigned held_up; /* a majority with a leader, of which a member waits for an outsider; or 0 */
+    unsigned held_up; /* a majority of which a member waits for an outsider; or 0 */
     uint64_t held_up_since_us;
 
     uint64_t steady_since_us;
@@ -281,15 +282,15 @@ static void check_commits(struct world *w)
 static bool waits_for_outsider(const struct world *w, unsigned nodes)
 {
     for (const struct node *n = w->nodes; n < w->nodes + w->n_nodes; n++) {
-        if (has(nodes, n->id) && n->fetch_idle_us > 0 && !has(nodes, n->fetch_peer)) {
+        if (has(nodes, n->id) && copies_has_waited_enough(n) && !has(nodes, n->fetch_peer)) {
             return true;
         }
     }
     return false;
 }
 
-/* Here a node that needs a copy counts as healthy. The copy has no bound, but it must not stand
- * still for a node outside the majority while nothing commits. */
+/* Here a node that needs a copy counts as healthy. The copy has no bound, but while nothing
+ * commits, it must not wait longer than its due for a node outside the majority. */
 static void check_outsiders(struct world *w)
 {
     struct progress *p = w->progress;
@@ -297,7 +298,7 @@ static void check_outsiders(struct world *w)
     const struct node *leader = newest_leader(w);
     unsigned nodes = p->healthy == 0 ? healthy_majority(w, 0) : 0;
 
-    if (leader == NULL || !has(nodes, leader->id) || !waits_for_outsider(w, nodes)) {
+    if ((leader != NULL && !has(nodes, leader->id)) || !waits_for_outsider(w, nodes)) {
         nodes = 0;
     }
     if (nodes == 0 || nodes != p->held_up || w->check->n_indexes > p->n_indexes) {

@@ -50,6 +50,12 @@ void copies_begun(struct node *member, const struct node *leader, uint64_t index
     c->term = term;
 }
 
+bool copies_has_waited_enough(const struct node *member)
+{
+    return member->fetch_idle_us / 1000 >=
+           MAX(member->fetch_ran_us / 1000, member->world->profile.election_timeout_ms);
+}
+
 static void look_at_member(struct world *w, struct node *n)
 {
     struct copy_account *c = &n->copies;

@@ -100,7 +100,7 @@ static void test_refusals(void **state)
 static void test_a_log(void **state)
 {
     struct folder *f = *state;
-    struct log_options options = {.segment_bytes = 1 << 16};
+    struct log_options options = {.segment_bytes = 1 << 16, .starts_node = true};
     struct log *log;
     struct fault fault;
     uint64_t i;

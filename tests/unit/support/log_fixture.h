@@ -110,6 +110,7 @@ static inline struct fixture *fixture_new(void)
 
     f->sim = sim_disk_new();
     f->options.segment_bytes = 4096;
+    f->options.starts_node = true;
     sim_disk_interface(f->sim, &f->disk);
     must(log_format(&f->disk, &fixture_identity, NULL, &fault));
     must(fixture_open(f, &fault));

@@ -227,7 +227,7 @@ static void needs_of(struct slice request, struct request_needs *needs)
     needs->activates = slice_is(request, "upgrade") ? FEATURE_LEVEL_2 : 0;
 }
 
-const struct log_options host_log_options = {.segment_bytes = 8192};
+const struct log_options host_log_options = {.segment_bytes = 8192, .starts_node = true};
 
 /* ---- its life ---- */
 
