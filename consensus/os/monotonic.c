@@ -1,4 +1,6 @@
-/* A wait on the wall clock would end early, or last hours too long, when someone sets the host's
+/* Waits by the monotonic clock; monotonic.h has the contract.
+ *
+ * A wait on the wall clock would end early, or last hours too long, when someone sets the host's
  * time. So timed waits go by CLOCK_MONOTONIC. This function has a file of its own because
  * pthread_cond_clockwait needs _GNU_SOURCE, which the header cannot define for its users.
  *

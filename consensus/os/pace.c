@@ -1,4 +1,6 @@
-/* Pressure measures this node against its own recent best, and not against a fixed latency. A disk
+/* Decides when background work yields to bets; pace.h has the contract.
+ *
+ * Pressure measures this node against its own recent best, and not against a fixed latency. A disk
  * that is slow but steady therefore causes no pressure. Nodes do not share their pressure, and only
  * a leader measures commits.
  *

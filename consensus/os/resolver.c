@@ -1,4 +1,6 @@
-/* Good addresses never expire. They stay in use through every failed look-up, even if the name
+/* Looks up DNS names, and keeps each name's last good addresses; resolver.h has the contract.
+ *
+ * Good addresses never expire. They stay in use through every failed look-up, even if the name
  * server says that the name no longer exists. Only a successful look-up replaces them. The
  * exception is a full table: of more than NAMES_MAX names, the one looked up longest ago is
  * forgotten.

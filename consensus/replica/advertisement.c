@@ -1,4 +1,6 @@
-/* Raft's own messages say nothing about a peer's release or health. A node needs those to raise the
+/* Encodes and decodes the frame that tells a peer this node's level, release and health.
+ *
+ * Raft's own messages say nothing about a peer's release or health. A node needs those to raise the
  * feature level only when every member supports it, to choose a healthy successor, and to show the
  * cluster's status.
  *

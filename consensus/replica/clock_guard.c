@@ -1,4 +1,6 @@
-/* The guard is only in memory, and a node that starts trusts its clock. So the guard cannot detect
+/* Keeps a large forward step of the system clock out of ledger time.
+ *
+ * The guard is only in memory, and a node that starts trusts its clock. So the guard cannot detect
  * a clock that was wrong from the start, and a restart accepts a step that the guard was ignoring.
  * Other checks compare the voters' clocks; see docs/operating/clocks.md.
  *

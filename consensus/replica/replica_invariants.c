@@ -1,4 +1,6 @@
-/* A replica keeps counts beside its lists of work, and a wrong count may do its harm only much
+/* Checks the invariants that hold between any two calls of a replica.
+ *
+ * A replica keeps counts beside its lists of work, and a wrong count may do its harm only much
  * later. The simulator therefore checks the replica as it runs, so that a seed fails near the
  * cause. A check walks every list, which is why a real node makes none.
  *
