@@ -92,7 +92,7 @@ step_age() {
 
 # The first day's secrets get only what each failure asks for. So their archive.key stays disabled.
 step_drill_aged() {
-    local first_day=(-e florin_dir=first-day -e florin_drill_max_age=30s)
+    local first_day=(-e florin_dir=first-day)
     bare_hosts 10.0.0.50
     drill_host=10.0.0.50
     write_inventory
@@ -106,7 +106,7 @@ step_drill_aged() {
     operator 'cp secrets/archive-identity.txt first-day/'
     drill_fails 'Add the key that the cluster had' "${first_day[@]}"
     operator 'cp secrets/box*.key first-day/'
-    drill_fails 'copy the current rclone.conf' "${first_day[@]}"
+    drill_fails 'copy the current rclone.conf' "${first_day[@]}" -e florin_drill_max_age=1s
     operator 'cp secrets/rclone.conf first-day/'
     play drill "${first_day[@]}"
 }
