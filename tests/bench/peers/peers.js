@@ -1,13 +1,14 @@
 // Florin beside PostgreSQL and etcd: node peers.js ONLY SECONDS RUNS
 //
 // Within a profile all three are running, and take turns at each load. Prints a table for each
-// profile, and writes tests/bench/results/peers.json.
+// profile, and writes tests/bench/results/peers.json. peers.svg beside it is the manual's chart.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 
 import { median } from '../reports/support.js';
 import { measureDelays } from '../support/distant.js';
 import { printTable, range } from '../support/launch.js';
+import { drawChart } from './chart.js';
 import { SYSTEMS, WALLETS } from './systems.js';
 
 const ONLY = process.argv[2];
@@ -15,6 +16,7 @@ const [SECONDS, RUNS] = process.argv.slice(3).map(Number);
 const PROFILES = [
   {
     name: 'local',
+    caption: 'no added delay',
     delays: {},
     loads: [
       { name: '1 connection', connections: 1, anyNode: true },
@@ -23,6 +25,7 @@ const PROFILES = [
   },
   {
     name: 'distant',
+    caption: '2 ms added to each sync and round trip',
     delays: { syncUs: 2000, roundTripUs: 2000 },
     loads: [
       { name: '1,000 a second', connections: 64, rate: 1000 },
@@ -77,7 +80,17 @@ function print(rows) {
   }
 }
 
+/** The loads that seek the highest rate. @type {(profile: typeof PROFILES[0], rows: Row[]) => import('./chart.js').Group[]} */
+function chartGroups({ caption, loads }, rows) {
+  return loads.filter(({ rate, connections }) => !rate && connections > 1).map((load) => ({
+    title: `${load.name}, ${caption}`,
+    bars: rows.filter((row) => row.load === load)
+      .map((row) => ({ system: row.system, rate: median(rates(row)), p99Ms: median(values(row, 'p99Ms')) })),
+  }));
+}
+
 const results = [];
+const groups = [];
 console.log(`${WALLETS} wallets. Median (min to max) of ${RUNS} runs of ${SECONDS} s.`);
 for (const profile of PROFILES) {
   const { syncUs = 0, roundTripUs = 0 } = profile.delays;
@@ -86,6 +99,7 @@ for (const profile of PROFILES) {
   assert.ok(1000 * syncMs >= syncUs && 1000 * roundTripMs >= roundTripUs, 'the delays have no effect');
   const rows = await measure(profile);
   print(rows);
+  groups.push(...chartGroups(profile, rows));
   for (const row of rows) {
     const [medianUs, p99Us] = ['medianMs', 'p99Ms'].map((field) => Math.round(1000 * median(values(row, field))));
     assert.ok(medianUs >= syncUs + roundTripUs, `${row.system} answered without waiting for a sync on another node`);
@@ -97,3 +111,4 @@ for (const profile of PROFILES) {
 }
 mkdirSync('tests/bench/results', { recursive: true });
 writeFileSync('tests/bench/results/peers.json', JSON.stringify(results, null, 1));
+writeFileSync('tests/bench/results/peers.svg', drawChart('Bets a second on three nodes', groups));
