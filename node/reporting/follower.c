@@ -69,6 +69,7 @@ struct follower {
     int64_t committed_ms; /* the position's last_ms at the last commit */
     uint32_t page_entries;
     bool just_opened; /* no page has been read for this database yet */
+    bool readers_due; /* a rebuild waits for a checkpoint that its readers can read */
     bool page_cut;    /* the rollup had no room for the next entry */
     bool far_behind;  /* by more than a batch */
     bool catching_up; /* progress has been logged */
@@ -214,8 +215,23 @@ static bool wants_readers(const struct follower *f)
 {
     uint64_t seq = database_position(f->db)->seq;
 
-    return f->just_opened &&
-           applied_seq(f) >= (seq == 0 ? READERS_LEDGER_MIN : seq + BATCH_ENTRIES);
+    return applied_seq(f) >= (seq == 0 ? READERS_LEDGER_MIN : seq + BATCH_ENTRIES);
+}
+
+static int accept_view(struct machine *view, void *context, struct fault *fault)
+{
+    (void)view;
+    (void)context;
+    (void)fault;
+    return 1;
+}
+
+/* After a reset of the clock, only the next checkpoint is usable. */
+static bool has_checkpoint(struct follower *f)
+{
+    struct fault ignored; /* this thread's own scan meets it again */
+
+    return feed_source_view(&f->model->source, accept_view, NULL, &ignored) == 1;
 }
 
 static void start_readers(struct follower *f, uint64_t first_seq)
@@ -242,10 +258,14 @@ static void stop_readers(struct follower *f)
 /* False if this thread must read the entries by itself. */
 static bool scan_with_readers(struct follower *f, const struct feed_scan *scan)
 {
-    if (wants_readers(f)) {
-        start_readers(f, scan->seq);
+    if (f->just_opened) {
+        f->readers_due = wants_readers(f);
+        f->just_opened = false;
     }
-    f->just_opened = false;
+    if (f->readers_due && has_checkpoint(f)) {
+        start_readers(f, scan->seq);
+        f->readers_due = false;
+    }
     if (f->readers != NULL && !feed_ahead_scan(f->readers, scan)) {
         stop_readers(f);
     }
@@ -272,6 +292,9 @@ static int index_page(struct follower *f, bool from_checkpoint_only)
     /* An idle ledger has no next page that would end the readers and free their memory. */
     if (f->readers != NULL && position->seq >= applied_seq(f)) {
         stop_readers(f);
+    }
+    if (f->readers_due && position->seq + PAGE_ENTRIES >= applied_seq(f)) {
+        f->readers_due = false;
     }
     if (f->page_cut || position->seq >= f->reduced_seq + PAGE_ENTRIES / 2) {
         rollup_make_room(f->rollup); /* too slow for a visitor */

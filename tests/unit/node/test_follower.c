@@ -176,15 +176,20 @@ static void count_line(struct reporter *reporter, enum level level, const char *
     n_progress_lines += strcmp(message, "indexing the ledger") == 0;
 }
 
+static bool counts_one(const atomic_uint *counter)
+{
+    for (int ms = 0; *counter == 0 && ms < PATIENCE_MS; ms++) {
+        usleep(1000);
+    }
+    return *counter > 0;
+}
+
 /* Frees the model once it has tried to read a page while far behind. */
 static void stop_after_a_page(struct read_model *model)
 {
-    for (int ms = 0; n_progress_lines == 0 && ms < PATIENCE_MS; ms++) {
-        usleep(1000);
-    }
+    assert_true(counts_one(&n_progress_lines));
     read_model_stop(model);
     read_model_free(model);
-    assert_true(n_progress_lines > 0);
     n_progress_lines = 0;
 }
 
@@ -214,6 +219,33 @@ static void only_a_database_that_opens_far_behind_gets_threads(void **state)
     assert_int_equal(folder_remove(directory, &f->fault), 0);
 }
 
+/* Threads that found no usable checkpoint, as after a reset of the clock, would end for good. */
+static void the_threads_wait_for_a_usable_checkpoint(void **state)
+{
+    struct fixture *f = *state;
+    struct gate *gate = gate_new(&(struct gate_options){0});
+    struct reporter reporter = {.line = count_line};
+    char directory[256];
+
+    n_thread_starts = 0;
+    fixture_folder(directory);
+    gate_close(gate);
+    struct read_model *model = read_model_start(&(struct read_model_options){
+        .directory = directory, .gate = gate, .machine = f->machine, .reporter = &reporter});
+
+    reports = read_model_backend(model);
+    ask_for(0, PATIENCE_MS);
+    read_model_attach(model, NULL);
+    gate_publish(gate, &(struct gate_view){.applied_seq = 2000000});
+    assert_true(counts_one(&n_progress_lines));
+    assert_int_equal(n_thread_starts, 0);
+    read_model_attach(model, f->machine);
+    assert_true(counts_one(&n_thread_starts));
+    stop_after_a_page(model);
+    gate_free(gate);
+    assert_int_equal(folder_remove(directory, &f->fault), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -222,6 +254,7 @@ int main(void)
         cmocka_unit_test(a_request_does_not_hurry_a_long_rebuild),
         cmocka_unit_test(it_asks_for_a_copy_once_it_lacks_most_of_a_large_ledger),
         cmocka_unit_test(only_a_database_that_opens_far_behind_gets_threads),
+        cmocka_unit_test(the_threads_wait_for_a_usable_checkpoint),
     };
 
     return cmocka_run_group_tests(tests, setup_ledger, teardown);
