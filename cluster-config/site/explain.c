@@ -154,6 +154,12 @@ void explain_plan(const struct run *run)
     for (unsigned s = 0; s < survey->site.n_shards; s++) {
         explain_shard(run, s, names);
     }
+    for (size_t i = 0; i < run->remotes.n; i++) {
+        if (json_is_true(json_object_get(run->remotes.all[i]->facts, "lost_end"))) {
+            printf("%s: its log has lost its end, and may lack acknowledged transactions.\n",
+                   run->remotes.all[i]->name);
+        }
+    }
     note_other_shards(names, run, true);
     say(stdout, "not among the hosts: the shard %s, which serves now and stays where it is\n",
         names, ' ');

@@ -5,11 +5,12 @@
  * only held for others, so a start removes their files.
  *
  * A tool may be looking at the last copy of a ledger. It only warns, and leaves the evidence. */
-#include "consensus/log/log_private.h"
+#include "consensus/log/log_loss.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "consensus/log/log_private.h"
 #include "consensus/os/disk_io.h"
 
 int log_judge_end(struct log *log, struct fault *fault)
@@ -43,7 +44,13 @@ int log_judge_end(struct log *log, struct fault *fault)
            "file=%s/%s why=\"the file is %s\" last=%" PRIu64
            " remedy=\"look for later entries on the other nodes and in the archive\"",
            where, name, what, log->last);
+    log->has_lost_end = true;
     return 0;
+}
+
+bool log_has_lost_end(const struct log *log)
+{
+    return log->has_lost_end;
 }
 
 /* Oldest first, each durably before the next: a crash must not leave a gap. */

@@ -31,6 +31,7 @@ struct log {
     uint64_t needed_from;     /* of log_options */
     uint64_t unopened_from;   /* the first index in the segments that were left out; 0: none were */
     uint64_t damaged_through; /* segments up to this number are given up, but still there; or 0 */
+    bool has_lost_end;
     struct vote_file vote;
     struct manifest manifest; /* snapshot.index 0: there is none */
 

@@ -15,6 +15,7 @@
 
 #include "api/codec/writer.h"
 #include "cluster-config/archive/layout.h"
+#include "consensus/log/log_loss.h"
 #include "node/datadir/format.h"
 #include "node/datadir/recover_undo.h"
 #include "node/os/folders.h"
@@ -105,6 +106,9 @@ static int put_log(struct writer *w, struct survivor *s, const struct facts_opti
     }
     writer_put_u64(w, "last_index", index);
     writer_put_u64(w, "last_term", term);
+    if (log_has_lost_end(s->log)) {
+        writer_put_bool(w, "lost_end", true);
+    }
     if (o->has_replayed && o->replayed_index == index && o->replayed_term == term) {
         writer_put_bool(w, "replay_skipped", true);
     } else if (put_replay(w, s, fault) != 0) {

@@ -3,8 +3,8 @@
  * A node that was already restored from this plan is refused, even with --force, so that repeating
  * the command cannot drop what the new cluster has booked since. A drill copy is the exception.
  *
- * Damage may be the reason for the restore, so the checks of the old data are best effort. They do
- * not protect a generation or a transaction that cannot be read (last_transaction.h). The old data
+ * Damage may be the reason for the restore. A generation that cannot be read is then not protected,
+ * and transactions that cannot be read need --force (last_transaction.h). The old data
  * is never deleted, so the disk needs room for both states. The old log is moved first and the new
  * log is placed last, so a restore that is killed in between leaves a node that does not start.
  *

@@ -20,6 +20,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "consensus/os/disk_io.h"
 #include "node/datadir/format.h"
 #include "node/datadir/recover.h"
 #include "node/datadir/restore.h"
@@ -33,7 +34,18 @@ static int open_log_from(struct survivor *s, uint64_t index, struct fault *fault
     struct log_identity identity = {.node_id = s->config->node_id};
 
     snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", s->config->cluster_id);
-    return log_open(&s->log, &s->disk, &identity, &options, &s->reporter, fault);
+    if (log_open(&s->log, &s->disk, &identity, &options, &s->reporter, fault) == 0) {
+        return 0;
+    }
+    /* Only a cluster that has a quorum can replace a node. */
+    const struct fault why = *fault;
+    const char *remedy = strstr(why.text, DISK_REMEDY);
+
+    if (remedy != NULL) {
+        fault_set(fault, "%.*srecover another survivor, or restore a backup",
+                  (int)(remedy - why.text), why.text);
+    }
+    return -1;
 }
 
 static int open_survivor_log(struct survivor *s, const struct florin_config *config,

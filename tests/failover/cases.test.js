@@ -1,7 +1,7 @@
 // Failovers of real nodes in which an earlier release lost money or came to a dead end.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -130,6 +130,15 @@ describe('a failover', { concurrency: 2 }, () => {
     });
     assert.match(await succeeds(sites.run('failover', ...hosts(sites.standbys), '--dry-run')), /127.0.1.1 may begin too late/);
     assert.match(await succeeds(sites.run('failover', ...hosts(sites.standbys), '--yes')), /Keep its data[^]*lost_tail_from/);
+  });
+
+  test('names a host whose log has lost its end', async (t) => {
+    const sites = await startSites(t, { standbys: 2 });
+    await sites.old[0].stop();
+    const raft = join(sites.old[0].dataDir, 'raft');
+    const newest = join(raft, readdirSync(raft).filter((name) => name.endsWith('.seg')).sort().at(-1));
+    truncateSync(newest, statSync(newest).size - 512);
+    assert.match(await succeeds(sites.run('failover', ...hosts(sites.standbys), '--dry-run')), /127.0.1.1: its log has lost its end/);
   });
 
   test('works behind a proxy, with quoted settings, IPv6 and sudo', async (t) => {

@@ -80,6 +80,11 @@ test('a dry run of recover leaves a damaged old segment to the start', async () 
   assert.equal(await balance(cluster, 'ann'), 1700);
 });
 
+test('a survivor whose log is unusable is not told to replace itself', async () => {
+  flip(segments().at(-1), 520);
+  await assertFails(recover(), /wrong checksum; recover another survivor, or restore a backup/);
+});
+
 test('a restore warns of a lost end', async () => {
   rmSync(segments().at(-1));
   const { code, stderr } = await restoreNode(node, stale);
