@@ -382,6 +382,23 @@ static void check_old_site(struct restore_planner *p)
     }
 }
 
+/* A shard that rejects the key runs, and may be open, so the operator must not restore over it. */
+static void refuse_silent_shard(struct restore_planner *p, const char *shard)
+{
+    if (flag(json_object_get(p->facts.shards, shard), "denied")) {
+        say(p->refusals,
+            "This restore has already finished, but its shard %s rejects operator.key. Put an "
+            "operator's key there, and repeat the playbook.",
+            shard);
+        return;
+    }
+    say(p->refusals,
+        "This restore has already finished, but no leader of its shard %s answers. Once no old "
+        "node runs, start the restored nodes and their proxies, and repeat the playbook. To "
+        "restore over that cluster, and drop what it has not uploaded, " STOP_AND_RESTORE_OVER,
+        shard, p->latest_generation);
+}
+
 /* Returns whether the restored cluster has yet to open. If so, the operator takes a run that passes
  * as permission to open it, so the old site is judged as for an unfinished restore. */
 static bool plan_finished(struct restore_planner *p)
@@ -391,11 +408,7 @@ static bool plan_finished(struct restore_planner *p)
 
     if (!cluster.has_opened && cluster.silent_shard != NULL) {
         check_old_nodes_stopped(p);
-        say(p->refusals,
-            "This restore has already finished, but no leader of its shard %s answers. Once no old "
-            "node runs, start the restored nodes and their proxies, and repeat the playbook. To "
-            "restore over that cluster, and drop what it has not uploaded, " STOP_AND_RESTORE_OVER,
-            cluster.silent_shard, p->latest_generation);
+        refuse_silent_shard(p, cluster.silent_shard);
         return true;
     }
     say(p->notes,
@@ -406,7 +419,9 @@ static bool plan_finished(struct restore_planner *p)
     }
     check_old_site(p);
     if (json_array_size(p->refusals) > 0) {
-        say(p->refusals, "Do not open the restored cluster yet.%s",
+        say(p->refusals,
+            "Do not open the restored cluster yet.%s If you begin again and are asked for a "
+            "history, name the old site's; see docs/operating/restoring-a-site.md.",
             cluster.is_resending
                 ? " It is in its resend phase, so beginning again drops the transactions that were "
                   "resent, and their senders must send them once more."

@@ -108,6 +108,21 @@ static void check_tail(struct restore_planner *p, const struct restore_host *hos
     }
 }
 
+/* The record's clock leaves out the hosts that were fenced. If one of them answers again, the point
+ * may still have all that its node has. */
+static bool point_covers(const struct restore_planner *p, const struct restore_host *host)
+{
+    for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
+        const struct restore_point point = restore_point_at(p->record.point, i);
+        const json_t *shard = json_object_get(p->facts.shards, point.shard);
+
+        if (ctl_text_is(shard, "cluster_id", host->cluster_id)) {
+            return strcmp(host->clock, point.time) <= 0;
+        }
+    }
+    return false;
+}
+
 /* With florin_restore_time, the operator has agreed to drop what the old nodes had when the restore
  * began. That does not cover what they have booked since. */
 void restore_check_old_host(struct restore_planner *p, const struct restore_host *host)
@@ -119,7 +134,7 @@ void restore_check_old_host(struct restore_planner *p, const struct restore_host
     }
     if (plans_latest) {
         check_tail(p, host);
-    } else if (strcmp(host->clock, p->record.clock) > 0) {
+    } else if (strcmp(host->clock, p->record.clock) > 0 && !point_covers(p, host)) {
         say(p->refusals,
             "%s has later transactions than the restore knew. To begin that restore "
             "again, " STOP_AND_RESTORE_OVER,

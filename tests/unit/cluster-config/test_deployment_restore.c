@@ -230,6 +230,8 @@ static void a_finished_restore_judges_the_remote_until_a_leader_is_open(void **s
         {"{'shards': {'home': {'views': [{'generation': 1800000000900, 'phase': 'open'}]}}}",
          "start the restored nodes", NULL},
         {"{'shards': {'eu': {}}}", "no leader of its shard eu", NULL},
+        {"{'shards': {'home': {'views': [], 'denied': true}}}", "rejects operator.key", NULL},
+        {"{" REMOTE_ENDS_AT("53") "}", "name the old site's", NULL},
     };
 
     (void)state;
@@ -237,6 +239,27 @@ static void a_finished_restore_judges_the_remote_until_a_leader_is_open(void **s
         json_t *facts = finished_site();
 
         change(facts, examples[i].change);
+        expect(facts, &examples[i]);
+    }
+}
+
+/* Every old host was fenced when the restore began, so its record has no clock. */
+static void a_fenced_host_that_returns_stopped_is_compared_with_the_point(void **state)
+{
+    static const struct example examples[] = {
+        {"{'data': {'clock': 'T10'}}", NULL, "already finished"},
+        {"{'data': {'clock': 'T11'}}", "d has later transactions", NULL},
+        {"{'facts': {'cluster_id': 'c-eu'}}", "d has later transactions", NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        json_t *facts = finished_site();
+
+        for (size_t voter = 0; voter < 3; voter++) {
+            change(host_at(facts, voter), "{'facts': {'restore': {'clock': ''}}}");
+        }
+        change(host_at(facts, 3), examples[i].change);
         expect(facts, &examples[i]);
     }
 }
@@ -299,6 +322,7 @@ int main(void)
         cmocka_unit_test(voters_get_ids_that_no_node_has_had),
         cmocka_unit_test(a_restore_that_0_8_0_began_continues_while_the_remote_ends_at_its_point),
         cmocka_unit_test(a_finished_restore_judges_the_remote_until_a_leader_is_open),
+        cmocka_unit_test(a_fenced_host_that_returns_stopped_is_compared_with_the_point),
         cmocka_unit_test(a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped),
         cmocka_unit_test(a_drill_fails_for_what_would_stop_or_cut_a_restore),
     };
