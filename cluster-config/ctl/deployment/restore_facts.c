@@ -77,6 +77,7 @@ static struct restore_host read_host(const json_t *json)
         .generation = number(data, "generation"),
         .successor = number(data, "successor"),
         .clock = ctl_text(data, "clock"),
+        .has_lost_end = flag(data, "lost_end"),
         .archived = json_object_get(data, "archived"),
         .record = read_record(json_object_get(files, "restore")),
         .staged = read_record(json_object_get(data, "staged")),

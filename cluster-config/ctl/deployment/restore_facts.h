@@ -47,6 +47,7 @@ struct restore_host {
     bool is_newcomer;                 /* a playbook has begun to give it a new node */
     json_int_t generation, successor; /* of its data, as in lineage.h */
     const char *clock;                /* the ledger time of its stopped node, if that can be read */
+    bool has_lost_end;                /* of its log, so that `clock` may be too early */
     json_t *archived;                 /* {SHARD: {history, index}}: where its own archive ends */
     struct restore_record record, staged;
 };

@@ -74,8 +74,8 @@ static bool archive_is_ahead(const struct restore_host *host, const struct resto
     return order > 0 || (order == 0 && number(archived, "index") > point->index);
 }
 
-/* A node that cannot be read may be ahead too. Files without a log are different under a record:
- * they are what an interrupted run had not moved yet. */
+/* A node that cannot be read to its end may be ahead too. Files without a log are different under a
+ * record: they are what an interrupted run had not moved yet. */
 static bool node_is_ahead(const struct restore_planner *p, const struct restore_host *host,
                           const struct restore_point *point)
 {
@@ -85,7 +85,7 @@ static bool node_is_ahead(const struct restore_planner *p, const struct restore_
         (!host->has_log && host->record.generation != 0 && !host->record.finished)) {
         return false;
     }
-    return host->clock[0] == '\0' || strcmp(host->clock, point->time) > 0;
+    return host->clock[0] == '\0' || host->has_lost_end || strcmp(host->clock, point->time) > 0;
 }
 
 /* The latest point of the remote must not drop transactions that a host still has. */
@@ -117,7 +117,7 @@ static bool point_covers(const struct restore_planner *p, const struct restore_h
         const json_t *shard = json_object_get(p->facts.shards, point.shard);
 
         if (ctl_text_is(shard, "cluster_id", host->cluster_id)) {
-            return strcmp(host->clock, point.time) <= 0;
+            return !host->has_lost_end && strcmp(host->clock, point.time) <= 0;
         }
     }
     return false;

@@ -112,6 +112,7 @@ static void one_host_can_stop_a_restore(void **state)
         {"{'data': {'clock': null, 'formatted': false}}", "may have later transactions", NULL},
         {"{'data': {'running': true}}", "runs a node", NULL},
         {"{'listens': true, 'facts': {'active': true}}", "use the playbook drill.\"", NULL},
+        {"{'data': {'lost_end': true}}", "may have later transactions", NULL},
         {"{'data': {'successor': 7}}", "florin_restore_over=7", NULL},
         {"{'listens': true, 'fenced': true}", "runs a node", NULL},
         {"{'facts': {'data': null}}", "whether it has a node's data", NULL},
@@ -249,6 +250,7 @@ static void a_fenced_host_that_returns_stopped_is_compared_with_the_point(void *
     static const struct example examples[] = {
         {"{'data': {'clock': 'T10'}}", NULL, "already finished"},
         {"{'data': {'clock': 'T11'}}", "d has later transactions", NULL},
+        {"{'data': {'lost_end': true}}", "d has later transactions", NULL},
         {"{'facts': {'cluster_id': 'c-eu'}}", "d has later transactions", NULL},
     };
 
