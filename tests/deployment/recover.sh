@@ -29,3 +29,42 @@ step_recover() {
     resend_and_open
     on "$survivor" 'rm -r /var/lib/florin/before-recovery'
 }
+
+give_up_block() { # N: prints that shell block of the runbook's section
+    awk -v n="$1" '/^## / { found = $0 == "## Give up" } found && /^```/ { on = $0 == "```sh" && ++seen == n; next } on' \
+        docs/operating/restoring-a-site.md
+}
+
+# The archiver has the restore's fresh key by now, which the old ledger has never seen.
+return_to_the_old_data() {
+    local survivor others host id
+    read -r survivor others <<<"${slots[0.0]}"
+    for host in $(all_hosts); do on "$host" 'systemctl disable --now florind florin-archive'; done
+    for host in $(node_hosts); do on "$host" "$(give_up_block 1)"; done
+    for host in $(all_hosts); do on "$host" "$(give_up_block 2)"; done
+    on "$survivor" 'runuser -u florin -- florinctl recover --config /etc/florin/florin.conf --yes --closed
+        systemctl enable --now florind
+        curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8081/readyz
+        rm -r /var/lib/florin/before-recovery'
+    for host in $others; do move_data_aside "$host"; done
+    on "$archiver" 'systemctl enable florin-archive'
+    play install
+    for id in $(members 0 | awk '/ standby/ { print $1 }'); do operator "florinctl cluster promote $id"; done
+    operator 'florinctl cluster open --resend; florinctl cluster open'
+} >>"$work/guide.log"
+
+# A finished restore onto the old hosts is given up. It needs one site with one shard.
+step_give_up() {
+    local host earlier
+    await_archive
+    earlier=$(date -u +%FT%T.%3NZ)
+    bets_flow
+    stop_bets
+    await_archive
+    for host in $(node_hosts); do on "$host" 'systemctl stop florind'; done
+    play restore -e "florin_restore_time=$earlier"
+    await_archive
+    return_to_the_old_data
+    start_bets
+    await_archive
+}

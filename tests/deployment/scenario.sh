@@ -39,7 +39,7 @@ seeded_order() {
 
 [[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|aging|old_secrets|old_hosts)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
-[ "${ONLY:-}" != recover ] || : "${STEPS:=recover shard recover}"
+[ "${ONLY:-}" != recover ] || : "${STEPS:=give_up recover shard recover}"
 [ "${ONLY:-}" != drill ] || : "${STEPS:=drill shard drill}"
 [ "${ONLY:-}" != mishaps ] || : "${STEPS:=mishaps}"
 [ "${ONLY:-}" != aging ] || : "${STEPS:=age drill_aged restore_aged}"

@@ -9,11 +9,11 @@ from urllib.parse import urlencode
 DENIED = {"denied": True}
 
 
-def get(directory: Path, host: str, path: str) -> Any:
+def get(directory: Path, host: str, path: str, key_file: str = "operator.key") -> Any:
     """Returns the node's answer, DENIED or None. A node without HAProxy has only port 8443."""
     for port in (8444, 8443):
         try:
-            key = (directory / "operator.key").read_text("utf-8-sig").strip()
+            key = (directory / key_file).read_text("utf-8-sig").strip()
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             for authority in directory.glob("**/pki/ca.crt"):
                 context.load_verify_locations(authority)

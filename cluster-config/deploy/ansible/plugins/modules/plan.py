@@ -207,6 +207,14 @@ def list_node_hosts(directory: Path, request: dict[str, Any], plan: dict[str, An
     return old_hosts.render_list(names, earlier)
 
 
+def rejects_archiver_key(directory: Path, plan: dict[str, Any]) -> bool:
+    """A ledger that has gone back, as when a restore is given up, may lack the archiver's key."""
+    hosts = plan["shards"]["home"]["hosts"]
+    answers = (get(directory, host, "/v1/cluster", "archive.key") for host in hosts
+               if not plan["nodes"][host]["start"])
+    return next(filter(None, answers), None) == DENIED
+
+
 def check_input(module: AnsibleModule, directory: Path, hosts: list[dict[str, Any]]) -> None:
     names = [host[key] for host in hosts for key in ("name", "shard", "site") if key in host]
     for name in [module.params["cluster"], *names]:
@@ -273,6 +281,8 @@ def main() -> None:
         module.warn(note)
     if request["action"] in ("install", "replace", "restore"):
         extras["node_hosts"] = list_node_hosts(directory, request, plan)
+    if request["action"] == "install" and extras["archiver_key"]:
+        extras["rejects_archiver_key"] = rejects_archiver_key(directory, plan)
     module.exit_json(changed=False, plan=plan, listed=facts["listed"], **extras)
 
 

@@ -19,7 +19,9 @@ plan: "{{ planned.plan }}"
 node: "{{ plan.nodes[inventory_hostname] }}"
 has_node: "{{ inventory_hostname in plan.nodes }}"
 is_archiver: "{{ inventory_hostname == plan.archiver }}"
-gives_archiver_key: "{{ not found.facts.archiver.configured or planned.archiver_key not in ('', found.facts.archiver.key) }}"
+gives_archiver_key: >-
+  {{ not found.facts.archiver.configured or planned.archiver_key not in ('', found.facts.archiver.key)
+     or planned.rejects_archiver_key | default(false) }}
 new_archiver_key: sh {{ (role_path ~ '/files/new-archiver-key.sh') | quote }} {{ secrets_dir | quote }}
 site_files: "{{ dict(planned.files | zip(query('file', *planned.files.values()))) }}"
 # A setting may also name the CA, which new_node.yml copies.
