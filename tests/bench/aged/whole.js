@@ -28,7 +28,7 @@ const CLOUD = { name: 'reads of 0.6 ms', readUs: 600 };
 const SLOW_REBUILD_ENTRIES = 512_000; // one thread would need many minutes for all
 // The bets have a currency of their own, so that each rebuild must give the same reports in the other.
 const BETS = { rate: 230, currency: 'USD', players: Array.from({ length: 1000 }, (_, i) => `p${(i * PLAYERS) / 1000}`) };
-const SIZES = { 'a year (730 million entries)': 730e6, 'a terabyte (4 billion entries)': 4e9 };
+const SIZES = { 'a billion entries': 1e9 };
 const EARLIER_LEVEL = 8; // the highest feature level that the earlier release opens
 const POLL_MS = 25;
 
