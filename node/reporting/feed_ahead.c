@@ -16,6 +16,9 @@
 #include "statemachine/base/pool.h"
 
 enum { SPARE_PAGES = 2 }; /* keep the threads busy while the owner visits a page */
+/* A page's buffer is reserved at once, for entries of up to this mean size. realloc would copy
+ * megabytes while it holds a lock that bets need. */
+enum { RESERVED_ENTRY_BYTES = 512 };
 
 struct page {
     struct pool_job job;
@@ -102,6 +105,8 @@ struct feed_ahead *feed_ahead_start(const struct feed_ahead_options *options)
     ahead->next_seq = ahead->unplanned_seq = options->first_seq;
     ahead->n_pages = n_pages;
     for (size_t i = 0; i < n_pages; i++) {
+        bytes_reserve(&ahead->pages[i].entries,
+                      (size_t)options->page_entries * RESERVED_ENTRY_BYTES);
         plan_page(ahead, &ahead->pages[i]);
     }
     return ahead;

@@ -170,7 +170,7 @@ static void publish_progress(struct follower *f)
 }
 
 /* Rests by the node's rule, unless it is far behind, or a request waits for no more than the end of
- * a batch. */
+ * a batch. It does not rest beside readers either, because they would set that rule off. */
 static void yield(void *follower)
 {
     struct follower *f = follower;
@@ -184,7 +184,7 @@ static void yield(void *follower)
     uint64_t action = f->model->wanted_action, committed = f->model->committed_action;
 
     urgent = urgent || (action > committed && action <= committed + BATCH_ACTIONS);
-    if (!urgent && !f->far_behind && !f->model->stopping) {
+    if (!urgent && !f->far_behind && f->readers == NULL && !f->model->stopping) {
         pace_yield(&f->pace);
     }
 }
