@@ -34,10 +34,12 @@ static int open_log_from(struct survivor *s, uint64_t index, struct fault *fault
     struct log_identity identity = {.node_id = s->config->node_id};
 
     snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", s->config->cluster_id);
-    if (log_open(&s->log, &s->disk, &identity, &options, &s->reporter, fault) == 0) {
-        return 0;
-    }
-    /* Only a cluster that has a quorum can replace a node. */
+    return log_open(&s->log, &s->disk, &identity, &options, &s->reporter, fault);
+}
+
+/* The log's own remedy is to replace the node, which needs a quorum. Returns -1. */
+static int advise_another_survivor(struct fault *fault)
+{
     const struct fault why = *fault;
     const char *remedy = strstr(why.text, DISK_REMEDY);
 
@@ -260,7 +262,7 @@ int survivor_open(struct survivor *s, const struct florin_config *config, const 
                   bool verify_later, struct fault *fault)
 {
     if (open_survivor_log(s, config, log_folder, verify_later, fault) != 0) {
-        return -1;
+        return advise_another_survivor(fault);
     }
     if (open_state(s, fault) != 0 || find_places(s, fault) != 0) {
         survivor_close(s);

@@ -1,7 +1,7 @@
 // A start, `recover` and `restore` meet a stopped node's damaged log or store.
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
 
 import { balance, CONFIG, payment } from '../reopening/support.js';
@@ -83,6 +83,13 @@ test('a dry run of recover leaves a damaged old segment to the start', async () 
 test('a survivor whose log is unusable is not told to replace itself', async () => {
   flip(segments().at(-1), 520);
   await assertFails(recover(), /wrong checksum; recover another survivor, or restore a backup/);
+});
+
+test('a damaged tail does not send a sound survivor to a backup', async () => {
+  const tail = cluster.path('tail');
+  cpSync(join(node.dataDir, 'raft'), tail, { recursive: true });
+  flip(join(tail, basename(segments().at(-1))), 520);
+  assert.doesNotMatch(await assertFails(recover('--tail', `1:${tail}`), /wrong checksum/), /restore a backup/);
 });
 
 test('a restore warns of a lost end', async () => {
