@@ -84,4 +84,4 @@ async function saturate(trial) {
 }
 
 /** @type {import('./trial.js').Case} */
-export const SATURATION = { name: 'saturation', title: 'saturation, with a backup, compactions and a rebuild of the reports', seconds: 30, run: saturate };
+export const SATURATION = { name: 'saturation', title: 'saturation, with a backup, compactions and a rebuild of the reports', seconds: 60, run: saturate };
