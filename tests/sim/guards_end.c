@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "consensus/log/segment.h"
+#include "consensus/log/vote.h"
 #include "tests/sim/guards.h"
 #include "tests/sim/rig.h"
 
@@ -85,6 +86,23 @@ static const char *a_file_that_ends_inside_a_header_is_damaged(enum mutant mutan
     return NULL;
 }
 
+/* An earlier release leaves no mark, and may have trimmed its newest segment before a crash. */
+static const char *a_short_segment_without_a_mark_starts(enum mutant mutant)
+{
+    uint8_t kept[ALL_BYTES];
+    struct rig rig;
+
+    write_log(&rig, mutant);
+    rig_crash(&rig);
+    sim_disk_get(rig.disk, newest, kept, sizeof kept, 0);
+    sim_disk_put(rig.disk, newest, kept, sizeof kept);
+    const bool starts =
+        vote_file_format(&rig.files, 2, &rig.fault) == 0 && open_as(&rig, START) == 4;
+
+    rig_release(&rig);
+    return starts ? NULL : "a short, sound segment is refused";
+}
+
 /* The power goes at each step of an installed snapshot, and of the first append after it. */
 static const char *a_crash_is_no_lost_end(enum mutant mutant)
 {
@@ -112,6 +130,7 @@ const struct guard guards_end[] = {
     {"a_start_refuses_a_lost_end", a_start_refuses_a_lost_end},
     {"a_tool_reads_what_is_left", a_tool_reads_what_is_left},
     {"a_file_that_ends_inside_a_header_is_damaged", a_file_that_ends_inside_a_header_is_damaged},
+    {"a_short_segment_without_a_mark_starts", a_short_segment_without_a_mark_starts},
     {"a_crash_is_no_lost_end", a_crash_is_no_lost_end},
 };
 const size_t n_guards_end = sizeof guards_end / sizeof guards_end[0];

@@ -219,7 +219,7 @@ static void only_a_database_that_opens_far_behind_gets_threads(void **state)
     assert_int_equal(folder_remove(directory, &f->fault), 0);
 }
 
-/* Threads that found no usable checkpoint, as after a reset of the clock, would end for good. */
+/* Threads that found no usable checkpoint would end for good. Here the store is detached. */
 static void the_threads_wait_for_a_usable_checkpoint(void **state)
 {
     struct fixture *f = *state;
