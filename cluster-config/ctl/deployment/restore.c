@@ -93,36 +93,6 @@ static enum progress progress_of(const struct restore_planner *p,
 
 /* --- the record of this run --- */
 
-static const char *latest_old_clock(const struct restore_planner *p)
-{
-    const char *clock = "";
-
-    each_host(p)
-    {
-        clock = later_time(clock, host->clock);
-    }
-    return clock;
-}
-
-/* Where the hosts' local archives end, in the form of a remote's listing. A new reference. */
-static json_t *list_local_archives(const struct restore_planner *p)
-{
-    json_t *listing = json_object(), *end;
-    const char *shard;
-
-    each_host(p)
-    {
-        json_object_foreach(host->archived, shard, end)
-        {
-            json_t *key = json_sprintf("%s/%s", shard, ctl_text(end, "history"));
-
-            json_object_set(listing, json_string_value(key), json_object_get(end, "index"));
-            json_decref(key);
-        }
-    }
-    return listing;
-}
-
 /* A generation is the time of its plan, and must exceed every generation that the hosts know. */
 static void check_new_generation(struct restore_planner *p)
 {
@@ -138,16 +108,14 @@ static void take_planned_point(struct restore_planner *p)
     p->record.point = json_copy(p->facts.point);
     p->record.generation = number(p->facts.point, "generation");
     p->record.remote = p->facts.planned_remote;
-    p->record.archived = list_local_archives(p);
 }
 
 static void begin_record(struct restore_planner *p)
 {
-    p->record = (struct restore_record){.after = p->latest_generation,
-                                        .clock = latest_old_clock(p),
-                                        .request = p->facts.request,
-                                        .voters = json_object()};
+    p->record = (struct restore_record){
+        .after = p->latest_generation, .request = p->facts.request, .voters = json_object()};
     take_planned_point(p);
+    restore_record_old_hosts(p);
 }
 
 static bool remote_has_later_generation(const struct restore_planner *p, json_int_t generation)
@@ -171,8 +139,12 @@ static void renew_record(struct restore_planner *p, const struct restore_record 
     p->record = *earlier;
     p->record.voters = json_copy(earlier->voters);
     take_planned_point(p);
-    if (p->facts.time[0] == '\0') {
-        p->record.clock = later_time(earlier->clock, latest_old_clock(p));
+    if (goes_back_in_time(p)) { /* a repeat gives up no more than the first run did */
+        p->record.remote = earlier->remote;
+        json_incref(p->record.archived);
+        json_incref(p->record.damaged);
+    } else {
+        restore_record_old_hosts(p);
     }
     if (p->facts.point != NULL && is_same_point(p->facts.point, earlier->point) &&
         !remote_has_later_generation(p, earlier->generation)) {
@@ -189,6 +161,7 @@ static void keep_record(struct restore_planner *p, const struct restore_record *
     json_incref(p->record.point);
     json_incref(p->record.voters);
     json_incref(p->record.archived);
+    json_incref(p->record.damaged);
 }
 
 static void choose_record(struct restore_planner *p)
@@ -512,6 +485,7 @@ json_t *deployment_plan_restore(json_t *facts)
     json_decref(p.record.point);
     json_decref(p.record.voters);
     json_decref(p.record.archived);
+    json_decref(p.record.damaged);
     restore_facts_release(&p.facts);
     return plan;
 }

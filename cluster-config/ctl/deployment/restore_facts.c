@@ -33,6 +33,7 @@ static struct restore_record read_record(const json_t *json)
                                    .voters = filled(json, "voters"),
                                    .remote = filled(json, "remote"),
                                    .archived = filled(json, "archived"),
+                                   .damaged = filled(json, "damaged"),
                                    .finished = flag(json, "finished")};
 }
 
@@ -48,6 +49,7 @@ json_t *restore_record_to_json(const struct restore_record *record)
     json_object_set(json, "voters", record->voters);
     json_object_set(json, "remote", record->remote);
     json_object_set(json, "archived", record->archived);
+    json_object_set(json, "damaged", record->damaged);
     json_object_set_new(json, "finished", json_boolean(record->finished));
     return json;
 }

@@ -19,6 +19,7 @@ struct restore_record {
     json_t *voters;        /* {HOST: node id} */
     json_t *remote;        /* the remote's listing from which the point was planned */
     json_t *archived;      /* a listing of what the old hosts' local archives had by then */
+    json_t *damaged;       /* {HOST: true} for each node that could not be read to its end */
     bool finished;         /* before 1.0.0, a finished record kept only generation and request */
 };
 

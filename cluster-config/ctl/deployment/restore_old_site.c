@@ -6,15 +6,67 @@
  * cut. That is not tested. A fenced host that does not answer at all is taken to be stopped, and
  * any later transactions on its disk go unnoticed.
  *
- * Without florin_restore_time, the restore is refused if a host's stopped node or its local archive
- * may be ahead of the remote. A node whose ledger time cannot be read counts as ahead. With
- * florin_restore_time, the operator gives up what the old nodes had when the restore began, but not
- * what they have booked since. */
+ * A restore is refused if a host's stopped node or its local archive may be ahead of the point. A
+ * node that cannot be read to its end may be ahead. With florin_restore_time, the operator gives up
+ * what the hosts and the remote showed when the restore began, which the record keeps, and nothing
+ * else. */
 #include "cluster-config/ctl/deployment/restore_planner.h"
+
+#include <string.h>
+#include <sys/param.h>
 
 #include "cluster-config/archive/layout.h"
 #include "cluster-config/ctl/deployment/facts.h"
 #include "statemachine/base/generation.h"
+
+/* --- listings --- */
+
+json_int_t restore_listed_generation(const char *key)
+{
+    const char *slash = strchr(key, '/');
+    const char *cluster = slash == NULL ? NULL : archive_history_cluster(slash + 1);
+
+    return cluster == NULL ? 0 : (json_int_t)generation_of(slice_of(cluster));
+}
+
+/* How far the point covers a listed history. The histories before the point's count as complete. */
+static json_int_t index_at_point(const struct restore_record *record, const char *key)
+{
+    for (size_t i = 0; i < restore_point_count(record->point); i++) {
+        const struct restore_point point = restore_point_at(record->point, i);
+        const size_t len = strlen(point.shard);
+
+        if (strncmp(key, point.shard, len) == 0 && key[len] == '/') {
+            const int order = strcmp(key + len + 1, point.history);
+
+            return order < 0 ? INT64_MAX : order == 0 ? point.index : 0;
+        }
+    }
+    return 0;
+}
+
+/* The last log index of a listed history that the plan knew. A record of 0.8.0 has no listing, so
+ * there the point stands for it. */
+static json_int_t index_at_plan(const struct restore_record *record, const char *key)
+{
+    return record->remote != NULL ? number(record->remote, key) : index_at_point(record, key);
+}
+
+/* Where the host's local archives end, in the form of a remote's listing. A new reference. */
+static json_t *list_local_archives(const struct restore_host *host)
+{
+    json_t *listing = json_object(), *end;
+    const char *shard;
+
+    json_object_foreach(host->archived, shard, end)
+    {
+        json_t *key = json_sprintf("%s/%s", shard, ctl_text(end, "history"));
+
+        json_object_set(listing, json_string_value(key), json_object_get(end, "index"));
+        json_decref(key);
+    }
+    return listing;
+}
 
 /* --- the old hosts --- */
 
@@ -66,111 +118,129 @@ bool restore_check_stopped(struct restore_planner *p, const struct restore_host 
     return false;
 }
 
-static bool archive_is_ahead(const struct restore_host *host, const struct restore_point *point)
+static const char *later_time(const char *a, const char *b)
 {
-    const json_t *archived = json_object_get(host->archived, point->shard);
-    int order = strcmp(ctl_text(archived, "history"), point->history);
-
-    return order > 0 || (order == 0 && number(archived, "index") > point->index);
+    return strcmp(a, b) > 0 ? a : b;
 }
 
-/* A node that cannot be read to its end may be ahead too. Files without a log are different under a
- * record: they are what an interrupted run had not moved yet. */
-static bool node_is_ahead(const struct restore_planner *p, const struct restore_host *host,
-                          const struct restore_point *point)
+/* Under an unfinished record, files without a log are what an interrupted run has yet to move. */
+static bool has_node(const struct restore_host *host)
 {
-    const json_t *shard = json_object_get(p->facts.shards, point->shard);
-
-    if (!host->has_data || !ctl_text_is(shard, "cluster_id", host->cluster_id) ||
-        (!host->has_log && host->record.generation != 0 && !host->record.finished)) {
-        return false;
-    }
-    return host->clock[0] == '\0' || host->has_lost_end || strcmp(host->clock, point->time) > 0;
+    return host->has_data &&
+           (host->has_log || host->record.generation == 0 || host->record.finished);
 }
 
-/* The latest point of the remote must not drop transactions that a host still has. */
-static void check_tail(struct restore_planner *p, const struct restore_host *host)
+static bool is_damaged(const struct restore_host *host)
 {
-    const char *end = "";
-    bool is_ahead = false;
+    return has_node(host) && (host->clock[0] == '\0' || host->has_lost_end);
+}
 
-    for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
-        const struct restore_point point = restore_point_at(p->record.point, i);
+void restore_record_old_hosts(struct restore_planner *p)
+{
+    p->record.clock = "";
+    p->record.archived = json_object();
+    p->record.damaged = json_object();
+    each_host(p)
+    {
+        json_t *listing = list_local_archives(host), *index;
+        const char *key;
 
-        is_ahead |= archive_is_ahead(host, &point) || node_is_ahead(p, host, &point);
-        end = later_time(end, point.time);
-    }
-    if (is_ahead) {
-        say(p->refusals,
-            "%s may have later transactions than the remote. Recover its node, or upload its "
-            "archive. To drop them, add -e florin_restore_time=%s.",
-            host->name, end);
+        json_object_foreach(listing, key, index)
+        {
+            if (json_integer_value(index) > number(p->record.archived, key)) {
+                json_object_set(p->record.archived, key, index);
+            }
+        }
+        json_decref(listing);
+        p->record.clock = later_time(p->record.clock, host->clock);
+        if (is_damaged(host)) {
+            json_object_set_new(p->record.damaged, host->name, json_true());
+        }
     }
 }
 
-/* The record's clock leaves out the hosts that were fenced. If one of them answers again, the point
- * may still have all that its node has. */
-static bool point_covers(const struct restore_planner *p, const struct restore_host *host)
+/* The time of the point of the host's shard, or "" if the restore has no such shard. */
+static const char *point_time_for(const struct restore_planner *p, const struct restore_host *host)
 {
     for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
         const struct restore_point point = restore_point_at(p->record.point, i);
         const json_t *shard = json_object_get(p->facts.shards, point.shard);
 
         if (ctl_text_is(shard, "cluster_id", host->cluster_id)) {
-            return !host->has_lost_end && strcmp(host->clock, point.time) <= 0;
+            return point.time;
         }
     }
-    return false;
+    return "";
 }
 
-/* With florin_restore_time, the operator has agreed to drop what the old nodes had when the restore
- * began. That does not cover what they have booked since. */
-void restore_check_old_host(struct restore_planner *p, const struct restore_host *host)
+static bool node_is_ahead(const struct restore_planner *p, const struct restore_host *host)
 {
-    const bool plans_latest = p->progress < PROGRESS_MAY_RUN && p->facts.time[0] == '\0';
+    const char *limit = point_time_for(p, host);
+    bool may_be_damaged = false;
 
-    if (!restore_check_stopped(p, host)) {
-        return;
+    if (goes_back_in_time(p)) {
+        limit = later_time(limit, p->record.clock);
+        may_be_damaged = flag(p->record.damaged, host->name);
     }
-    if (plans_latest) {
-        check_tail(p, host);
-    } else if (strcmp(host->clock, p->record.clock) > 0 && !point_covers(p, host)) {
+    return (is_damaged(host) && !may_be_damaged) || strcmp(host->clock, limit) > 0;
+}
+
+static bool archive_is_ahead(const struct restore_planner *p, const struct restore_host *host)
+{
+    json_t *listing = list_local_archives(host), *index;
+    const char *key;
+    bool is_ahead = false;
+
+    json_object_foreach(listing, key, index)
+    {
+        json_int_t limit = index_at_point(&p->record, key);
+
+        if (goes_back_in_time(p)) {
+            limit = MAX(index_at_plan(&p->record, key), number(p->record.archived, key));
+        }
+        is_ahead |= json_integer_value(index) > limit &&
+                    restore_listed_generation(key) != p->record.generation;
+    }
+    json_decref(listing);
+    return is_ahead;
+}
+
+/* Whether a repeat can no longer take in what the old site has gained: either the point is fixed,
+ * or the record has fixed what a time gives up. */
+static bool must_begin_again(const struct restore_planner *p)
+{
+    return p->progress >= (goes_back_in_time(p) ? PROGRESS_RECORDED : PROGRESS_MAY_RUN);
+}
+
+static void refuse_later_transactions(struct restore_planner *p, const struct restore_host *host)
+{
+    const char *end = "";
+
+    if (must_begin_again(p)) {
         say(p->refusals,
-            "%s has later transactions than the restore knew. To begin that restore "
+            "%s may have later transactions than the restore knew. To begin that restore "
             "again, " STOP_AND_RESTORE_OVER,
             host->name, p->latest_generation);
+        return;
+    }
+    for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
+        end = later_time(end, restore_point_at(p->record.point, i).time);
+    }
+    say(p->refusals,
+        "%s may have later transactions than the remote. Recover its node, or upload its "
+        "archive. To drop them, add -e florin_restore_time=%s.",
+        host->name, end);
+}
+
+void restore_check_old_host(struct restore_planner *p, const struct restore_host *host)
+{
+    if (restore_check_stopped(p, host) && p->record.point != NULL &&
+        (node_is_ahead(p, host) || archive_is_ahead(p, host))) {
+        refuse_later_transactions(p, host);
     }
 }
 
 /* --- the remote --- */
-
-json_int_t restore_listed_generation(const char *key)
-{
-    const char *slash = strchr(key, '/');
-    const char *cluster = slash == NULL ? NULL : archive_history_cluster(slash + 1);
-
-    return cluster == NULL ? 0 : (json_int_t)generation_of(slice_of(cluster));
-}
-
-/* The last log index of a listed history that the plan knew. A record of 0.8.0 has no listing, so
- * there the point stands for it, and the histories before the point's count as complete. */
-static json_int_t index_at_plan(const struct restore_record *record, const char *key)
-{
-    if (record->remote != NULL) {
-        return number(record->remote, key);
-    }
-    for (size_t i = 0; i < restore_point_count(record->point); i++) {
-        const struct restore_point point = restore_point_at(record->point, i);
-        const size_t len = strlen(point.shard);
-
-        if (strncmp(key, point.shard, len) == 0 && key[len] == '/') {
-            const int order = strcmp(key + len + 1, point.history);
-
-            return order < 0 ? INT64_MAX : order == 0 ? point.index : 0;
-        }
-    }
-    return 0;
-}
 
 /* The restored cluster's archiver uploads its own history. On an old host, it also uploads what the
  * local archive had left, which the operator gave up when the restore began. */
@@ -195,7 +265,7 @@ void restore_check_remote(struct restore_planner *p)
             json_integer_value(index) <= index_at_plan(&p->record, key)) {
             continue;
         }
-        if (p->progress >= PROGRESS_MAY_RUN) {
+        if (must_begin_again(p)) {
             say(p->refusals,
                 "The history %s has uploaded since the restore was planned, so that "
                 "restore lacks transactions. To begin it again, " STOP_AND_RESTORE_OVER,

@@ -3,8 +3,6 @@
 #ifndef FLORIN_CTL_DEPLOYMENT_RESTORE_PLANNER_H
 #define FLORIN_CTL_DEPLOYMENT_RESTORE_PLANNER_H
 
-#include <string.h>
-
 #include "cluster-config/ctl/deployment/restore_facts.h"
 
 /* The way out of each refusal that an earlier restore causes. It takes the hosts' generation. */
@@ -22,7 +20,8 @@ struct restore_planner {
     struct restore_facts facts;
     json_int_t latest_generation; /* that any host knows */
     enum progress progress;
-    struct restore_record record; /* of this run; it owns `point`, `voters` and `archived` */
+    /* Of this run. It owns `point`, `voters`, `archived` and `damaged`. */
+    struct restore_record record;
     json_t *refusals, *notes, *nodes, *shards, *old_hosts;
 };
 
@@ -31,9 +30,9 @@ struct restore_planner {
     for (const struct restore_host *host = (p)->facts.hosts;                                       \
          host < (p)->facts.hosts + (p)->facts.n_hosts; host++)
 
-static inline const char *later_time(const char *a, const char *b)
+static inline bool goes_back_in_time(const struct restore_planner *p)
 {
-    return strcmp(a, b) > 0 ? a : b;
+    return p->facts.time[0] != '\0';
 }
 
 /* Takes a key of a remote's listing, "SHARD/HISTORY". */
@@ -41,6 +40,9 @@ json_int_t restore_listed_generation(const char *key);
 
 /* Whether the host's node belongs to the restored cluster. Every other host is an old host. */
 bool restore_has_placed(const struct restore_planner *p, const struct restore_host *host);
+
+/* Sets the record's `clock`, `archived` and `damaged` to what the hosts show now. */
+void restore_record_old_hosts(struct restore_planner *p);
 
 /* The checks append to the planner's refusals and notes. */
 

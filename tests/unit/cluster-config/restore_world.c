@@ -56,10 +56,22 @@ static int last_history_of(const struct world *w, json_int_t generation)
     return i;
 }
 
+/* A restore disables the old archiver on each host that gets its record. */
+static void archive_locally(struct world *w, const struct node *node, json_int_t index)
+{
+    const int history = last_history_of(w, node->generation);
+    struct host *h = w->histories[history].archiver;
+
+    if (!h->is_off && (h->record == NULL || number(h->record, "generation") <= node->generation)) {
+        h->archive = (struct local_archive){history, index, node->ledger};
+    }
+}
+
 static void upload(struct world *w, const struct node *node)
 {
     w->uploads[w->n_uploads++] = (struct upload){last_history_of(w, node->generation), w->now_ms,
                                                  node->ledger, node->generation == w->live};
+    archive_locally(w, node, (json_int_t)w->n_uploads * INDEXES_PER_UPLOAD);
 }
 
 void world_begin_history(struct world *w, const struct node *node)
@@ -73,6 +85,7 @@ void world_begin_history(struct world *w, const struct node *node)
         .generation = node->generation,
         .began_ms = w->now_ms - SKEW_MS + (uint64_t)world_draw(w, 2 * SKEW_MS),
         .is_rehearsal = node->generation != w->live};
+    history->archiver = &w->hosts[world_draw(w, HOSTS)];
     archive_history_name(history->began_ms,
                          generation_name("c", (uint64_t)node->generation, cluster),
                          history->base.history);
@@ -107,6 +120,7 @@ struct node *world_bet(struct world *w, json_int_t generation)
     }
     const uint64_t ledger = node->ledger | UINT64_C(1) << w->n_bets++;
 
+    w->bets |= ledger;
     w->now_ms += 2 * MINUTE_MS;
     each_host(w)
     {
@@ -115,8 +129,10 @@ struct node *world_bet(struct world *w, json_int_t generation)
             h->node.clock_ms = w->now_ms;
         }
     }
-    if (world_draw(w, 6) != 0) {
+    if (world_draw(w, 4) != 0) {
         upload(w, node);
+    } else if (world_draw(w, 3) != 0) {
+        archive_locally(w, node, (json_int_t)w->n_uploads * INDEXES_PER_UPLOAD + w->n_bets);
     }
     return node;
 }
@@ -128,7 +144,7 @@ json_t *world_list_remote(const struct world *w)
 
     for (int i = 0; i < w->n_uploads; i++) {
         archive_path(key, "home/%s", w->histories[w->uploads[i].history].base.history);
-        json_object_set_new(listing, key, json_integer(i + 1));
+        json_object_set_new(listing, key, json_integer((json_int_t)(i + 1) * INDEXES_PER_UPLOAD));
     }
     return listing;
 }
@@ -200,7 +216,7 @@ static void start_live_site(struct world *w)
     each_host(w)
     {
         if (h->node.exists && h->node.generation == w->live) {
-            h->runs = true;
+            h->runs = h->node.damage == DAMAGE_NONE;
             h->is_off = false;
         }
     }
@@ -254,6 +270,22 @@ static void give_up(struct world *w)
     start_live_site(w);
 }
 
+/* The live site takes a bet and loses its power. One host returns, with a damaged node. */
+static void return_damaged(struct world *w, struct host *h)
+{
+    if (!h->node.exists || h->node.generation != w->live) {
+        return;
+    }
+    const uint64_t earlier_ms = h->node.clock_ms;
+
+    start_live_site(w);
+    world_bet(w, w->live);
+    world_stop_cluster(w, w->live, true);
+    h->is_off = false;
+    h->node.clock_ms = earlier_ms;
+    h->node.damage = world_draw(w, 2) == 0 ? DAMAGE_UNREADABLE : DAMAGE_LOST_END;
+}
+
 void world_disturb(struct world *w)
 {
     struct host *any = &w->hosts[world_draw(w, HOSTS)];
@@ -286,5 +318,7 @@ void world_disturb(struct world *w)
         {
             h->runs &= h->node.generation == w->live; /* as the refusals ask */
         }
+    } else if (event == 18) {
+        return_damaged(w, any);
     }
 }

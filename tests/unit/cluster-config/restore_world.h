@@ -12,22 +12,38 @@
 enum { HOSTS = 7, VOTERS = 3, COPIES = 2, ROUNDS = 48, EVENTS_MAX = 4 * ROUNDS };
 enum { MINUTE_MS = 60000, WEEK_MS = 7 * 24 * 60 * MINUTE_MS, SKEW_MS = 25000 };
 
+/* An upload's log index is its place in the list, counted from 1, times this. The gaps leave room
+ * for the bets that only a local archive has. */
+enum { INDEXES_PER_UPLOAD = 100 };
+
+/* A damaged node does not start again. Its `ledger` is what a repair could still bring back. */
+enum damage { DAMAGE_NONE, DAMAGE_UNREADABLE, DAMAGE_LOST_END };
+
 struct node {
     bool exists;
     json_int_t id, generation;
     uint64_t ledger, clock_ms;
     enum cluster_phase phase;
+    enum damage damage;
+};
+
+/* The end of the archive on an archiver's own disk. */
+struct local_archive {
+    int history;
+    json_int_t index; /* 0: the host has no archive */
+    uint64_t ledger;
 };
 
 struct host {
     struct node node, aside;
+    struct local_archive archive;
     json_int_t configured_id;
     bool runs, is_off;
     json_t *staged, *record;
+    uint64_t bets_at_start; /* all that had been taken when the restore of `record` began */
 };
 
-/* A state of one cluster that has reached the remote. Its index is its place in the list, plus 1.
- */
+/* A state of one cluster that has reached the remote. */
 struct upload {
     int history;
     uint64_t time_ms, ledger;
@@ -38,6 +54,7 @@ struct remote_history {
     struct archive_file base;
     json_int_t generation;
     uint64_t began_ms;
+    struct host *archiver;
     bool is_rehearsal;
 };
 
@@ -62,6 +79,7 @@ struct world {
     struct restore_command commands[ROUNDS];
     struct node placed[EVENTS_MAX];
     int n_histories, n_uploads, n_commands, n_placed, n_bets;
+    uint64_t bets;              /* all that any cluster has taken */
     json_int_t live, rehearsed; /* generations; rehearsed is -1 if there is none */
     bool is_ordinary, has_failed_over;
     uint64_t now_ms;

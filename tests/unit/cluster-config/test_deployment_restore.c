@@ -249,9 +249,13 @@ static void a_fenced_host_that_returns_stopped_is_compared_with_the_point(void *
 {
     static const struct example examples[] = {
         {"{'data': {'clock': 'T10'}}", NULL, "already finished"},
-        {"{'data': {'clock': 'T11'}}", "d has later transactions", NULL},
-        {"{'data': {'lost_end': true}}", "d has later transactions", NULL},
-        {"{'facts': {'cluster_id': 'c-eu'}}", "d has later transactions", NULL},
+        {"{'data': {'clock': 'T11'}}", "d may have later transactions", NULL},
+        {"{'data': {'lost_end': true}}", "d may have later transactions", NULL},
+        {"{'data': {'clock': null}}", "d may have later transactions", NULL},
+        {"{'data': {'archived': {'home': {'index': 53}}}}", "d may have later transactions", NULL},
+        {"{'data': {'archived': {'home': {'history': '" NEW_HISTORY ".gen-1800000000900'}}}}", NULL,
+         "already finished"},
+        {"{'facts': {'cluster_id': 'c-eu'}}", "d may have later transactions", NULL},
     };
 
     (void)state;

@@ -16,7 +16,10 @@
  * 4. A generation names one ledger, and each of its voters is put in place once.
  * 5. If nothing else has happened, the repeat of an interrupted run is not refused.
  * 6. A repeat of a finished restore stages and places nothing. On an open cluster, it does not run
- *    `install` either. */
+ *    `install` either.
+ * 7. No run starts a node, or passes, if it could see a bet of the live cluster that the point
+ *    lacks: on the remote, or in the node or local archive of a host that it reads. A time gives up
+ *    the bets that had been taken when the restore began. The exceptions of law 2 apply. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdbool.h>
@@ -61,6 +64,8 @@ static const char *const cases[] = {"runs a node",
                                     "restored over",
                                     "overlap",
                                     "named a history",
+                                    "took an undetectable rehearsal",
+                                    "repeated beside a damaged node",
                                     "gave up",
                                     "rehearsed",
                                     "restored after a failover",
@@ -104,6 +109,33 @@ static bool answers(const struct world *w, const struct run *r, const struct hos
     return !h->is_off && !(r->hidden & bit_of(w, h));
 }
 
+static bool is_read(const struct world *w, const struct run *r, const struct host *h)
+{
+    return ((r->command.inventory | r->secrets->listed) & bit_of(w, h)) && answers(w, r, h);
+}
+
+/* The facts of restore.py. */
+static json_t *describe_data(const struct world *w, const struct host *h)
+{
+    const struct node *node = &h->node;
+    json_t *data = json_pack("{sO*}", "staged", h->staged);
+
+    if (node->exists) {
+        json_object_set_new(data, "generation", json_integer(node->generation));
+        json_object_set_new(data, "lost_end", json_boolean(node->damage == DAMAGE_LOST_END));
+    }
+    if (node->exists && !h->runs && node->damage != DAMAGE_UNREADABLE) {
+        json_object_set_new(data, "clock", time_text(node->clock_ms));
+    }
+    if (h->archive.index != 0) {
+        json_object_set_new(data, "archived",
+                            json_pack("{s{ss sI}}", "home", "history",
+                                      w->histories[h->archive.history].base.history, "index",
+                                      h->archive.index));
+    }
+    return data;
+}
+
 static json_t *describe(const struct world *w, const struct run *r, const struct host *h)
 {
     const struct node *node = &h->node;
@@ -117,11 +149,7 @@ static json_t *describe(const struct world *w, const struct run *r, const struct
                             json_pack("{ss ss ss sI sb sb sO*}", "cluster_id", "c", "secret", "s",
                                       "box", "b", "node_id", h->configured_id, "data", node->exists,
                                       "active", h->runs, "restore", h->record));
-        json_object_set_new(host, "data",
-                            json_pack("{sI so* sO*}", "generation",
-                                      node->exists ? node->generation : 0, "clock",
-                                      node->exists && !h->runs ? time_text(node->clock_ms) : NULL,
-                                      "staged", h->staged));
+        json_object_set_new(host, "data", describe_data(w, h));
     }
     return host;
 }
@@ -184,7 +212,7 @@ static const struct upload *point_of(const struct world *w, const json_t *record
 {
     const json_t *shards = json_object_get(json_object_get(record, "point"), "shards");
 
-    return &w->uploads[number(json_array_get(shards, 0), "index") - 1];
+    return &w->uploads[number(json_array_get(shards, 0), "index") / INDEXES_PER_UPLOAD - 1];
 }
 
 static void check_no_old_node_runs(struct world *w, const struct run *r, json_int_t generation)
@@ -209,8 +237,48 @@ static uint64_t end_of_generation_ms(const struct world *w, const struct upload 
     return last->time_ms;
 }
 
-static void check_point(struct world *w, const struct run *r, const struct upload *point)
+static bool is_same_restore(const json_t *record, const json_t *other)
 {
+    return number(record, "after") == number(other, "after") &&
+           json_equal(json_object_get(record, "request"), json_object_get(other, "request"));
+}
+
+/* A restore began when a host first got its record. */
+static uint64_t bets_at_start(struct world *w, const struct run *r, const json_t *record)
+{
+    uint64_t bets = 0;
+    bool is_repeat = false;
+
+    each_host(w)
+    {
+        if (is_read(w, r, h) && is_same_restore(h->record, record)) {
+            is_repeat = true;
+            bets |= h->bets_at_start;
+        }
+    }
+    return is_repeat ? bets : w->bets;
+}
+
+static void check_nothing_is_dropped(struct world *w, const struct run *r, const json_t *record)
+{
+    const uint64_t given_up = r->command.time_ms != 0 ? bets_at_start(w, r, record) : 0;
+    const uint64_t dropped = ~point_of(w, record)->ledger & ~given_up;
+
+    require(w, "7", (world_last_upload(w, -1, UINT64_MAX)->ledger & dropped) == 0);
+    each_host(w)
+    {
+        if (is_read(w, r, h) && h->node.exists && h->node.generation == w->live) {
+            require(w, "7", (h->node.ledger & dropped) == 0);
+        }
+        if (is_read(w, r, h) && w->histories[h->archive.history].generation == w->live) {
+            require(w, "7", (h->archive.ledger & dropped) == 0);
+        }
+    }
+}
+
+static void check_point(struct world *w, const struct run *r, const json_t *record)
+{
+    const struct upload *point = point_of(w, record);
     const struct upload *expected = world_last_upload(w, -1, world_target_ms(&r->command));
     const struct remote_history *history = &w->histories[point->history];
     const uint64_t margin_ms = 60000; /* not the product's constant, which a fault could raise */
@@ -220,7 +288,9 @@ static void check_point(struct world *w, const struct run *r, const struct uploa
     if (r->command.history < 0 && !is_undetectable) {
         require(w, "2", !history->is_rehearsal);
         require(w, "2", (expected->ledger & ~point->ledger) == 0);
+        check_nothing_is_dropped(w, r, record);
     }
+    world_reach(w, "took an undetectable rehearsal", r->command.history < 0 && is_undetectable);
 }
 
 static void place_node(struct world *w, struct host *h, const json_t *record)
@@ -229,7 +299,8 @@ static void place_node(struct world *w, struct host *h, const json_t *record)
 
     require(w, "4", !h->node.exists && point == point_of(w, record));
     h->node = (struct node){true,          h->configured_id, number(record, "generation"),
-                            point->ledger, point->time_ms,   CLUSTER_CLOSED};
+                            point->ledger, point->time_ms,   CLUSTER_CLOSED,
+                            DAMAGE_NONE};
     for (const struct node *n = w->placed; n < w->placed + w->n_placed; n++) {
         require(w, "4",
                 n->generation != h->node.generation ||
@@ -263,6 +334,7 @@ static void write_secrets(struct world *w, struct run *r, const json_t *plan)
 static void set_old_data_aside(struct world *w, struct run *r, const json_t *restore)
 {
     json_t *record = json_object_get(restore, "record");
+    const uint64_t bets = bets_at_start(w, r, record);
     unsigned old = 0;
 
     each_host(w)
@@ -270,6 +342,7 @@ static void set_old_data_aside(struct world *w, struct run *r, const json_t *res
         if ((r->command.inventory & bit_of(w, h)) &&
             mentions(json_object_get(restore, "old"), names[h - w->hosts]) && survives(r)) {
             world_keep(&h->record, record);
+            h->bets_at_start = bets;
             old |= bit_of(w, h);
         }
     }
@@ -288,7 +361,7 @@ static void replace_nodes(struct world *w, struct run *r, const json_t *plan)
     const json_t *record = json_object_get(restore, "record");
 
     check_no_old_node_runs(w, r, number(record, "generation"));
-    check_point(w, r, point_of(w, record));
+    check_point(w, r, record);
     assert_int_equal(json_object_size(json_object_get(plan, "nodes")), VOTERS);
     set_old_data_aside(w, r, restore);
     if (survives(r)) {
@@ -341,7 +414,7 @@ static bool install(struct world *w, struct run *r, const json_t *record)
     const struct node *node = world_serving(w, generation);
 
     check_no_old_node_runs(w, r, generation);
-    check_point(w, r, point_of(w, record));
+    check_point(w, r, record);
     if (node == NULL || !survives(r)) {
         return false;
     }
@@ -397,7 +470,7 @@ static bool plan_point(struct world *w, struct run *r)
     const struct upload *point = world_choose_point(w, &r->command);
 
     if (point != NULL) {
-        const int index = (int)(point - w->uploads) + 1;
+        const int index = (int)(point - w->uploads + 1) * INDEXES_PER_UPLOAD;
 
         r->planned_remote = world_list_remote(w);
         r->point = json_pack("{sI s[{ss ss si so so}]}", "generation", (json_int_t)++w->now_ms,
@@ -462,6 +535,7 @@ static const char *run_play(struct world *w, struct run *r, const char *asked)
     } else if (ctl_text_is(restore, "step", "stage") || ctl_text_is(restore, "step", "list")) {
         if (ctl_text_is(restore, "step", "stage")) {
             stage(w, r, plan, record);
+            r->has_passed_checks = true;
         }
         world_reach(w, "resumed", ctl_text_is(restore, "step", "list"));
         r->remote = world_list_remote(w);
@@ -539,11 +613,16 @@ static void run_playbook(struct world *w)
     }
     r.command = draw_command(w, &r);
     run_plays(w, &r, world_draw(w, 4) == 0);
-    if (r.has_passed_checks && world_draw(w, 4) == 0) {
+    if (r.has_passed_checks && !r.is_refused && world_draw(w, 4) == 0) {
         r.writes_left = 100;
         run_plays(w, &r, false);
         require(w, "5", !r.is_refused);
         world_reach(w, "repeated at once", true);
+        each_host(w)
+        {
+            world_reach(w, "repeated beside a damaged node",
+                        is_read(w, &r, h) && h->node.exists && h->node.damage != DAMAGE_NONE);
+        }
     }
 }
 
