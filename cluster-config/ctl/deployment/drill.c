@@ -78,16 +78,39 @@ static void check_points(const json_t *drill, json_t *refusals, json_t *notes)
     }
 }
 
-/* A restored site encrypts for archive.pub. This waits for the point, because an identity that
- * cannot even read the remote is the graver fault. */
-static void check_recipient(const json_t *workstation, const json_t *drill, json_t *refusals)
+static bool site_has_voters(const struct restore_facts *facts, const char *site)
 {
-    if (restore_point_count(json_object_get(drill, "point")) > 0 &&
-        json_is_false(json_object_get(workstation, "decryptable"))) {
-        say(refusals,
-            "archive-identity.txt has no private key for archive.pub, so these secrets could not "
-            "read what a restored site uploads. Copy both files from the current secrets.");
+    const char *id;
+    json_t *shard;
+
+    json_object_foreach(facts->shards, id, shard)
+    {
+        size_t n = 0;
+
+        for (size_t i = 0; i < facts->n_hosts; i++) {
+            n += restore_host_may_vote(&facts->hosts[i], id, site);
+        }
+        if (n < RESTORE_VOTERS_MIN) {
+            return false;
+        }
     }
+    return true;
+}
+
+/* A restore puts the voters of all shards at one site. */
+static void check_inventory(json_t *json, json_t *refusals)
+{
+    struct restore_facts facts = restore_facts_read(json);
+    bool has_voters = false;
+
+    for (size_t i = 0; i < facts.n_hosts; i++) {
+        has_voters |= site_has_voters(&facts, facts.hosts[i].site);
+    }
+    if (!has_voters) {
+        say(refusals, "A restore needs one site with three hosts for each shard, not counting "
+                      "hosts for reports. Add them to the inventory.");
+    }
+    restore_facts_release(&facts);
 }
 
 json_t *deployment_plan_drill(json_t *facts)
@@ -98,6 +121,7 @@ json_t *deployment_plan_drill(json_t *facts)
     const char *id;
 
     check_host(json_object_get(drill, "host"), refusals);
+    check_inventory(facts, refusals);
     json_object_foreach(shards, id, shard)
     {
         deployment_check_secrets(id, shard, refusals);
@@ -110,7 +134,10 @@ json_t *deployment_plan_drill(json_t *facts)
     }
     deployment_check_points(shards, json_object_get(drill, "point"), refusals);
     check_points(drill, refusals, notes);
-    check_recipient(json_object_get(facts, "workstation"), drill, refusals);
+    /* This waits for the point: an identity that cannot read the remote is the graver fault. */
+    if (restore_point_count(json_object_get(drill, "point")) > 0) {
+        deployment_check_recipient(json_object_get(facts, "workstation"), refusals, notes);
+    }
     return json_pack("{so so s{} s{} ss}", "refusals", refusals, "notes", notes, "nodes", "shards",
                      "archiver", "");
 }

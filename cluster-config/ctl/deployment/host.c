@@ -111,6 +111,20 @@ bool deployment_check_secrets(const char *id, const json_t *shard, json_t *refus
     return true;
 }
 
+void deployment_check_recipient(const json_t *workstation, json_t *refusals, json_t *notes)
+{
+    const json_t *decryptable = json_object_get(workstation, "decryptable");
+
+    if (json_is_false(decryptable)) {
+        say(refusals,
+            "archive-identity.txt has no private key for archive.pub, so these secrets could not "
+            "read what a restored site uploads. Copy both files from the current secrets.");
+    } else if (decryptable == NULL && ctl_text(workstation, "recipient")[0] != '\0') {
+        say(notes, "Install age on the workstation. Without it, nothing checks that "
+                   "archive-identity.txt has the private key for archive.pub.");
+    }
+}
+
 void deployment_check_points(const json_t *shards, const json_t *plan, json_t *refusals)
 {
     const size_t n_points = restore_point_count(plan);

@@ -27,6 +27,10 @@ void deployment_check_restore(const json_t *host, json_t *refusals);
  * workstation has both. */
 bool deployment_check_secrets(const char *id, const json_t *shard, json_t *refusals);
 
+/* A restored site encrypts its archive for archive.pub, so the secrets need its private key. A note
+ * says so if the workstation could not try that key. */
+void deployment_check_recipient(const json_t *workstation, json_t *refusals, json_t *notes);
+
 /* The inventory must have exactly the shards of `plan`, which is the output of `restore-plan`.
  * Nothing is checked if `plan` is NULL. */
 void deployment_check_points(const json_t *shards, const json_t *plan, json_t *refusals);

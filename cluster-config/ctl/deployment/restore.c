@@ -18,8 +18,6 @@
 #include "cluster-config/ctl/deployment/host.h"
 #include "cluster-config/ctl/deployment/restore_planner.h"
 
-enum { VOTERS_MIN = 3, VOTERS_MAX = 5 };
-
 static bool is_step(const struct restore_planner *p, const char *step)
 {
     return strcmp(p->facts.step, step) == 0;
@@ -199,28 +197,29 @@ static void choose_record(struct restore_planner *p)
 /* The site's first five hosts vote, or else its first three. They get ids that no node has had. */
 static void choose_voters(struct restore_planner *p, const char *shard, json_int_t highest_issued)
 {
-    const char *names[VOTERS_MAX];
+    const char *names[RESTORE_VOTERS_MAX];
     json_int_t last_id = highest_issued;
     size_t n = 0;
 
     each_host(p)
     {
         last_id = MAX(last_id, host->node_id);
-        if (n < VOTERS_MAX && strcmp(host->shard, shard) == 0 &&
-            strcmp(host->site, p->facts.site) == 0 && host->is_read && !host->for_reports) {
+        if (n < RESTORE_VOTERS_MAX && host->is_read &&
+            restore_host_may_vote(host, shard, p->facts.site)) {
             names[n++] = host->name;
         }
     }
     if (p->facts.site[0] == '\0') {
         say(p->refusals, "Choose the site of the shard %s's voters with florin_restore_site.",
             shard);
-    } else if (n < VOTERS_MIN) {
+    } else if (n < RESTORE_VOTERS_MIN) {
         say(p->refusals, "The shard %s needs three hosts that answer at the site %s, and has %zu.",
             shard, p->facts.site, n);
     } else if (last_id > INT64_MAX / 2) {
         say(p->refusals, "The node id %lld is too high for the playbooks.", last_id);
     } else {
-        for (size_t i = 0; i < (n == VOTERS_MAX ? VOTERS_MAX : VOTERS_MIN); i++) {
+        for (size_t i = 0; i < (n == RESTORE_VOTERS_MAX ? RESTORE_VOTERS_MAX : RESTORE_VOTERS_MIN);
+             i++) {
             json_object_set_new(p->record.voters, names[i], json_integer(++last_id));
         }
     }
@@ -314,6 +313,8 @@ static void plan_cluster(struct restore_planner *p)
         restore_check_remote(p);
     }
     check_voters(p);
+    /* Only a warning: the key can be rotated afterwards, and players are waiting. */
+    deployment_check_recipient(p->facts.workstation, p->notes, p->notes);
     deployment_check_points(p->facts.shards, p->record.point, p->refusals);
     for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
         const struct restore_point point = restore_point_at(p->record.point, i);

@@ -147,6 +147,11 @@ const struct restore_host *restore_host_named(const struct restore_facts *facts,
     return NULL;
 }
 
+bool restore_host_may_vote(const struct restore_host *host, const char *shard, const char *site)
+{
+    return strcmp(host->shard, shard) == 0 && strcmp(host->site, site) == 0 && !host->for_reports;
+}
+
 size_t restore_point_count(const json_t *plan)
 {
     return json_array_size(json_object_get(plan, "shards"));

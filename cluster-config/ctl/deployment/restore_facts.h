@@ -9,6 +9,8 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+enum { RESTORE_VOTERS_MIN = 3, RESTORE_VOTERS_MAX = 5 }; /* of each shard */
+
 /* One attempt to restore. The hosts keep it in /etc/florin/restore.json, and beside staged data. */
 struct restore_record {
     json_int_t generation; /* that the restored cluster gets; 0: there is no record, or no point */
@@ -82,6 +84,9 @@ void restore_facts_release(struct restore_facts *facts);
 
 /* NULL if no host has that name. */
 const struct restore_host *restore_host_named(const struct restore_facts *facts, const char *name);
+
+/* Whether the inventory lets the host vote in that shard, if that site is restored. */
+bool restore_host_may_vote(const struct restore_host *host, const char *shard, const char *site);
 
 /* A new reference. */
 json_t *restore_record_to_json(const struct restore_record *record);

@@ -27,6 +27,8 @@
 #define LEADER_IS(phase)                                                                           \
     "'shards': {'home': {'views': [{'state': 'leader', 'generation': 1800000000900, 'phase': "     \
     "'" phase "'}]}}"
+#define ONE_HOST(shard)       "{'shard': '" shard "', 'site': 'main'}"
+#define THREE_HOSTS(shard)    ONE_HOST(shard) ", " ONE_HOST(shard) ", " ONE_HOST(shard)
 #define REMOTE_ENDS_AT(index) "'restore': {'remote': {'home/" HISTORY "': " index "}}"
 
 /* A change to the facts, and words of the one refusal or note that it causes. */
@@ -290,6 +292,41 @@ static void a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped(void 
     }
 }
 
+static void a_restore_warns_of_an_archive_that_nobody_could_read(void **state)
+{
+    static const struct example example = {"{'workstation': {'decryptable': false}}", NULL,
+                                           "no private key for archive.pub"};
+    json_t *facts = stopped_site();
+
+    (void)state;
+    change(facts, example.change);
+    expect(facts, &example);
+}
+
+static json_t *drilled_site(void)
+{
+    return parse("{'action': 'drill', " SECRETS ", 'hosts': [" THREE_HOSTS(
+        "home") "], "
+                "'drill': {'host': {'name': 'x'}, 'due': 'T09', 'point': " POINT "}}");
+}
+
+static void a_drill_needs_an_inventory_with_three_voters(void **state)
+{
+    static const struct example examples[] = {
+        {"{'reports': true}", "one site with three hosts", NULL},
+        {"{'site': 'dr'}", "one site with three hosts", NULL},
+        {"{'shard': 'eu'}", "one site with three hosts", NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        json_t *facts = drilled_site();
+
+        change(host_at(facts, 2), examples[i].change);
+        expect(facts, &examples[i]);
+    }
+}
+
 static void a_drill_fails_for_what_would_stop_or_cut_a_restore(void **state)
 {
     static const struct example examples[] = {
@@ -305,15 +342,16 @@ static void a_drill_fails_for_what_would_stop_or_cut_a_restore(void **state)
         {"{'drill': {'host': {'in_site': true}}}", "a host of its own", NULL},
         {"{'drill': {'host': {'facts': {'cluster_id': 'c'}}}}", "a host of its own", NULL},
         {"{'workstation': {'decryptable': false}}", "no private key for archive.pub", NULL},
+        {"{'workstation': {'recipient': 'r'}}", NULL, "Install age"},
         {"{'shards': {'home': {'authority': false}}}", "lack the pki", NULL},
-        {"{'shards': {'eu': {'authority': true, 'secret': 's'}}}", "that the archive lacks", NULL},
+        {"{'shards': {'eu': {'authority': true, 'secret': 's'}},"
+         " 'hosts': [" THREE_HOSTS("home") ", " THREE_HOSTS("eu") "]}",
+         "that the archive lacks", NULL},
     };
 
     (void)state;
     for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
-        json_t *facts =
-            parse("{'action': 'drill', " SECRETS
-                  ", 'drill': {'host': {'name': 'x'}, 'due': 'T09', 'point': " POINT "}}");
+        json_t *facts = drilled_site();
 
         change(facts, examples[i].change);
         expect(facts, &examples[i]);
@@ -330,6 +368,8 @@ int main(void)
         cmocka_unit_test(a_finished_restore_judges_the_remote_until_a_leader_is_open),
         cmocka_unit_test(a_fenced_host_that_returns_stopped_is_compared_with_the_point),
         cmocka_unit_test(a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped),
+        cmocka_unit_test(a_restore_warns_of_an_archive_that_nobody_could_read),
+        cmocka_unit_test(a_drill_needs_an_inventory_with_three_voters),
         cmocka_unit_test(a_drill_fails_for_what_would_stop_or_cut_a_restore),
     };
 

@@ -3,15 +3,23 @@
   florin.cluster.host_facts:
   register: found
 
+- name: Describe the site's hosts, from the inventory alone
+  ansible.builtin.set_fact:
+    site_hosts: "{{ site_hosts | default([]) + [described_host] }}"
+  loop: "{{ groups.florin }}"
+  vars:
+    described_host: >-
+      {{ {'name': item, 'shard': hostvars[item].florin_shard | default('home') | string,
+          'site': hostvars[item].florin_site | default('main') | string,
+          'reports': hostvars[item].florin_reports | default(false) | bool} }}
+
 - name: Check the host and the secrets, and ask the site how far it is
   florin.cluster.plan: &question
     directory: "{{ secrets_dir }}"
     cluster: "{{ florin_cluster }}"
     request:
       action: drill
-      hosts: >-
-        {{ dict(groups.florin | zip(groups.florin | map('extract', hostvars) | map(attribute='florin_shard', default='home') | map('string')))
-           | dict2items(key_name='name', value_name='shard') }}
+      hosts: "{{ site_hosts }}"
       drill:
         host: {name: "{{ inventory_hostname }}", facts: "{{ found.facts }}"}
         max_age: "{{ florin_drill_max_age | string }}"
