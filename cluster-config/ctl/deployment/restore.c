@@ -310,7 +310,9 @@ static void plan_cluster(struct restore_planner *p)
         }
     }
     if (is_step(p, "place")) {
-        restore_check_remote(p);
+        restore_check_remote(p, p->facts.remote);
+    } else if (p->facts.planned_remote != NULL) { /* refuse before hours of staging */
+        restore_check_remote(p, p->facts.planned_remote);
     }
     check_voters(p);
     /* Only a warning: the key can be rotated afterwards, and players are waiting. */
@@ -352,7 +354,7 @@ static void check_old_site(struct restore_planner *p)
         }
     }
     if (is_step(p, "place")) {
-        restore_check_remote(p);
+        restore_check_remote(p, p->facts.remote);
     }
 }
 

@@ -251,15 +251,15 @@ static bool is_own_upload(const struct restore_planner *p, const char *key, json
 }
 
 /* An upload since the plan shows that an old cluster has run, and has bets that the point lacks. */
-void restore_check_remote(struct restore_planner *p)
+void restore_check_remote(struct restore_planner *p, json_t *listing)
 {
     const char *key;
     json_t *index;
 
-    if (p->facts.remote == NULL) {
+    if (listing == NULL) {
         say(p->refusals, "The remote has no history now. Check florin_archive_remote.");
     }
-    json_object_foreach(p->facts.remote, key, index)
+    json_object_foreach(listing, key, index)
     {
         if (is_own_upload(p, key, json_integer_value(index)) ||
             json_integer_value(index) <= index_at_plan(&p->record, key)) {

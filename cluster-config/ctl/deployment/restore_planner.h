@@ -52,7 +52,7 @@ bool restore_check_stopped(struct restore_planner *p, const struct restore_host 
 /* The old host must be stopped, and have no transaction that the restore would drop unasked. */
 void restore_check_old_host(struct restore_planner *p, const struct restore_host *host);
 
-/* No old cluster may have uploaded since the plan. Needs this run's listing. */
-void restore_check_remote(struct restore_planner *p);
+/* No old cluster may have uploaded since the plan. `listing` is this run's latest. */
+void restore_check_remote(struct restore_planner *p, json_t *listing);
 
 #endif

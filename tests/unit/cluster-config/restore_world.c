@@ -111,7 +111,9 @@ void world_go_live(struct world *w, json_int_t generation)
     }
 }
 
-struct node *world_bet(struct world *w, json_int_t generation)
+enum bet_reach { REACHES_NODES, REACHES_LOCAL_ARCHIVE, REACHES_REMOTE };
+
+static struct node *bet(struct world *w, json_int_t generation, enum bet_reach reach)
 {
     struct node *node = world_serving(w, generation);
 
@@ -129,12 +131,19 @@ struct node *world_bet(struct world *w, json_int_t generation)
             h->node.clock_ms = w->now_ms;
         }
     }
-    if (world_draw(w, 4) != 0) {
+    if (reach == REACHES_REMOTE) {
         upload(w, node);
-    } else if (world_draw(w, 3) != 0) {
+    } else if (reach == REACHES_LOCAL_ARCHIVE) {
         archive_locally(w, node, (json_int_t)w->n_uploads * INDEXES_PER_UPLOAD + w->n_bets);
     }
     return node;
+}
+
+struct node *world_bet(struct world *w, json_int_t generation)
+{
+    const int drawn = world_draw(w, 12);
+
+    return bet(w, generation, drawn < REACHES_REMOTE ? (enum bet_reach)drawn : REACHES_REMOTE);
 }
 
 json_t *world_list_remote(const struct world *w)
@@ -270,20 +279,20 @@ static void give_up(struct world *w)
     start_live_site(w);
 }
 
-/* The live site takes a bet and loses its power. One host returns, with a damaged node. */
-static void return_damaged(struct world *w, struct host *h)
+void world_flicker(struct world *w)
 {
-    if (!h->node.exists || h->node.generation != w->live) {
-        return;
-    }
+    struct host *h = w->histories[last_history_of(w, w->live)].archiver;
     const uint64_t earlier_ms = h->node.clock_ms;
 
     start_live_site(w);
-    world_bet(w, w->live);
+    bet(w, w->live, (enum bet_reach)world_draw(w, 3));
     world_stop_cluster(w, w->live, true);
-    h->is_off = false;
-    h->node.clock_ms = earlier_ms;
-    h->node.damage = world_draw(w, 2) == 0 ? DAMAGE_UNREADABLE : DAMAGE_LOST_END;
+    if (h->node.exists && h->node.generation == w->live) {
+        h->is_off = false;
+        h->node.clock_ms = earlier_ms;
+        h->node.exists = world_draw(w, 3) != 0;
+        h->node.damage = world_draw(w, 2) == 0 ? DAMAGE_UNREADABLE : DAMAGE_LOST_END;
+    }
 }
 
 void world_disturb(struct world *w)
@@ -319,6 +328,6 @@ void world_disturb(struct world *w)
             h->runs &= h->node.generation == w->live; /* as the refusals ask */
         }
     } else if (event == 18) {
-        return_damaged(w, any);
+        world_flicker(w);
     }
 }

@@ -133,6 +133,10 @@ const struct upload *world_choose_point(struct world *w, const struct restore_co
 
 void world_stop_cluster(struct world *w, json_int_t generation, bool loses_power);
 
+/* The live site gets power for one bet. Afterwards only its archiver's host may answer. A node
+ * there is lost, or is damaged and has a clock that does not show the bet. */
+void world_flicker(struct world *w);
+
 /* Lets one drawn thing happen to the site, and some time pass. */
 void world_disturb(struct world *w);
 

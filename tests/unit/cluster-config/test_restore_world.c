@@ -14,7 +14,9 @@
  *    restore. And an operator who names a history gets that history, whatever it lacks.
  * 3. Restores, failovers and moved archivers alone never make the operator name a history.
  * 4. A generation names one ledger, and each of its voters is put in place once.
- * 5. If nothing else has happened, the repeat of an interrupted run is not refused.
+ * 5. If nothing else has happened, the repeat of an interrupted run is not refused. The exception
+ *    is a kill while a voter replaces its staged node, which may be its only proof that it has
+ *    never run.
  * 6. A repeat of a finished restore stages and places nothing. On an open cluster, it does not run
  *    `install` either.
  * 7. No run starts a node, or passes, if it could see a bet of the live cluster that the point
@@ -78,7 +80,7 @@ struct run {
     struct secrets *secrets;
     unsigned hidden; /* the hosts that run, but that this workstation cannot reach */
     int writes_left;
-    bool is_refused, has_passed_checks;
+    bool is_refused, must_resume;
     json_t *point, *planned_remote, *remote;
 };
 
@@ -495,8 +497,11 @@ static void stage(struct world *w, struct run *r, const json_t *plan, json_t *re
                         true);
         }
         if (number(h->staged, "generation") != number(record, "generation") && survives(r)) {
+            const bool replaces = h->staged != NULL;
+
             world_keep(&h->staged, NULL);
             world_keep(&h->staged, survives(r) ? record : NULL);
+            r->must_resume &= !replaces || h->staged != NULL;
         }
     }
 }
@@ -534,8 +539,8 @@ static const char *run_play(struct world *w, struct run *r, const char *asked)
         next = r->is_refused ? NULL : "stage";
     } else if (ctl_text_is(restore, "step", "stage") || ctl_text_is(restore, "step", "list")) {
         if (ctl_text_is(restore, "step", "stage")) {
+            r->must_resume = true;
             stage(w, r, plan, record);
-            r->has_passed_checks = true;
         }
         world_reach(w, "resumed", ctl_text_is(restore, "step", "list"));
         r->remote = world_list_remote(w);
@@ -547,7 +552,7 @@ static const char *run_play(struct world *w, struct run *r, const char *asked)
         } else {
             check_finished(w, plan);
         }
-        r->has_passed_checks = true;
+        r->must_resume = true;
         if (flag(restore, "closed") && install(w, r, record)) {
             reopen(w, r, number(record, "generation"));
         }
@@ -613,7 +618,7 @@ static void run_playbook(struct world *w)
     }
     r.command = draw_command(w, &r);
     run_plays(w, &r, world_draw(w, 4) == 0);
-    if (r.has_passed_checks && !r.is_refused && world_draw(w, 4) == 0) {
+    if (r.must_resume && !r.is_refused && world_draw(w, 4) == 0) {
         r.writes_left = 100;
         run_plays(w, &r, false);
         require(w, "5", !r.is_refused);
@@ -623,6 +628,10 @@ static void run_playbook(struct world *w)
             world_reach(w, "repeated beside a damaged node",
                         is_read(w, &r, h) && h->node.exists && h->node.damage != DAMAGE_NONE);
         }
+    } else if (r.must_resume && r.writes_left < 0 && world_draw(w, 2) == 0) {
+        world_flicker(w);
+        r.writes_left = 100;
+        run_plays(w, &r, false);
     }
 }
 
