@@ -7,9 +7,9 @@
  * current archive of an idle shard can fail as stale.
  *
  * The drill also fails if the secrets lack a shard's authority or cluster secret, if a shard
- * refuses operator.key, or if the inventory and the archive have different shards. A host of the
- * site, or any host with a node or an archiver, is refused as the drill's host, because the drill
- * installs a package and fills a disk. */
+ * refuses operator.key, if no site has enough voters, or if the inventory and the archive have
+ * different shards. A host of the site, or any host with a node or an archiver, is refused as the
+ * drill's host, because the drill installs a package and fills a disk. */
 #include "cluster-config/ctl/deployment/drill.h"
 
 #include "cluster-config/ctl/deployment/facts.h"

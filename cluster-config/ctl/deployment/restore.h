@@ -13,7 +13,7 @@
  *   go on without florin_restore_over, and with the same voters and ids.
  * - Until a restored node may have started, a repeat plans again. From then on nothing is staged
  *   again, because a voter would forget what it has acknowledged. A repeat then only continues if
- *   no other generation has uploaded since the plan.
+ *   no other generation has uploaded since the plan. With a time, that holds from the record on.
  * - Until a restored shard has opened, a repeat of a finished restore makes those checks too. It
  *   stages and places nothing.
  *

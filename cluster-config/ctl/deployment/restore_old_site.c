@@ -7,9 +7,9 @@
  * any later transactions on its disk go unnoticed.
  *
  * A restore is refused if a host's stopped node or its local archive may be ahead of the point. A
- * node that cannot be read to its end may be ahead. With florin_restore_time, the operator gives up
- * what the hosts and the remote showed when the restore began, which the record keeps, and nothing
- * else. */
+ * node that cannot be read to its end may be ahead. florin_restore_time gives up all that the old
+ * site has until the hosts get the restore's record. The record keeps what the run saw then, and a
+ * repeat gives up no more. */
 #include "cluster-config/ctl/deployment/restore_planner.h"
 
 #include <string.h>
@@ -212,6 +212,13 @@ static bool must_begin_again(const struct restore_planner *p)
     return p->progress >= (goes_back_in_time(p) ? PROGRESS_RECORDED : PROGRESS_MAY_RUN);
 }
 
+/* Beginning again with the same time would drop the transactions that a refusal is about. */
+static const char *advice_on_time(const struct restore_planner *p)
+{
+    return goes_back_in_time(p) ? " To keep those transactions, also remove florin_restore_time."
+                                : "";
+}
+
 static void refuse_later_transactions(struct restore_planner *p, const struct restore_host *host)
 {
     const char *end = "";
@@ -219,8 +226,8 @@ static void refuse_later_transactions(struct restore_planner *p, const struct re
     if (must_begin_again(p)) {
         say(p->refusals,
             "%s may have later transactions than the restore knew. To begin that restore "
-            "again, " STOP_AND_RESTORE_OVER,
-            host->name, p->latest_generation);
+            "again, " STOP_AND_RESTORE_OVER "%s",
+            host->name, p->latest_generation, advice_on_time(p));
         return;
     }
     for (size_t i = 0; i < restore_point_count(p->record.point); i++) {
@@ -247,7 +254,7 @@ void restore_check_old_host(struct restore_planner *p, const struct restore_host
 static bool is_own_upload(const struct restore_planner *p, const char *key, json_int_t index)
 {
     return restore_listed_generation(key) == p->record.generation ||
-           (p->progress == PROGRESS_FINISHED && index <= number(p->record.archived, key));
+           (must_begin_again(p) && index <= number(p->record.archived, key));
 }
 
 /* An upload since the plan shows that an old cluster has run, and has bets that the point lacks. */
@@ -268,8 +275,8 @@ void restore_check_remote(struct restore_planner *p, json_t *listing)
         if (must_begin_again(p)) {
             say(p->refusals,
                 "The history %s has uploaded since the restore was planned, so that "
-                "restore lacks transactions. To begin it again, " STOP_AND_RESTORE_OVER,
-                key, p->latest_generation);
+                "restore lacks transactions. To begin it again, " STOP_AND_RESTORE_OVER "%s",
+                key, p->latest_generation, advice_on_time(p));
         } else {
             say(p->refusals,
                 "The history %s has uploaded since this run planned its point. Make sure that its "

@@ -235,12 +235,32 @@ static void a_finished_restore_judges_the_remote_until_a_leader_is_open(void **s
         {"{'shards': {'eu': {}}}", "no leader of its shard eu", NULL},
         {"{'shards': {'home': {'views': [], 'denied': true}}}", "rejects operator.key", NULL},
         {"{" REMOTE_ENDS_AT("53") "}", "name the old site's", NULL},
+        {"{" REMOTE_ENDS_AT("53") "}", "also remove florin_restore_time", NULL},
     };
 
     (void)state;
     for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
         json_t *facts = finished_site();
 
+        change(facts, examples[i].change);
+        expect(facts, &examples[i]);
+    }
+}
+
+static void an_unfinished_restore_accepts_the_upload_of_what_it_gave_up(void **state)
+{
+    static const struct example examples[] = {
+        {"{" REMOTE_ENDS_AT("52") "}", NULL, NULL},
+        {"{" REMOTE_ENDS_AT("53") "}", "has uploaded since", NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        json_t *facts = finished_site();
+
+        for (size_t voter = 0; voter < 3; voter++) {
+            change(host_at(facts, voter), "{'facts': {'restore': {'finished': false}}}");
+        }
         change(facts, examples[i].change);
         expect(facts, &examples[i]);
     }
@@ -366,6 +386,7 @@ int main(void)
         cmocka_unit_test(voters_get_ids_that_no_node_has_had),
         cmocka_unit_test(a_restore_that_0_8_0_began_continues_while_the_remote_ends_at_its_point),
         cmocka_unit_test(a_finished_restore_judges_the_remote_until_a_leader_is_open),
+        cmocka_unit_test(an_unfinished_restore_accepts_the_upload_of_what_it_gave_up),
         cmocka_unit_test(a_fenced_host_that_returns_stopped_is_compared_with_the_point),
         cmocka_unit_test(a_restore_that_0_9_0_finished_only_needs_the_old_hosts_stopped),
         cmocka_unit_test(a_restore_warns_of_an_archive_that_nobody_could_read),

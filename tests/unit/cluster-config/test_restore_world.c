@@ -21,7 +21,7 @@
  *    `install` either.
  * 7. No run starts a node, or passes, if it could see a bet of the live cluster that the point
  *    lacks: on the remote, or in the node or local archive of a host that it reads. A time gives up
- *    the bets that had been taken when the restore began. The exceptions of law 2 apply. */
+ *    the bets taken before a host first got the record. The exceptions of law 2 apply. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdbool.h>
