@@ -68,10 +68,13 @@ for (const language of chosen) {
     ]);
     const bets = (await cluster.ledger()).filter(({ player, type }) => player === language && type === 'bet');
     assert.deepEqual(bets.map(({ kind }) => kind), [undefined, undefined, undefined], 'no bet became a free spin');
-    assert.deepEqual(await read(), {
+    const changed = await read();
+    const { revision } = changed.player;
+    assert.ok(revision > before.player.revision, 'the update raised the revision');
+    assert.deepEqual(changed, {
       key: { ...before.key, expires_at: '2998-01-01T00:00:00.000Z' },
       provider: { ...before.provider, rate_per_s: 70 },
-      player: { ...before.player, status: 'self_excluded' },
+      player: { ...before.player, status: 'self_excluded', revision },
     });
   });
 }
