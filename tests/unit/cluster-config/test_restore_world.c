@@ -33,11 +33,9 @@
 
 #include "cluster-config/ctl/deployment/facts.h"
 #include "cluster-config/ctl/deployment/plan.h"
-#include "tests/unit/cluster-config/restore_world.h"
+#include "tests/unit/cluster-config/restore_run.h"
 
 enum { SEEDS = 700 };
-
-static const char *const names[HOSTS] = {"a", "b", "c", "d", "e", "f", "g"};
 
 /* The inventories, as sets of hosts: the first site, the spare hosts with a standby, and a mix. */
 static const unsigned inventories[] = {0x07, 0x78, 0x0e};
@@ -74,21 +72,6 @@ static const char *const cases[] = {"runs a node",
                                     "restored to an earlier time"};
 enum { CASES = sizeof cases / sizeof *cases, REFUSALS = 13 };
 
-/* One run of the playbook. */
-struct run {
-    struct restore_command command;
-    struct secrets *secrets;
-    unsigned hidden; /* the hosts that run, but that this workstation cannot reach */
-    int writes_left;
-    bool is_refused, must_resume;
-    json_t *point, *planned_remote, *remote;
-};
-
-static unsigned bit_of(const struct world *w, const struct host *h)
-{
-    return 1U << (h - w->hosts);
-}
-
 static bool mentions(const json_t *list, const char *text)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
@@ -99,98 +82,11 @@ static bool mentions(const json_t *list, const char *text)
     return false;
 }
 
-static json_t *time_text(uint64_t time_ms)
-{
-    char text[ARCHIVE_TIME_BYTES];
-
-    return json_string(archive_time(time_ms, text));
-}
-
-static bool answers(const struct world *w, const struct run *r, const struct host *h)
-{
-    return !h->is_off && !(r->hidden & bit_of(w, h));
-}
-
-static bool is_read(const struct world *w, const struct run *r, const struct host *h)
-{
-    return ((r->command.inventory | r->secrets->listed) & bit_of(w, h)) && answers(w, r, h);
-}
-
-/* The facts of restore.py. */
-static json_t *describe_data(const struct world *w, const struct host *h)
-{
-    const struct node *node = &h->node;
-    json_t *data = json_pack("{sO*}", "staged", h->staged);
-
-    if (node->exists) {
-        json_object_set_new(data, "generation", json_integer(node->generation));
-        json_object_set_new(data, "lost_end", json_boolean(node->damage == DAMAGE_LOST_END));
-    }
-    if (node->exists && !h->runs && node->damage != DAMAGE_UNREADABLE) {
-        json_object_set_new(data, "clock", time_text(node->clock_ms));
-    }
-    if (h->archive.index != 0) {
-        json_object_set_new(data, "archived",
-                            json_pack("{s{ss sI}}", "home", "history",
-                                      w->histories[h->archive.history].base.history, "index",
-                                      h->archive.index));
-    }
-    return data;
-}
-
-static json_t *describe(const struct world *w, const struct run *r, const struct host *h)
-{
-    const struct node *node = &h->node;
-    json_t *host = json_pack("{ss ss* ss sb sb}", "name", names[h - w->hosts], "shard",
-                             r->command.inventory & bit_of(w, h) ? "home" : NULL, "site", "main",
-                             "fenced", (r->command.fenced & bit_of(w, h)) != 0, "remembered",
-                             (r->secrets->listed & bit_of(w, h)) != 0);
-
-    if (answers(w, r, h)) {
-        json_object_set_new(host, "facts",
-                            json_pack("{ss ss ss sI sb sb sO*}", "cluster_id", "c", "secret", "s",
-                                      "box", "b", "node_id", h->configured_id, "data", node->exists,
-                                      "active", h->runs, "restore", h->record));
-        json_object_set_new(host, "data", describe_data(w, h));
-    }
-    return host;
-}
-
-static json_t *facts_for(struct world *w, const struct run *r, const char *step)
-{
-    const struct restore_command *c = &r->command;
-    json_t *hosts = json_array(), *views = json_array();
-
-    each_host(w)
-    {
-        if ((c->inventory | r->secrets->listed) & bit_of(w, h)) {
-            json_array_append_new(hosts, describe(w, r, h));
-        }
-        if ((c->inventory & bit_of(w, h)) && h->runs && answers(w, r, h)) {
-            const bool leads = world_serving(w, h->node.generation) != NULL;
-
-            json_array_append_new(views, json_pack("{sI ss ss}", "generation", h->node.generation,
-                                                   "state", leads ? "leader" : "candidate", "phase",
-                                                   cluster_phase_name(h->node.phase)));
-        }
-    }
-    json_t *request =
-        json_pack("{ss so si}", "site", "main", "time",
-                  c->time_ms != 0 ? time_text(c->time_ms) : json_string(""), "history", c->history);
-
-    return json_pack("{so s{ss sb} s{s{ss ss sb sI so}} s{ss sI sO* sO* sO* so}}", "hosts", hosts,
-                     "workstation", "box", "b", "operator_key", true, "shards", "home",
-                     "cluster_id", "c", "secret", "s", "authority", true, "highest_issued",
-                     r->secrets->highest_issued, "views", views, "restore", "step", step, "over",
-                     c->over, "point", r->point, "planned_remote", r->planned_remote, "remote",
-                     r->remote, "request", request);
-}
-
 /* The caller owns the plan, which shares nothing with the world. */
 static json_t *ask_planner(struct world *w, const struct run *r, const char *action,
                            const char *step)
 {
-    json_t *facts = facts_for(w, r, step);
+    json_t *facts = run_facts(w, r, step);
 
     json_object_set_new(facts, "action", json_string(action));
     json_t *shared = deployment_plan(facts), *plan = json_deep_copy(shared);
@@ -207,7 +103,7 @@ static bool survives(struct run *r)
 
 static const json_t *node_of(const struct world *w, const json_t *plan, const struct host *h)
 {
-    return json_object_get(json_object_get(plan, "nodes"), names[h - w->hosts]);
+    return json_object_get(json_object_get(plan, "nodes"), world_host_name(w, h));
 }
 
 static const struct upload *point_of(const struct world *w, const json_t *record)
@@ -221,10 +117,11 @@ static void check_no_old_node_runs(struct world *w, const struct run *r, json_in
 {
     each_host(w)
     {
-        const bool is_known = ((r->command.inventory | r->secrets->known) & bit_of(w, h)) != 0;
+        const bool is_known =
+            ((r->command.inventory | r->secrets->known) & world_host_bit(w, h)) != 0;
 
         require(w, "1",
-                !(is_known && answers(w, r, h) && h->runs && h->node.generation != generation));
+                !(is_known && run_reaches(w, r, h) && h->runs && h->node.generation != generation));
     }
 }
 
@@ -253,7 +150,7 @@ static uint64_t bets_at_start(struct world *w, const struct run *r, const json_t
 
     each_host(w)
     {
-        if (is_read(w, r, h) && is_same_restore(h->record, record)) {
+        if (run_reads(w, r, h) && is_same_restore(h->record, record)) {
             is_repeat = true;
             bets |= h->bets_at_start;
         }
@@ -269,10 +166,10 @@ static void check_nothing_is_dropped(struct world *w, const struct run *r, const
     require(w, "7", (world_last_upload(w, -1, UINT64_MAX)->ledger & dropped) == 0);
     each_host(w)
     {
-        if (is_read(w, r, h) && h->node.exists && h->node.generation == w->live) {
+        if (run_reads(w, r, h) && h->node.exists && h->node.generation == w->live) {
             require(w, "7", (h->node.ledger & dropped) == 0);
         }
-        if (is_read(w, r, h) && w->histories[h->archive.history].generation == w->live) {
+        if (run_reads(w, r, h) && w->histories[h->archive.history].generation == w->live) {
             require(w, "7", (h->archive.ledger & dropped) == 0);
         }
     }
@@ -321,11 +218,11 @@ static void write_secrets(struct world *w, struct run *r, const json_t *plan)
 
         if (node != NULL ||
             mentions(json_object_get(json_object_get(plan, "restore"), "remembered"),
-                     names[h - w->hosts])) {
-            r->secrets->listed |= bit_of(w, h);
+                     world_host_name(w, h))) {
+            r->secrets->listed |= world_host_bit(w, h);
         }
         if (node != NULL) {
-            r->secrets->known |= bit_of(w, h);
+            r->secrets->known |= world_host_bit(w, h);
         }
         if (number(node, "id") > r->secrets->highest_issued) {
             r->secrets->highest_issued = number(node, "id");
@@ -341,16 +238,16 @@ static void set_old_data_aside(struct world *w, struct run *r, const json_t *res
 
     each_host(w)
     {
-        if ((r->command.inventory & bit_of(w, h)) &&
-            mentions(json_object_get(restore, "old"), names[h - w->hosts]) && survives(r)) {
+        if ((r->command.inventory & world_host_bit(w, h)) &&
+            mentions(json_object_get(restore, "old"), world_host_name(w, h)) && survives(r)) {
             world_keep(&h->record, record);
             h->bets_at_start = bets;
-            old |= bit_of(w, h);
+            old |= world_host_bit(w, h);
         }
     }
     each_host(w)
     {
-        if ((old & bit_of(w, h)) && h->node.exists && survives(r)) {
+        if ((old & world_host_bit(w, h)) && h->node.exists && survives(r)) {
             h->aside = h->node;
             h->node.exists = false;
         }
@@ -387,8 +284,8 @@ static void replace_nodes(struct world *w, struct run *r, const json_t *plan)
     }
     each_host(w)
     {
-        if (answers(w, r, h) && number(h->record, "generation") == number(record, "generation") &&
-            survives(r)) {
+        if (run_reaches(w, r, h) &&
+            number(h->record, "generation") == number(record, "generation") && survives(r)) {
             json_object_set(h->record, "finished", json_true());
         }
     }
@@ -404,7 +301,8 @@ static void list_members(struct world *w, struct run *r, json_int_t generation)
     }
     each_host(w)
     {
-        r->secrets->listed |= h->node.exists && h->node.generation == generation ? bit_of(w, h) : 0;
+        r->secrets->listed |=
+            h->node.exists && h->node.generation == generation ? world_host_bit(w, h) : 0;
     }
     json_decref(plan);
 }
@@ -478,7 +376,7 @@ static bool plan_point(struct world *w, struct run *r)
         r->point = json_pack("{sI s[{ss ss si so so}]}", "generation", (json_int_t)++w->now_ms,
                              "shards", "shard", "home", "from",
                              w->histories[point->history].base.history, "index", index, "digest",
-                             json_sprintf("%d", index), "time", time_text(point->time_ms));
+                             json_sprintf("%d", index), "time", world_time_text(point->time_ms));
     }
     return point != NULL;
 }
@@ -580,9 +478,10 @@ static struct restore_command draw_command(struct world *w, const struct run *r)
 
     each_host(w)
     {
-        if (!answers(w, r, h)) {
-            c.fenced |= fences ? bit_of(w, h) : 0;
-        } else if (names_generation && ((c.inventory | r->secrets->listed) & bit_of(w, h))) {
+        if (!run_reaches(w, r, h)) {
+            c.fenced |= fences ? world_host_bit(w, h) : 0;
+        } else if (names_generation &&
+                   ((c.inventory | r->secrets->listed) & world_host_bit(w, h))) {
             c.over = MAX(c.over, number(h->record, "generation"));
             c.over = MAX(c.over, h->node.exists ? h->node.generation : 0);
         }
@@ -613,7 +512,7 @@ static void run_playbook(struct world *w)
     if (world_draw(w, 6) == 0) { /* a rehearsal, from a network that reaches only the remote */
         each_host(w)
         {
-            r.hidden |= h->runs && h->node.generation == w->live ? bit_of(w, h) : 0;
+            r.hidden |= h->runs && h->node.generation == w->live ? world_host_bit(w, h) : 0;
         }
     }
     r.command = draw_command(w, &r);
@@ -626,7 +525,7 @@ static void run_playbook(struct world *w)
         each_host(w)
         {
             world_reach(w, "repeated beside a damaged node",
-                        is_read(w, &r, h) && h->node.exists && h->node.damage != DAMAGE_NONE);
+                        run_reads(w, &r, h) && h->node.exists && h->node.damage != DAMAGE_NONE);
         }
     } else if (r.must_resume && r.writes_left < 0 && world_draw(w, 2) == 0) {
         world_flicker(w);
