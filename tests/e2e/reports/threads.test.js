@@ -67,7 +67,8 @@ async function beginRebuild(member) {
   }
 }
 
-const traffic = new Traffic(cluster, seededRandom(process.env.SEED ?? 1));
+// Every test compares with the first reports, and under TSan the tests take more than ten minutes.
+const traffic = new Traffic(cluster, seededRandom(process.env.SEED ?? 1), { lifetimeS: 86_400 });
 await traffic.setUp();
 await traffic.useLevel2(Date.now);
 traffic.facts.level3Seq = 1;

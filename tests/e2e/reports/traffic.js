@@ -21,8 +21,9 @@ export class Traffic {
   #ids = 0;
   #slots;
 
-  constructor(cluster, random) {
-    Object.assign(this, { cluster, random });
+  /** Holds and bonuses last at least `lifetimeS`, which must cover the time in which a test compares reports. */
+  constructor(cluster, random, { lifetimeS = 600 } = {}) {
+    Object.assign(this, { cluster, random, lifetimeS });
   }
 
   async play(count) {
@@ -91,7 +92,7 @@ export class Traffic {
   async useBonuses() {
     const player = 'bonny';
     const play = (path, amount, round) => this.#play(path, { player, currency: 'EUR', amount, round, kind: undefined }, 'demo');
-    const grant = (amount, terms) => this.#post('platform', 'bonuses', this.#money({ player, currency: 'EUR', amount, expires_s: 600, ...terms }));
+    const grant = (amount, terms) => this.#post('platform', 'bonuses', this.#money({ player, currency: 'EUR', amount, expires_s: this.lifetimeS, ...terms }));
     await this.cluster.addPlayer(player);
     await grant('10', { wagering: 10, campaign: 'welcome' });
     await play('bets', '10', 'b1');
@@ -119,7 +120,7 @@ export class Traffic {
     const wagering = pick([0, 1, 2, 3, 30]);
     return this.#post('platform', 'bonuses', this.#money({
       wagering,
-      expires_s: pick([600, 87_000, 260_700]),
+      expires_s: pick([this.lifetimeS, 87_000, 260_700]),
       spend: pick(['cash_first', 'bonus_first', 'bonus_first']),
       counts: pick(['bonus', 'all']),
       on_withdrawal: pick(['forfeit', 'keep']),
@@ -314,7 +315,7 @@ export class Traffic {
   /** No hold expires while the test compares reports. */
   #withdraw() {
     const id = this.#id();
-    this.facts.expiresS.set(id, this.random.pick([600, 87_000, 260_700]));
+    this.facts.expiresS.set(id, this.random.pick([this.lifetimeS, 87_000, 260_700]));
     return this.#pay('withdrawals', { id, expires_s: this.facts.expiresS.get(id) });
   }
 
