@@ -4,10 +4,10 @@ import { test } from 'node:test';
 
 import { files, newKey, restore } from '../e2e/archive/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { assertExtends, NEW, oldCtl, statusOf, V3, V4, V5, V6, V7, V8, V9 } from './support.js';
+import { assertExtends, NEW, oldCtl, RELEASES, statusOf } from './support.js';
 import { runPass } from './workload.js';
 
-for (const [version, binary, level] of [['0.3.0', V3, 3], ['0.4.0', V4, 4], ['0.5.0', V5, 5], ['0.6.0', V6, 6], ['0.7.0', V7, 7], ['0.8.0', V8, 8], ['0.9.0', V9, 8]]) {
+for (const { version, binary, level } of RELEASES.filter((release) => release.level >= 3)) {
   test(`an archive of ${version} restores at its level`, async (t) => {
     const cluster = await startCluster({ nodes: 1, binary });
     t.after(() => cluster.stop());

@@ -17,6 +17,7 @@ export const V6 = join(treeOf('0.6.0'), 'build/florind');
 export const V7 = join(treeOf('0.7.0'), 'build/florind');
 export const V8 = join(treeOf('0.8.0'), 'build/florind');
 export const V9 = join(treeOf('0.9.0'), 'build/florind');
+export const V10 = join(treeOf('1.0.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
 // `everyKey` is the sample config that names every setting.
@@ -30,6 +31,7 @@ export const RELEASES = [
   { version: '0.7.0', binary: V7, level: 7, everyKey: 'florin.conf.example' },
   { version: '0.8.0', binary: V8, level: 8, everyKey: 'florin.conf.example' },
   { version: '0.9.0', binary: V9, level: 8, everyKey: 'florin.conf.example' },
+  { version: '1.0.0', binary: V10, level: 9, everyKey: 'florin.conf.example' },
 ];
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */
