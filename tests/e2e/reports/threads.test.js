@@ -67,7 +67,7 @@ async function beginRebuild(member) {
   }
 }
 
-// Every test compares with the first reports, and under TSan the tests take more than ten minutes.
+// No hold or bonus may expire: rebuilds are compared with the first reports, for over ten minutes under TSan.
 const traffic = new Traffic(cluster, seededRandom(process.env.SEED ?? 1), { lifetimeS: 86_400 });
 await traffic.setUp();
 await traffic.useLevel2(Date.now);

@@ -21,7 +21,7 @@ export class Traffic {
   #ids = 0;
   #slots;
 
-  /** Holds and bonuses last at least `lifetimeS`, which must cover the time in which a test compares reports. */
+  /** `lifetimeS` is the shortest lifetime of random holds and of bonuses. It must outlast a comparison of reports. */
   constructor(cluster, random, { lifetimeS = 600 } = {}) {
     Object.assign(this, { cluster, random, lifetimeS });
   }
