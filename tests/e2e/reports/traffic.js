@@ -21,7 +21,10 @@ export class Traffic {
   #ids = 0;
   #slots;
 
-  /** `lifetimeS` is the shortest lifetime of random holds and of bonuses. It must outlast a comparison of reports. */
+  /**
+   * `lifetimeS` is the shortest lifetime of random holds and of bonuses.
+   * None may expire between two reports that a test compares.
+   */
   constructor(cluster, random, { lifetimeS = 600 } = {}) {
     Object.assign(this, { cluster, random, lifetimeS });
   }
