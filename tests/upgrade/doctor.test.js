@@ -13,7 +13,7 @@ test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t
   const leader = await cluster.leader();
   const [first, second] = cluster.nodes.filter((node) => node !== leader);
   await restartAs(first, NEW);
-  await finds(cluster, [/^warning version home: node . runs 1.0.0, while others run 0.6.0/], { usual });
+  await finds(cluster, [/^warning version home: node . runs 1.1.0, while others run 0.6.0/], { usual });
   for (const node of [second, leader]) await restartAs(node, NEW);
   await finds(cluster, [/^warning version home: the feature level is 6, and every member supports 9/], { usual });
 });

@@ -95,7 +95,7 @@ const steps = {
     assert.equal(feature_level, 1);
     assert.deepEqual(
       members.map((m) => `${m.version} ${m.max_feature_level}`),
-      ['1.0.0 9', '0.1.0 1', '0.1.0 1'],
+      ['1.1.0 9', '0.1.0 1', '0.1.0 1'],
     );
     await exerciseBothVersions();
   },
