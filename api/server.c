@@ -41,6 +41,7 @@ struct api_server {
     struct api api;
     struct origins origins;
     struct pace pace;
+    atomic_ullong unlogged_denials;
     struct turns bodies, sign_ons;
     struct keyring keyring;
     struct worker_shared shared;
@@ -380,6 +381,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .metrics = metrics_new(mounts_route_count()),
         .limiter = limiter,
         .pace = &s->pace,
+        .unlogged_denials = &s->unlogged_denials,
         .bodies = &s->bodies,
         .sign_ons = &s->sign_ons,
         .sso_file = options->sso_file,

@@ -6,6 +6,8 @@
 #ifndef FLORIN_EXCHANGE_H
 #define FLORIN_EXCHANGE_H
 
+#include <stdatomic.h>
+
 #include "api/http/resolve.h"
 #include "api/backend/ask.h"
 #include "api/backend/inquirer.h"
@@ -51,8 +53,9 @@ struct api {
     const char *operator_name; /* for statements; NULL: none */
     struct origins *origins;
     struct reporter *reporter;
-    unsigned deadline_ms; /* how long a call may wait, unless the client wants less */
-    unsigned slow_ms;     /* a request that takes longer has a line in the log */
+    atomic_ullong *unlogged_denials; /* that the access log has yet to report */
+    unsigned deadline_ms;            /* how long a call may wait, unless the client wants less */
+    unsigned slow_ms;                /* a request that takes longer has a line in the log */
     struct proxies proxies;
     struct restoration restoration; /* of this data directory; all zero: it was not restored */
     struct phase_view *phase;       /* NULL: always open */

@@ -11,6 +11,7 @@ enum { LOOK_UP_MS = 2000 };
 /* An address gets a tenth of the node's rate, so that one client's flood hides no other client. */
 static const struct limiter_rule each_address = {.burst = 50, .interval_ns = 500000000};
 static const struct limiter_rule whole_node = {.burst = 500, .interval_ns = 50000000};
+static const struct limiter_rule counts_of_dropped = {.burst = 1, .interval_ns = 1000000000};
 
 static bool is_denial(int status)
 {
@@ -66,14 +67,32 @@ static void append_player(struct exchange *x, struct bytes *out)
     bytes_append_u8(out, '"');
 }
 
+static void log_dropped(struct exchange *x)
+{
+    if (atomic_load_explicit(x->api->unlogged_denials, memory_order_relaxed) == 0 ||
+        exchange_take(x, "/log/dropped", slice_of(""), counts_of_dropped) != 0) {
+        return;
+    }
+    const unsigned long long lines = atomic_exchange(x->api->unlogged_denials, 0);
+
+    if (lines > 0) {
+        report(x->api->reporter, LEVEL_INFO, "api", "denials not logged", "lines=%llu", lines);
+    }
+}
+
 void access_log(struct exchange *x)
 {
     /* A dialect may report a denial with another HTTP status, so the problem's status counts. */
     const int status = x->problem.status;
     const char *code = x->problem.code;
 
-    if (!is_denial(status) || exchange_take_from(x, "/log/denied/", each_address) != 0 ||
+    log_dropped(x);
+    if (!is_denial(status)) {
+        return;
+    }
+    if (exchange_take_from(x, "/log/denied/", each_address) != 0 ||
         exchange_take(x, "/log/denied", slice_of(""), whole_node) != 0) {
+        atomic_fetch_add(x->api->unlogged_denials, 1);
         return;
     }
     const char *principal = x->who.name[0] != '\0' ? x->who.name : x->proven.name;

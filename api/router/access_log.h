@@ -2,7 +2,8 @@
  *
  * A line has the client's address and the route. It names a key or player only if that id exists,
  * because an unknown id may be a secret that was typed into the wrong field. The rate of lines is
- * bounded for each address and for the node. Worker threads. */
+ * bounded for each address and for the node. A later request of any kind logs how many lines were
+ * dropped. Worker threads. */
 #ifndef FLORIN_ROUTER_ACCESS_LOG_H
 #define FLORIN_ROUTER_ACCESS_LOG_H
 

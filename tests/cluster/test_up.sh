@@ -67,6 +67,7 @@ up_or_die
 expect "pids, ports and keys" "$before" \
     "$(cat "$FLORIN_RUN"/node?.pid "$FLORIN_RUN"/ports "$FLORIN_RUN"/*.key "$FLORIN_RUN/demo.env")"
 expect "alice's balance" "$balance" "$("$florinctl" balance alice)"
+! grep 'access denied.*status=403' "$FLORIN_RUN"/node?.log || fail "the second run was logged as denied"
 
 # With one dead: just that one, and make status had said so.
 one=$(node_pid 1) two=$(node_pid 2)

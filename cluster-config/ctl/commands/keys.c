@@ -14,8 +14,8 @@
 enum { PATH_BYTES = 512 };
 
 /* Checks that an existing key has the secret from the credential file, by sending a request with
- * that credential. Only a 401 means a wrong secret. A 403 shows that the node has authenticated the
- * key, although its role may not make this request. */
+ * that credential. Every role may make this request, so the node logs no denied access for it. Only
+ * a 401 means a wrong secret. */
 static int try_credential(struct ctl *ctl, const struct credential_text *credential)
 {
     struct ctl_reply reply = {0};
@@ -24,7 +24,7 @@ static int try_credential(struct ctl *ctl, const struct credential_text *credent
 
     memcpy(own, ctl->key, sizeof own);
     snprintf(ctl->key, sizeof ctl->key, "%s.%s", credential->key, credential->secret);
-    rc = ctl_look(ctl, "/v1/cluster", &reply);
+    rc = ctl_look(ctl, "/v1/whoami", &reply);
     memcpy(ctl->key, own, sizeof own);
     if (rc == CTL_OK && reply.status == 401) {
         rc = ctl_fail(CTL_REFUSED,

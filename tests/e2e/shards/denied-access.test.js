@@ -61,4 +61,17 @@ test("one client's many failures are thinned out, and hide no other client's", a
   assert.match(await logged(...from('127.0.0.9')), /from=127.0.0.9/);
   const { length } = linesWith('from=127.0.0.8');
   assert.ok(length >= 50 && length <= 51 + (performance.now() - began) / 500, `${length} lines`);
+  const dropped = () => [...node.log().matchAll(/"denials not logged" lines=(\d+)/g)].reduce((sum, [, lines]) => sum + Number(lines), 0);
+  await waitFor('a count of every dropped line', async () => {
+    await send(node.url, 'GET', '/readyz');
+    return linesWith('from=127.0.0.8').length + dropped() === 300;
+  });
+});
+
+test('florinctl checks an existing key without a denied request', async () => {
+  const add = () => home.ctlOk('key', 'add', 'demo', 'provider', '--if-missing', '--credential-file', home.write('again.key', `again.${'x'.repeat(64)}`));
+  await add();
+  assert.match(await add(), /already there/);
+  await logged('GET', '/v1/keys'); // the log has caught up
+  assert.deepEqual(linesWith('key=again'), []);
 });
