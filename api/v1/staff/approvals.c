@@ -30,6 +30,7 @@
 #include "api/v1/staff/posted.h"
 #include "api/v1/staff/preview.h"
 #include "api/v1/staff/repeats.h"
+#include "api/v1/staff/requester.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/shard/claim.h"
@@ -368,14 +369,16 @@ static int decide(struct exchange *x, enum command_type type)
         return -1;
     }
     commands_note_max_write_off(x->tree.root, &c);
+    const bool may_decide = approval_decode(x, &in, &d) == 0 &&
+                            (type == COMMAND_REJECT || requester_check(x, &d.approval) == 0);
+
     if (c.dry_run) {
-        int rc = approval_decode(x, &in, &d) == 0 ? preview(x, &d, &c) : -1;
+        int rc = may_decide ? preview(x, &d, &c) : -1;
 
         ticket_release(read);
         return rc;
     }
-    bool done = approval_decode(x, &in, &d) == 0 &&
-                (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&
+    bool done = may_decide && (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&
                 commands_apply(x, &c) == 0;
 
     if (done && type == COMMAND_APPROVE && d.operation.type == COMMAND_FREE_ROUNDS) {

@@ -145,6 +145,16 @@ test('a person who is linked to a new name cannot approve their old requests', a
   assert.equal(outcome(approved), 'requester_disabled');
 });
 
+test('linking a disabled sign-on again does not revive its requests', async () => {
+  idp.people.sam = ['finance'];
+  await link('sam');
+  const sam = await idp.signOn(url, 'sam');
+  const { body: { approval } } = await home.request(sam.credential, 'POST', '/v1/corrections', correction('bob', '500'));
+  await setDisabled(sam, true);
+  await link('sam');
+  assert.equal(outcome(await (await hire(home, '0')).approve(approval)), 'requester_disabled');
+});
+
 test('one command cuts off a person’s sign-on and keys', async () => {
   const credentials = [(await idp.signOn(url, 'lee')).credential, await home.addKey('lee', 'platform')];
   await home.ctlOk('key', 'disable-all', 'lee');
