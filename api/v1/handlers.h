@@ -52,6 +52,7 @@ int handle_authenticate(struct exchange *x);
 int handle_player_create(struct exchange *x);
 int handle_player(struct exchange *x);
 int handle_player_update(struct exchange *x);
+int handle_player_return(struct exchange *x);
 int handle_password_set(struct exchange *x);
 int handle_login(struct exchange *x);
 

@@ -19,6 +19,8 @@ enum {
     LOGIN_OF_PLAYER_EVERY_S = 30,
     LOGINS_OF_ADDRESS = 20,
     LOGIN_OF_ADDRESS_EVERY_S = 3,
+
+    RETURN_TRIES = 3,
 };
 
 static const int64_t SECOND_NS = 1000000000;
@@ -334,6 +336,69 @@ int handle_player_update(struct exchange *x)
         return person_explain(x, c.same_person_as);
     }
     return write_player(x, TICKET_QUERY);
+}
+
+/* Starts the wait of a self-exclusion that awaits the player's request. To the ledger, that request
+ * is the status active, which in any other state would lift a block or reopen the account. Time
+ * cannot end the awaiting state, so the revision guards it. Any other exclusion can lapse without
+ * raising the revision, and is therefore never updated. */
+static int try_return(struct exchange *x, struct command *c)
+{
+    const struct query q = {.type = QUERY_PLAYER, .player = c->player};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    if (a.profile.revision == 0) {
+        problem_of_verdict(&x->problem, VERDICT_UPGRADE_REQUIRED);
+        return -1;
+    }
+    if (a.status == PLAYER_CLOSED) {
+        problem_of_verdict(&x->problem, VERDICT_PLAYER_CLOSED);
+        return -1;
+    }
+    if (a.status != PLAYER_SELF_EXCLUDED || a.profile.returns_at_ms != 0) {
+        return 0;
+    }
+    if (!a.profile.protection.exclusion.on_request) {
+        problem_of_verdict(&x->problem, VERDICT_FORBIDDEN_CHANGE);
+        x->problem.advice = "This self-exclusion awaits no request. It ends by itself at its "
+                            "until, or is permanent.";
+        return -1;
+    }
+    c->if_revision = a.profile.revision;
+    return commands_apply(x, c);
+}
+
+int handle_player_return(struct exchange *x)
+{
+    static const struct field fields[] = {
+        {"reason", FIELD_REASON, offsetof(struct command, reason), false},
+    };
+    struct command c;
+
+    command_init(&c);
+    c.type = COMMAND_PLAYER_UPDATE;
+    c.player = slice_of(x->ids[0]);
+    c.sets = SET_STATUS;
+    c.status = PLAYER_ACTIVE;
+    if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0) {
+        return -1;
+    }
+    for (int tries = 0; tries < RETURN_TRIES; tries++) {
+        if (try_return(x, &c) == 0) {
+            return write_player(x, TICKET_QUERY);
+        }
+        if (x->problem.verdict != VERDICT_PLAYER_CHANGED) {
+            return -1;
+        }
+        x->problem = (struct problem){0};
+    }
+    return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                       "Other requests keep changing the player. Repeat the request.");
 }
 
 static int no_turn(struct exchange *x)

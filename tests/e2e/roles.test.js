@@ -66,6 +66,7 @@ const ACCESS = {
     POST /v1/imports/transactions
     POST /v1/players
     PATCH /v1/players/{player}
+    POST /v1/players/{player}/return
     POST /v1/players/{player}/password
     POST /v1/rounds/{round}/void
     POST /v1/rounds/{round}/settle

@@ -161,6 +161,20 @@ static bool is_players(const char *account)
            strncmp(account, "bonus:", strlen("bonus:")) == 0;
 }
 
+/* A timeline's event has null for what it removes, which a table would show like no change. */
+static void name_removals(json_t *row)
+{
+    const bool set = json_is_null(json_object_get(row, "rule_set"));
+    const bool link = json_is_null(json_object_get(row, "same_person_as"));
+
+    if (set || link) {
+        json_object_set_new(row, "removed",
+                            json_string(set && link ? "rule_set,link"
+                                        : set       ? "rule_set"
+                                                    : "link"));
+    }
+}
+
 /* An amount has no sign, and a correction or a rollback can go either way. So each ledger entry in
  * a table says whether it paid the player or charged the player. */
 static int show_rows(const json_t *list, const char *const *columns)
@@ -176,6 +190,7 @@ static int show_rows(const json_t *list, const char *const *columns)
         if (pays != is_players(ctl_text(row, "debit")) && strspn(amount, "0.") < strlen(amount)) {
             json_object_set_new(row, "direction", json_string(pays ? "to player" : "from player"));
         }
+        name_removals(row);
     }
     return ctl_show_rows(list, columns);
 }
@@ -289,10 +304,30 @@ static int history(struct ctl *ctl, char **args, int n_args)
 
 static int timeline(struct ctl *ctl, char **args, int n_args)
 {
-    static const char *const columns[] = {
-        "at",           "principal",   "type",          "status", "until",
-        "returns_at",   "frozen",      "rule_set",      "limits", "reason",
-        "?next_status", "?next_until", "?keep_records", "?erase", NULL};
+    static const char *const columns[] = {"at",
+                                          "principal",
+                                          "type",
+                                          "status",
+                                          "until",
+                                          "returns_at",
+                                          "frozen",
+                                          "rule_set",
+                                          "limits",
+                                          "reason",
+                                          "?next_status",
+                                          "?next_until",
+                                          "?keep_records",
+                                          "?erase",
+                                          "?lapses",
+                                          "?withdrawals_locked",
+                                          "?same_person_as",
+                                          "?copied_from",
+                                          "?metadata",
+                                          "?currencies",
+                                          "?time_zone",
+                                          "?reminder_s",
+                                          "?removed",
+                                          NULL};
     char path[CTL_PATH_MAX];
 
     (void)n_args;

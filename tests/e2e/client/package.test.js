@@ -275,6 +275,17 @@ test('a key without an id is not created twice', async (t) => {
   assert.equal((await create({ key: 'named' })).key, 'named');
 });
 
+test('the status active is repeated only with a revision, and a request to return always', async (t) => {
+  const endpoints = [await serve(t, problem(504, 'outcome_unknown')), ...urls];
+  const path = { player: 'returning' };
+  await cluster.addPlayer(path.player);
+  const { revision } = await client('platform').patch('/v1/players/{player}', { path, body: { status: 'blocked' } });
+  const activate = (more) => client('platform', { endpoints }).patch('/v1/players/{player}', { path, body: { status: 'active', ...more } });
+  await assert.rejects(activate(), OutcomeUnknownError);
+  assert.equal((await client('platform', { endpoints }).post('/v1/players/{player}/return', { path })).status, 'blocked');
+  assert.equal((await activate({ if_revision: revision })).status, 'active');
+});
+
 test('a signal ends a call, and wrong options are refused at once', async (t) => {
   const stop = new AbortController();
   const endpoints = await serve(t, () => stop.abort(new Error('enough')));

@@ -25,10 +25,13 @@ function targetOf(route: string, { path = {}, query = {} }: Request): string {
 }
 
 /** The writes that no id protects, and whose repeat does harm or must fail. */
-const actsAgain = (route: string, body: unknown): boolean =>
-  route === '/v1/keys'
-    ? !(body as { key?: string } | undefined)?.key
-    : ['/v1/cluster/transfer', '/v1/sso/finish'].includes(route);
+function actsAgain(route: string, body: unknown): boolean {
+  const { key, status, if_revision: revision } = (body ?? {}) as Values;
+  // The first `active` can end a self-exclusion. A second would lift the block beneath it.
+  if (route === '/v1/players/{player}') return status === 'active' && !revision;
+  if (route === '/v1/keys') return !key;
+  return ['/v1/cluster/transfer', '/v1/sso/finish'].includes(route);
+}
 
 /** The parameter that takes a page's `next`. */
 function cursorOf(route: PagedPath, query: Values = {}): string {

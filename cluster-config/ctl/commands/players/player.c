@@ -34,27 +34,22 @@ static int print_player(json_t *player)
     return rc;
 }
 
-/* Takes over `changes`; NULL only reads the player. */
-static int request(struct ctl *ctl, const char *id, json_t *changes)
+/* Prints the player of a request whose result is `rc`, and releases the reply. */
+static int finish(const struct ctl *ctl, int rc, struct ctl_reply *reply)
 {
-    struct ctl_reply reply = {0};
-    char path[CTL_PATH_MAX];
-    int rc;
-
-    if (!ctl_path_of(path, "/v1/players/", id, "")) {
-        json_decref(changes);
-        return CTL_USAGE;
+    if (rc == CTL_OK && reply->body != NULL) {
+        rc = ctl->options.json ? ctl_show_json(reply->body) : print_player(reply->body);
     }
-    rc = ctl_send(ctl, changes == NULL ? "GET" : "PATCH", path, changes, &reply);
-    if (rc == CTL_OK && reply.body != NULL) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : print_player(reply.body);
-    }
-    ctl_reply_release(&reply);
+    ctl_reply_release(reply);
     return rc;
 }
 
-static int update(struct ctl *ctl, const char *id, json_t *changes)
+/* Adds --reason and --if-revision, and sends the changes to the player's path and `suffix`. Takes
+ * over `changes`. */
+static int send_changes(struct ctl *ctl, const char *method, const char *id, const char *suffix,
+                        json_t *changes, struct ctl_reply *reply)
 {
+    char path[CTL_PATH_MAX];
     const char *reason = ctl_option(ctl, "reason");
 
     if (changes == NULL ||
@@ -62,17 +57,40 @@ static int update(struct ctl *ctl, const char *id, json_t *changes)
         json_decref(changes);
         return ctl_fail(CTL_USAGE, "an argument is not valid UTF-8");
     }
-    if (ctl_put_revision(ctl, changes) != CTL_OK) {
+    if (ctl_put_revision(ctl, changes) != CTL_OK ||
+        !ctl_path_of(path, "/v1/players/", id, suffix)) {
         json_decref(changes);
         return CTL_USAGE;
     }
-    return request(ctl, id, changes);
+    return ctl_send(ctl, method, path, changes, reply);
+}
+
+static int update(struct ctl *ctl, const char *id, json_t *changes)
+{
+    struct ctl_reply reply = {0};
+
+    return finish(ctl, send_changes(ctl, "PATCH", id, "", changes, &reply), &reply);
+}
+
+static int ask_to_return(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_reply reply = {0};
+
+    (void)n_args;
+    return finish(ctl, send_changes(ctl, "POST", args[0], "/return", json_object(), &reply),
+                  &reply);
 }
 
 static int ctl_player_show(struct ctl *ctl, char **args, int n_args)
 {
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
     (void)n_args;
-    return request(ctl, args[0], NULL);
+    if (!ctl_path_of(path, "/v1/players/", args[0], "")) {
+        return CTL_USAGE;
+    }
+    return finish(ctl, ctl_send(ctl, "GET", path, NULL, &reply), &reply);
 }
 
 /* Reads the player for a command that changes it. A key that may not read gets no body. */
@@ -130,6 +148,71 @@ static json_t *true_if_given(const struct ctl *ctl, const char *flag)
     return ctl_flag(ctl, flag) ? json_true() : NULL;
 }
 
+/* The status that counts for play, which a closed account has beneath its own. */
+static const json_t *restriction_of(const json_t *player)
+{
+    const json_t *beneath = json_object_get(player, "restriction");
+
+    return beneath != NULL ? beneath : player;
+}
+
+static bool is_excluded(const json_t *player)
+{
+    return strcmp(ctl_text(restriction_of(player), "status"), "self_excluded") == 0;
+}
+
+/* The end of the player's present or waiting block: a time, "never", or "" without a block. These
+ * texts sort by how long the block lasts. */
+static const char *block_end(const json_t *player)
+{
+    const json_t *state = restriction_of(player);
+
+    if (strcmp(ctl_text(state, "status"), "blocked") == 0) {
+        return ctl_text_or(state, "until", "never");
+    }
+    return json_object_get(state, "next_status") != NULL ? ctl_text_or(state, "next_until", "never")
+                                                         : "";
+}
+
+/* A self-exclusion hides a block that ends before it, and loosens none. */
+static void warn_of_loosened_block(const json_t *before, const json_t *after)
+{
+    const char *old_end = block_end(before), *new_end = block_end(after);
+
+    if (after != NULL && !is_excluded(after) && strcmp(new_end, old_end) < 0) {
+        const bool was_permanent = strcmp(old_end, "never") == 0;
+
+        ctl_fail(CTL_OK, "warning: this has %s a block %s%s; `player timeline` shows who set it",
+                 new_end[0] == '\0' ? "lifted" : "shortened",
+                 was_permanent ? "that had no end" : "until ", was_permanent ? "" : old_end);
+    }
+}
+
+/* Sends a status that can loosen a block. Takes over `changes`. During a self-exclusion, `active`
+ * requests the return, and a resent request could lift the block that the first has uncovered. So
+ * it carries the revision that was just read, unless --if-revision names one. */
+static int update_block(struct ctl *ctl, const char *id, json_t *changes)
+{
+    struct ctl_reply before = {0}, after = {0};
+    int rc = look_at(ctl, id, &before);
+    json_t *revision = json_object_get(before.body, "revision");
+
+    if (revision != NULL && is_excluded(before.body) &&
+        strcmp(ctl_text(changes, "status"), "active") == 0) {
+        json_object_set(changes, "if_revision", revision);
+    }
+    if (rc == CTL_OK) {
+        rc = send_changes(ctl, "PATCH", id, "", changes, &after);
+    } else {
+        json_decref(changes);
+    }
+    if (rc == CTL_OK) {
+        warn_of_loosened_block(before.body, after.body);
+    }
+    ctl_reply_release(&before);
+    return finish(ctl, rc, &after);
+}
+
 /* A self-exclusion cannot be ended or shortened, so a forgotten --until must not make it permanent.
  * A permanent self-exclusion needs `--until never`. */
 static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
@@ -155,11 +238,14 @@ static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
         }
         until = day_end;
     }
-    return update(ctl, args[0],
-                  json_pack("{ss ss* so* so* so*}", "status", status, "until", never ? NULL : until,
-                            "lapses", true_if_given(ctl, "lapses"), "keep_records",
-                            true_if_given(ctl, "keep-records"), "erase",
-                            true_if_given(ctl, "erase")));
+    json_t *changes =
+        json_pack("{ss ss* so* so* so*}", "status", status, "until", never ? NULL : until, "lapses",
+                  true_if_given(ctl, "lapses"), "keep_records", true_if_given(ctl, "keep-records"),
+                  "erase", true_if_given(ctl, "erase"));
+    const bool may_loosen = strcmp(status, "active") == 0 ||
+                            (strcmp(status, "blocked") == 0 && until != NULL && !never);
+
+    return may_loosen ? update_block(ctl, args[0], changes) : update(ctl, args[0], changes);
 }
 
 static int ctl_player_limit(struct ctl *ctl, char **args, int n_args)
@@ -352,9 +438,14 @@ const struct ctl_command ctl_player_commands[] = {
      "--until, and cannot be ended or shortened. Closing requires zero balances "
      "and erases the password, the metadata and the texts of notes. With --keep-records, an "
      "account closes at any balance and loses only its password, until `closed --erase` erases the "
-     "rest. A block during a self-exclusion applies after it. --lapses makes a "
+     "rest. Active lifts a block, with a warning; for a return from a self-exclusion, use `player "
+     "return`. A block during a self-exclusion applies after it. --lapses makes a "
      "self-exclusion of up to 42 days a break, which ends by itself. TIME is a time such as "
      "2027-01-31T12:00:00Z, or a date, which includes its whole day in the player's time zone.",
+     .shards = CTL_ALL_SHARDS},
+    {"player return", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, ask_to_return,
+     "Pass on a player's request to return from a self-exclusion. It lifts no block, so it is safe "
+     "to repeat.",
      .shards = CTL_ALL_SHARDS},
     {"player link", "ID OTHER [--reason TEXT] " REVISION_USAGE, 2, 2, CTL_PLATFORM, set_person,
      "Record that two accounts belong to one person. A self-exclusion then covers both.",
