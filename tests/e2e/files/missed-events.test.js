@@ -73,7 +73,55 @@ test("an equal refund of the next period does not hide a missed one", async () =
   const rows = [row('re_1', 'refund', -30).replace(PAST, yesterday)];
   assert.deepEqual(ownIds(await compare(rows)), ['missing_in_ledger re_1']);
   await home.ctlOk('refund', 'add', 're_mistyped', 'hidden', 'EUR', 'hidden', 'pi_1', 30);
-  assert.deepEqual(ownIds(await compare(rows)), ['cut_off re_1']);
+  const result = await compare(rows);
+  assert.deepEqual(ownIds(result), ['cut_off re_1']);
+  assert.match(result.differences[0].detail, /its own id is re_1, but the ledger has re_mistyped/);
+});
+
+/** An Adyen gateway and a player of this name, with the payment P of 100. `compare` dates its rows in an earlier period. */
+async function paidAtAdyen(name, payer = name) {
+  const client = await new adyen.Adyen(home, name).create();
+  await site.addPlayer(name, 's2');
+  await client.deliver(adyen.payment('P', payer, 100_00));
+  const at = (hoursAgo) => new Date(Date.now() - hoursAgo * 3600_000).toISOString();
+  const compare = (rows, hoursAgo = 2) => reconcile(home, { gateway: name, from: at(hoursAgo + 1), to: at(hoursAgo - 1) }, [
+    'Psp Reference,Type,Modification Reference,Gross Currency,Gross Debit (GC),Gross Credit (GC),Creation Date',
+    ...rows.map((cells) => `P,${cells},${at(hoursAgo)}`),
+  ]);
+  return { client, compare };
+}
+
+for (const [code, lost, booked] of [['REFUND', 'R1', 'R2'], ['CANCEL_OR_REFUND', 'C1', 'C2']]) {
+  test(`Adyen's equal ${code} of the next period does not hide a missed one`, async () => {
+    const { client, compare } = await paidAtAdyen(code);
+    const [first, second] = [lost, booked].map((id) => `Refunded,${id},EUR,30,`);
+    await client.deliver(adyen.event(code, booked, 'P', 30_00));
+    assert.deepEqual(ownIds(await compare([first])), [`missing_in_ledger ${lost}`]);
+    for (const listed of [second, 'Refunded,none,EUR,30,']) assert.ok((await compare(['Settled,P,EUR,,100', listed], 0)).agrees);
+    assert.deepEqual(ownIds(await compare(['Settled,P,EUR,,100', first], 0)), [`missing_in_ledger ${lost}`, 'missing_in_file undefined']);
+
+    await home.ctlOk('refund', 'add', lost, code, 'EUR', code, 'P', 30);
+    await client.deliver(adyen.event(code, lost, 'P', 30_00));
+    assert.equal(await balanceOf(code), '40.00000');
+    assert.deepEqual((await compare([first])).differences.map(({ kind, detail }) => [kind, detail]), [['cut_off', 'booked outside the period']]);
+  });
+}
+
+test("the refunds of Adyen's unallocated payment are told apart too", async () => {
+  const { client, compare } = await paidAtAdyen('unowned', 'nobody');
+  await client.deliver(adyen.event('REFUND', 'R2', 'P', 30_00));
+  assert.ok((await compare(['Settled,P,EUR,,100', 'Refunded,R2,EUR,30,'], 0)).agrees);
+  assert.deepEqual(ownIds(await compare(['Refunded,R1,EUR,30,'])), ['missing_in_ledger R1']);
+});
+
+test('a cut-off whose two ids differ names both', async () => {
+  const { client, compare } = await paidAtAdyen('both');
+  await home.ctlOk('refund', 'add', 'ticket-9', 'both', 'EUR', 'both', 'P', 30);
+  await client.deliver(adyen.event('CHARGEBACK', 'D2', 'P', 20_00));
+  const { differences } = await compare(['Refunded,R1,EUR,30,', 'Chargeback,D1,EUR,20,']);
+  assert.deepEqual(ownIds({ differences }), ['cut_off R1', 'cut_off D1']);
+  assert.match(differences[0].detail, /^booked outside the period; its own id is R1, but the ledger has ticket-9/);
+  assert.match(differences[1].detail, /its own id is D1, but the ledger has D2/);
 });
 
 test("the second chargeback of Stripe's dispute names its id, and is a cut-off once it is booked", async () => {
