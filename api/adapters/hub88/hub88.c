@@ -47,7 +47,17 @@ static bool is_supplier_promo(const struct value *body)
     return value_is(promo, VALUE_BOOL) ? promo->boolean : slice_is(value_text(promo), "true");
 }
 
-/* Reads what bets, wins and rollbacks share, and starts the play. */
+/* Hub88 pays a tournament or jackpot prize as a bet of zero and a win, perhaps long after the
+ * session has ended. This recognizes that bet, which must succeed so that the win follows. */
+static bool announces_prize(const struct value *body)
+{
+    const struct value *amount = value_get(body, "amount");
+
+    return is_supplier_promo(body) && value_is(amount, VALUE_INTEGER) && amount->integer == 0;
+}
+
+/* Reads what bets, wins and rollbacks share, and starts the play. Only a stake needs a token: the
+ * other requests succeed under any token, so a final error for an empty one would lose money. */
 static struct play_step read_transaction(struct call *call, const struct value *body,
                                          enum command_type type)
 {
@@ -56,26 +66,18 @@ static struct play_step read_transaction(struct call *call, const struct value *
     struct slice round = call_text(call, body, "round", OPTIONAL);
     struct slice game = call_text(call, body, "game_code", OPTIONAL);
     struct slice currency = slice_of("");
+    const bool is_stake = type == COMMAND_BET && !announces_prize(body);
 
     if (type != COMMAND_ROLLBACK) {
         currency = call_text(call, body, "currency", REQUIRED);
         step.amount = call_amount_scaled(call, body, "amount", HUB88_SCALE);
     }
-    read_user(call, body, currency, call_text(call, body, "token", REQUIRED));
+    read_user(call, body, currency, call_text(call, body, "token", is_stake ? REQUIRED : OPTIONAL));
     call_play(call, PLAY_NEEDS_TOKEN, round, game, call_flag(call, body, "round_closed"));
     for (size_t i = 0; i < sizeof recorded / sizeof *recorded; i++) {
         call_annotate(call, recorded[i], value_text(value_get(body, recorded[i])));
     }
     return step;
-}
-
-/* Hub88 pays a tournament or jackpot prize as a bet of zero and a win, perhaps long after the
- * session has ended. This recognizes that bet, which must succeed so that the win follows. */
-static bool announces_prize(const struct value *body)
-{
-    const struct value *amount = value_get(body, "amount");
-
-    return is_supplier_promo(body) && value_is(amount, VALUE_INTEGER) && amount->integer == 0;
 }
 
 /* The reference of the transaction's free spins. Florin's own label is preferred to Hub88's id,

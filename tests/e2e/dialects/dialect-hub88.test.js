@@ -79,6 +79,22 @@ test('an ended or rotated token stops bets, but not wins and rollbacks', async (
   }
 });
 
+test('an empty or absent token stops a bet, but no win, rollback or prize', async () => {
+  const client = await new Hub88(cluster).create({}, { profile: 'strict' });
+  for (const token of ['', null, undefined]) {
+    const live = await client.newWallet();
+    const w = { ...live, token };
+    const id = (name) => `${name}-${w.player}`;
+    for (const name of ['won', 'undone']) await client.bet(live, id(name), 10 * EUR);
+    for (const attempt of [w, w, live]) await expect(client.win(attempt, id('win'), id('won'), 25 * EUR), 'OK', 105);
+    await expect(client.rollback(w, id('rollback'), id('undone')), 'OK', 115);
+    await expect(client.bet(w, id('zero'), 0, { is_supplier_promo: true }), 'OK', 115);
+    await expect(client.win(w, id('prize'), id('zero'), 5 * EUR, { is_supplier_promo: true }), 'OK', 120);
+    for (const more of [{}, { is_supplier_promo: true }]) await expect(client.bet(w, id('bet'), EUR, more), 'WRONG_SYNTAX');
+    await expect(client.balance(w), 'WRONG_SYNTAX');
+  }
+});
+
 test('a token counts only for its player and provider', async () => {
   const w = await hub88.newWallet();
   const elsewhere = await new Hub88(cluster, 'demo').launch(w);
