@@ -161,7 +161,7 @@ test('a player of another segment gets nothing', async () => {
   for (const flags of [['--dry-run'], []]) {
     const { code, stderr } = await run(...file('1001,USD,500,blue', '1002,USD,5,blue', '1003,USD,5,red'), ...flags);
     assert.equal(code, 1);
-    assert.deepEqual(stderr.match(/line \d: \w+/g), ['line 2: segment_fixed', 'line 3: segment_fixed']);
+    assert.deepEqual(stderr.match(/(?<!warning: )line \d: \w+/g), ['line 2: segment_fixed', 'line 3: segment_fixed']);
   }
   assert.deepEqual(await Promise.all([1001, 1002, 1003].map(balances)), [[], [], ['5.00']]);
   const { stdout } = await run(...file('1001,USD,500,red', '1001,JPY,1,red', '1003,USD,5,', '1004,USD,9,blue'));

@@ -1,4 +1,4 @@
-/* Reads the ids, currencies and amounts in a row of either import: players or transactions.
+/* Reads the ids, currencies and amounts in a row of any import.
  *
  * A UUID in capitals needs an option that says which case the requests use, and a padded dash as a
  * limit needs --dash. docs/reference/files.md has the rules for an ambiguous amount such as 1.234.
@@ -130,7 +130,7 @@ int player_file_check_case(struct player_file *f, const char *role, struct slice
     }
     return exists ? csv_cell_error(&f->table, f->columns[field], fault,
                                    "is in the ledger in the other case, and would be there twice; "
-                                   "change --%s, or start again with an empty cluster",
+                                   "change --%s, or see docs/integrating/migration.md#go-back",
                                    case_option(field))
                   : 0;
 }

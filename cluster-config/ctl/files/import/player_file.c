@@ -94,6 +94,15 @@ static bool is_restriction(const struct player_file *f, struct slice name)
     return f->form == &player_form && player_file_names_restriction(name);
 }
 
+static const char *remedy_of(const struct player_file *f, struct slice sensitive)
+{
+    if (is_restriction(f, sensitive)) {
+        return "prepare the step " IMPORT_RESTRICTIONS_STEP ", and only then use --ignore COLUMN";
+    }
+    return f->form->sensitive_remedy != NULL ? f->form->sensitive_remedy
+                                             : "use --map FIELD=COLUMN or --ignore COLUMN";
+}
+
 static void note_unused(const struct player_file *f, struct slice name)
 {
     if (is_restriction(f, name)) {
@@ -191,10 +200,7 @@ static int check_unused(struct player_file *f, struct fault *fault)
     if (sensitive.len > 0) {
         return fault_set(fault, "line %" PRIu64 ": column '%.*s' would not be imported; %s",
                          t->header.line, csv_excerpt(sensitive, 64), sensitive.base,
-                         is_restriction(f, sensitive)
-                             ? "prepare the step " IMPORT_RESTRICTIONS_STEP
-                               ", and only then use --ignore COLUMN"
-                             : "use --map FIELD=COLUMN or --ignore COLUMN");
+                         remedy_of(f, sensitive));
     }
     if (f->has_unread && f->form == &player_form && guesses_id(f)) {
         ctl_fail(CTL_OK, "note: the player is read from the column 'id'; --map player=COLUMN "

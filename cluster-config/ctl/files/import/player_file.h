@@ -1,8 +1,8 @@
 /* An open file of `florinctl import`: its columns, its options, and what has been learnt from the
  * cluster about its currencies, rule sets, providers and gateways.
  *
- * Both imports use this struct, despite its name. player_file_row reads a row of players, which has
- * one player and one currency. transaction_file.h reads a row of transactions.
+ * All imports use this struct, despite its name. player_file_row reads a row of players, which has
+ * one player and one currency. transaction_file.h and restriction_file.h read the other rows.
  *
  * One thread. An int result is 0, or -1 with the fault set. The exception is a failed request to
  * the cluster. That sets request_error, and may leave any result and fault, so the caller must test
@@ -38,7 +38,7 @@ enum player_field {
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
     IMPORT_FIRST_USED = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
     /* The fields of transactions. A transaction also uses IMPORT_BALANCE for its amount, and
-     * IMPORT_UNTIL for its time. */
+     * IMPORT_UNTIL for its time. A file of restrictions has its restriction in IMPORT_TYPE. */
     IMPORT_TYPE = IMPORT_FIRST_USED + IMPORT_LIMITS,
     IMPORT_ID,
     IMPORT_PROVIDER,
@@ -59,6 +59,7 @@ struct import_form {
     /* A pattern for csv_header_matches. An unread column whose name matches is an error, unless
      * --ignore names the column. */
     const char *sensitive;
+    const char *sensitive_remedy; /* optional: what that error advises */
     /* Optional. Whether a column of this name may say how a transaction ended. */
     bool (*is_outcome)(struct slice header);
     /* Optional. The values by which a column says that a row is not booked yet, or NULL. */
@@ -70,8 +71,8 @@ extern const struct import_form player_form;
 
 #define IMPORT_RESTRICTIONS_STEP "docs/integrating/migration.md#carry-over-restrictions"
 
-/* Whether a header or a status speaks of a freeze, a withdrawal lock or a closure. No import sets
- * those, so a message about them names IMPORT_RESTRICTIONS_STEP. */
+/* Whether a header or a status speaks of a freeze, a withdrawal lock or a closure. Those have a
+ * file of their own, so a message about them names IMPORT_RESTRICTIONS_STEP. */
 bool player_file_names_restriction(struct slice text);
 
 struct control_total {

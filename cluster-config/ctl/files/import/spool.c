@@ -27,6 +27,13 @@ void import_report_error(struct import *im)
     }
 }
 
+void import_count_row(struct import *im)
+{
+    if (++im->rows % IMPORT_PROGRESS_ROWS == 0) {
+        ctl_progress(&im->progress, "checked %" PRIu64 " rows", im->rows);
+    }
+}
+
 void import_put_time(struct writer *w, const char *key, int64_t ms)
 {
     time_t seconds = (time_t)((ms + 999) / 1000);
@@ -56,9 +63,7 @@ int import_spool_row(struct import *im, struct writer *w, struct spooled_row row
         row.total->rows += row.amount > 0 || !im->of_players;
         row.total->in_file += row.amount;
     }
-    if (++im->rows % 65536 == 0) {
-        ctl_progress(&im->progress, "checked %" PRIu64 " rows", im->rows);
-    }
+    import_count_row(im);
     if (im->dry_run || im->errors > 0) {
         return 0;
     }
@@ -85,16 +90,16 @@ static void count_result(struct import *im, const struct spooled_row *row, const
     }
 }
 
-static void show_progress(struct import *im)
+void import_show_progress(struct import *im, uint64_t total)
 {
     char bar[BAR_WIDTH + 1] = "";
 
-    assert(im->rows > 0);
+    assert(total > 0);
     for (uint64_t i = 0; i < BAR_WIDTH; i++) {
-        bar[i] = i < im->sent * BAR_WIDTH / im->rows ? '#' : '-';
+        bar[i] = i < im->sent * BAR_WIDTH / total ? '#' : '-';
     }
     ctl_progress(&im->progress, "[%s] %3" PRIu64 "%%  %" PRIu64 " of %" PRIu64 " rows", bar,
-                 im->sent * 100 / im->rows, im->sent, im->rows);
+                 im->sent * 100 / total, im->sent, total);
 }
 
 static int batch_send(struct import *im)
@@ -117,7 +122,7 @@ static int batch_send(struct import *im)
             count_result(im, &rows[i], json_array_get(results, i));
         }
         im->sent += n;
-        show_progress(im);
+        import_show_progress(im, im->rows);
     }
     ctl_reply_release(&reply);
     bytes_clear(&im->batch);
@@ -160,7 +165,7 @@ int import_send_rows(struct import *im)
             rc = batch_send(im);
         }
         if (!readable || !batch_add(im, &row)) {
-            rc = ctl_fail(CTL_USAGE, "cannot use a temporary file; free space or set TMPDIR");
+            rc = ctl_fail(CTL_USAGE, IMPORT_SPOOL_FAILED);
         }
     }
     if (rc == CTL_OK) {

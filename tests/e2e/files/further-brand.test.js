@@ -1,0 +1,96 @@
+// What an import says of players who exist, and how imported players get prizes from before the move.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startShards } from '../support/shards.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home } = site;
+await home.ctlOk('currency', 'add', 'USD', 2);
+
+const WARNING = /warning: the ledger already had \d+ of the file's players.*migration.md#a-further-brand\n$/;
+const balanceOf = async (player) => (await home.ok('platform', 'GET', `/v1/players/${player}/balances`)).balances[0]?.balance;
+
+async function importPlayers(rows, ...options) {
+  const result = await home.ctl('import', 'players', home.write('players.csv', rows.join('\n')), '--strict', '--json', ...options);
+  return { ...result, existing: result.stdout && JSON.parse(result.stdout).existing };
+}
+
+test('a dry run names a live player, and a segment refuses the row', async () => {
+  for (const shard of ['home', 's2']) {
+    const player = `live-${shard}`;
+    await site.addPlayer(player, shard, '20');
+    const rows = ['player,currency,balance,brand', `${player},EUR,5000.50,north`];
+    const dry = await importPlayers(rows, '--ignore', 'brand', '--dry-run');
+    assert.deepEqual([dry.code, dry.existing], [0, 1]);
+    assert.match(dry.stderr, new RegExp(`line 2: player '${player}' exists already`));
+    assert.match(dry.stderr, WARNING);
+    for (const options of [['--dry-run'], []]) {
+      const { code, stderr } = await importPlayers(rows, '--map', 'segment=brand', ...options);
+      assert.equal(code, 1);
+      assert.match(stderr, /line 2: segment_fixed/);
+    }
+    assert.equal(await balanceOf(player), '20.00000');
+  }
+});
+
+test('a row with only an exclusion warns too, in a shared segment', async () => {
+  await home.ctlOk('player', 'add', 'shared', '--segment', 'dk');
+  for (const options of [['--dry-run'], []]) {
+    const result = await importPlayers(['player,excluded_until,licence', 'shared,permanent,dk'], '--map', 'segment=licence', ...options);
+    assert.deepEqual([result.code, result.existing], [0, 1]);
+    assert.match(result.stderr, WARNING);
+  }
+});
+
+test('a new player in two currencies exists only in the repeat, and is credited once', async () => {
+  const rows = ['player,currency,balance', 'fresh,EUR,10.50', 'fresh,USD,7.25'];
+  for (const existing of [0, 1]) {
+    for (const options of [['--dry-run'], []]) {
+      const result = await importPlayers(rows, ...options);
+      assert.deepEqual([result.code, result.existing, WARNING.test(result.stderr)], [0, existing, existing > 0]);
+    }
+  }
+  assert.equal(await balanceOf('fresh'), '10.50000');
+});
+
+test('a dry run counts every existing player, and names 100', async () => {
+  const rows = ['player', ...Array.from({ length: 105 }, (_, i) => `crowd-${i}`)];
+  await importPlayers(rows);
+  const { existing, stderr } = await importPlayers([...rows, 'newcomer'], '--dry-run');
+  assert.deepEqual([existing, stderr.match(/exists already/g).length], [105, 100]);
+});
+
+test('a key that cannot list players still makes its dry run, and is told what it lacks', async () => {
+  const key = { key: 'importer', principal: 'importer', role: 'platform', scopes: ['imports'] };
+  const { credential } = await home.ok('operator', 'POST', '/v1/keys', key);
+  const { code, existing, stderr } = await importPlayers(['player,status', 'fresh,blocked'], '--dry-run', '--key', credential);
+  assert.deepEqual([code, existing], [0, undefined]);
+  assert.match(stderr, /without the scope read/);
+});
+
+test("the manual's three ways pay an imported player's prize under the strict profile", async () => {
+  await importPlayers(['player,excluded_until', 'early,', 'late,', 'prepared,', 'excluded,permanent']);
+  await home.ctlOk('provider', 'add', 'cups', '--profile', 'strict', '--require-session', 'no', '--max-win', 'EUR:50000');
+  const key = await home.addKey('cups', 'provider');
+  const requireSession = (value) => home.ctlOk('provider', 'set', 'cups', '--require-session', value);
+  const open = (player) => home.request('platform', 'POST', '/v1/sessions', { player, provider: 'cups', game: 'cup' });
+  const prize = async (player) => {
+    const { body } = await home.request(key, 'POST', '/v1/wins', { id: `cup-${player}`, player, currency: 'EUR', amount: '500', kind: 'promo' });
+    return body.code ?? (await balanceOf(player));
+  };
+  assert.equal(await prize('early'), '500.00000');
+
+  await requireSession('yes');
+  assert.equal(await prize('late'), 'session_required');
+  await open('late');
+  assert.equal(await prize('late'), 'session_required');
+
+  await home.ok('platform', 'DELETE', `/v1/sessions/${(await open('prepared')).body.id}`);
+  assert.equal(await prize('prepared'), '500.00000');
+
+  assert.equal((await open('excluded')).body.code, 'player_blocked');
+  await requireSession('no');
+  assert.equal(await prize('excluded'), '500.00000');
+});
