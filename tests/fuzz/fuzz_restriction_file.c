@@ -22,6 +22,7 @@ static void read_rows(struct player_file *f)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct input input = {fmemopen((void *)data, size, "r"), .size = size};
+    /* An input of odd size is read with the option. */
     struct ctl ctl = {.given = {{"map", "segment=brand"}}, .n_given = size % 2};
     struct player_file file;
     struct fault fault;
