@@ -67,7 +67,7 @@ test('a key that cannot list players still makes its dry run, and is told what i
   const { credential } = await home.ok('operator', 'POST', '/v1/keys', key);
   const { code, existing, stderr } = await importPlayers(['player,status', 'fresh,blocked'], '--dry-run', '--key', credential);
   assert.deepEqual([code, existing], [0, undefined]);
-  assert.match(stderr, /without the scope read/);
+  assert.match(stderr, /cannot tell which players exist; that needs the scope read/);
 });
 
 test("the manual's three ways pay an imported player's prize under the strict profile", async () => {
