@@ -84,7 +84,7 @@ async function paidAtAdyen(name, payer = name) {
   await site.addPlayer(name, 's2');
   await client.deliver(adyen.payment('P', payer, 100_00));
   const at = (hoursAgo) => new Date(Date.now() - hoursAgo * 3600_000).toISOString();
-  const compare = (rows, hoursAgo = 2) => reconcile(home, { gateway: name, from: at(hoursAgo + 1), to: at(hoursAgo - 1) }, [
+  const compare = (rows, hoursAgo = 2, more = {}) => reconcile(home, { gateway: name, from: at(hoursAgo + 1), to: at(hoursAgo - 1), ...more }, [
     'Psp Reference,Type,Modification Reference,Gross Currency,Gross Debit (GC),Gross Credit (GC),Creation Date',
     ...rows.map((cells) => `P,${cells},${at(hoursAgo)}`),
   ]);
@@ -99,6 +99,7 @@ for (const [code, lost, booked] of [['REFUND', 'R1', 'R2'], ['CANCEL_OR_REFUND',
     assert.deepEqual(ownIds(await compare([first])), [`missing_in_ledger ${lost}`]);
     for (const listed of [second, 'Refunded,none,EUR,30,']) assert.ok((await compare(['Settled,P,EUR,,100', listed], 0)).agrees);
     assert.deepEqual(ownIds(await compare(['Settled,P,EUR,,100', first], 0)), [`missing_in_ledger ${lost}`, 'missing_in_file undefined']);
+    assert.ok((await compare(['Settled,P,EUR,,100', first], 0, { ignore: 'Modification Reference' })).agrees);
 
     await home.ctlOk('refund', 'add', lost, code, 'EUR', code, 'P', 30);
     await client.deliver(adyen.event(code, lost, 'P', 30_00));
