@@ -1,17 +1,32 @@
 /* The POSIX disk in a temporary folder, and a whole log on it. */
+#define _GNU_SOURCE 1 /* fallocate */
 #include "tests/unit/support/log_fixture.h"
 
 #include "consensus/os/disk_io.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
+#include <sys/syscall.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 struct folder {
     char path[256];
     struct disk disk;
 };
+
+/* Whether fallocate leaves the file's size alone. After a power cut, OpenZFS before 2.3.9 looks as
+ * if it had: a sync keeps only the size that a write gave the file. */
+static bool forgets_allocated_size;
+
+/* Takes the place of libc's function in this program. */
+int fallocate(int fd, int mode, off_t offset, off_t len)
+{
+    return (int)syscall(SYS_fallocate, fd, forgets_allocated_size ? FALLOC_FL_KEEP_SIZE : mode,
+                        offset, len);
+}
 
 static int folder_setup(void **state)
 {
@@ -122,6 +137,29 @@ static void test_a_log(void **state)
     log_close(log);
 }
 
+static void test_a_log_after_a_power_cut_on_zfs(void **state)
+{
+    struct folder *f = *state;
+    /* The log writes zeros ahead of its records, which would reach the end of a small segment. */
+    struct log_options options = {.segment_bytes = 8 << 20, .starts_node = true};
+    struct log *log;
+    struct fault fault;
+    int status;
+
+    must(log_format(&f->disk, &fixture_identity, NULL, &fault));
+    pid_t node = fork();
+    if (node == 0) { /* it ends without closing the log */
+        forgets_allocated_size = true;
+        _exit(log_open(&log, &f->disk, &fixture_identity, &options, NULL, &fault) != 0 ||
+              fixture_append(log, 1, 1, 2000, &fault) != 0 || log_sync(log, &fault) != 0);
+    }
+    assert_int_equal(waitpid(node, &status, 0), node);
+    assert_int_equal(status, 0);
+    must(log_open(&log, &f->disk, &fixture_identity, &options, NULL, &fault));
+    fixture_expect(log, 1, 1, 2000);
+    log_close(log);
+}
+
 /* An operator does something else about each. */
 static void test_advice(void **state)
 {
@@ -142,6 +180,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_files, folder_setup, folder_teardown),
         cmocka_unit_test_setup_teardown(test_refusals, folder_setup, folder_teardown),
         cmocka_unit_test_setup_teardown(test_a_log, folder_setup, folder_teardown),
+        cmocka_unit_test_setup_teardown(test_a_log_after_a_power_cut_on_zfs, folder_setup,
+                                        folder_teardown),
         cmocka_unit_test_setup_teardown(test_advice, folder_setup, folder_teardown),
     };
 
