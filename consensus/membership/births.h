@@ -11,12 +11,14 @@
  * again. The greeting also says as whom the peer is known; a node that is known as another one than
  * it is has lost its data and must stop: peers that it never met would believe it, and two such
  * nodes of three would begin an empty ledger beside the one that has all. Ids are never used twice
- * (member.h), so nobody's birth may change. Programs from before there were births tell none, and
- * are believed.
+ * (member.h), so no member's birth may change. Programs from before there were births tell none,
+ * and are believed.
  *
  * An older copy of a node's data has the same birth, and has forgotten as much. So nodes also tell
  * each other how far theirs goes, now and then, and on each new link how far the other's went: a
- * node whose data ends before that must stop, too. Peers remember it as long as they run.
+ * node whose data ends before that must stop, too. Peers remember it as long as they run, so
+ * the copy draws a new birth before it stops. From then on it is a stranger to all who knew the
+ * node.
  *
  * Loop thread only. */
 #ifndef FLORIN_BIRTHS_H

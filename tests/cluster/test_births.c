@@ -4,9 +4,9 @@
  *
  * The cluster does without it, stands still rather than forget, and takes it back with its data.
  * The node itself is told, and stops: two such nodes of three would begin an empty ledger. So is
- * one that gets an older copy of its data.
+ * one that gets an older copy of its data, and that copy stays a stranger after it was told.
  *
- * usage: test_births FLORIND */
+ * usage: test_births FLORIND FLORINCTL */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +20,7 @@ enum { NODES = 3, LIMIT_S = 60, BETS = 20, LOOK_US = 10000, EXIT_REMOVED = 3 };
 
 static const char lost[] = "this node has lost its data:";
 static const char older[] = "this node's data is an older copy:";
+static const char excluded[] = "a peer restarted with lost or outdated data:";
 
 struct test {
     struct cluster cluster;
@@ -191,13 +192,145 @@ static void lose_the_last_moment(struct test *t)
     cluster_wait_ready(c);
 }
 
+/* Renames the node's directory "FROM<id>" to "TO<id>". */
+static void move(struct test *t, int i, const char *from, const char *to)
+{
+    const char *folder = t->cluster.folder;
+    char command[1000];
+
+    snprintf(command, sizeof command, "mv -T '%s/%s%d' '%s/%s%d'", folder, from, i + 1, folder, to,
+             i + 1);
+    run(t, command);
+}
+
+/* Reverts the disks of nodes 1 and 2 to before the last bets, and lets node 3 stop both. Their
+ * current directories are kept as "current<id>". */
+static void revert_two_disks(struct test *t)
+{
+    struct cluster *c = &t->cluster;
+    char command[1000];
+
+    for (int i = 0; i < 2; i++) {
+        stop(t, i);
+        snprintf(command, sizeof command, "cp -a '%s/node%d' '%s/old%d'", c->folder, i + 1,
+                 c->folder, i + 1);
+        run(t, command);
+    }
+    cluster_start(c, 0);
+    cluster_start(c, 1);
+    cluster_wait_ready(c);
+    place_bets(c, &t->http, 2, 6 * BETS, BETS);
+    look_equal(c, (1u << NODES) - 1, look_number(c, look_leader(c), "applied_seq"));
+    for (int i = 0; i < 2; i++) {
+        stop(t, i);
+        cluster_start(c, i); /* which tells node 3 how far its data goes */
+        cluster_wait_ready(c);
+    }
+    place_bets(c, &t->http, 2, 7 * BETS, BETS);
+    for (int i = 0; i < 2; i++) {
+        end(t, i);
+        move(t, i, "node", "current");
+        move(t, i, "old", "node");
+    }
+    for (int i = 0; i < 2; i++) {
+        cluster_start(c, i);
+        expect_stopped(t, i, older);
+    }
+}
+
+/* Node 3 is stopped, so nobody knows any more how far the other two went. */
+static void old_copies_elect_nobody(struct test *t)
+{
+    struct cluster *c = &t->cluster;
+    uint64_t limit = test_now_us() + (uint64_t)LIMIT_S * 1000000;
+
+    stop(t, 2);
+    cluster_start(c, 0);
+    cluster_start(c, 1);
+    while (!cluster_log_says(c, 0, excluded) || !cluster_log_says(c, 1, excluded)) {
+        if (cluster_leader(c) >= 0) {
+            cluster_die(c, "two old copies have elected a leader");
+        }
+        if (test_now_us() > limit) {
+            cluster_die(c, "the old copies do not exclude each other");
+        }
+        usleep(LOOK_US);
+    }
+    if (cluster_leader(c) >= 0) {
+        cluster_die(c, "two old copies have elected a leader");
+    }
+    end(t, 0);
+    end(t, 1);
+}
+
+static void current_directories_rejoin(struct test *t, long seq)
+{
+    struct cluster *c = &t->cluster;
+
+    for (int i = 0; i < 2; i++) {
+        move(t, i, "node", "old");
+        move(t, i, "current", "node");
+    }
+    cluster_start_all(c);
+    cluster_wait_ready(c);
+    look_equal(c, (1u << NODES) - 1, seq);
+}
+
+/* Nothing else has survived. */
+static void an_old_copy_is_recovered(struct test *t, long seq)
+{
+    struct cluster *c = &t->cluster;
+    char config[300];
+
+    for (int i = 0; i < NODES; i++) {
+        end(t, i);
+    }
+    move(t, 0, "node", "current");
+    move(t, 0, "old", "node");
+    snprintf(config, sizeof config, "%s/node1.conf", c->folder);
+    if (cluster_ctl(c, c->operator_key, "recover", "--config", config, "--yes") != 0) {
+        cluster_die(c, "recover refuses an old copy");
+    }
+    cluster_start(c, 0);
+    cluster_wait_ready(c);
+    look_wait(c, 0, "applied_seq", seq);
+    place_bets(c, &t->http, 0, 8 * BETS, BETS);
+}
+
+/* In a cluster of its own, whose logs tell of no stranger yet. */
+static void two_older_copies(const char *florind, const char *florinctl)
+{
+    struct test *t = calloc(1, sizeof *t);
+    struct cluster *c = &t->cluster;
+
+    http_init(&t->http);
+    c->florinctl = florinctl;
+    cluster_make(c, florind, NODES);
+    cluster_start_all(c);
+    cluster_wait_ready(c);
+    cluster_seed(c, 1, "1000000");
+    const long seq = look_number(c, look_leader(c), "applied_seq");
+
+    look_equal(c, (1u << NODES) - 1, seq);
+    revert_two_disks(t);
+    old_copies_elect_nobody(t);
+    printf("two old copies elect no leader, also once the third node is stopped\n");
+    current_directories_rejoin(t, seq + 2L * BETS);
+    printf("their current directories rejoin\n");
+    an_old_copy_is_recovered(t, seq);
+    printf("an old copy can be recovered\n");
+    cluster_destroy(c, false);
+    http_release(&t->http);
+    free(t);
+}
+
 int main(int argc, char **argv)
 {
     static struct test t;
     struct cluster *c = &t.cluster;
 
-    if (argc < 2) {
-        fprintf(stderr, "usage: test_births FLORIND\n");
+    if (argc < 3) {
+        fprintf(stderr, "usage: test_births FLORIND FLORINCTL\n");
         return 2;
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -242,5 +375,6 @@ int main(int argc, char **argv)
     printf("a node that got an older copy of its data stops\n");
     cluster_destroy(c, false);
     http_release(&t.http);
+    two_older_copies(argv[1], argv[2]);
     return 0;
 }

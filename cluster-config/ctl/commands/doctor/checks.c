@@ -270,7 +270,8 @@ static void check_member(struct exam *e, const json_t *member)
 
     if (!ctl_is_true(member, "connected")) {
         find(e, PROBLEM, votes ? "quorum" : "standby",
-             "Start it, or replace it if its data is lost." SEE("incidents.md"),
+             "Read the node's log first. Replace the node if its data is lost or is an older copy, "
+             "and otherwise start it." SEE("incidents.md"),
              "%s %lld at %s is not connected", ctl_text(member, "role"), id,
              ctl_text(member, "address"));
         return;
