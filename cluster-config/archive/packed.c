@@ -53,7 +53,8 @@ static int compress_part(ZSTD_CCtx *zstd, ZSTD_inBuffer in, bool is_last, int fd
     return 0;
 }
 
-static int compress_file(ZSTD_CCtx *zstd, int from, int to, struct fault *fault)
+static int compress_file(ZSTD_CCtx *zstd, int from, const struct packed_watch *watch, int to,
+                         struct fault *fault)
 {
     uint8_t chunk[CHUNK_BYTES];
 
@@ -68,10 +69,14 @@ static int compress_file(ZSTD_CCtx *zstd, int from, int to, struct fault *fault)
             return rc;
         }
         offset += n;
+        if (watch != NULL && watch->go_on(watch->context, (uint64_t)offset, fault) != 0) {
+            return -1;
+        }
     }
 }
 
-static int compress_content(struct packed_content from, int to, struct fault *fault)
+static int compress_content(struct packed_content from, const struct packed_watch *watch, int to,
+                            struct fault *fault)
 {
     ZSTD_CCtx *zstd = ZSTD_createCCtx();
 
@@ -81,7 +86,7 @@ static int compress_content(struct packed_content from, int to, struct fault *fa
     ZSTD_CCtx_setParameter(zstd, ZSTD_c_compressionLevel, COMPRESSION_LEVEL);
     ZSTD_CCtx_setParameter(zstd, ZSTD_c_checksumFlag, 1);
     int rc = from.fd >= 0
-                 ? compress_file(zstd, from.fd, to, fault)
+                 ? compress_file(zstd, from.fd, watch, to, fault)
                  : compress_part(zstd, (ZSTD_inBuffer){from.memory->base, from.memory->len, 0},
                                  true, to, fault);
     ZSTD_freeCCtx(zstd);
@@ -94,15 +99,15 @@ static bool is_public_key(const char *recipient)
            access(recipient, F_OK) != 0;
 }
 
-int packed_write(struct packed_content from, const struct packed_recipients *recipients, int out,
-                 struct fault *fault)
+int packed_write(struct packed_content from, const struct packed_watch *watch,
+                 const struct packed_recipients *recipients, int out, struct fault *fault)
 {
     const char *argv[2 * PACKED_RECIPIENTS_MAX + 2] = {"age"};
     struct child age;
     int ends[2];
 
     if (recipients->n == 0) {
-        return compress_content(from, out, fault);
+        return compress_content(from, watch, out, fault);
     }
     for (size_t i = 0; i < recipients->n; i++) {
         argv[2 * i + 1] = is_public_key(recipients->keys[i]) ? "-r" : "-R";
@@ -113,7 +118,7 @@ int packed_write(struct packed_content from, const struct packed_recipients *rec
     }
     int started = child_start(&age, "age", argv, ends[0], out, fault);
     close(ends[0]);
-    int rc = started == 0 ? compress_content(from, ends[1], fault) : -1;
+    int rc = started == 0 ? compress_content(from, watch, ends[1], fault) : -1;
     close(ends[1]);
     /* If both the compression and age fail, age's fault wins, because age closing the pipe is what
      * made the write fail. */

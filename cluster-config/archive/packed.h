@@ -27,9 +27,16 @@ struct packed_content {
     size_t memory_max; /* when unpacking: larger content is an error */
 };
 
-/* Writes the encoded content to `out`, without syncing it. */
-int packed_write(struct packed_content from, const struct packed_recipients *recipients, int out,
-                 struct fault *fault);
+/* Is told how many bytes of a file have been packed. Those bytes are not read again. `go_on`
+ * returns 0, or -1 with the fault to end the packing. */
+struct packed_watch {
+    int (*go_on)(void *context, uint64_t packed_bytes, struct fault *fault);
+    void *context;
+};
+
+/* Writes the encoded content to `out`, without syncing it. `watch` may be NULL. */
+int packed_write(struct packed_content from, const struct packed_watch *watch,
+                 const struct packed_recipients *recipients, int out, struct fault *fault);
 
 /* Decodes the file at `path`, and appends its content to `to`. `identity` is the path of age's
  * private keys, or NULL for a file that is not encrypted. After a failure, `to` may hold a part of

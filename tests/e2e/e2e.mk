@@ -4,6 +4,8 @@ e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/% restore/%),$(E2E_TESTS))
+# These test only florinctl, and play many days.
+E2E_SANITIZED := $(filter-out %/archive/years.test.js %/archive/room.test.js,$(E2E_SANITIZED))
 E2E_RUN       := BUILD=$(BUILD) tests/run.sh
 
 $(COPY_BALANCE) $(APPEND_COMMANDS): %: %.o $(ROOMS_ARCHIVE)
@@ -11,6 +13,13 @@ $(COPY_BALANCE) $(APPEND_COMMANDS): %: %.o $(ROOMS_ARCHIVE)
 
 $(SLOW_DISK): tests/e2e/support/slow_disk.c | $(BUILD)/.checked
 	$(link_preloaded)
+
+LOCKSTEP := $(BUILD)/tests/e2e/archive/lockstep.so
+
+$(LOCKSTEP): tests/e2e/archive/lockstep.c | $(BUILD)/.checked
+	$(link_preloaded)
+
+e2e: $(LOCKSTEP)
 
 e2e: $(BINARIES) $(SITE) $(NAMES) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))

@@ -2,7 +2,7 @@
  * uploads both, so that a point in time can be restored after the cluster is lost.
  * cluster-config/archive/layout.h defines history, base, segment and bucket.
  *
- * The archiver has three jobs, which share nothing but the directory:
+ * The archiver has three jobs, which share only the directory:
  *
  *    log      starts histories and writes their segments (log.c)
  *    base     takes and uploads base backups, and applies the retention (base.c)
@@ -26,6 +26,8 @@ struct archive_settings {
     const char *upload_command; /* or NULL */
     uint64_t keep_s, base_every_s;
     bool base_by_size; /* a base is also due when enough log has followed the last */
+    /* The sum of every shard's `backup_bytes`. The base jobs of all shards change it. */
+    _Atomic uint64_t *backups_bytes;
 };
 
 /* Identifies the cluster from which a history was copied. The struct is saved in the history's file
@@ -59,6 +61,7 @@ struct archiver {
         struct archive_file base;
         uint64_t until, bytes;
     } tally;
+    uint64_t backup_bytes; /* the size of the shard's uncompressed backup, as of the last attempt */
 
     /* Only the log job uses the rest. */
     unsigned endpoint; /* the last one that served the log */
@@ -81,9 +84,10 @@ archiver_step_fn archiver_upload_step;
 
 /* --- files.c --- */
 
-/* Writes a base or segment, and sets file->encrypted. */
+/* Writes a base or segment, and sets file->encrypted. `watch` may be NULL. */
 int archiver_store(const struct archiver *a, struct archive_file *file,
-                   struct packed_content content, struct fault *fault);
+                   struct packed_content content, const struct packed_watch *watch,
+                   struct fault *fault);
 
 /* Seconds between now and the file's writing, or UINT64_MAX if it is missing. */
 uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file);
@@ -97,6 +101,22 @@ int archiver_note_write(const struct archiver *a, const char *history, const cha
 
 /* Creates a directory and its missing parents, durably and with mode 700. */
 int archiver_make_directory(const char *path, struct fault *fault);
+
+/* --- room.c --- */
+
+/* Whoever writes a large file checks the room again after this many bytes. */
+enum { ARCHIVER_LOOK_BYTES = 256 << 10 };
+
+/* Fails unless `bytes` of a base, or of a segment, fit on the disk beside the reserve. */
+int archiver_check_room(const struct archiver *a, uint64_t bytes, bool for_base,
+                        struct fault *fault);
+
+/* Records the size of the shard's uncompressed backup. Only the base job calls this. */
+void archiver_expect_backup(struct archiver *a, uint64_t bytes);
+
+/* Whether two uncompressed backups of every shard would not fit beside the reserve. One is for the
+ * download, and the other for its packed copy and for growth. */
+bool archiver_is_crowded(const struct archiver *a);
 
 /* --- source.c --- */
 
@@ -146,6 +166,10 @@ char *archiver_tidy_command(const char *command);
  * it. Only the log job calls this. */
 bool archiver_storage_changed(const struct archiver *a, const char *history);
 
+/* Whether the history is this archiver's, and began with today's recipients, upload command and
+ * rclone configuration. */
+bool archiver_has_present_remote(const struct archiver *a, const char *history);
+
 /* --- upload.c --- */
 
 /* Returns the log index up to which a history's bases, or its segments, are uploaded. Returns
@@ -167,8 +191,13 @@ int archiver_upload(const struct archiver *a, const struct archive_file *file, s
 
 /* --- retention.c --- */
 
-/* Removes the files that no point of the last keep_s needs. A segment is removed only after its
- * upload. `bases` are all of the shard's bases, which the caller must have uploaded. */
+/* Removes the files that no point of the last keep_s needs. While the disk is crowded, also removes
+ * the oldest files that the present remote has. A segment is removed only after its upload. `bases`
+ * are all of the shard's bases, which the caller must have uploaded. */
 int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault);
+
+/* If there are histories that never make room, because the present remote may lack them, appends a
+ * sentence that names them to the fault's text. */
+void archiver_name_kept_histories(const struct archiver *a, struct fault *fault);
 
 #endif

@@ -5,11 +5,16 @@
  *   - the history has none yet;
  *   - the remote lacks log entries that follow the newest base backup (archiver_hole);
  *   - the newest base backup is base_every_s old; or
- *   - with base_by_size, the log since the newest base backup has a tenth of that backup's size. */
+ *   - with base_by_size, the log since the newest base backup has a tenth of that backup's size.
+ *
+ * An attempt is given up as soon as the backup would reach the disk's reserve (room.c). The
+ * retention then knows the backup's size, and makes room for the next attempt. */
+#define _GNU_SOURCE /* fallocate */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -67,17 +72,69 @@ static void rotate_endpoints(struct ctl *ctl)
     memcpy(ctl->endpoints[ctl->n_endpoints - 1], first, sizeof first);
 }
 
+/* One attempt to take a base. */
+struct attempt {
+    struct archiver *archiver;
+    struct ctl_partial download;
+    uint64_t looked_at; /* the position in the download at the last look at the disk; 0: none */
+    bool lacks_room;
+    struct fault lack;
+};
+
+static bool has_room(struct attempt *t, uint64_t bytes)
+{
+    t->lacks_room = archiver_check_room(t->archiver, bytes, true, &t->lack) != 0;
+    return !t->lacks_room;
+}
+
+/* The position goes back when the download begins again from another node. */
+static bool is_time_to_look(const struct attempt *t, uint64_t position)
+{
+    return t->looked_at == 0 || position < t->looked_at ||
+           position - t->looked_at >= ARCHIVER_LOOK_BYTES;
+}
+
+static bool download_fits(void *attempt, uint64_t done, uint64_t estimate)
+{
+    struct attempt *t = attempt;
+
+    if (!is_time_to_look(t, done)) {
+        return true;
+    }
+    t->looked_at = done;
+    archiver_expect_backup(t->archiver, MAX(done, estimate));
+    return has_room(t, t->archiver->backup_bytes - done);
+}
+
+/* Frees the part of the download that has been packed, so that the packed copy needs no room of its
+ * own. Not every file system can do that. */
+static int packing_fits(void *attempt, uint64_t packed, struct fault *fault)
+{
+    struct attempt *t = attempt;
+
+    if (!is_time_to_look(t, packed)) {
+        return 0;
+    }
+    (void)fallocate(t->download.fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, (off_t)t->looked_at,
+                    (off_t)(packed - t->looked_at));
+    t->looked_at = packed;
+    return has_room(t, 0) ? 0 : fault_set(fault, "%s", t->lack.text);
+}
+
 static int take_base(struct archiver *a, struct archive_source *source, struct fault *fault)
 {
-    struct ctl_partial download;
+    struct attempt t = {.archiver = a};
+    const struct backup_room room = {download_fits, &t};
+    const struct packed_watch packing = {packing_fits, &t};
     struct backup_seal seal;
 
-    if (open_download(a, &download, fault) != 0) {
+    if (open_download(a, &t.download, fault) != 0) {
         return -1;
     }
-    int rc = ctl_backup_fetch(&a->ctl, &download, &seal, fault) == CTL_OK
-                 ? check_base(a, source, &seal, fault)
-                 : -1;
+    int rc =
+        has_room(&t, 0) && ctl_backup_fetch(&a->ctl, &t.download, &room, &seal, fault) == CTL_OK
+            ? check_base(a, source, &seal, fault)
+            : -1;
     if (rc == 0) {
         struct archive_file base = {.is_base = true,
                                     .last = seal.applied_index,
@@ -85,11 +142,16 @@ static int take_base(struct archiver *a, struct archive_source *source, struct f
                                     .clock_ms = seal.clock_ms};
 
         memcpy(base.history, source->history, sizeof base.history);
-        rc = archiver_store(a, &base, (struct packed_content){.fd = download.fd}, fault);
+        t.looked_at = 0;
+        rc =
+            archiver_store(a, &base, (struct packed_content){.fd = t.download.fd}, &packing, fault);
     }
-    close(download.fd);
+    close(t.download.fd);
     if (rc == 0) {
         ctl_say(&a->ctl, "shard %s: took a base backup at seq %" PRIu64, a->shard, seal.seq);
+    } else if (t.lacks_room) {
+        *fault = t.lack;
+        archiver_name_kept_histories(a, fault);
     } else {
         rotate_endpoints(&a->ctl);
     }

@@ -54,7 +54,7 @@ static int read_recipients(const struct ctl *ctl, struct packed_recipients *reci
         recipients->keys[recipients->n++] = key;
     }
     int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-    int rc = packed_write((struct packed_content){-1, &nothing, 0}, recipients, null, &fault);
+    int rc = packed_write((struct packed_content){-1, &nothing, 0}, NULL, recipients, null, &fault);
     close(null);
     return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "--recipient cannot be used: %s", fault.text);
 }
@@ -141,10 +141,12 @@ static int archive(struct ctl *ctl, char **args, int n_args)
 {
     const char *every = ctl_option(ctl, "base-every");
     const bool is_auto = every != NULL && strcmp(every, "auto") == 0;
+    _Atomic uint64_t backups_bytes = 0;
     struct archive_settings s = {.upload_command = ctl_option(ctl, "upload-command"),
                                  .keep_s = UINT64_C(30) * DAY_S,
                                  .base_every_s = is_auto ? AUTO_BASE_EVERY_S : DAY_S,
-                                 .base_by_size = is_auto};
+                                 .base_by_size = is_auto,
+                                 .backups_bytes = &backups_bytes};
 
     (void)n_args;
     signal(SIGPIPE, SIG_IGN);
@@ -189,7 +191,8 @@ const struct ctl_command ctl_archive_commands[] = {
      "1d; `auto`: when the log since the last has a tenth of its size, or after 7d). --follow "
      "keeps running. AGE_KEY is a public key, or a file of them. CMD runs for each "
      "new file, with its path in {file} and its name below DIR in {name}. Points of the last "
-     "PERIOD (default 30d) stay restorable.",
+     "PERIOD (default 30d) stay restorable: in DIR while it has room, and otherwise only where "
+     "CMD has put them.",
      .shards = CTL_ALL_SHARDS},
     {0},
 };

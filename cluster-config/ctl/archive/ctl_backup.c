@@ -2,6 +2,7 @@
  * here or of what a node has. */
 #include "cluster-config/ctl/archive/ctl_backup.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -93,15 +94,18 @@ struct download {
     const char *file;
     struct backup_seal *seal;
     const struct ctl *ctl;
+    const struct backup_room *room; /* or NULL */
     struct meter meter;
 };
 
-static void downloaded(void *download, uint64_t done)
+static int downloaded(void *download, uint64_t done)
 {
     struct download *d = download;
-    const char *estimate = ctl_http_header(d->ctl, "Florin-Backup-Estimated-Bytes");
+    const char *header = ctl_http_header(d->ctl, "Florin-Backup-Estimated-Bytes");
+    const uint64_t estimate = strtoull(header, NULL, 10);
 
-    progress(&d->meter, done, strtoull(estimate, NULL, 10));
+    progress(&d->meter, done, estimate);
+    return d->room == NULL || d->room->fits(d->room->context, done, estimate) ? 0 : ENOSPC;
 }
 
 /* A backup is final once its digest is checked, unless a later node can give a more recent one. */
@@ -126,10 +130,10 @@ static bool backup_is_final(struct ctl_retry *r, const struct ctl_reply *reply, 
     return whole;
 }
 
-int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
-                     struct fault *fault)
+int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial,
+                     const struct backup_room *room, struct backup_seal *seal, struct fault *fault)
 {
-    struct download d = {partial->path, seal, .ctl = ctl};
+    struct download d = {partial->path, seal, .ctl = ctl, .room = room};
     const struct ctl_sink sink = {partial->fd, SILENCE_S, downloaded};
     const struct ctl_request request = {.method = "GET",
                                         .path = ctl->options.stale ? "/v1/backup?consistency=stale"

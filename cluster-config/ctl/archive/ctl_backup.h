@@ -5,10 +5,17 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "statemachine/backup.h"
 
-/* Downloads a backup from the first endpoint that can serve one, and checks its digest. Returns
- * CTL_OK, or another exit code with the fault. */
-int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
-                     struct fault *fault);
+/* Is asked during a download whether it may go on, after `done` of about `estimate` bytes. The
+ * estimate may be too low, or 0. */
+struct backup_room {
+    bool (*fits)(void *context, uint64_t done, uint64_t estimate);
+    void *context;
+};
+
+/* Downloads a backup from the first endpoint that can serve one, and checks its digest. `room` may
+ * be NULL. Returns CTL_OK, or another exit code with the fault. */
+int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial,
+                     const struct backup_room *room, struct backup_seal *seal, struct fault *fault);
 
 /* A new object with the backup's origin, position and digest. */
 json_t *ctl_backup_describe(const struct backup_seal *seal);

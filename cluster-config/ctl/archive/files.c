@@ -59,7 +59,8 @@ static int end(struct ctl_partial *partial, int written, const char *path, struc
 }
 
 int archiver_store(const struct archiver *a, struct archive_file *file,
-                   struct packed_content content, struct fault *fault)
+                   struct packed_content content, const struct packed_watch *watch,
+                   struct fault *fault)
 {
     const struct packed_recipients *recipients = &a->settings->recipients;
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
@@ -70,7 +71,7 @@ int archiver_store(const struct archiver *a, struct archive_file *file,
     if (begin(a, file->is_base ? "base" : "log", &partial, fault) != 0) {
         return -1;
     }
-    return end(&partial, packed_write(content, recipients, partial.fd, fault), path, fault);
+    return end(&partial, packed_write(content, watch, recipients, partial.fd, fault), path, fault);
 }
 
 uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file)

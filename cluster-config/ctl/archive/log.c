@@ -70,7 +70,9 @@ static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
     if (n_in_bucket == 0) {
         segment.bucket = segment.first;
     }
-    if (archiver_store(a, &segment, (struct packed_content){-1, &a->segment, 0}, fault) != 0) {
+    if (archiver_check_room(a, a->segment.len, false, fault) != 0 ||
+        archiver_store(a, &segment, (struct packed_content){-1, &a->segment, 0}, NULL, fault) !=
+            0) {
         a->positioned = false; /* the file may exist despite the error */
         return -1;
     }

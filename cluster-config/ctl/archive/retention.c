@@ -4,7 +4,11 @@
  * newest base that is older than keep_s, and everything after that base. For example, with a base
  * each day and --keep 30d, the oldest base that stays is between 30 and 31 days old. Earlier bases,
  * earlier histories and the segments that the kept base covers are removed, but no segment is
- * removed before its upload. */
+ * removed before its upload.
+ *
+ * While the disk is crowded (room.c), keep_s yields: the oldest bases and their log are removed one
+ * by one, but never the newest base. Only the histories that went to the present remote take part,
+ * so every removed point can still be restored from that remote. */
 #include <errno.h>
 #include <inttypes.h>
 #include <libgen.h>
@@ -64,7 +68,9 @@ static int prune_log(const struct archiver *a, const struct archive_file *base, 
                : 0;
 }
 
-static int remove_histories_before(const struct archiver *a, const char *kept, struct fault *fault)
+/* Removes the histories from `first` on that come before `kept`, if their log is uploaded. */
+static int remove_histories(const struct archiver *a, const char *first, const char *kept,
+                            struct fault *fault)
 {
     struct archive_listing histories;
     char path[ARCHIVE_PATH_MAX];
@@ -77,6 +83,9 @@ static int remove_histories_before(const struct archiver *a, const char *kept, s
 
         if (strcmp(history, kept) == 0) {
             break;
+        }
+        if (strcmp(history, first) < 0) {
+            continue;
         }
         rc = archive_last_segment(NULL, a->shard_dir, history, &newest, &n, fault);
         if (rc == 0 && newest.last <= archiver_uploaded(a, history, false)) {
@@ -109,21 +118,117 @@ static size_t count_old(const struct archiver *a, const struct archive_bases *ba
     return n;
 }
 
-int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault)
+/* Removes the log that lies before `base`, in the histories from `first` on. The earlier bases must
+ * be gone, because a base whose log is gone would look like damage. */
+static int remove_log_before(const struct archiver *a, const char *first,
+                             const struct archive_file *base, struct fault *fault)
 {
-    size_t n_old = bases->n > 0 ? count_old(a, bases) : 0;
+    return remove_histories(a, first, base->history, fault) != 0 ? -1 : prune_log(a, base, fault);
+}
 
-    if (n_old == 0) {
-        return 0;
-    }
-    const struct archive_file *kept = &bases->files[n_old - 1];
-    /* Bases are removed before segments, because a base whose log is gone would look like
-     * damage. */
+/* Removes what lies before the base `kept`. */
+static int remove_old(const struct archiver *a, const struct archive_bases *bases,
+                      const struct archive_file *kept, struct fault *fault)
+{
     for (const struct archive_file *base = bases->files; base < kept; base++) {
         if (remove_file(a, base, fault) != 0) {
             return -1;
         }
         ctl_say(&a->ctl, "shard %s: removed the base backup at seq %" PRIu64, a->shard, base->seq);
     }
-    return remove_histories_before(a, kept->history, fault) != 0 ? -1 : prune_log(a, kept, fault);
+    return remove_log_before(a, "", kept, fault);
+}
+
+/* Returns how many histories, from the oldest on, must stay on a crowded disk. A history that went
+ * to another remote holds all earlier ones too, even if they have today's settings: their last
+ * files may have been uploaded while that other remote was in use. */
+static size_t count_kept(const struct archiver *a, const struct archive_listing *histories)
+{
+    size_t n = histories->n;
+
+    while (n > 0 && archiver_has_present_remote(a, histories->entries[n - 1]->d_name)) {
+        n--;
+    }
+    return n;
+}
+
+void archiver_name_kept_histories(const struct archiver *a, struct fault *fault)
+{
+    struct archive_listing histories;
+    struct fault ignored;
+
+    archive_list_histories(a->shard_dir, &histories, &ignored);
+    const size_t n = a->settings->upload_command != NULL ? count_kept(a, &histories) : 0;
+
+    if (n > 0) {
+        const struct fault cause = *fault;
+
+        fault_set(fault,
+                  "%s. The archiver does not remove history %s%s for that, because the present "
+                  "remote may lack it; see docs/operating/archive.md",
+                  cause.text, histories.entries[n - 1]->d_name, n > 1 ? " or an earlier one" : "");
+    }
+    archive_listing_release(&histories);
+}
+
+/* `first` is the oldest history that may be removed, and `base` its oldest base or a later one.
+ * Each turn begins with the log, which a kill or a late upload may have left behind. */
+static int remove_early(const struct archiver *a, const char *first,
+                        const struct archive_file *base, const struct archive_file *newest,
+                        struct fault *fault)
+{
+    for (;; base++) {
+        struct fault warning;
+
+        if (remove_log_before(a, first, base, fault) != 0) {
+            return -1;
+        }
+        if (base == newest || !archiver_is_crowded(a) ||
+            base->last > archiver_uploaded(a, base->history, true)) {
+            return 0;
+        }
+        if (remove_file(a, base, fault) != 0) {
+            return -1;
+        }
+        fault_set(&warning,
+                  "removed the base backup at seq %" PRIu64
+                  " to make room. The remote has that backup",
+                  base->seq);
+        archiver_name_kept_histories(a, &warning);
+        ctl_fail(CTL_OK, "warning: shard %s: %s", a->shard, warning.text);
+    }
+}
+
+/* The bases from `oldest` to `newest` are those that the directory has. */
+static int make_room(const struct archiver *a, const struct archive_file *oldest,
+                     const struct archive_file *newest, struct fault *fault)
+{
+    struct archive_listing histories;
+    int rc = archive_list_histories(a->shard_dir, &histories, fault);
+    const size_t n_kept = count_kept(a, &histories);
+
+    if (rc == 0 && n_kept < histories.n) {
+        const char *first = histories.entries[n_kept]->d_name;
+
+        while (oldest <= newest && strcmp(oldest->history, first) < 0) {
+            oldest++;
+        }
+        rc = oldest <= newest ? remove_early(a, first, oldest, newest, fault) : 0;
+    }
+    archive_listing_release(&histories);
+    return rc;
+}
+
+int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault)
+{
+    if (bases->n == 0) {
+        return 0;
+    }
+    const size_t n_old = count_old(a, bases);
+    const struct archive_file *oldest = &bases->files[n_old > 0 ? n_old - 1 : 0];
+
+    if (n_old > 0 && remove_old(a, bases, oldest, fault) != 0) {
+        return -1;
+    }
+    return archiver_is_crowded(a) ? make_room(a, oldest, &bases->files[bases->n - 1], fault) : 0;
 }

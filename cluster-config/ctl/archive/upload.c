@@ -9,6 +9,7 @@
  * already lies beyond the hole. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -19,6 +20,8 @@
 
 /* The command shows no progress, so a base backup gets a further second for each MiB. */
 enum { SEGMENT_TIMEOUT_S = 120, BASE_TIMEOUT_S = 86400 };
+
+enum { BASE_OVERDUE_S = 3 * 86400 };
 
 static uint64_t read_index(const struct archiver *a, const char *history, const char *name)
 {
@@ -57,14 +60,22 @@ uint64_t archiver_hole(const struct archiver *a, const char *history)
     return read_index(a, history, HOLE_FILE);
 }
 
-/* A base counts only if it is uploaded, lies beyond any hole, and is recent enough. The operator
- * may let the remote expire files after keep_s plus twice base_every_s. A base stops counting one
- * base_every_s before that, so that the alert on the archive's lag comes in time. */
+/* The age at which a base stops counting, so that the archive lags and the alerts fire. That is
+ * once the next base is three days overdue. The operator may let the remote expire files after
+ * keep_s plus twice base_every_s, so a shorter keep_s brings the alert forward. */
+static uint64_t base_age_max_s(const struct archive_settings *s)
+{
+    const bool may_expire = s->upload_command != NULL;
+
+    return s->base_every_s + (may_expire ? MIN(s->keep_s, BASE_OVERDUE_S) : BASE_OVERDUE_S);
+}
+
+/* A base counts only if it is uploaded, lies beyond any hole, and is recent enough. */
 uint64_t archiver_protected(const struct archiver *a, const char *history)
 {
     uint64_t log = archiver_uploaded(a, history, false), base = archiver_uploaded(a, history, true);
     uint64_t hole = archiver_hole(a, history); /* read last: a hole is noted before `log` moves */
-    uint64_t age_max_s = a->settings->keep_s + a->settings->base_every_s;
+    uint64_t age_max_s = base_age_max_s(a->settings);
     struct archive_bases bases;
     struct fault ignored;
     bool has_base = false;
@@ -73,8 +84,7 @@ uint64_t archiver_protected(const struct archiver *a, const char *history)
     for (size_t i = bases.n; !has_base && i-- > 0;) {
         const struct archive_file *f = &bases.files[i];
 
-        has_base = f->last <= base && f->last >= hole &&
-                   (a->settings->upload_command == NULL || archiver_age_s(a, f) <= age_max_s);
+        has_base = f->last <= base && f->last >= hole && archiver_age_s(a, f) <= age_max_s;
     }
     free(bases.files);
     return has_base ? log : 0;

@@ -15,7 +15,8 @@
 
 #include "cluster-config/ctl/base/ctl.h"
 
-typedef void ctl_progress_fn(void *context, uint64_t saved_bytes);
+/* Returns 0, or an errno that ends the request as a failed write would. */
+typedef int ctl_progress_fn(void *context, uint64_t saved_bytes);
 
 /* A regular file that receives the body of a 2xx response. Each attempt empties it first and
  * rewinds it afterwards. */

@@ -138,9 +138,9 @@ static size_t save(struct transfer *t, const char *data, size_t len)
         }
     }
     if (sink->progress != NULL) {
-        sink->progress(t->request->context, t->saved_bytes);
+        t->file_error = sink->progress(t->request->context, t->saved_bytes);
     }
-    return len;
+    return t->file_error == 0 ? len : 0;
 }
 
 /* curl's write callback. Returning fewer bytes than were passed ends the transfer. */

@@ -42,7 +42,7 @@ static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
     if (ctl_partial_begin(&partial, file, &fault) != 0) {
         return ctl_fail(CTL_USAGE, "no backup was made: %s", fault.text);
     }
-    rc = ctl_backup_fetch(ctl, &partial, seal, &fault);
+    rc = ctl_backup_fetch(ctl, &partial, NULL, seal, &fault);
     if (rc != CTL_OK) {
         ctl_partial_drop(&partial);
     } else {

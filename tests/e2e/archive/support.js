@@ -29,7 +29,7 @@ export function files(dir, kind) {
     .map((name) => join(dir, name));
 }
 
-/** Starts a program that never outlives the test. `output` is all that it has printed. */
+/** Starts a program that never outlives the test. `output` is all that it has printed, and `end` its code or signal. */
 export function background(program, args, options) {
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], options);
   const exited = once(child, 'exit');
@@ -38,6 +38,7 @@ export function background(program, args, options) {
     output: '',
     kill: () => (child.kill('SIGKILL'), exited),
   };
+  child.on('exit', (code, signal) => (handle.end = code ?? signal));
   for (const stream of [child.stdout, child.stderr]) {
     stream.on('data', (text) => (handle.output += text));
   }
