@@ -4,9 +4,8 @@
 #
 #   cluster-config/tools/deps.sh run [test] [jepsen] [fuzz] ...      groups of packages: want_group below
 #
-# libraft must be 0.22.1: trixie has it, bookworm has it in backports only. That suite is enabled from
-# the mirror that the machine already uses: the new apt source is a copy of the machine's own entry
-# (address, keys, options) with another suite, and only libraft is taken from it.
+# libraft must be 0.22.1, which Debian has in trixie and in bookworm-backports. If the machine's apt
+# sources lack it, download-libraft.sh gets it from the same mirror. No apt source is added.
 set -euo pipefail
 
 raft_version=0.22.1
@@ -104,7 +103,8 @@ updated=
 
 update() {
     say "apt-get update"
-    apt-get "${apt_options[@]}" -qq update
+    # One retired suite fails the command, but apt has still read the others.
+    apt-get "${apt_options[@]}" -qq update || say "going on with the lists that apt could read"
     updated=yes
 }
 
@@ -177,126 +177,29 @@ raft_offered() { # the newest 0.22.1 that the lists offer, or nothing
         awk -v want="$raft_version-" 'index($3, want) == 1 && $1 == "libraft-dev" {print $3; exit}'
 }
 
-source_files() { # where apt reads its sources, as configured
-    local main parts
-    eval "$(apt-config shell main Dir::Etc::sourcelist/f parts Dir::Etc::sourceparts/d)"
-    [ ! -f "$main" ] || echo "$main"
-    find "$parts" -maxdepth 1 -type f \( -name '*.list' -o -name '*.sources' \) 2>/dev/null | sort
-}
-
-# An apt source for backports on standard output, made from the entries for the release itself.
-# One-line form: `deb [options] uri suite component...`, the options kept as they are.
-backports_from_list() { # FILE
-    awk -v release="$codename" '
-        $1 != "deb" { next }
-        {
-            sub(/[ \t]*#.*/, "")
-            options = ""
-            rest = $0
-            sub(/^[ \t]*deb[ \t]+/, "", rest)
-            if (rest ~ /^\[/) {
-                end = index(rest, "]")
-                options = substr(rest, 1, end) " "
-                rest = substr(rest, end + 1)
-            }
-            n = split(rest, word)
-            suite = word[2]
-            sub(/\/$/, "", suite)
-            main = 0
-            for (i = 3; i <= n; i++) {
-                main = main || word[i] == "main"
-            }
-            ours = suite == release || suite == "stable" || suite == "oldstable"
-            if (ours && main && word[1] !~ /^cdrom:/) {
-                print "deb " options word[1] " " release "-backports main"
-                exit
-            }
-        }' "$1"
-}
-
-# deb822 form: the stanza is copied field by field (Signed-By with its further lines too) with
-# another suite and only the component main.
-backports_from_sources() { # FILE
-    awk -v release="$codename" '
-        function finish(    i, n, word) {
-            ours = main = 0
-            n = split(field["suites"], word)
-            for (i = 1; i <= n; i++) {
-                sub(/\/$/, "", word[i])
-                ours = ours || word[i] == release || word[i] == "stable" || word[i] == "oldstable"
-            }
-            n = split(field["components"], word)
-            for (i = 1; i <= n; i++) {
-                main = main || word[i] == "main"
-            }
-            if (ours && main && (" " field["types"] " ") ~ / deb / && !done &&
-                tolower(field["enabled"]) !~ /no|false|0/ && field["uris"] !~ /cdrom:/) {
-                print "Types: deb"
-                print "URIs:" field["uris"]
-                print "Suites: " release "-backports"
-                print "Components: main"
-                printf "%s", others
-                done = 1
-            }
-            split("", field)
-            others = ""
-            name = ""
-        }
-        /^#/ { next }
-        /^[ \t]*$/ { finish(); next }
-        /^[ \t]/ {
-            if (name in known) { field[name] = field[name] " " $0 } else { others = others $0 "\n" }
-            next
-        }
-        {
-            at = index($0, ":")
-            name = tolower(substr($0, 1, at - 1))
-            if (name in known) { field[name] = substr($0, at + 1) } else { others = others $0 "\n" }
-        }
-        BEGIN {
-            known["types"]; known["uris"]; known["suites"]; known["components"]; known["enabled"]
-        }
-        END { finish() }' "$1"
-}
-
-enable_backports() {
-    local file parts text made
-    if [ -n "$(source_files | xargs -r grep -lE "^[^#]*[[:space:]]$codename-backports([[:space:]/]|\$)")" ]; then
-        return # it is there: fresh lists will do
-    fi
-    eval "$(apt-config shell parts Dir::Etc::sourceparts/d)"
-    parts=${parts%/}
-    while read -r file; do
-        case $file in
-        *.list) text=$(backports_from_list "$file") made=$parts/florin-backports.list ;;
-        *) text=$(backports_from_sources "$file") made=$parts/florin-backports.sources ;;
-        esac
-        if [ -n "$text" ]; then
-            say "enabling $codename-backports as in $file, for libraft only: $made"
-            printf '%s\n' "$text" >"$made"
-            if ! update; then
-                rm -f "$made"
-                die "the mirror that this machine uses has no $codename-backports; add that suite" \
-                    "from another mirror to the apt sources, then run 'make deps' again"
-            fi
-            return
-        fi
-    done < <(source_files)
-    die "no apt source for $codename with the component main was found in $(source_files | paste -sd' ')"
+# Trixie's shared library needs trixie's C library, and the static one does not. So the package is
+# installed without the former.
+keep_only_static_raft() { # DIR
+    dpkg-deb --raw-extract "$1"/libraft-dev_*.deb "$1/static"
+    rm "$1"/*.deb "$1"/static/usr/lib/*/libraft.so
+    sed -i /^Depends:/d "$1/static/DEBIAN/control"
+    dpkg-deb --build "$1/static" >/dev/null
 }
 
 install_raft() {
-    local version
+    local version suite
+    [ -n "$(raft_offered)$updated" ] || update
     version=$(raft_offered)
-    if [ -z "$version" ] && [ "$codename" = bookworm ]; then
-        enable_backports
+    # By version, not by suite: nothing else comes from backports. Old lists can offer a retired suite.
+    if [ -n "$version" ] && (install "libraft-dev=$version" "libraft0=$version"); then
+        return
     fi
-    [ -n "$version$updated" ] || update
-    version=${version:-$(raft_offered)}
-    [ -n "$version" ] || die "libraft-dev $raft_version is not offered by this machine's apt sources" \
-        "($codename): Debian has it in bookworm-backports and from trixie on"
-    # By version, not by suite: nothing else comes from backports.
-    install "libraft-dev=$version" "libraft0=$version"
+    downloads=$(mktemp -d)
+    trap 'rm -rf "$downloads"' EXIT
+    chmod 755 "$downloads" # for apt's own user
+    suite=$("$(dirname "$0")/download-libraft.sh" "$downloads")
+    [ "$suite" != trixie ] || keep_only_static_raft "$downloads"
+    install "$downloads"/*.deb
 }
 
 # --- all together -----------------------------------------------------------------------------

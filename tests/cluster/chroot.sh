@@ -7,6 +7,7 @@
 #
 # CHECK=1 runs `make check` there as well. SUDO=1 runs everything as an ordinary user who may use
 # sudo, on a terminal. WORKTREE=1 takes the work tree as it is instead of HEAD. KEEP=1 leaves the chroot.
+# BACKPORTS=retired gives the chroot a mirror without backports, which its apt sources still name.
 set -euo pipefail
 # The chroot's mounts end with this namespace.
 [ -n "${OWN_MOUNTS:-}" ] || OWN_MOUNTS=1 exec unshare --mount "$0" "$@"
@@ -31,10 +32,12 @@ typed() { # COMMAND: the ordinary user has a terminal
         inside "$1" 2>&1
     fi
 }
+apt_sources() { grep -rs '' "$root"/etc/apt/sources.list* || true; }
 clean_up() {
     local rc=$?
     trap - EXIT
     [ ! -d "$root$home/florin/run" ] || inside 'make down' || true
+    [ -z "${mirror_pid:-}" ] || kill "$mirror_pid"
     ! mountpoint -q "$root" || umount -l "$root"
     if [ -n "${KEEP:-}" ]; then
         say "left in $root"
@@ -59,6 +62,14 @@ debootstrap --variant=minbase --include="make${SUDO:+,sudo}" "$suite" "$root" "$
 rm -f "$root.log"
 cp /etc/resolv.conf /etc/hosts "$root/etc/"
 apt-config dump | grep -iE '^Acquire::[a-z]+::Proxy' >"$root/etc/apt/apt.conf.d/90proxy" || true
+if [ "${BACKPORTS:-}" = retired ]; then
+    coproc python3 tests/cluster/retired_mirror.py "$mirror"
+    mirror_pid=$!
+    read -r mirror <&"${COPROC[0]}"
+    echo 'Acquire::http::Proxy::127.0.0.1 "DIRECT";' >>"$root/etc/apt/apt.conf.d/90proxy"
+    echo "deb $mirror $suite main" >"$root/etc/apt/sources.list"
+    echo "deb $mirror $suite-backports main" >"$root/etc/apt/sources.list.d/backports.list"
+fi
 if [ "$form" = deb822 ]; then
     rm -f "$root/etc/apt/sources.list"
     cat >"$root/etc/apt/sources.list.d/debian.sources" <<END
@@ -95,9 +106,11 @@ if [ -n "${SUDO:-}" ]; then
 fi
 
 say "$suite: make up"
+sources=$(apt_sources)
 typed 'make up' | tee "$root/root/up.log"
 line=$(grep '^curl ' "$root/root/up.log" | tail -n 1)
 [ -n "$line" ] || { say "make up printed no curl line"; exit 1; }
+[ "$sources" = "$(apt_sources)" ] || { say "make up has changed the apt sources"; exit 1; }
 
 say "$suite: the curl line"
 answer=$(inside "$line")

@@ -68,9 +68,6 @@ rm -f "$root.log"
 cp /etc/resolv.conf /etc/hosts "$root/etc/"
 apt-config dump | grep -iE '^Acquire::[a-z]+::Proxy' >"$root/etc/apt/apt.conf.d/90proxy" || true
 mount -t proc proc "$root/proc"
-# libraft 0.22 is in bookworm's backports: the one line that docs/operations.md tells the operator.
-[ "$suite" != bookworm ] ||
-    echo "deb $mirror bookworm-backports main" >"$root/etc/apt/sources.list.d/backports.list"
 inside 'apt-get -qq update'
 
 if [ "$suite" = "$(. /etc/os-release && echo "$VERSION_CODENAME")" ]; then
@@ -98,8 +95,7 @@ asked() { # TEXT: of systemctl, since the last time
 }
 
 say "$suite: apt-get install"
-backports=$([ "$suite" != bookworm ] || echo "libraft0/bookworm-backports")
-inside "apt-get -qq install -y --no-install-recommends $backports ./florin_*.deb" >"$root/root/apt.log" 2>&1 ||
+inside "apt-get -qq install -y --no-install-recommends ./florin_*.deb" >"$root/root/apt.log" 2>&1 ||
     { tail -n 20 "$root/root/apt.log"; exit 1; }
 asked daemon-reload
 inside 'getent passwd florin && ls -ld /etc/florin /var/lib/florin && florind --version && florinctl --version'

@@ -37,6 +37,6 @@ deb-test: ## install, run and remove the package in a clean chroot (as root)
 	@tests/cluster/chroot_deb.sh $(or $(SUITE),bookworm)
 
 # SUITE=bookworm or trixie
-chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root): CHECK=1 SUDO=1
+chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root): CHECK=1 SUDO=1 BACKPORTS=retired
 	@cluster-config/tools/deps.sh chroot
 	@tests/cluster/chroot.sh $(or $(SUITE),bookworm)

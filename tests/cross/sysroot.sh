@@ -21,11 +21,10 @@ packages=(libc6-dev libcmocka-dev libyaml-dev)
 while read -r package; do
     [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" != installed ] || packages+=("$package")
 done < <(grep -o 'lib[a-z0-9.-]*-dev' debian/control | grep -v libraft)
-suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
-[ "$suite" != bookworm ] || suite+=-backports
 
-apt_get update
-apt_get install -y --download-only --no-install-recommends "${packages[@]}" "libraft-dev/$suite" "libraft0/$suite"
+apt_get update || true # one retired suite fails the command
+apt_get install -y --download-only --no-install-recommends "${packages[@]}"
+cluster-config/tools/download-libraft.sh "$work/archives" -o APT::Architecture=arm64 -o APT::Architectures=arm64 >/dev/null
 mkdir -p "$root/usr/lib"
 ln -sfn usr/lib "$root/lib"
 for package in "$work"/archives/{lib,linux-libc,zlib}*.deb; do
