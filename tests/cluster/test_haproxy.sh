@@ -290,6 +290,30 @@ NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
         process.exit(response.statusCode === 200 && closed === 0 ? 0 : 1);
     })()' "$(api_port 2)" || fail "a newcomer is not served beside 3,200 idle connections"
 
+# --- a reload ----------------------------------------------------------------------------------
+
+# A reload starts another HAProxy, and stops the old one softly. A request that is on its way on a
+# kept connection then still reaches the old one.
+proxy_config 1 | sed "s|:$(api_port 1) |:$((base + 7)) |; s|bind 127.0.0.1:$(node_port 1)|bind 127.0.0.1:$((base + 8))|" >"$dir/reloaded.cfg"
+haproxy -db -f "$dir/reloaded.cfg" >"$dir/reloaded.log" 2>&1 &
+proxies+=($!)
+wait_for "the proxy answers" answers $((base + 7)) /readyz 200
+NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
+    const [port, pid] = process.argv.slice(1).map(Number);
+    const agent = new https.Agent({ keepAlive: true });
+    const get = async (options) => {
+        const [response] = await events.once(https.get({ port, host: "127.0.0.1", path: "/healthz", ...options }), "response");
+        await events.once(response.resume(), "end");
+        return response;
+    };
+    (async () => {
+        await get({ agent });
+        process.kill(pid, "SIGUSR1");
+        while (await get({ agent: false }).catch(() => false)); // until it has stopped listening
+        const { statusCode, headers } = await get({ agent });
+        process.exit(statusCode === 200 && headers.connection === "close" ? 0 : 1);
+    })()' $((base + 7)) $! || fail "a reload breaks a kept connection"
+
 # --- nodes that end under load -----------------------------------------------------------------
 
 load() { # NAME COUNT: bets one by one, each until it is acknowledged; every status in NAME.log
