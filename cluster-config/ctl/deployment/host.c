@@ -105,7 +105,11 @@ void deployment_check_restore(const json_t *host, json_t *refusals)
 bool deployment_check_secrets(const char *id, const json_t *shard, json_t *refusals)
 {
     if (!flag(shard, "authority") || ctl_text(shard, "secret")[0] == '\0') {
-        say(refusals, "The secrets lack the pki or the secret of the shard %s.", id);
+        say(refusals,
+            "The secrets lack the pki or the secret of the shard %s in %s. Copy both from the "
+            "current secrets. If those are lost too, make a new pki and a new secret for that "
+            "shard, which loses no transaction; see docs/operating/restoring-a-site.md.",
+            id, ctl_text(shard, "directory"));
         return false;
     }
     return true;

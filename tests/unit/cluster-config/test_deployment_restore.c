@@ -364,6 +364,7 @@ static void a_drill_fails_for_what_would_stop_or_cut_a_restore(void **state)
         {"{'workstation': {'decryptable': false}}", "no private key for archive.pub", NULL},
         {"{'workstation': {'recipient': 'r'}}", NULL, "Install age"},
         {"{'shards': {'home': {'authority': false}}}", "lack the pki", NULL},
+        {"{'shards': {'home': {'secret': ''}}}", "make a new pki and a new secret", NULL},
         {"{'shards': {'eu': {'authority': true, 'secret': 's'}},"
          " 'hosts': [" THREE_HOSTS("home") ", " THREE_HOSTS("eu") "]}",
          "that the archive lacks", NULL},

@@ -27,8 +27,7 @@
       - path: /etc/haproxy/florin/api.pem
         content: "{{ query('file', *api_files) | join('\n') }}"
         validate: >-
-          sh -c 'openssl x509 -in $0 -checkend 0 >&2 &&
-          test "$(openssl x509 -in $0 -pubkey -noout)" = "$(openssl pkey -in $0 -passin pass: -pubout)" ||
+          sh -c '{{ is_usable_pem }} ||
           { echo "It needs a current certificate and its key." >&2; exit 1; }' %s
   vars:
     own: "{{ shard_dir }}/pki/node-{{ node.id }}"

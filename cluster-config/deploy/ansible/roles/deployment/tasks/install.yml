@@ -122,3 +122,11 @@
 - name: Set up the archiver
   ansible.builtin.include_tasks: archiver.yml
   when: is_archiver
+
+- name: Ask for a new copy of the secrets
+  ansible.builtin.debug:
+    msg: >-
+      The secrets now have the CA and the cluster secret of the shard {{ item }}.
+      Copy {{ secrets_dir }} to its safe place again, because a restore needs them.
+  loop: "{{ plan.shards | dict2items | selectattr('value.founding') | map(attribute='key') | list }}"
+  run_once: true

@@ -2,7 +2,7 @@
 # One play's part of a restore. docs/internals/restore.md has the table of the steps.
 - name: Check the inventory
   ansible.builtin.import_tasks: inventory_files.yml
-  when: restore.step == 'plan'
+  when: restore.step in ('plan', 'place')  # a certificate can expire meanwhile, or before a repeat
 
 - name: Install the packages, in the version that the playbook needs
   ansible.builtin.include_tasks: packages.yml

@@ -30,6 +30,10 @@ own_api: "{{ secrets_dir }}/pki/api-{{ florin_shard }}-{{ node.id }}"
 api_files: >-
   {{ [[base_dir, florin_api_pem | expanduser] | path_join] if florin_api_pem is defined
      else [own_api ~ '.key', own_api ~ '.crt'] }}
+# A shell condition: the file $0 has a certificate that has not expired, and that certificate's key.
+is_usable_pem: >-
+  openssl x509 -in "$0" -checkend 0 >&2 &&
+  test "$(openssl x509 -in "$0" -pubkey -noout)" = "$(openssl pkey -in "$0" -passin pass: -pubout)"
 public_name: "{{ florin_public_name.split() | first | default('') | replace('*', 'florin') }}"
 
 restore: "{{ plan.restore }}"
