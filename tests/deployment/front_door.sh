@@ -27,7 +27,7 @@ buy_certificate() {
             -CA middle.crt -CAkey middle.key -keyout api.key -out api.crt
         cat api.key api.crt middle.crt >api.pem
         echo florin_api_pem=api.pem >>inventory" 2>>"$work/guide.log"
-    on "$WORKSTATION" 'cp /home/admin/door/root.crt /usr/local/share/ca-certificates/; update-ca-certificates' &>>"$work/guide.log"
+    on "$WORKSTATION" "cp /home/admin/$site/root.crt /usr/local/share/ca-certificates/; update-ca-certificates" &>>"$work/guide.log"
 }
 
 install_door() {

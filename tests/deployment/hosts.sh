@@ -48,6 +48,10 @@ install_system() { # HOST: on an empty disk
     ip -n "$1" link set eth0 up
 }
 
+# On a machine with the first version of cgroups, trixie's systemd boots only with these.
+boot_options=()
+[ -e /sys/fs/cgroup/cgroup.procs ] || boot_options=(systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1)
+
 # systemd-nspawn exits with 133 when the host reboots. A host answers no packet while it is off.
 keep_running() { # HOST
     local cgroup code=133 boot
@@ -61,7 +65,8 @@ keep_running() { # HOST
             done
             echo "$BASHPID" >"$work/hosts/$1/pid"
             exec systemd-nspawn -q -b -D "$(root_of "$1")" -M "host-${1//./-}" --register=no --keep-unit \
-                --console=passive --resolv-conf=off --link-journal=no --network-namespace-path="/run/netns/$1"
+                --console=passive --resolv-conf=off --link-journal=no --network-namespace-path="/run/netns/$1" \
+                "${boot_options[@]}"
         ) || code=$?
         ip -n "$1" link set eth0 down
     done

@@ -1,22 +1,22 @@
 # shellcheck shell=bash
-# A site that release 0.9.0 installed, with its own package and playbooks, is drilled and restored
-# with this version's playbooks. Each drill and restore gets the secrets as 0.9.0 wrote them.
+# A site that the release FROM installed, with its own package and playbooks, is drilled and restored
+# with this version's playbooks. Each drill and restore gets the secrets as that release wrote them.
 # shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
 secrets_digest() { (cd "$home/$site/$1" && find . -type f -exec sha256sum {} + | sort); } # DIRECTORY
 
 # Leaves the site under bets with its archiver stopped, and a copy of the secrets in `safe`.
-set_up_by_0_9_0() {
+set_up_by_earlier_release() {
     local earlier
-    say "release 0.9.0, installed by its playbook"
-    cp "${PACKAGE_0_9_0:?}" "$home/florin-0.9.0.deb"
-    on "$WORKSTATION" 'dpkg -i /home/admin/florin-0.9.0.deb' &>>"$work/apt.log"
-    set_up_by_playbook ../florin-0.9.0.deb
+    say "release $FROM, installed by its playbook"
+    cp "${EARLIER_PACKAGE:?}" "$home/earlier.deb"
+    on "$WORKSTATION" 'dpkg -i /home/admin/earlier.deb' &>>"$work/apt.log"
+    set_up_by_playbook ../earlier.deb
     start_bets
     add_encrypted_secret
     fill_remote
-    [ "$(versions)" = 0.9.0 ] || fail "the members began with $(versions)"
+    [ "$(versions)" = "$FROM" ] || fail "the members began with $(versions)"
     operator 'cp -a secrets safe'
     secrets_digest safe >"$work/first-secrets"
     drill_options=(-e florin_dir=safe)
@@ -82,7 +82,7 @@ check_balance() {
 }
 
 restore_and_reopen() {
-    secrets_digest secrets | diff "$work/first-secrets" - || fail "the secrets are no longer those of 0.9.0"
+    secrets_digest secrets | diff "$work/first-secrets" - || fail "the secrets are no longer those of $FROM"
     play restore "${options[@]}"
     last_output | grep -o 'The shard [a-z]* goes back to seq [0-9]*' >"$work/points"
     reopen
@@ -112,7 +112,7 @@ step_restore_on_bare_hosts() {
     restore_and_reopen
 }
 
-# --- ONLY=old_hosts: only the workstation is upgraded, and the hosts still run 0.9.0 ---
+# --- ONLY=old_hosts: only the workstation is upgraded, and the hosts still run that release ---
 
 step_restore_on_old_hosts() {
     local host options=()

@@ -15,6 +15,7 @@ set -euo pipefail
 . tests/deployment/mishaps.sh
 . tests/deployment/old_site.sh
 . tests/deployment/aging.sh
+. tests/deployment/years.sh
 
 finish() {
     local code=$?
@@ -37,7 +38,7 @@ seeded_order() {
     done
 }
 
-[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|aging|old_secrets|old_hosts)$ ]] || fail "ONLY=$ONLY names no part"
+[[ ${ONLY:-} =~ ^(|door|drift|playbooks|restore|recover|drill|mishaps|aging|old_secrets|old_hosts|years)$ ]] || fail "ONLY=$ONLY names no part"
 [ "${ONLY:-}" != restore ] || : "${STEPS:=restore shard restore rewind}"
 [ "${ONLY:-}" != recover ] || : "${STEPS:=give_up recover shard recover}"
 [ "${ONLY:-}" != drill ] || : "${STEPS:=drill shard drill}"
@@ -45,6 +46,7 @@ seeded_order() {
 [ "${ONLY:-}" != aging ] || : "${STEPS:=age drill_aged restore_aged}"
 [ "${ONLY:-}" != old_secrets ] || : "${STEPS:=upgrade_and_drill restore_on_bare_hosts}"
 [ "${ONLY:-}" != old_hosts ] || : "${STEPS:=restore_on_old_hosts}"
+[ "${ONLY:-}" != years ] || : "${STEPS:=upgrade_without_backports go_back new_ca public_certificate late_shard trixie last_drill}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -66,7 +68,7 @@ restore | recover | drill | mishaps | aging)
     set_up_by_playbook ../florin.deb
     start_bets
     ;;
-old_secrets | old_hosts) set_up_by_0_9_0 ;;
+old_secrets | old_hosts | years) set_up_by_earlier_release ;;
 *) say passed && exit ;;
 esac
 for step in "${steps[@]}"; do run_step "$step"; done

@@ -7,6 +7,8 @@ site_names=(north south) shard_names=(home eu)
 n_sites=1 n_shards=1 voting=0 archiver=10.0.0.4 remote='' drill_host='' florin_package=../old.deb
 declare -A slots=() # [SITE.SHARD]: the hosts there
 slots[0.0]='10.0.0.1 10.0.0.2 10.0.0.3'
+declare -A host_variables=() # [HOST]: more words for its line of the inventory
+site_variables=()
 bets=$work/bets
 
 hosts_at() { # SITE
@@ -27,11 +29,11 @@ write_inventory() {
         echo '[florin]'
         for host in $(node_hosts); do
             IFS=. read -ra place <<<"$host"
-            echo "$host florin_site=${site_names[place[1]]} florin_shard=${shard_names[place[2]]}"
+            echo "$host florin_site=${site_names[place[1]]} florin_shard=${shard_names[place[2]]} ${host_variables[$host]:-}"
         done
-        [ -z "$drill_host" ] || printf '%s\n' '[florin_drill]' "$drill_host"
+        [ -z "$drill_host" ] || printf '%s\n' '[florin_drill]' "$drill_host ${host_variables[$drill_host]:-}"
         printf '%s\n' '[florin_archiver]' "$archiver" '[all:vars]' ansible_user=admin ansible_become=true florin_cluster=my-florin \
-            florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package"
+            florin_public_name=florin.example florin_voting_site=north florin_site=north "florin_package=$florin_package" "${site_variables[@]}"
         [ -z "$remote" ] || echo "florin_archive_remote=$remote"
     } >"$home/$site/inventory"
 }
