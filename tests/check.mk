@@ -15,9 +15,9 @@ SLOW_ALONE   := count-node
 SLOW_TIMED   := e2e-check security-test release-runner-test 'e2e ONLY=tests/e2e/console/' \
                 flips-check cluster-slow \
                 after:asan-programs asan-unit failpoints e2e-asan \
-                after:earlier-releases docs-test 'jepsen-short upgrade-test'
+                after:checked-releases docs-test 'jepsen-short upgrade-check'
 # The last two can use every core, in case they outlast the timed suites.
-SLOW_UNTIMED := tidy asan-programs earlier-releases model laws replay replay-faults failover-model \
+SLOW_UNTIMED := tidy asan-programs checked-releases model laws replay replay-faults failover-model \
                 count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'
 
 run_steps = tests/check.py $(BUILD)/logs/$@ $(JOBS)

@@ -79,7 +79,7 @@ secret-box)
     eventually get /v1/secret-box '.consistent and (.keys | length) == 1 and (.nodes | length) == 3'
     ;;
 upgrading)
-    eventually get /v1/cluster '.feature_level == 9'
+    eventually get /v1/cluster ".feature_level == $(sed -n 's/.*FEATURE_LEVEL_MAX = FEATURE_LEVEL_\([0-9]*\).*/\1/p' "$(dirname "$0")/../../statemachine/base/feature_level.h")"
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;

@@ -13,7 +13,9 @@ import { startCluster } from '../e2e/support/cluster.js';
 import { waitFor } from '../e2e/support/util.js';
 import { BEGUN_AT_LEVEL_3 } from './begun-at-level-3.js';
 import { Desk } from './desk.js';
-import { NEW, restartAs, startLoad, statusOf, until, V3 } from './support.js';
+import { fileNeeds, NEW, restartAs, startLoad, statusOf, until, V3 } from './support.js';
+
+fileNeeds(V3);
 
 const config = {
   checkpoint_bytes: '64KiB', checkpoint_interval: '1s', raft_trailing: 10, request_timeout: '30s', http_threads: 32,

@@ -1,14 +1,15 @@
-// Releases 0.7.0 to 0.9.0 and this build copy each other's stores.
+// Releases from 0.7.0 on and this build copy each other's stores.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { COMPACTING, betUntilPast, copiesOf, growStore } from '../e2e/large-store/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
 import { addStandbys } from '../e2e/support/site.js';
-import { NEW, restartAs, V7, V8, V9 } from './support.js';
+import { NEW, RELEASES, restartAs } from './support.js';
 
-for (const [name, sender, receiver] of [['from 0.7.0', V7, NEW], ['to 0.7.0', NEW, V7], ['from 0.8.0', V8, NEW], ['to 0.8.0', NEW, V8],
-  ['from 0.9.0', V9, NEW], ['to 0.9.0', NEW, V9]]) {
+const bothWays = ({ version, binary }) => [[`from ${version}`, binary, NEW], [`to ${version}`, NEW, binary]];
+
+for (const [name, sender, receiver] of RELEASES.filter(({ level }) => level >= 7).flatMap(bothWays)) {
   test(`one copy ${name}`, async (t) => {
     const cluster = await startCluster({ nodes: 1, binary: sender === NEW ? receiver : sender, config: COMPACTING });
     t.after(() => cluster.stop());

@@ -3,9 +3,10 @@ import { test } from 'node:test';
 
 import { finds } from '../e2e/doctor/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { NEW, RELEASES, restartAs, V6 } from './support.js';
+import { NEWEST_LEVEL, VERSION } from '../e2e/support/version.js';
+import { NEW, RELEASES, restartAs, testWith, V6 } from './support.js';
 
-test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t) => {
+testWith(V6)('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t) => {
   const cluster = await startCluster({ binary: V6 });
   t.after(() => cluster.stop());
   const usual = /^warning (archive|provider)/;
@@ -13,12 +14,12 @@ test('0.6.0: every check runs, and an unfinished upgrade is a warning', async (t
   const leader = await cluster.leader();
   const [first, second] = cluster.nodes.filter((node) => node !== leader);
   await restartAs(first, NEW);
-  await finds(cluster, [/^warning version home: node . runs 1.1.0, while others run 0.6.0/], { usual });
+  await finds(cluster, [new RegExp(`^warning version home: node . runs ${VERSION}, while others run 0.6.0`)], { usual });
   for (const node of [second, leader]) await restartAs(node, NEW);
-  await finds(cluster, [/^warning version home: the feature level is 6, and every member supports 9/], { usual });
+  await finds(cluster, [new RegExp(`^warning version home: the feature level is 6, and every member supports ${NEWEST_LEVEL}`)], { usual });
 });
 
-for (const { version, binary } of RELEASES.slice(1)) {
+for (const { version, binary } of RELEASES.filter(({ level }) => level > 1)) {
   test(`${version}: a healthy node has no problem`, async (t) => {
     const cluster = await startCluster({ binary, nodes: 1, seed: false });
     t.after(() => cluster.stop());

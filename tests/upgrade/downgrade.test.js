@@ -2,11 +2,10 @@
 // The two builds pack a run's rows with different code.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { test } from 'node:test';
 
 import { allRows } from '../e2e/reports/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { NEW, oldCtl, restartAs, statusOf, until, V7 } from './support.js';
+import { NEW, oldCtl, restartAs, statusOf, testWith, until, V7 } from './support.js';
 
 const ROUNDS = 100; // of one batch
 const CHECKPOINTS = 6; // by each build: four runs are merged into one
@@ -21,7 +20,7 @@ function round(_, i) {
   ];
 }
 
-test("0.7.0 and this build read and merge each other's runs at level 7", async (t) => {
+testWith(V7)("0.7.0 and this build read and merge each other's runs at level 7", async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V7, config: { checkpoint_interval: '100ms', http_threads: 16 } });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;

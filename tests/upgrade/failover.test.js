@@ -2,14 +2,13 @@
 // and florin-site in the middle of an upgrade from 0.6.0 or 0.8.0.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { test } from 'node:test';
 
 import { startCluster } from '../e2e/support/cluster.js';
 import { addStandbys, hostOf, siteOf } from '../e2e/support/site.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, statusOf, treeOf, until, V5, V6, V8 } from './support.js';
+import { NEW, statusOf, testWith, treeOf, until, V5, V6, V8 } from './support.js';
 
-test('an old voter stops only once the lead has committed with an old follower', async (t) => {
+testWith(V5)('an old voter stops only once the lead has committed with an old follower', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V5, config: { http_threads: 16 } });
   t.after(() => cluster.stop());
   const [voter] = cluster.founders;
@@ -31,7 +30,7 @@ test('an old voter stops only once the lead has committed with an old follower',
   await voter.exits(3);
 });
 
-test('a host with the package of 0.6.0 never passes for a lost one', async (t) => {
+testWith(V6)('a host with the package of 0.6.0 never passes for a lost one', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V6, config: { http_threads: 16 } });
   t.after(() => cluster.stop());
   const [voter] = cluster.founders;
@@ -56,7 +55,7 @@ test('a host with the package of 0.6.0 never passes for a lost one', async (t) =
 });
 
 for (const earlier of ['old voter', 'standbys']) {
-  test(`a tail is saved with the package of 0.8.0 on the ${earlier}`, async (t) => {
+  testWith(V8)(`a tail is saved with the package of 0.8.0 on the ${earlier}`, async (t) => {
     const cluster = await startCluster({ nodes: 1, binary: V8, config: { http_threads: 16 } });
     t.after(() => cluster.stop());
     const [voter] = cluster.founders;

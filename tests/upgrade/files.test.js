@@ -7,7 +7,9 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../e2e/support/cluster.js';
 import { run, seededRandom } from '../e2e/support/util.js';
-import { NEW, V5, V6 } from './support.js';
+import { fileNeeds, NEW, V5, V6 } from './support.js';
+
+fileNeeds(V5, V6);
 
 const N = Number(process.env.N ?? 40);
 const { int, pick } = seededRandom(process.env.SEED ?? 1);

@@ -7,9 +7,12 @@ import { after, test } from 'node:test';
 import { correction, hire } from '../e2e/staff/desk.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
 import { BEGUN_AT_LEVEL_3 } from './begun-at-level-3.js';
 import { Desk } from './desk.js';
-import { assertSameDigest, lead, NEW, oldCtl, restartAs, statusOf, V3 } from './support.js';
+import { assertSameDigest, fileNeeds, lead, NEW, oldCtl, restartAs, statusOf, V3 } from './support.js';
+
+fileNeeds(V3);
 
 const config = { checkpoint_interval: '1s', request_timeout: '30s', http_threads: 32 };
 const site = await startShards(2, { nodes: 2, binary: V3, config });
@@ -168,9 +171,9 @@ test('this build alone finishes the work, at level 3', async () => {
   await home.ctlOk('verify');
 });
 
-test('what 0.3.0 began finishes correctly at level 9', async (t) => {
+test('what 0.3.0 began finishes correctly at the newest level', async (t) => {
   await waitFor('the activation', () => home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home'));
-  assert.equal((await statusOf(await s2.leader())).feature_level, 9);
+  assert.equal((await statusOf(await s2.leader())).feature_level, NEWEST_LEVEL);
   for (const [name, lastStep] of lastSteps) await t.test(name, lastStep);
   await onBoth(async (cluster, shard) => {
     await assertSameDigest(cluster);

@@ -5,13 +5,14 @@ import { after, test } from 'node:test';
 import { openCashier } from '../e2e/shards/cashier.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
 import { CORRECTED } from './corrected.js';
 import { Desk } from './desk.js';
 import { startRandomTraffic } from './random.js';
-import {
-  assertSameDigest, lead, NEW, oldCtl, restartAs, startLoad, statusOf, until, V2,
-} from './support.js';
+import { assertSameDigest, fileNeeds, lead, NEW, oldCtl, restartAs, startLoad, statusOf, until, V2 } from './support.js';
 import { UNFINISHED } from './unfinished.js';
+
+fileNeeds(V2);
 
 const config = { checkpoint_interval: '1s', request_timeout: '30s' };
 const site = await startShards(2, { binary: V2, config });
@@ -145,7 +146,7 @@ test('a conflict of 0.2.0 is found once no node runs it, and level 4 follows its
     await home.ctlOk('shard', 'retract', cashier.gateway, 'contested', 'of-home', '--reason', 'duplicate');
     assert.deepEqual(await conflicts(home.nodes[0]), []);
     await waitFor('the activation', () => home.ctlOk(...upgrade('s2')));
-    for (const node of s2.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
+    for (const node of s2.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
     assert.equal((await statusOf(await home.leader())).feature_level, 2);
   }));
 
@@ -159,13 +160,13 @@ test('shards at different levels take bets and payments', async () => {
   }
 });
 
-test('what began at level 2 finishes correctly at level 9', async () => {
+test('what began at level 2 finishes correctly at the newest level', async () => {
   await waitFor('the activation', () => home.ctlOk(...upgrade('home')));
-  for (const node of home.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
+  for (const node of home.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
   await each([...lastSteps], (lastStep) => lastStep());
 });
 
-test('level 9 gives the results that level 3 corrected', () => expectResultsOf(3));
+test('the newest level gives the results that level 3 corrected', () => expectResultsOf(3));
 
 test('the replicas agree and the books verify', async () => {
   await sendRandomTraffic();
@@ -174,7 +175,7 @@ test('the replicas agree and the books verify', async () => {
   await onBoth((cluster, shard) => cluster.ctlOk('ledger', '--verify', '--shard', shard));
 });
 
-test('0.2.0 refuses a level 9 data directory and leaves it intact', async () => {
+test('0.2.0 refuses a data directory of the newest level and leaves it intact', async () => {
   const node = s2.nodes[2];
   await node.stop();
   node.binary = V2;

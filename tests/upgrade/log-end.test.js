@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 
 import { growStore } from '../e2e/large-store/support.js';
 import { balance } from '../e2e/reopening/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { NEW, V9 } from './support.js';
+import { NEW, testWith, V9 } from './support.js';
 
-test('no crash is refused on the way to 0.9.0 and back, and a lost end still is', async (t) => {
+testWith(V9)('no crash is refused on the way to 0.9.0 and back, and a lost end still is', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V9, config: { segment_bytes: '512KiB', checkpoint_interval: '1h', reports: 'no' } });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;

@@ -6,12 +6,14 @@ import { unique } from '../e2e/staff/desk.js';
 import { moneyOf } from '../e2e/support/money.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, RELEASES, restartAs, statusOf, until } from './support.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
+import { ALL_RELEASES, fileNeeds, NEW, restartAs, statusOf, until } from './support.js';
 
 const SHARDS = ['home', 's2'];
 
 export async function startRelease(version) {
-  const { binary, level } = RELEASES.find((release) => release.version === version);
+  const { binary, level } = ALL_RELEASES.find((release) => release.version === version);
+  fileNeeds(binary);
   const site = await startShards(2, { nodes: 1, binary, config: { request_timeout: '30s' } });
   after(() => site.stop());
   const { home } = site;
@@ -31,11 +33,11 @@ export async function startRelease(version) {
       }
     }
 
-    test('both shards reach level 9', async () => {
+    test('both shards reach the newest level', async () => {
       for (const node of site.nodes) await restartAs(node, NEW);
       for (const node of site.nodes) assert.equal((await statusOf(node)).feature_level, level);
       await waitFor('the upgrade', async () => (await home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home')).code === 0);
-      for (const node of site.nodes) await until(node, 'at level 9', (status) => status.feature_level === 9);
+      for (const node of site.nodes) await until(node, 'at the newest level', (status) => status.feature_level === NEWEST_LEVEL);
     });
 
     for (const [name, player, finish, cash, kinds] of begun) {

@@ -4,7 +4,9 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../e2e/support/cluster.js';
 import { waitFor } from '../e2e/support/util.js';
-import { lead, NEW, restartAs, statusOf, V5 } from './support.js';
+import { fileNeeds, lead, NEW, restartAs, statusOf, V5 } from './support.js';
+
+fileNeeds(V5);
 
 const cluster = await startCluster({ binary: V5, config: { checkpoint_interval: '200ms', raft_trailing: 10 } });
 after(() => cluster.stop());

@@ -13,7 +13,8 @@ import { allRows, reportMetric, upgrade } from '../e2e/reports/support.js';
 import { BUILD, startCluster } from '../e2e/support/cluster.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
-import { assertExtends, NEW, oldCtl, RELEASES, until, V6 } from './support.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
+import { assertExtends, NEW, oldCtl, RELEASES, testWith, until, V6 } from './support.js';
 import { runPass } from './workload.js';
 
 // What each release's florinctl adds, by its level. It also runs the lines of earlier ones.
@@ -173,7 +174,7 @@ for (const { version, binary, level } of RELEASES) {
     assert.deepEqual(await rolling.exit, [0, null], rolling.said);
     if (hasArchive) await oldCtl(cluster, ...archive);
     await upgrade(cluster);
-    for (const node of cluster.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
+    for (const node of cluster.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
     await stopBets();
     await bet();
     await stopReports();
@@ -197,7 +198,7 @@ for (const { version, binary, level } of RELEASES) {
   });
 }
 
-test('a rolling upgrade of two shards from 0.6.0', async (t) => {
+testWith(V6)('a rolling upgrade of two shards from 0.6.0', async (t) => {
   const site = await startShards(2, { binary: V6, config: { request_timeout: '30s' } });
   const { home, s2 } = site.shards;
   const loops = [];
@@ -231,7 +232,7 @@ test('a rolling upgrade of two shards from 0.6.0', async (t) => {
   for (const node of site.nodes) await until(node, 'at level 6', (s) => s.feature_level === 6);
   await restart('s2');
   await waitFor('the upgrade', async () => (await activate(s2)).code === 0);
-  for (const node of site.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
+  for (const node of site.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
   await stopBets();
   await bet();
 

@@ -1,12 +1,11 @@
 // This release finds and repairs what restores have done to a deployment of 0.2.0.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 
 import { accepts, startSite } from '../e2e/shards/restoring.js';
 import { balance, bet, statuses } from '../e2e/shards/support.js';
-import { NEW, restartAs, V2 } from './support.js';
+import { NEW, restartAs, testWith, V2 } from './support.js';
 
-test('a duplicate player and a lost revocation', async (t) => {
+testWith(V2)('a duplicate player and a lost revocation', async (t) => {
   const site = await startSite({ binary: V2 });
   t.after(() => site.stop());
   const { home, s2, s3 } = site;

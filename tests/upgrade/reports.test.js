@@ -1,7 +1,6 @@
 // Reports cover a ledger that an earlier release wrote, also after a downgrade in between.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
 
 import { compare, secondsUntil } from '../e2e/reports/compare.js';
 import { allRows, getReport } from '../e2e/reports/support.js';
@@ -11,9 +10,9 @@ import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
 import { startShards } from '../e2e/support/shards.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { NEW, V1, V2, V4, V5, lead, oldCtl, restartAs } from './support.js';
+import { lead, NEW, oldCtl, restartAs, testWith, V1, V2, V4, V5 } from './support.js';
 
-test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
+testWith(V1)('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   const cluster = await createCluster({ nodes: 1, binary: V1 });
   const [node] = cluster.nodes;
   const clock = fakeClock(cluster, secondsUntil('03-30T12:00', Date.now()));
@@ -32,7 +31,7 @@ test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   }
 });
 
-test('a node rebuilds the reports of 0.2.0, and both releases serve lookups', async (t) => {
+testWith(V2)('a node rebuilds the reports of 0.2.0, and both releases serve lookups', async (t) => {
   const cluster = await startCluster({ binary: V2 });
   t.after(() => cluster.stop());
   const [upgraded, old] = cluster.nodes;
@@ -60,7 +59,7 @@ test('a node rebuilds the reports of 0.2.0, and both releases serve lookups', as
   assert.equal(await chargebacks(), 0);
 });
 
-test('a report spans a shard of 0.2.0 and one of this build, whichever is asked', async (t) => {
+testWith(V2)('a report spans a shard of 0.2.0 and one of this build, whichever is asked', async (t) => {
   const site = await startShards(2, { nodes: 1, binary: V2 });
   t.after(() => site.stop());
   for (const [i, id] of [...'abcd'].entries()) await site.addPlayer(id, i % 2 ? 's2' : 'home', `${i + 1}`);
@@ -79,7 +78,7 @@ test('a report spans a shard of 0.2.0 and one of this build, whichever is asked'
   assert.deepEqual([Number(row.closing), row.open_stakes, row.pending_withdrawals], [10, null, null]);
 });
 
-test('jackpots of 0.5.0 are unknown until their shard is upgraded, and then counted', async (t) => {
+testWith(V5)('jackpots of 0.5.0 are unknown until their shard is upgraded, and then counted', async (t) => {
   const site = await startShards(2, { nodes: 1, binary: V5 });
   t.after(() => site.stop());
   for (const [shard, amount] of [['home', '100'], ['s2', '20']]) {
@@ -108,7 +107,7 @@ test('jackpots of 0.5.0 are unknown until their shard is upgraded, and then coun
   assert.deepEqual(await jackpots(upgraded), [[100, '100.00000'], [20, '20.00000']]);
 });
 
-test('0.4.0 restores a backup that carries reports', async (t) => {
+testWith(V4)('0.4.0 restores a backup that carries reports', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: V4 });
   const [node] = cluster.nodes;
   const deposits = async () => Number((await allRows(node, 'payments', { group_by: 'currency' }))[0].deposits);

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 
 import { startCluster } from '../e2e/support/cluster.js';
 import { minor, waitFor } from '../e2e/support/util.js';
+import { NEWEST_LEVEL, VERSION } from '../e2e/support/version.js';
 import {
   assertExtends, lead, NEW, oldCtl, restartAs, startLoad, statusOf, until, V1,
 } from './support.js';
@@ -95,7 +96,7 @@ const steps = {
     assert.equal(feature_level, 1);
     assert.deepEqual(
       members.map((m) => `${m.version} ${m.max_feature_level}`),
-      ['1.1.0 9', '0.1.0 1', '0.1.0 1'],
+      [`${VERSION} ${NEWEST_LEVEL}`, '0.1.0 1', '0.1.0 1'],
     );
     await exerciseBothVersions();
   },
@@ -115,7 +116,7 @@ const steps = {
   async 'activation waits for a member that is down'() {
     await restartAs(three, NEW);
     await lead(one);
-    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === 9);
+    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === NEWEST_LEVEL);
     await three.kill();
     await until(one, 'sees the crash', (s) => !s.members[2].connected);
     assert.match((await upgrade(one)).body.detail, /Node 3 is not connected/);
@@ -136,22 +137,22 @@ const steps = {
   async 'activation raises the level on every node'() {
     await restartAs(one, NEW);
     await restartAs(three, NEW);
-    const hint = async () => /supports level 9/.test(await cluster.ctlOk('cluster', 'status'));
+    const hint = async () => (await cluster.ctlOk('cluster', 'status')).includes(`supports level ${NEWEST_LEVEL}`);
     await waitFor('the hint to activate', hint);
     assert.equal((await cluster.ctl('cluster', 'upgrade')).code, 2);
     assert.equal((await cluster.request('platform', 'POST', '/v1/cluster/upgrade')).status, 403);
     assert.equal((await statusOf(one)).feature_level, 1);
     await waitFor('the activation', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));
     for (const node of cluster.nodes) {
-      await until(node, 'at level 9', (s) => s.feature_level === 9);
-      assert.deepEqual((await upgrade(node)).body, { feature_level: 9 });
+      await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
+      assert.deepEqual((await upgrade(node)).body, { feature_level: NEWEST_LEVEL });
     }
     const [event] = (await cluster.ok('auditor', 'GET', '/v1/audit')).actions;
-    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', 'feature_level=9']);
+    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', `feature_level=${NEWEST_LEVEL}`]);
     await logIn(await passThrough(two));
   },
 
-  async 'the old florinctl works against level 9 nodes'() {
+  async 'the old florinctl works against nodes at the newest level'() {
     const commands = `cluster status; top --once; player add carol; deposit o1 carol EUR 9 bank;
       bet o2 carol EUR 1; win o3 carol EUR 2; rollback o4 carol EUR o2; transaction o2;
       withdrawal add o5 carol EUR 1 bank; withdrawal confirm o5; history carol; player show carol;
@@ -162,7 +163,7 @@ const steps = {
     await cluster.ok('provider', 'POST', '/v1/bets', longId);
   },
 
-  async 'the old binary refuses a level 9 data directory and leaves it intact'() {
+  async 'the old binary refuses a data directory of the newest level and leaves it intact'() {
     const { applied_index } = await statusOf(three);
     await until(three, 'checkpointed', (s) => s.checkpoint_index >= applied_index);
     await three.stop();

@@ -7,9 +7,10 @@ import { startCluster } from '../e2e/support/cluster.js';
 import { addHmacKey, newBoxKey, restartWithKeys, signedPost } from '../e2e/support/secrets.js';
 import { Deployment, startShards, urlsOf } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, restartAs, statusOf, V1, V2, V4 } from './support.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
+import { NEW, restartAs, statusOf, testWith, V1, V2, V4 } from './support.js';
 
-test('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
+testWith(V1)('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
   const home = await startCluster({ nodes: 1, binary: V1 });
   const site = new Deployment(home, { nodes: 1 });
   t.after(() => site.stop());
@@ -37,15 +38,15 @@ test('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
   await home.ctlOk('verify');
 });
 
-test('a new shard is raised to the level of the home shard, or rejected', async (t) => {
+testWith(V2)('a new shard is raised to the level of the home shard, or rejected', async (t) => {
   const site = new Deployment(await startCluster({ nodes: 1 }), { nodes: 1 });
   t.after(() => site.stop());
   const s2 = await site.startCandidate({ binary: V2 });
   const { stderr } = await site.home.ctl('shard', 'add', 's2', ...urlsOf(s2));
-  assert.match(stderr, /needs feature level 9/);
+  assert.match(stderr, new RegExp(`needs feature level ${NEWEST_LEVEL}`));
   await restartAs(s2.nodes[0], NEW);
   await site.addShard('s2', s2);
-  assert.equal((await statusOf(s2.nodes[0])).feature_level, 9);
+  assert.equal((await statusOf(s2.nodes[0])).feature_level, NEWEST_LEVEL);
 });
 
 test('upgrading the home shard raises every shard, once all can be reached', async (t) => {
@@ -59,12 +60,12 @@ test('upgrading the home shard raises every shard, once all can be reached', asy
   await s3.start().ready();
   assert.deepEqual(await levels(), [2, 2, 2]);
   await s2.cluster.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
-  assert.deepEqual(await levels(), [9, 9, 9]);
+  assert.deepEqual(await levels(), Array(3).fill(NEWEST_LEVEL));
   const [event] = (await site.home.ok('auditor', 'GET', '/v1/audit?shard=s3')).actions;
   assert.deepEqual([event.call, event.key], ['cluster_upgrade', 'root']);
 });
 
-test('a node with a second secret box key works beside 0.2.0', async (t) => {
+testWith(V2)('a node with a second secret box key works beside 0.2.0', async (t) => {
   const site = await startShards(2, { nodes: 1, binary: V2 });
   t.after(() => site.stop());
   const { home, s2 } = site.shards;
@@ -87,7 +88,7 @@ test('a node with a second secret box key works beside 0.2.0', async (t) => {
   await home.ok('provider', 'POST', '/v1/bets', bet('of-home'));
 });
 
-test('beside a shard of 0.4.0, reports work, and their new parameters ask for the upgrade', async (t) => {
+testWith(V4)('beside a shard of 0.4.0, reports work, and their new parameters ask for the upgrade', async (t) => {
   const site = await startShards(2, { nodes: 1, binary: V4 });
   t.after(() => site.stop());
   const { home, s2 } = site.shards;

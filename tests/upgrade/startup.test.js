@@ -7,12 +7,11 @@ import { test } from 'node:test';
 import { backUp, balance, restore } from '../e2e/reopening/support.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
-import {
-  assertExtends, lead, NEW, oldCtl, RELEASES, restartAs, statusOf, treeOf, until, V2,
-} from './support.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
+import { assertExtends, lead, NEW, oldCtl, RELEASES, restartAs, statusOf, testWith, treeOf, until, V2 } from './support.js';
 import { runPass } from './workload.js';
 
-for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 9 }]) {
+for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: NEWEST_LEVEL }]) {
   test(`a cluster whose late founding member is ${version} has level ${level}`, async (t) => {
     const cluster = await createCluster();
     t.after(() => cluster.stop());
@@ -29,7 +28,7 @@ for (const { version, binary, level } of [...RELEASES, { version: 'new', binary:
   });
 }
 
-test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', async (t) => {
+testWith(V2)('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', async (t) => {
   const cluster = await createCluster({ nodes: 2, config: { initial_feature_level: 1 } });
   t.after(() => cluster.stop());
   const [current, old] = cluster.nodes;
@@ -40,7 +39,7 @@ test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', asy
   for (const node of [current, old]) {
     const { code, stderr } = await upgrade(node);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /feature level 9 is not active/);
+    assert.match(stderr, new RegExp(`feature level ${NEWEST_LEVEL} is not active`));
     assert.deepEqual(stderr.match(/node \d runs.* level \d/g), ['node 2 runs version 0.2.0, which stops at feature level 2']);
     await until(node, 'at level 2', (s) => s.feature_level === 2);
   }
@@ -50,7 +49,7 @@ test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', asy
   }
 });
 
-test('a cluster created at level 2 runs on 0.2.0', async (t) => {
+testWith(V2)('a cluster created at level 2 runs on 0.2.0', async (t) => {
   const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
@@ -62,7 +61,7 @@ test('a cluster created at level 2 runs on 0.2.0', async (t) => {
   await cluster.ctlOk('verify');
 });
 
-test('a cluster that was restored closed at level 2, and opened, runs on 0.2.0', async (t) => {
+testWith(V2)('a cluster that was restored closed at level 2, and opened, runs on 0.2.0', async (t) => {
   const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
   t.after(() => cluster.stop());
   await cluster.addPlayer('alice', '1');
@@ -91,7 +90,7 @@ async function restoreAndUpgrade(t, release) {
   [cluster.id] = (await cluster.ctl(...command())).stderr.match(/restored-\w+/);
   await cluster.ctlOk(...command());
   await node.start().ready();
-  for (const level of [release.level, 9]) {
+  for (const level of [release.level, NEWEST_LEVEL]) {
     assert.equal((await statusOf(node)).feature_level, level);
     assertExtends(await cluster.ledger(), await old.ledger(), 'ledger');
     for (const [path, key] of pass.reads) {

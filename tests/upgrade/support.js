@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { BUILD } from '../e2e/support/cluster.js';
@@ -20,8 +21,22 @@ export const V9 = join(treeOf('0.9.0'), 'build/florind');
 export const V10 = join(treeOf('1.0.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
+/** `make upgrade-check` builds only some releases, and names them. Without that list, all are built. */
+export const isBuilt = (binary) =>
+  binary === NEW || (process.env.BUILT_RELEASES?.split(' ').some((version) => binary.startsWith(`${treeOf(version)}/`)) ?? true);
+
+/** Gives `test` if these releases are built, and otherwise leaves the test to `make upgrade-test`. */
+export const testWith = (...binaries) => (binaries.every(isBuilt) ? test : () => {});
+
+/** The same for a whole file. Call it before the file starts a node. */
+export function fileNeeds(...binaries) {
+  if (binaries.every(isBuilt)) return;
+  console.log('ℹ pass 0'); // or tests/run.sh would count the file as a test
+  process.exit(0);
+}
+
 // `everyKey` is the sample config that names every setting.
-export const RELEASES = [
+export const ALL_RELEASES = [
   { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
   { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
   { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
@@ -33,6 +48,7 @@ export const RELEASES = [
   { version: '0.9.0', binary: V9, level: 8, everyKey: 'florin.conf.example' },
   { version: '1.0.0', binary: V10, level: 9, everyKey: 'florin.conf.example' },
 ];
+export const RELEASES = ALL_RELEASES.filter(({ binary }) => isBuilt(binary));
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */
 export async function oldCtl(cluster, ...args) {

@@ -1,4 +1,8 @@
-.PHONY: upgrade-test earlier-releases
+.PHONY: upgrade-test upgrade-check earlier-releases checked-releases
+
+# CI builds only the oldest release and the newest two, so that it does not grow with each release.
+# The saved logs of every release replay there, and the release check runs all of `upgrade-test`.
+CHECKED_RELEASES := $(firstword $(RELEASES)) $(wordlist $(shell expr $(words $(RELEASES)) - 1),$(words $(RELEASES)),$(RELEASES))
 
 # Each release is built once from git history. Its tree also supplies the old sample configs.
 $(BUILD)/release-%/.built:
@@ -11,7 +15,7 @@ $(BUILD)/release-%/.built:
 	@touch $@
 
 # The TypeScript client exists from 0.4.0 on. It is compiled with today's packages.
-OLD_CLIENTS := $(patsubst %,$(BUILD)/client-%/dist/index.js,$(filter-out 0.1.0 0.2.0 0.3.0,$(RELEASES)))
+clients_of = $(patsubst %,$(BUILD)/client-%/dist/index.js,$(filter-out 0.1.0 0.2.0 0.3.0,$(1)))
 
 $(BUILD)/client-%/dist/index.js: | $(CLIENT_DIR)/node_modules/.package-lock.json
 	@mkdir -p $(@D)
@@ -24,12 +28,20 @@ STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 $(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
 	$(link)
 
-earlier-releases: $(if $(NO_HISTORY),,$(OLD_CLIENTS) $(RELEASES:%=$(BUILD)/release-%/.built))
+builds_of = $(if $(NO_HISTORY),,$(call clients_of,$(1)) $(1:%=$(BUILD)/release-%/.built))
 
-upgrade-test: ## earlier releases beside this build: rolling upgrade, downgrade, activation
+earlier-releases: $(call builds_of,$(RELEASES))
+checked-releases: $(call builds_of,$(CHECKED_RELEASES))
+
 ifdef NO_HISTORY
-	@$(call say_skipped,building the earlier releases)
+run_upgrades = $(call say_skipped,building the earlier releases)
 else
-upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST) earlier-releases
-	@BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
+run_upgrades = BUILD=$(BUILD) BUILT_RELEASES='$(1)' TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
+upgrade-test upgrade-check: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST)
 endif
+
+upgrade-test: earlier-releases ## earlier releases beside this build: rolling upgrade, downgrade, activation
+	@$(call run_upgrades,$(RELEASES))
+
+upgrade-check: checked-releases ## the part of upgrade-test that CI runs: the oldest release and the newest two
+	@$(call run_upgrades,$(CHECKED_RELEASES))

@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { waitFor } from '../support/util.js';
+import { NEWEST_LEVEL } from '../support/version.js';
 import { bet, files, restore, verify } from './support.js';
 
 const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
@@ -81,7 +82,7 @@ test('a restore to the seq before a bad correction keeps the exclusion before it
   await restore(cluster, dir, '--to-seq', slip.seq - 1);
   assert.deepEqual(await cluster.ledger(), ledger.slice(0, slip.seq - 1));
   assert.equal((await get('players/bob')).status, 'self_excluded');
-  assert.equal((await get('cluster')).feature_level, 9);
+  assert.equal((await get('cluster')).feature_level, NEWEST_LEVEL);
   const { actions } = await get('audit');
   assert.ok(actions.some(({ call }) => /restore/.test(call)));
   const closed = { id: 'early', amount: '1', ...money };

@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 import { correction, hire } from '../staff/desk.js';
 import { dispute, payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
+import { NEWEST_LEVEL } from '../support/version.js';
 import { openCashier } from './cashier.js';
 import { bet, idsIndexed, restore, without } from './support.js';
 
@@ -180,7 +181,7 @@ test('a repair raises shards restored to level 2, and rebuilds the claims', asyn
   await s3.ok('provider', 'POST', '/v1/bets', bet('of-s3'));
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
   for (const [name, shard] of Object.entries(site.shards)) {
-    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, 9);
+    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, NEWEST_LEVEL);
   }
   await assertOwnedByS2(['between']);
   await idsIndexed(home);

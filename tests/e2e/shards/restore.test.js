@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 
 import { dispute, payment, refund } from '../support/providers/stripe.js';
 import { waitFor } from '../support/util.js';
+import { NEWEST_LEVEL } from '../support/version.js';
 import { openCashier } from './cashier.js';
 import { accepts, once, startSite } from './restoring.js';
 import { balance, bet, metric, statuses, without } from './support.js';
@@ -215,12 +216,12 @@ test('a repair at level 2 freezes duplicates and conflicts, and a merge follows 
   await s3.ok('provider', 'POST', '/v1/rollbacks', rollback('r3', 'b3'));
 
   const upgrade = () => home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
-  await assertFails(upgrade(), /level 9 is not active.*shard duplicates/);
+  await assertFails(upgrade(), new RegExp(`level ${NEWEST_LEVEL} is not active.*shard duplicates`));
   const [, entry] = (await site.merge('twin')).stdout.match(/^(\w+) .* bet +demo +b3 +applied/m);
   await home.ctlOk('shard', 'merge', 'twin', '--reason', 'rolled back', '--decide', `${entry}=0`, '--timeout', '90s');
   assert.deepEqual(await everywhere((via) => balance(via, 'twin')), [165, 165, 165]);
   await assertFails(home.ctl('verify'), /contested to different players/);
-  await assertFails(upgrade(), /level 9 is not active.*shard conflicts/);
+  await assertFails(upgrade(), new RegExp(`level ${NEWEST_LEVEL} is not active.*shard conflicts`));
   await home.ctlOk('shard', 'retract', c.gateway, 'contested', 'twin', '--reason', 'restore');
   await home.ctlOk('verify');
   await home.ctlOk('player', 'unfreeze', 'twin');
