@@ -125,10 +125,15 @@ static void write_message(const struct story *s, unsigned message, struct comman
     }
 }
 
+static bool is_stopped_by_debt(const struct turn *t)
+{
+    return t->command->check_debt && !t->command->paid && !t->is_resending &&
+           t->position.net_minor < t->position.review_minor;
+}
+
 static bool is_stopped(const struct turn *t)
 {
-    return t->story->locked || (t->command->check_debt && t->is_open &&
-                                t->position.net_minor < t->position.review_minor);
+    return t->story->locked || is_stopped_by_debt(t);
 }
 
 static enum verdict refuse(struct turn *t, char who)
@@ -143,7 +148,7 @@ static enum verdict refuse(struct turn *t, char who)
 /* The deferral hides the refusal, but the hold remembers the attempt. */
 void story_payout_defer(struct turn *t)
 {
-    if (t->story->locked && !t->story->ended) {
+    if (is_stopped(t) && !t->story->ended) {
         refuse(t, t->command->key.len > 0 ? 'c' : 'b');
     }
 }

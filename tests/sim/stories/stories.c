@@ -439,24 +439,31 @@ static bool lacks_claim(const struct turn *t, const struct command *c)
            !t->story->slots[0].decided && !t->story->opened;
 }
 
+static struct turn turn_of(struct world *w, struct node *n, struct story *s,
+                           const struct command *c, const struct outcome *o)
+{
+    return (struct turn){s,
+                         machine_feature_level(n->machine),
+                         ledger_position(w->check->rules, s->player, o->at_ms),
+                         w->stories->map_origin != 0,
+                         w->stories->map_origin == c->origin,
+                         w->check->restore,
+                         w->check->n_ledger,
+                         c,
+                         o,
+                         w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
+                             s->expires_at_ms <= o->at_ms,
+                         w->check->phase == CLUSTER_OPEN,
+                         w->check->has_waiver,
+                         w->check->phase == CLUSTER_RESEND};
+}
+
 static void check_command(struct world *w, struct node *n, struct request *r,
                           const struct command *c, const struct outcome *o)
 {
     struct tracked *tracked = tracked_at(w, r->story);
     struct story *s = &tracked->story;
-    struct turn t = {s,
-                     machine_feature_level(n->machine),
-                     ledger_position(w->check->rules, s->player, o->at_ms),
-                     w->stories->map_origin != 0,
-                     w->stories->map_origin == c->origin,
-                     w->check->restore,
-                     w->check->n_ledger,
-                     c,
-                     o,
-                     w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
-                         s->expires_at_ms <= o->at_ms,
-                     w->check->phase == CLUSTER_OPEN,
-                     w->check->has_waiver};
+    struct turn t = turn_of(w, n, s, c, o);
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;
@@ -551,8 +558,9 @@ bool stories_applied(struct world *w, struct node *n, struct slice command, stru
     }
     if (c.type == COMMAND_WITHDRAW_CONFIRM && o.verdict == VERDICT_DEFERRED &&
         tracked_at(w, r->story)->kind == &story_payout) {
-        story_payout_defer(&(struct turn){&tracked_at(w, r->story)->story,
-                                          machine_feature_level(n->machine), .command = &c});
+        struct turn t = turn_of(w, n, &tracked_at(w, r->story)->story, &c, &o);
+
+        story_payout_defer(&t);
     }
     /* A play does not show whether its rejection was recorded. */
     if (!c.dry_run && !episode_postpones(&o) &&

@@ -77,8 +77,9 @@ struct turn {
      * when the log entry began. It shows no funds, takes no part in a bet and cannot be forfeited.
      * Never set in the resend phase, where a resent command may precede the expiry. */
     bool bonus_is_due;
-    bool is_open;    /* the cluster is neither closed nor resending */
-    bool has_waiver; /* a resent debit that was not deferred has borrowed what it lacked */
+    bool is_open;      /* the cluster is neither closed nor resending */
+    bool has_waiver;   /* a resent debit that was not deferred has borrowed what it lacked */
+    bool is_resending; /* a debt then stops no payout */
 };
 
 struct story_kind {
