@@ -17,7 +17,7 @@ SLOW_TIMED   := e2e-check security-test release-runner-test 'e2e ONLY=tests/e2e/
                 after:asan-programs asan-unit failpoints e2e-asan \
                 after:checked-releases docs-test 'jepsen-short upgrade-check'
 # The last two can use every core, in case they outlast the timed suites.
-SLOW_UNTIMED := tidy asan-programs checked-releases model laws replay replay-faults failover-model \
+SLOW_UNTIMED := tidy clang-check asan-programs checked-releases model laws replay replay-faults failover-model \
                 count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'
 
 run_steps = tests/check.py $(BUILD)/logs/$@ $(JOBS)
