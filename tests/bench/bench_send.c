@@ -2,10 +2,11 @@
  * A BATCH of 0 sends single bets, and any other sends rounds (LOAD_ROUNDS). The KEY "etcd" sends
  * single bets to etcd. With a RATE of requests a second the loop is open, with random arrivals like
  * those of pgbench. Otherwise it is closed. With --mishaps, some bets of the rounds are refused
- * or rolled back.
+ * or rolled back. Each request takes one of up to 128 keys at random, so a key that is listed twice
+ * sends twice as much.
  *
- * usage: bench_send [--mishaps] PORT[,PORT...] KEY PLAYERS CONNECTIONS BATCH SECONDS REQUESTS
- * [RATE] */
+ * usage: bench_send [--mishaps] PORT[,PORT...] KEY[,KEY...] PLAYERS CONNECTIONS BATCH SECONDS
+ * REQUESTS [RATE] */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,12 +38,14 @@ int main(int argc, char **argv)
     argc -= with_mishaps;
     argv += with_mishaps;
     if (argc != 8 && argc != 9) {
-        fprintf(stderr, "usage: bench_send [--mishaps] PORT[,PORT...] KEY PLAYERS CONNECTIONS "
-                        "BATCH SECONDS REQUESTS [RATE]\n");
+        fprintf(stderr, "usage: bench_send [--mishaps] PORT[,PORT...] KEY[,KEY...] PLAYERS "
+                        "CONNECTIONS BATCH SECONDS REQUESTS [RATE]\n");
         return 2;
     }
     uint16_t ports[LOAD_PORTS_MAX];
+    const char *keys[LOAD_KEYS_MAX];
     struct load load = {.ports = ports,
+                        .keys = keys,
                         .players = number(argv[3]),
                         .connections = (int)number(argv[4]),
                         .work = work_of(argv[2], number(argv[5])),
@@ -54,7 +57,10 @@ int main(int argc, char **argv)
                         .at_random = true};
     struct load_result r;
 
-    load.key = load.work == LOAD_ETCD ? NULL : argv[2];
+    for (char *rest = argv[2];
+         load.work != LOAD_ETCD && rest != NULL && load.n_keys < LOAD_KEYS_MAX;) {
+        keys[load.n_keys++] = strsep(&rest, ",");
+    }
     load.warmed = load.rate_per_s > 0 ? on_warmed : NULL; /* connecting is not a bet's latency */
     for (char *rest = argv[1]; rest != NULL && load.n_ports < LOAD_PORTS_MAX;) {
         ports[load.n_ports++] = (uint16_t)number(strsep(&rest, ","));

@@ -13,6 +13,7 @@
 
 enum {
     LOAD_PORTS_MAX = 32,
+    LOAD_KEYS_MAX = 128,
     LOAD_CONNECTIONS_MAX = 4096,
     LATENCY_STEPS = 64, /* buckets for each power of two: 1.6 % */
     LATENCY_BUCKETS = 40 * LATENCY_STEPS,
@@ -32,6 +33,9 @@ struct load {
     int n_ports;
     const char *key;          /* KEYID.SECRET */
     const char *platform_key; /* opens the sessions of LOAD_MIX */
+    /* If there are any, each bet or batch takes one of these at random, in place of `key`. */
+    const char *const *keys;
+    unsigned n_keys;
     bool https;
     enum load_work work;
     int connections;

@@ -332,7 +332,9 @@ void load_body_request(struct load_body *b, struct bytes *out, unsigned *player)
     } else {
         make_bet(b, &b->body, false);
     }
-    load_body_wrap(b, "POST", path_of(load), load->key, out);
+    const char *key = load->n_keys > 0 ? load->keys[load_body_random(b) % load->n_keys] : load->key;
+
+    load_body_wrap(b, "POST", path_of(load), key, out);
 }
 
 uint64_t load_body_done(struct load_body *b, unsigned player, const char *answer, size_t len)

@@ -21,7 +21,7 @@ export function runUnder(node, prefix) {
   chmodSync(node.binary, 0o700);
 }
 
-/** @type {(ports: number[], key: string, load: Load) => Promise<Sent>} */
+/** `key` may list several keys, with commas. @type {(ports: number[], key: string, load: Load) => Promise<Sent>} */
 export async function sendLoad(ports, key, { players, connections, seconds, batch = 0, requests = 0, rate = 0 }) {
   const args = [ports.join(','), key, players, connections, batch, seconds, requests, rate];
   const { code, stdout, stderr } = await run(join(BUILD, 'tests/bench/bench_send'), args);
