@@ -44,6 +44,12 @@ static void wait_for(struct site *s, enum health_need need, uint64_t span_us)
     }
 }
 
+static void answer_at_once(const struct site *s, struct shard_endpoint e, enum health_need need,
+                           enum health_outcome outcome)
+{
+    health_record(e, need, outcome, s->now_us, s->now_us);
+}
+
 static enum endpoint_rank rank(const struct site *s, enum health_need need)
 {
     return health_rank(s->a, need, s->now_us);
@@ -57,11 +63,11 @@ static void a_silent_endpoint_is_doubted_then_hung_until_it_serves(void **state)
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_VOTER);
     wait_for(s, NEED_LOG, 50000);
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_DOUBTED);
-    health_record(s->a, NEED_LOG, HEALTH_TIMED_OUT, s->now_us);
+    answer_at_once(s, s->a, NEED_LOG, HEALTH_TIMED_OUT);
     wait_for(s, NEED_LOG, HEALTH_HUNG_US - HEALTH_DOUBT_US);
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_HUNG);
     assert_int_equal(health_rank(s->b, NEED_LOG, s->now_us), ENDPOINT_VOTER);
-    health_record(s->a, NEED_LOG, HEALTH_SERVED, s->now_us);
+    answer_at_once(s, s->a, NEED_LOG, HEALTH_SERVED);
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_VOTER);
 }
 
@@ -72,10 +78,10 @@ static void a_busy_endpoint_keeps_a_slow_call(void **state)
 
     for (int i = 0; i < 100; i++) {
         wait_for(s, NEED_LOG, 200000);
-        health_record(s->b, NEED_LOG, HEALTH_SERVED, s->now_us);
+        answer_at_once(s, s->b, NEED_LOG, HEALTH_SERVED);
         assert_false(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
         assert_int_equal(rank(s, NEED_LOG), ENDPOINT_VOTER);
-        health_record(s->a, NEED_LOG, HEALTH_SERVED, s->now_us);
+        answer_at_once(s, s->a, NEED_LOG, HEALTH_SERVED);
     }
     assert_false(health_is_stuck(&s->health, began_us, s->now_us));
     assert_false(health_take_doubt(&s->health));
@@ -87,7 +93,7 @@ static void stale_reads_do_not_hide_a_hung_disk(void **state)
     uint64_t began_us = s->now_us;
 
     wait_for(s, NEED_LOG, HEALTH_HUNG_US);
-    health_record(s->a, NEED_NODE, HEALTH_SERVED, s->now_us);
+    answer_at_once(s, s->a, NEED_NODE, HEALTH_SERVED);
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_HUNG);
     assert_int_equal(rank(s, NEED_NODE), ENDPOINT_DOUBTED);
     assert_true(health_is_stuck(&s->health, began_us, s->now_us));
@@ -108,7 +114,7 @@ static void an_endpoint_that_refuses_promptly_is_not_hung(void **state)
     struct site *s = *state;
 
     wait_for(s, NEED_LOG, HEALTH_HUNG_US);
-    health_record(s->a, NEED_LOG, HEALTH_REFUSED, s->now_us);
+    answer_at_once(s, s->a, NEED_LOG, HEALTH_REFUSED);
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_SUSPECT);
     s->now_us += HEALTH_SUSPICION_US;
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_VOTER);
@@ -119,24 +125,53 @@ static void a_call_leaves_only_for_an_endpoint_that_works(void **state)
     struct site *s = *state;
     uint64_t began_us = s->now_us;
 
-    health_record(s->b, NEED_LOG, HEALTH_SERVED, s->now_us);
+    answer_at_once(s, s->b, NEED_LOG, HEALTH_SERVED);
     wait_for(s, NEED_LOG, HEALTH_LEAVE_US);
-    health_record(s->b, NEED_NODE, HEALTH_SERVED, s->now_us);
+    answer_at_once(s, s->b, NEED_NODE, HEALTH_SERVED);
     assert_false(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
     assert_true(health_take_doubt(&s->health));
-    health_record(s->b, NEED_LOG, HEALTH_SERVED, s->now_us);
+    answer_at_once(s, s->b, NEED_LOG, HEALTH_SERVED);
     assert_true(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
     assert_false(health_take_doubt(&s->health));
+}
+
+/* Every call takes 0.8 s, and endpoint b ends one every 0.1 s. */
+static void a_call_stays_while_the_whole_shard_is_slow(void **state)
+{
+    struct site *s = *state;
+    const uint64_t began_us = s->now_us, took_us = 800000;
+
+    while (s->now_us < began_us + 2 * took_us) {
+        wait_for(s, NEED_LOG, 100000);
+        health_record(s->b, NEED_LOG, HEALTH_SERVED, s->now_us - took_us, s->now_us);
+        assert_false(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
+    }
+}
+
+static void a_later_call_overtakes_by_its_start_less_its_duration(void **state)
+{
+    struct site *s = *state;
+    const uint64_t began_us = s->now_us, took_us = 400000;
+    const uint64_t later_us = began_us + HEALTH_DOUBT_US + took_us;
+
+    wait_for(s, NEED_LOG, later_us + took_us - began_us);
+    health_record(s->b, NEED_LOG, HEALTH_SERVED, later_us - 1, s->now_us);
+    assert_false(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
+    health_record(s->b, NEED_LOG, HEALTH_SERVED, later_us, s->now_us);
+    assert_true(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
+    /* An old call that ends afterwards takes nothing back. */
+    health_record(s->b, NEED_LOG, HEALTH_SERVED, began_us, s->now_us);
+    assert_true(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
 }
 
 static void a_standby_follows_even_a_voter_that_has_failed(void **state)
 {
     struct site *s = *state;
 
-    health_record(s->a, NEED_NODE, HEALTH_SERVED_BY_STANDBY, s->now_us);
-    health_record(s->b, NEED_LOG, HEALTH_REFUSED, s->now_us);
+    answer_at_once(s, s->a, NEED_NODE, HEALTH_SERVED_BY_STANDBY);
+    answer_at_once(s, s->b, NEED_LOG, HEALTH_REFUSED);
     assert_true(health_rank(s->b, NEED_LOG, s->now_us) < rank(s, NEED_LOG));
-    health_record(s->a, NEED_NODE, HEALTH_SERVED, s->now_us); /* promoted */
+    answer_at_once(s, s->a, NEED_NODE, HEALTH_SERVED); /* promoted */
     assert_int_equal(rank(s, NEED_LOG), ENDPOINT_VOTER);
 }
 
@@ -163,6 +198,8 @@ int main(void)
         AT_A_SITE(a_node_that_serves_no_stale_read_is_hung_for_every_call),
         AT_A_SITE(an_endpoint_that_refuses_promptly_is_not_hung),
         AT_A_SITE(a_call_leaves_only_for_an_endpoint_that_works),
+        AT_A_SITE(a_call_stays_while_the_whole_shard_is_slow),
+        AT_A_SITE(a_later_call_overtakes_by_its_start_less_its_duration),
         AT_A_SITE(a_standby_follows_even_a_voter_that_has_failed),
         AT_A_SITE(a_new_url_and_an_unprobed_one_start_afresh),
     };
