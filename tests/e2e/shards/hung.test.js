@@ -111,8 +111,6 @@ test('a provider that fills the calls to a shard leaves room for another', async
     signal(s2.nodes, 'SIGSTOP');
     const small = () => send(home, { ...bet('of-s2'), amount: '0.01' });
     const flood = Array.from({ length: 18 }, small);
-    // The 18th bet may overtake a shared call, which is then admitted whole.
-    while (flood.length < 24 && !(await Promise.race([...flood, sleep(100)]))) flood.push(small());
     const { text } = await Promise.race(flood);
     const other = home.nodes[0].request(quiet, 'POST', '/v1/bets', bet('of-s2'), PATIENT);
     const [held] = await Promise.all([other, sleep(200).then(() => signal(s2.nodes, 'SIGCONT')), ...flood]);
