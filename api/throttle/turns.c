@@ -7,6 +7,7 @@ void turns_init(struct turns *t, unsigned at_once)
     pthread_mutex_init(&t->lock, NULL);
     pthread_cond_init(&t->ended, NULL);
     t->left = at_once;
+    t->waiting = 0;
     t->stopping = false;
 }
 
@@ -22,7 +23,13 @@ int turns_take(struct turns *t, unsigned timeout_ms)
     bool taken;
 
     pthread_mutex_lock(&t->lock);
-    while (t->left == 0 && !t->stopping && monotonic_wait(&t->ended, &t->lock, until)) {
+    /* A free turn may be meant for a thread that has yet to wake. Whoever ends a turn and asks for
+     * the next at once would otherwise win every time. */
+    if (t->left <= t->waiting) {
+        t->waiting++;
+        while (!t->stopping && monotonic_wait(&t->ended, &t->lock, until) && t->left == 0) {
+        }
+        t->waiting--;
     }
     taken = t->left > 0 && !t->stopping;
     t->left -= taken ? 1 : 0;

@@ -8,14 +8,14 @@
 struct turns {
     pthread_mutex_t lock; /* guards what follows */
     pthread_cond_t ended;
-    unsigned left;
+    unsigned left, waiting;
     bool stopping;
 };
 
 void turns_init(struct turns *t, unsigned at_once);
 void turns_release(struct turns *t);
 
-/* 0, or -1 when none came within timeout_ms, or will. */
+/* 0, or -1 when none came within timeout_ms, or will. Those who wait already go first. */
 int turns_take(struct turns *t, unsigned timeout_ms);
 void turns_end(struct turns *t);
 
