@@ -84,6 +84,7 @@ struct report_query {
     bool partial;   /* of REPORT_THRESHOLDS: a player who cannot be converted gets a row */
     bool unchecked; /* of thresholds and dormant: leave out players whom staff have checked */
     bool stale;     /* the request accepts what this node has applied */
+    bool hourly;    /* of REPORT_GGR: the key BY_DAY holds the start of an hour */
     bool lines;     /* of REPORT_STATEMENT: a row for each thing that happened */
     const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
     bool newest_first;             /* of REPORT_EXCEPTIONS; see report_mirror */

@@ -1,9 +1,9 @@
 /* The reports that come from running totals, such as GGR, payments, liability and the trial
  * balance.
  *
- * The report's range is split into periods, which are days, months or the whole range. Each series
- * is walked backwards through those periods. A period's movements are the difference between the
- * totals at its end and at its start, and its balances are the totals at its end. The cost
+ * The report's range is split into periods, which are hours, days, months or the whole range. Each
+ * series is walked backwards through those periods. A period's movements are the difference between
+ * the totals at its end and at its start, and its balances are the totals at its end. The cost
  * therefore depends on the number of series and periods, and not on the number of entries. The
  * table adds up the series that fall into one row. */
 #include <stdio.h>
@@ -12,7 +12,7 @@
 #include "api/codec/time.h"
 #include "node/reporting/rows.h"
 
-enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
+enum { MONTH_LENGTH = 7, DATE_LENGTH = 10, HOUR_MS = 3600 * 1000 };
 
 #define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
@@ -24,6 +24,7 @@ enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
 struct period {
     int64_t first_day, last_day, start_ms, end_ms;
     char date[TIME_TEXT_MAX]; /* starts with its first day */
+    char hour[TIME_TEXT_MAX]; /* of an hourly report: start_ms */
 };
 
 struct scan {
@@ -43,6 +44,21 @@ struct scan {
     size_t n_rows;
 };
 
+/* Hours count from the local midnight. They are named in UTC, because a local hour can repeat. */
+static void split_into_hours(const struct report_query *query, struct period day,
+                             struct bytes *periods)
+{
+    const int64_t day_end_ms = zone_day_start_ms(query->zone, day.first_day + 1);
+    struct period hour = day;
+
+    hour.last_day = day.first_day;
+    for (; hour.start_ms < MIN(day_end_ms, query->now_ms + 1); hour.start_ms = hour.end_ms) {
+        hour.end_ms = MIN(hour.start_ms + HOUR_MS, day_end_ms);
+        time_render((uint64_t)MAX(hour.start_ms, 0), hour.hour);
+        bytes_append(periods, &hour, sizeof hour);
+    }
+}
+
 /* Days before the ledger's first entry and days in the future have no rows. */
 static void split_into_periods(const struct report_query *query,
                                const struct database_position *position, struct bytes *periods)
@@ -59,6 +75,10 @@ static void split_into_periods(const struct report_query *query,
         struct period next = {day, .start_ms = zone_day_start_ms(query->zone, day)};
 
         time_render((uint64_t)(day * ZONE_DAY_MS), next.date);
+        if (query->hourly) {
+            split_into_hours(query, next, periods);
+            continue;
+        }
         if (current == NULL || memcmp(current->date, next.date, shared) != 0) {
             bytes_append(periods, &next, sizeof next);
             current = (struct period *)(periods->base + periods->len) - 1;
@@ -136,7 +156,8 @@ static void add_row(struct scan *scan, const struct series_key *series, const st
     const struct conversion *conversion = scan->query->conversion;
     struct slice keys[REPORT_KEYS] = {
         [BY_MONTH] = {period->date, MONTH_LENGTH},
-        [BY_DAY] = {period->date, DATE_LENGTH},
+        [BY_DAY] = scan->query->hourly ? slice_of(period->hour)
+                                       : (struct slice){period->date, DATE_LENGTH},
         [BY_CURRENCY] = conversion != NULL ? conversion->currency : series->currency,
         [BY_SEGMENT] = series->segment,
     };
@@ -271,9 +292,9 @@ static void convert_row(const struct scan *scan, struct series series, const str
     while (series.bucket >= MAX(period->start_ms / BUCKET_MS, 0)) {
         const struct sums later = series.totals;
         int64_t day = zone_day(zone, series.bucket * BUCKET_MS);
+        int64_t start_ms = MAX(zone_day_start_ms(zone, day), period->start_ms);
 
-        series_rewind(scan->db, &series,
-                      MIN(zone_day_start_ms(zone, day) / BUCKET_MS, series.bucket));
+        series_rewind(scan->db, &series, MIN(start_ms / BUCKET_MS, series.bucket));
         for (int m = 0; m < MEASURES; m++) {
             if (!(MEASURE_BIT(m) & (CLOSING_MEASURES | COUNT_MEASURES))) {
                 row->of[m] += convert(scan, &series.key, later.of[m] - series.totals.of[m], day);

@@ -428,13 +428,13 @@ const char *report_column_type_name(enum report_column_type type)
     return names[type];
 }
 
-static void add_keys(struct report_layout *layout, unsigned keys)
+static void add_keys(struct report_layout *layout, const struct report_query *query, unsigned keys)
 {
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         if (keys & REPORT_BIT(key)) {
             layout->columns[layout->n_columns++] = (struct report_column){
-                key_names[key], key == BY_SEQ ? REPORT_COLUMN_SEQ : REPORT_COLUMN_TEXT,
-                .index = key};
+                key == BY_DAY && query->hourly ? "hour" : key_names[key],
+                key == BY_SEQ ? REPORT_COLUMN_SEQ : REPORT_COLUMN_TEXT, .index = key};
         }
     }
 }
@@ -463,7 +463,7 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
 
     layout->n_columns = 0;
     add_columns(layout, definition->fixed_keys);
-    add_keys(layout, fixed ? 0 : keys & ~DETAILS);
+    add_keys(layout, query, fixed ? 0 : keys & ~DETAILS);
     for (size_t i = 0; i < REPORT_FIGURE_LISTS; i++) {
         add_columns(layout, definition->figures[i]);
     }
@@ -472,7 +472,7 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
     if (definition->type == REPORT_LIABILITY && query->conversion != NULL) {
         add_columns(layout, exchange_figures);
     }
-    add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
+    add_keys(layout, query, keys & (fixed ? BY(SEGMENT) : DETAILS));
     add_columns(layout, query->partial ? partial_columns : NULL);
     if (definition->type == REPORT_STATEMENT) {
         add_statement_columns(layout, query);

@@ -106,6 +106,12 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
                                 "0.5.0 on every shard. The ledger entries and the full list work.";
         return -1;
     }
+    if (d.status == 400 && run->request->query.hourly) {
+        problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
+        call->problem->title = "A shard still runs an earlier release.";
+        call->problem->advice = "Grouping by hour needs 1.1.0 on every shard.";
+        return -1;
+    }
     if (d.status == 400 && run->request->query.type == REPORT_EXCEPTIONS) {
         problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
         call->problem->title = "A shard still runs an earlier release.";

@@ -209,6 +209,10 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
          word = strtok_r(NULL, ", ", &rest)) {
         unsigned key = 0;
 
+        if (definition->type == REPORT_GGR && strcasecmp(word, "hour") == 0) {
+            request->query.hourly = true;
+            continue;
+        }
         while (key < REPORT_KEYS && strcasecmp(word, report_key_name(key)) != 0) {
             key++;
         }
@@ -216,6 +220,13 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
             return reject_key(x, "group_by", word, allowed);
         }
         groups |= REPORT_BIT(key);
+    }
+    if (request->query.hourly) {
+        /* Shards of different releases exchange rows, so the hour has no key of its own. */
+        if (groups & REPORT_BIT(BY_DAY)) {
+            return reject(x, "group_by", "day,hour", "only one of day and hour");
+        }
+        groups |= REPORT_BIT(BY_DAY);
     }
     request->query.group_by = (groups != 0 ? groups : definition->default_groups) |
                               definition->keys | REPORT_BIT(BY_CURRENCY);
