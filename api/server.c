@@ -42,7 +42,7 @@ struct api_server {
     struct origins origins;
     struct pace pace;
     atomic_ullong unlogged_denials;
-    struct turns bodies, sign_ons;
+    struct turns bodies, sign_ons, scans;
     struct keyring keyring;
     struct worker_shared shared;
     struct mg_context *context;
@@ -333,6 +333,7 @@ static void release(struct api_server *s)
     passwords_free(s->api.passwords);
     turns_release(&s->bodies);
     turns_release(&s->sign_ons);
+    turns_release(&s->scans);
     sodium_memzero(&s->keyring, sizeof s->keyring);
     https_clients_free(s->shared.https_clients);
     free(s);
@@ -365,6 +366,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
     turns_init(&s->sign_ons, streams < SIGN_ONS ? streams : SIGN_ONS);
+    turns_init(&s->scans, 1);
     if (options->keyring != NULL) {
         s->keyring = *options->keyring;
     }
@@ -384,6 +386,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .unlogged_denials = &s->unlogged_denials,
         .bodies = &s->bodies,
         .sign_ons = &s->sign_ons,
+        .scans = &s->scans,
         .sso_file = options->sso_file,
         .streams = streams_new(streams),
         .passwords = passwords_new(),
@@ -526,6 +529,7 @@ void api_server_stop(struct api_server *server)
     game_caches_stop(server->api.game_caches);
     passwords_stop(server->api.passwords);
     turns_stop(&server->bodies);
+    turns_stop(&server->scans);
     seats_drain(server->shared.seats);
     under_way_stop(&server->under_way, STOP_WAIT_S);
     release(server);

@@ -49,6 +49,7 @@ struct api {
     struct passwords *passwords;
     struct turns *bodies;      /* at taking large bodies apart */
     struct turns *sign_ons;    /* at waiting for the identity provider */
+    struct turns *scans;       /* at reading a window of the ledger for the list of payments */
     const char *sso_file;      /* NULL: single sign-on is off */
     const char *operator_name; /* for statements; NULL: none */
     struct origins *origins;

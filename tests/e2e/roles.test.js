@@ -110,6 +110,7 @@ const ACCESS = {
     GET /v1/ledger
     GET /v1/ledger/position
     GET /v1/ledger/stream
+    GET /v1/payments
     GET /v1/players
     GET /v1/players/{player}
     GET /v1/players/{player}/timeline

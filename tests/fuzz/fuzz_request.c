@@ -34,7 +34,7 @@ static const char *const keys[] = {NULL, "provider", "gateway", "platform", "ope
 struct rig {
     struct fixture ledger;
     struct api api;
-    struct turns bodies;
+    struct turns bodies, scans;
     struct origins origins;
     unsigned commands;
 };
@@ -194,6 +194,8 @@ static struct rig *rig_new(void)
     r->api.passwords = passwords_new();
     turns_init(&r->bodies, 1);
     r->api.bodies = &r->bodies;
+    turns_init(&r->scans, 1);
+    r->api.scans = &r->scans;
     r->api.keyring = &keyring;
     r->api.deadline_ms = 1000;
     furnish(r);

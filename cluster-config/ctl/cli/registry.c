@@ -34,6 +34,7 @@
     X(ctl_ledger_commands)                                                                         \
     X(ctl_ledger_tail_commands)                                                                    \
     X(ctl_audit_commands)                                                                          \
+    X(ctl_payment_list_commands)                                                                   \
     X(ctl_report_commands)                                                                         \
     X(ctl_rate_commands)                                                                           \
     X(ctl_reconcile_commands)                                                                      \

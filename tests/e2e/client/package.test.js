@@ -204,6 +204,7 @@ test('small pages add up to the whole list, for each kind of cursor', async () =
     ['/v1/audit', 'actions', { query: { from: 2 } }],
     ['/v1/players/{player}/transactions', 'transactions', { path: { player: 'ann' } }],
     ['/v1/events', 'events'],
+    ['/v1/payments', 'payments', { query: { from: '2020-01-01' } }],
   ]) {
     const pages = await collect(operator.pages(route, { path, query: { ...query, limit: 2 } }));
     assert.ok(pages.length > 1, route);
