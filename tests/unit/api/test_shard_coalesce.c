@@ -9,6 +9,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/coalesce.h"
+#include "api/shard/health.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/types/level.h"
 #include "tests/unit/support/command_fixture.h"
@@ -284,6 +285,27 @@ static void a_request_beyond_the_limit_is_refused_before_it_waits(void **state)
     ticket_release(r->forward.t);
 }
 
+static void a_flood_does_not_count_against_others_at_a_stuck_shard(void **state)
+{
+    enum { FLOODER = 1, OTHER = 2, POOL_MAX = 1000 };
+    struct rpc_client *client = ((struct site *)*state)->shards.client;
+    struct shard_health *health = rpc_client_health(client, SHARD);
+
+    health->progress_us = UINT64_MAX / 2; /* not stuck, however long the next step takes */
+    for (unsigned i = 0; i < 2 * RPC_STUCK_CALLS_MAX; i++) {
+        assert_int_equal(rpc_client_admit(client, SHARD, FLOODER, POOL_MAX), RPC_DONE);
+    }
+    health->progress_us = 0;
+    while (!rpc_client_suspects(client, SHARD)) {
+        usleep(10000);
+    }
+    assert_int_equal(rpc_client_admit(client, SHARD, FLOODER, POOL_MAX), RPC_STUCK);
+    for (unsigned i = 0; i < RPC_STUCK_CALLS_MAX; i++) {
+        assert_int_equal(rpc_client_admit(client, SHARD, OTHER + i % 3, POOL_MAX), RPC_DONE);
+    }
+    assert_int_equal(rpc_client_admit(client, SHARD, OTHER, POOL_MAX), RPC_STUCK);
+}
+
 #define AT_A_SITE(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
 
 int main(void)
@@ -291,6 +313,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         AT_A_SITE(each_request_of_a_shared_call_gets_its_own_outcome),
         AT_A_SITE(a_request_beyond_the_limit_is_refused_before_it_waits),
+        AT_A_SITE(a_flood_does_not_count_against_others_at_a_stuck_shard),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
