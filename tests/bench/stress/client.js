@@ -1,6 +1,6 @@
 // The measured client: an open loop of single bets, and the figures of one run.
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import http from 'node:http';
 import https from 'node:https';
 
@@ -8,7 +8,7 @@ export const DEADLINE_MS = 2000;
 
 /** @typedef {{ url: string, agent?: http.Agent, localAddress?: string }} Target */
 /** @typedef {{ dueMs: number, tookMs: number, status: number | string }} Sample */
-/** @typedef {{ targets: Target[], key: string, players: string[], rate: number, currency?: string }} Load */
+/** @typedef {{ targets: Target[], key: string | string[], players: string[], rate: number, currency?: string }} Load */
 
 /**
  * One request, never retried. Resolves to its status, to 'late', or to the code of a network error.
@@ -43,17 +43,18 @@ export function call({ url, agent, localAddress }, path, { key, body, deadlineMs
 }
 
 /**
- * Sends each bet when it is due, to the targets in turn. Latency counts from the due time.
+ * Sends each bet when it is due, to the targets in turn, and with the keys in turn. Latency counts from the due time.
  * @param {Load} load
  * @param {number} seconds
  * @param {AbortSignal} [signal] Ends the run early.
  */
 export async function openLoop({ targets, key, players, rate, currency = 'EUR' }, seconds, signal) {
+  const keys = [key].flat();
   const began = performance.now();
   const bet = async (i, dueMs) => {
     const id = randomUUID();
     const body = JSON.stringify({ id, player: players[i % players.length], currency, amount: '1', round: id });
-    const status = await call(targets[i % targets.length], '/v1/bets', { key, body });
+    const status = await call(targets[i % targets.length], '/v1/bets', { key: keys[i % keys.length], body });
     const tookMs = performance.now() - began - dueMs;
     return { dueMs, tookMs, status: tookMs > DEADLINE_MS ? 'late' : status };
   };
@@ -61,7 +62,8 @@ export async function openLoop({ targets, key, players, rate, currency = 'EUR' }
   for (let i = 0; i < rate * seconds && !signal?.aborted; i++) {
     const dueMs = (1000 * i) / rate;
     const earlyMs = began + dueMs - performance.now();
-    if (earlyMs > 0) await sleep(Math.ceil(earlyMs));
+    // A loop that is late must still read responses, or they would count as slow.
+    await (earlyMs > 0 ? sleep(Math.ceil(earlyMs)) : nextTurn());
     bets.push(bet(i, dueMs));
   }
   return new Run(await Promise.all(bets), Math.min(seconds, bets.length / rate));

@@ -15,10 +15,10 @@ const BURST_PAUSE_MS = 2000;
 const CONNECT_LIMIT_MS = 10_000;
 
 /** @typedef {(what: string | number, by?: number) => void} Count */
-/** @typedef {{ ports: number[], key: string, players: number, connections: number }} Bettors */
+/** @typedef {{ ports: number[], key: string, players: string[], connections: number }} Bettors */
 
-/** @type {(id: string, player: number) => object} */
-const bet = (id, player) => ({ id, player: `p${player}`, currency: 'EUR', amount: '0.00001' });
+/** @type {(id: string, player: string) => object} */
+const bet = (id, player) => ({ id, player, currency: 'EUR', amount: '0.00001' });
 const newId = () => randomBytes(8).toString('hex');
 
 /**
@@ -31,7 +31,7 @@ function singles({ ports, key, players, connections }, count) {
   const prefix = newId();
   let sent = 0;
   const newRequest = () => {
-    const body = JSON.stringify(bet(`${prefix}-${sent++}`, sent % players));
+    const body = JSON.stringify(bet(`${prefix}-${sent++}`, players[sent % players.length]));
     return (
       `POST /v1/bets HTTP/1.1\r\nHost: florin\r\nAuthorization: Bearer ${key}\r\n` +
       `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`
@@ -59,7 +59,7 @@ function singles({ ports, key, players, connections }, count) {
 
 /** Each connection sends one batch after another. @param {Bettors & { size: number }} options @param {Count} count */
 function batches({ ports, key, players, connections, size }, count) {
-  const transactions = Array.from({ length: size }, (_, i) => ({ type: 'bet', ...bet(`${i}-@`, randomInt(players)) }));
+  const transactions = Array.from({ length: size }, (_, i) => ({ type: 'bet', ...bet(`${i}-@`, players[randomInt(players.length)]) }));
   const pieces = JSON.stringify({ transactions }).split('@');
   const agent = new Agent({ keepAlive: true });
   const send = async (url) => {

@@ -19,7 +19,7 @@ export async function addNoisyProvider(nodes) {
   const [{ cluster }] = nodes;
   await cluster.ctlOk('provider', 'add', 'noisy');
   const key = await cluster.addKey('noisy', 'provider');
-  return { key, ports: nodes.map(({ port }) => port), players: PLAYERS.length };
+  return { key, ports: nodes.map(({ port }) => port), players: PLAYERS };
 }
 
 /**

@@ -86,7 +86,8 @@ const TITLES = { restarts: 'is restarted', freezes: 'is frozen', hangs: 'its syn
 /** @param {Trial} trial */
 async function noKeepAlive(trial) {
   const { port, ca } = await startBehindProxies(trial);
-  const agent = new Agent({ secureContext: createSecureContext({ ca }) });
+  // Otherwise the handshakes use P-384, which costs this process more CPU than it has for 120 a second.
+  const agent = new Agent({ secureContext: createSecureContext({ ca, ecdhCurve: 'X25519' }) });
   await trial.runSick({ ...trial.load([], 120), targets: [{ url: `https://127.0.0.1:${port}`, agent }] });
   trial.checkAllServed();
 }
