@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { detailLines } from '../../../api/console/web/lib/audit.js';
+import { decisionLines, detailLines } from '../../../api/console/web/lib/audit.js';
 import { causeText, problemText } from '../../../api/console/web/lib/problems.js';
 
 globalThis.localStorage = { getItem: () => null };
@@ -38,6 +38,16 @@ test('an audit event is told in words, and its reason stays as typed', () => {
     ['Status: On a break', 'Until: 2026-12-26 05:55:40', 'Reason: asked']);
   assert.deepEqual(detailLines('player=Ann Lee expires_at_ms=never'), ['Player: Ann Lee', 'Expires: never']);
   assert.deepEqual([detailLines('free text'), detailLines(undefined)], [['free text'], []]);
+});
+
+test('a detail that cannot be split with certainty is shown as recorded', () => {
+  assert.deepEqual(detailLines('id=g player=ann provider=demo', 'grant'), ['ID: g', 'Player: ann', 'Provider: demo']);
+  for (const [detail, call] of [['id=g player=eve player=ann provider=demo', 'grant'], ['id=g player=eve provider=demo', 'grant_cancel']]) {
+    assert.deepEqual(detailLines(detail, call), [`As recorded: ${detail}`]);
+  }
+  const decision = 'requested_by=ann operation=correction id=c player=bo amount=EUR:5.00 reason=ok';
+  assert.deepEqual(decisionLines(decision, { type: 'correction', id: 'other', player: 'bo' }), [`As recorded: ${decision}`]);
+  assert.deepEqual(detailLines('frozen=true reason=a\u2028frozen=false'), ['Frozen: yes', 'Reason: a\u2028frozen=false']);
 });
 
 test('a waiting block, kept records and their erasure have words in the audit log', () => {

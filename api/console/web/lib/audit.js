@@ -125,14 +125,51 @@ function lineOf(field, value) {
   return `${NAMES.get(name) ?? label(name)}: ${valueText(field, value)}`;
 }
 
+/** @param {string} detail One that cannot be split into fields with certainty. */
+export const asRecorded = (detail) => [`As recorded: ${detail}`];
+
+/** The ledger cuts the details that begin with an id at this length. */
+const CUT_AT = 200;
+
+/**
+ * The ids in such a detail may have spaces, and so imitate further fields. It is certain only if it
+ * is whole, and has one word for each field of its call.
+ * @param {string} detail
+ * @param {string} [call]
+ */
+function isAmbiguous(detail, call) {
+  const fields = call === 'grant' || call === 'session_open' ? /^id=\S+ player=\S+ provider=\S+$/ : /^id=\S+( (provider|kind|proof)=\S+)?$/;
+  return detail.startsWith('id=') && (detail.length >= CUT_AT || !fields.test(detail));
+}
+
 /**
  * "frozen=true reason=a=b" becomes ["Frozen: yes", "Reason: a=b"]. Free text comes last.
  * @param {string} [detail]
+ * @param {string} [call]
  */
-export function detailLines(detail = '') {
-  const pairs = /(reason|note)=(.*)|([a-z][a-z\d_]*)=(.*?)(?: (?=[a-z][a-z\d_]*=)|$)/gy;
+export function detailLines(detail = '', call) {
+  if (isAmbiguous(detail, call)) return asRecorded(detail);
+  const pairs = /(reason|note|subject)=(.*)|([a-z][a-z\d_]*)=(.*?)(?: (?=[a-z][a-z\d_]*=)|$)/gys;
   const named = detail.replace(/^status=self_excluded( until_ms=\d+) lapses=true/, 'status=on_a_break$1');
   const lines = [...named.matchAll(pairs)].map(([, free, text, field, value]) =>
     lineOf(free ?? field, text ?? value));
   return lines.length > 0 || !detail ? lines : [detail];
+}
+
+/**
+ * The detail of an approval or rejection is "requested_by=A operation=B id=C player=D amount=E reason=F".
+ * The requester chooses C and D, so only the operation says where they end.
+ * @param {string} detail
+ * @param {import('./types.js').Operation} operation Of the approval that was decided.
+ */
+export function decisionLines(detail, { type, id, original, player }) {
+  const start = detail.split(' ', 2).join(' ');
+  const ids = Object.entries({ id: type === 'kept_event_dismiss' ? undefined : id ?? original, player })
+    .flatMap(([field, value]) => (value ? [[field, value]] : []));
+  const known = [start, ...ids.map((pair) => pair.join('=')), ''].join(' ');
+  const rest = detail.slice(known.length);
+  // After a restore, the approval of that name can be another one.
+  if (!detail.startsWith(known) || !/^(amount=\S+ )*reason=/.test(rest)) return asRecorded(detail);
+  const idLines = ids.map(([field, value]) => lineOf(field, /[\s=]/.test(value) ? `“${value}”` : value));
+  return [...detailLines(start), ...idLines, ...detailLines(rest)];
 }

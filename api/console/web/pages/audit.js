@@ -23,7 +23,7 @@ const showEvent = (event) =>
     ['Time', event.at],
     ['Action', [actionName(event.call), ' ', badge(event.outcome)]],
     ['Subject', event.subject],
-    ['Change', changeLines(event.detail)],
+    ['Change', changeLines(event)],
     ['By', `${event.principal} (${event.role})`],
     ['Key ID', event.key],
     ['Client', `${event.from}, through node ${event.node}`],
@@ -44,7 +44,7 @@ const eventTable = ({ actions }) =>
       cell: ({ call, outcome }) => [actionName(call), ' ', outcome !== 'applied' && badge(outcome)],
     },
     { title: 'Subject', cell: ({ subject }) => clipped(subject) },
-    { title: 'Change', cell: ({ detail }) => changeLines(detail), class: 'wrap' },
+    { title: 'Change', cell: changeLines, class: 'wrap' },
     {
       title: '',
       class: 'actions',

@@ -81,8 +81,8 @@ const activityTable = ({ rows }) =>
     { title: 'Subject', cell: ({ source, type, subject }) =>
       source === 'ledger' || type.startsWith('player_') ? playerLink(subject) : clipped(subject) },
     { title: 'Transaction', cell: ({ id, subject }) => searchLink(id, subject), class: 'wide' },
-    { title: 'Detail', class: 'wrap', cell: ({ source, detail }) =>
-      source === 'audit' ? changeLines(detail) : detail },
+    { title: 'Detail', class: 'wrap', cell: ({ source, type, subject, detail }) =>
+      source === 'audit' ? changeLines({ call: type, subject, detail }) : detail },
     { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency ?? '' },
   ], empty('No activity', 'This person changed nothing in this period.', 'audit'));
 
