@@ -11,12 +11,13 @@ const { cluster, anna, boss } = await openDesk({ initial_feature_level: 8 });
 const { read, update } = moneyOf(cluster);
 const ben = await hire(cluster, '1000', { principal: 'ben' });
 
-test('a lost correction is not called safe to retry, and can be discarded', async () => {
+test('a lost correction that a colleague has made again is not retried', async () => {
   await cluster.addPlayer('ada', '50');
   await boss.open('player', { id: 'ada' });
   await boss.lose('request', 'Post correction', { Amount: '80', Reason });
-  await boss.see('If anyone has made this request again, discard it', boss.dialog);
   await ben.post('corrections', correction('ada', '80'));
+  await boss.navigate(() => boss.button('Retry').click());
+  await boss.see(/not sent again.*Correction of 80\.00 EURgoodwillben/, boss.dialog);
   await boss.button('Discard…').click();
   await boss.navigate(() => boss.button('Discard request').click());
   await boss.perform('Post correction', { Amount: '1', Reason });
@@ -70,7 +71,6 @@ test('closing says that it erases, and never erases what a colleague keeps after
   await cluster.ctlOk('cluster', 'upgrade', '--yes');
   await update('cy', { status: 'closed', keep_records: true });
   await (await anna.prepare('Close and erase', { Reason })).click();
-  await anna.see('kept its records', anna.dialog);
+  await anna.see(/^Nothing was changed.*Records kept/, anna.dialog);
   assert.equal((await read('players/cy')).metadata.name, 'Example Player');
-  anna.assertNoErrors(/status of 409/);
 });

@@ -35,6 +35,8 @@ test('a lost correction that a colleague has made again is not paid by its retry
   await boss.look('stale-correction');
   await boss.lookNarrow('stale-correction');
   assert.equal(await balance(cluster, 'ada'), 130);
+  await boss.button('Discard…').click();
+  await boss.navigate(() => boss.button('Discard request').click());
   assert.doesNotMatch(await boss.main.textContent(), /unknown outcome/);
   boss.assertNoErrors(REFUSED);
 });

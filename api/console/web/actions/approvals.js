@@ -101,7 +101,7 @@ export async function describeApproval(approval) {
   const subject = needsSubject ? await readSubject(operation).catch(() => undefined) : undefined;
   const whole = status === 'pending' && subject &&
     await describe(operation, { ...subject, approval: approval.approval }).catch(() => undefined);
-  const { result, facts, warnings, amount } = whole || await describe(operation);
+  const { result, facts, warnings, amount, about } = whole || await describe(operation);
   const obstacle = asked.type === 'void' ? reversalWarning(subject?.entry) : undefined;
   return {
     result: status === 'approved' ? pastResult(approval, operation) : result,
@@ -109,6 +109,7 @@ export async function describeApproval(approval) {
       ['Money moves', direction(operation)]],
     warnings: distinct([obstacle, status === 'pending' && !whole && UNREAD, ...warnings, ...duplicateWarnings(approval)]),
     obstacle,
+    about,
   };
 }
 
@@ -158,10 +159,11 @@ const DECISIONS = {
  * @param {string} reason
  * @returns {Change}
  */
-const decision = ({ approval: id, operation, requested_by: requester }, how, { result, facts, warnings }, reason) => ({
+const decision = ({ approval: id, operation, requested_by: requester }, how, { result, facts, warnings, about }, reason) => ({
   call: { method: 'POST', path: path`/approvals/${id}/${how}`, body: { reason } },
   result,
   warnings,
+  ...(how === 'approve' && { player: operation.player, about: { ...about, approval: id } }),
   facts: [['Request', operationName(operation.type)], ...facts, ['Requested by', requester], ['Your reason', reason]],
 });
 

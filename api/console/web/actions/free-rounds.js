@@ -150,10 +150,11 @@ export const summaryOf = (rounds) => [
 export const retryFreeRounds = (rounds) => perform({
   title: 'Retry free rounds',
   effect: 'Asks the provider again. The player never gets them twice.',
-  success: 'The provider has answered.',
+  success: ({ status }) => (status === 'cancelled' ? 'These free rounds have been cancelled, so nothing was issued.' : 'The provider has answered.'),
   errors: { free_rounds_unconfirmed: UNCONFIRMED },
   prepare: () => ({
     call: { method: 'POST', path: path`/free-rounds/${rounds.id}/retry`, body: {} },
+    player: rounds.player,
     facts: summaryOf(rounds),
   }),
 });
@@ -172,6 +173,7 @@ export const cancelFreeRounds = (rounds) => perform({
   fields: checkbox('The provider’s back office shows that the player does not have them', 'force'),
   prepare: ({ force }) => ({
     call: { method: 'DELETE', path: path`/free-rounds/${rounds.id}`, query: force ? { force } : {} },
+    player: rounds.player,
     facts: summaryOf(rounds),
     warnings: force ? ['They are cancelled here even if the provider does not confirm it.'] : [],
   }),

@@ -22,7 +22,7 @@ import { actionWarnings } from './warnings.js';
  * @property {string} [approval] The request for this operation, if an approver is reading.
  */
 
-/** @typedef {{result: string, facts: Change['facts'], warnings: Warning[], amount?: string, repeated?: Change['repeated']}} Description */
+/** @typedef {{result: string, facts: Change['facts'], warnings: Warning[], amount?: string} & Pick<Change, 'repeated' | 'player' | 'about'>} Description */
 
 /** @type {Params} By the first word of the operation's type. */
 const ORIGINALS = { withdrawal: 'Withdrawal', chargeback: 'Deposit', refund: 'Deposit', bonus: 'Bonus' };
@@ -161,6 +161,16 @@ export const resultOf = (operation, subject, amount, tense) => statedResult(oper
 }, tense);
 
 /**
+ * @param {Operation} operation
+ * @param {Subject} subject
+ * @returns {Change['about']}
+ */
+function aboutOf({ type, id, original, round, gateway }, { entry }) {
+  const bet = type === 'void' && entry?.type === 'bet' ? { id: entry.id, round: entry.round } : undefined;
+  return { type, id, original, round, gateway, bet };
+}
+
+/**
  * The operation's result and every field and, given its subject, its warnings.
  * @param {Operation} operation In the form that a waiting request has in the API.
  * @param {Subject} [subject] Empty if it has none. Left out if the operation is no longer to be decided.
@@ -176,6 +186,8 @@ export async function describe(operation, subject) {
     result: resultOf(operation, subject ?? {}, amount, 'present'),
     warnings,
     repeated: bookingOf(operation),
+    player: operation.player,
+    about: aboutOf(operation, subject ?? {}),
     facts: [
       ['Player', operation.player],
       [originalName(operation), operation.original],

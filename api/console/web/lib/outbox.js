@@ -1,8 +1,9 @@
 // Makes a request that moves money take effect once. The request, with its id, is stored before it
-// is sent, and stays stored until the ledger has decided it. Until then the console sends no other
-// such request, in any tab, also after a restart or a new sign-in.
+// is sent, and stays stored until the ledger has decided it or the clerk discards it. Until then
+// the console sends no other such request, in any tab, also after a restart or a new sign-in.
 /** @import {Call} from './api.js' */
 import { ApiError, request } from './api.js';
+import { Outdated, Unchecked, checkNews } from './news.js';
 import { session } from './session.js';
 import { sleep } from './time.js';
 
@@ -22,7 +23,9 @@ const FINAL = [400, 404, 409, 422];
  * @property {(string | import('./types.js').Warning)[]} [warnings]
  * @property {import('./types.js').Forecast} [preview]
  * @property {boolean} [protects] It can only restrict, so it is sent even from an outdated page.
- * @property {string} [player] Set by `withRevision`: the request was decided on this player's page.
+ * @property {string} [player] Whom it concerns.
+ * @property {import('./marks.js').Mark} [mark] Set by `withMark`: what the clerk has seen of that player.
+ * @property {import('./news.js').About} [about]
  * @property {import('./repeats.js').Booking} [repeated] The payout or refund, for the warning after a replay.
  * @property {boolean} [mayHideRepeat] Its response may lack `replayed`.
  */
@@ -51,14 +54,27 @@ export function newId(prefix) {
 }
 
 /**
+ * Checks for news, and sends the change. The ledger's `stale` for a revision means that something has
+ * happened since that check, perhaps only to the metadata, so the check is repeated.
  * @param {Change} change
- * @param {AbortSignal} [signal]
+ * @param {number} [timeoutMs] For each request.
  * @returns {Promise<any>} The last response.
  */
-export async function sendAll({ call, further = [] }, signal) {
-  const results = [];
-  for (const each of [call, ...further]) results.push(await request({ ...each, signal }));
-  return results.at(-1);
+export async function sendAll(change, timeoutMs) {
+  /** @param {Call} call */
+  const send = (call) => request({ ...call, signal: timeoutMs ? AbortSignal.timeout(timeoutMs) : undefined });
+  for (let attempt = 1; ; attempt++) {
+    const { call, news } = await checkNews(change);
+    try {
+      let result = await send(call);
+      for (const each of change.further ?? []) result = await send(each);
+      return result;
+    } catch (error) {
+      const isStale = error instanceof ApiError && error.problem.code === 'stale';
+      if (!isStale || !news || Object(call.body).if_revision === undefined) throw error;
+      if (attempt === ATTEMPTS) throw new Outdated(news);
+    }
+  }
 }
 
 /**
@@ -74,13 +90,14 @@ export async function sendOnce(change, onUnknown) {
   for (let attempt = 1; ; attempt++) {
     if (uncertain) onUnknown();
     try {
-      const result = await sendAll(change, AbortSignal.timeout(TIMEOUT_MS));
+      const result = await sendAll(change, TIMEOUT_MS);
       forget();
       return result;
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      uncertain = (uncertain || error.uncertain) && !FINAL.includes(error.status);
-      if (!error.transient || attempt === ATTEMPTS) {
+      if (!(error instanceof ApiError || error instanceof Unchecked || error instanceof Outdated)) throw error;
+      // Only the ledger can end the doubt: whatever the check has found, an earlier attempt may still commit.
+      if (error instanceof ApiError) uncertain = (uncertain || error.uncertain) && !FINAL.includes(error.status);
+      if (error instanceof Outdated || !error.transient || attempt === ATTEMPTS) {
         if (!uncertain) forget();
         throw error;
       }

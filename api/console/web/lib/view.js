@@ -1,23 +1,36 @@
 // Ties a change to what its page showed, so that nobody acts on a view that a colleague has outdated.
 //
-// The ledger checks a player's revision in the same step as the change. Keys, providers and gateways
-// have no revision, so the console reads them again just before it sends. A change that only
-// protects is exempt from both, because protection must not wait.
+// A change of a player or their money takes along the page's mark, which news.js checks before each
+// attempt. If it can carry a revision, the ledger also checks that in the same step as the change.
+// Keys, providers and gateways have no revision, so the console reads them again just before it
+// sends. A change that only protects is exempt from all this, because protection must not wait.
+/** @import {Marks} from './marks.js' */
 /** @import {Change} from './outbox.js' */
 /** @import {Key, Player, Principal} from './types.js' */
 import { ApiError, path, request } from './api.js';
+import { readMark } from './marks.js';
 import { messageOf } from './text.js';
 
 /**
- * Below feature level 9 a player has no revision, and the request then has no condition.
- * @param {Change} change
- * @param {Player} [player] As the page showed it when the dialog opened.
- * @returns {Change}
+ * Prepares a change, and ties it to its player's mark. Below feature level 9 a mark has no revision,
+ * and the request then has no condition.
+ * @param {() => Change | Promise<Change>} prepare
+ * @param {Marks} marks The dialog's. It gets the player's mark if the page has shown nothing of the player.
+ * @param {Player} [shown] Given if the request takes a revision.
+ * @returns {Promise<Change>}
  */
-export function withRevision(change, player) {
+export async function withMark(prepare, marks, shown) {
+  let change = await prepare();
+  const player = shown?.id ?? change.player;
   if (!player || change.protects) return change;
-  const body = { ...Object(change.call.body), if_revision: player.revision };
-  return { ...change, player: player.id, call: { ...change.call, body } };
+  if (!shown && !marks.has(player)) {
+    marks.set(player, await readMark(player));
+    change = await prepare(); // so that its warnings are no older than the mark
+  }
+  const mark = marks.get(player);
+  if (!mark) throw new Error('This page could not read all of the player’s history. Reload the page, and try again.');
+  const call = shown ? { ...change.call, body: { ...Object(change.call.body), if_revision: mark.revision } } : change.call;
+  return { ...change, call, player, mark };
 }
 
 /** @param {Key | Principal} subject A sign-on renews its key's times, which is nobody's decision. */

@@ -10,6 +10,7 @@ import { get, path } from '../lib/api.js';
 import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
+import { readMarked } from '../lib/marks.js';
 import { identityOf, limitName, statusText } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
@@ -93,12 +94,12 @@ const sessionTable = ({ sessions }) =>
   ], none('No sessions.'));
 
 /**
- * The player comes first, so that nothing on the page is older than the revision that its dialogs send.
+ * The player comes first, so that nothing on the page is older than the mark that its dialogs use.
  * @param {string} id
  * @returns {Promise<[Player & {lapses?: boolean}, {balances: Balance[]}, string[], number]>}
  */
 const readPlayer = async (id) => Promise.all([
-  withBreak(await get(path`/players/${id}`)),
+  withBreak(await readMarked(() => get(path`/players/${id}`), () => id)),
   get(path`/players/${id}/balances`),
   principalIds('provider').catch(() => []), // only a filter's choices; the home shard may be down
   readCluster().then((cluster) => cluster.feature_level),

@@ -6,6 +6,7 @@ import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
 import { voidWarnings } from '../lib/duplicates.js';
+import { readMarked } from '../lib/marks.js';
 import { staffButton } from '../ui/access.js';
 import { timeline } from '../ui/entries.js';
 import { idLink, playerLink } from '../ui/links.js';
@@ -29,7 +30,7 @@ const actions = (round) => [
 export function roundPage({ id, provider, player }) {
   /** @type {(after?: Cursor) => Promise<Round>} */
   const read = (after) => get(path`/rounds/${id}`, { provider, player, after, limit: 50 });
-  return load(read, (round) => [
+  return load(() => readMarked(read, (round) => round.player), (round) => [
     pageHeader(round.round, {
       above: 'Round',
       beside: badge(round.lifecycle ?? round.state),

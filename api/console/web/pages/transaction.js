@@ -11,6 +11,7 @@ import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
+import { readMarked } from '../lib/marks.js';
 import { readRound } from '../lib/round.js';
 import { href } from '../lib/router.js';
 import { session } from '../lib/session.js';
@@ -202,7 +203,8 @@ function render({ entry, round }) {
 /** @param {Params} params */
 export const transactionPage = (params) =>
   load(async () => {
-    const entry = await get(path`/transactions/${params.id}`, scopeOf(params));
+    const entry = await readMarked(() => get(path`/transactions/${params.id}`, scopeOf(params)),
+      ({ outcome, player }) => outcome === 'applied' && player);
     const isSettle = entry.type === 'settle' && entry.outcome === 'applied';
     const [explained] = entry.state === 'held' ? await withCauses([entry]) : [entry];
     return { entry: explained, round: isSettle ? await readRound(entry) : undefined };

@@ -1,18 +1,21 @@
 // Modal dialogs. Every change takes the same steps: fill in, review, confirm.
 /** @import {Child} from '../lib/dom.js' */
+/** @import {News} from '../lib/news.js' */
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Key, Params, Player, Principal} from '../lib/types.js' */
 import { ApiError } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
+import { pageMarks } from '../lib/marks.js';
+import { Outdated, Unchecked } from '../lib/news.js';
 import { discardUnresolved, isRepeatable, sendAll, sendOnce, unresolved } from '../lib/outbox.js';
 import { repeatWarning, wasRepeat } from '../lib/repeats.js';
 import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
-import { checkSettings, withRevision } from '../lib/view.js';
+import { checkSettings, withMark } from '../lib/view.js';
 import { Obstacle, distinct } from '../lib/warnings.js';
 import { fundsTables, resultLine, warningNotice } from './effects.js';
 import { form } from './form.js';
-import { staleMessage } from './stale.js';
+import { newsAboveForm, newsSinceAttempt, staleMessage } from './stale.js';
 import { button, facts, fold, notice, toast } from './widgets.js';
 
 /**
@@ -22,7 +25,7 @@ import { button, facts, fold, notice, toast } from './widgets.js';
  * @property {Child} [fields]
  * @property {(values: Params) => Change | Promise<Change>} prepare Changes nothing; may throw.
  * @property {string | ((result: any) => string)} success
- * @property {Player} [player] As the page shows it. The request then carries its revision.
+ * @property {Player} [player] As the page shows it, which must have its mark. The request then carries a revision.
  * @property {Key | Principal} [settings] As the page shows them. Nothing is sent if they have changed.
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
@@ -37,9 +40,9 @@ import { button, facts, fold, notice, toast } from './widgets.js';
  * @property {boolean} [wasUnknown] An attempt to send its request has ended without a result.
  */
 
-/** @param {Change} change A stored one. */
+/** @param {Change} change A stored one. It has no mark if an earlier release has stored it. */
 function unknownText(change) {
-  const isGuarded = !isRepeatable(change) || Object(change.call.body).if_revision !== undefined;
+  const isGuarded = change.mark || !isRepeatable(change) || Object(change.call.body).if_revision !== undefined;
   return `The outcome is unknown. ${isGuarded ? 'Retrying is safe: the ledger applies this request once.'
     : 'Check the player’s history. If anyone has made this request again, discard it: a retry would move the money a second time.'}`;
 }
@@ -88,10 +91,13 @@ async function send({ title, success, errors, movesMoney, settings }, dialog, ch
 /**
  * The change is booked by now, so a read that fails must not look like its failure.
  * @param {Change} change
- * @param {{replayed?: boolean}} result
+ * @param {{replayed?: boolean, status?: string}} result
  * @returns {Promise<{title: string, text: string} | undefined>} What staff must read before they send money.
  */
-async function checkRepeat({ repeated, mayHideRepeat }, { replayed }) {
+async function checkRepeat({ about, repeated, mayHideRepeat }, { replayed, status }) {
+  if (about?.type === 'free_rounds' && status === 'cancelled') {
+    return { title: 'Free rounds cancelled', text: 'These free rounds were already granted, and have been cancelled since. The player does not have them.' };
+  }
   if (!repeated) return undefined;
   try {
     const isRepeat = replayed || (mayHideRepeat && await wasRepeat(repeated));
@@ -138,13 +144,13 @@ function announce(action, result, warning) {
  * @param {unknown} error
  * @param {Action} action
  * @param {Dialog} dialog
- * @param {Change} [change]
  */
-function closeIfStale(error, action, dialog, change) {
-  if (!(error instanceof ApiError && error.problem.code === 'stale')) return false;
+function closeIfStale(error, action, dialog) {
+  const news = error instanceof Outdated ? error.news : undefined;
+  if (!news && !(error instanceof ApiError && error.problem.code === 'stale')) return false;
   dialog.close();
   refresh();
-  inform(...staleMessage({ player: change?.player, ofSettings: action.settings !== undefined, wasUnknown: dialog.wasUnknown }));
+  inform(...staleMessage({ news, ofSettings: action.settings !== undefined, wasUnknown: dialog.wasUnknown }));
   return true;
 }
 
@@ -160,6 +166,23 @@ function offerDiscard(dialog) {
       'make it again: a new request would move the money a second time.'),
     h('footer', {}, button('Later', dialog.close), button('Discard request', discard, 'danger')));
 }
+
+/**
+ * The stored request may still commit, so news alone must not remove it.
+ * @param {News} news
+ */
+function offerDiscardAfter(news) {
+  const dialog = openDialog('Check what has happened');
+  dialog.show(...newsSinceAttempt(news),
+    h('footer', {}, button('Later', dialog.close), button('Discard…', () => offerDiscard(dialog))));
+}
+
+/**
+ * The form of an update was built from the player's settings, which an event may have changed.
+ * @param {Action} action
+ * @param {News} news
+ */
+const keepsForm = ({ movesMoney }, { events, isCut }) => !isCut && (movesMoney || events.length === 0);
 
 /**
  * A change that moves money begins with its result and its warnings. Only the part after them scrolls.
@@ -183,7 +206,7 @@ function summaryOf({ effect }, { result, facts: details, warnings = [], preview 
  * @param {Action} action
  * @param {Dialog} dialog
  * @param {Change} change
- * @param {(() => void) | null} back Returns to the form.
+ * @param {((news?: News) => void) | null} back Returns to the form, and shows any news above it.
  */
 function review(action, dialog, change, back) {
   const [problem, footer] = [div('slot'), h('footer')];
@@ -191,15 +214,48 @@ function review(action, dialog, change, back) {
     action.movesMoney && JSON.stringify(unresolved()?.call) === JSON.stringify(change.call);
   const confirm = h('button', { class: action.danger ? 'primary danger' : 'primary', onclick });
 
-  /** @param {boolean} [hopeless] Retrying will not settle it. */
-  function offerButtons(hopeless) {
-    confirm.textContent = isUnresolved() ? 'Retry' : action.title;
+  /**
+   * @param {boolean} [hopeless] Retrying will not settle it.
+   * @param {boolean} [wasUnchecked]
+   */
+  function offerButtons(hopeless, wasUnchecked) {
+    confirm.textContent = isUnresolved() || wasUnchecked ? 'Retry' : action.title;
     confirm.ariaBusy = null;
     footer.inert = false;
     const leave = button(isUnresolved() ? 'Later' : 'Cancel', dialog.close);
     const mayDiscard = hopeless || (isUnresolved() && isRepeatable(change));
     fill(footer, mayDiscard && button('Discard…', () => offerDiscard(dialog)),
-      back && !isUnresolved() ? button('Back', back) : leave, confirm);
+      back && !isUnresolved() ? button('Back', () => back()) : leave, confirm);
+  }
+
+  /** @param {Outdated} error */
+  function showNews(error) {
+    if (isUnresolved()) {
+      dialog.close();
+      refresh();
+      offerDiscardAfter(error.news);
+    } else if (back && problem.isConnected && !dialog.wasUnknown && keepsForm(action, error.news)) {
+      refresh();
+      back(error.news);
+    } else {
+      closeIfStale(error, action, dialog);
+    }
+  }
+
+  /** @param {unknown} error */
+  function showFailure(error) {
+    const uncertain = error instanceof ApiError && error.uncertain;
+    dialog.wasUnknown ||= uncertain;
+    const code = error instanceof ApiError && error.problem.code;
+    let text = action.errors?.[code || ''] ?? messageOf(error);
+    if (uncertain) text = 'The outcome is unknown. Check the page before you repeat the change.';
+    const wasUnchecked = error instanceof Unchecked;
+    const hopeless = isUnresolved() && (wasUnchecked || error instanceof ApiError) && !error.transient;
+    if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${unknownText(change)}` : unknownText(change);
+    if (problem.isConnected) fill(problem, notice('bad', text));
+    else toast(text, 'bad');
+    offerButtons(hopeless, wasUnchecked);
+    if (uncertain || action.movesMoney || change.further) refresh();
   }
 
   /** @param {MouseEvent} event */
@@ -220,18 +276,8 @@ function review(action, dialog, change, back) {
       dialog.close();
       announce(action, result, warning);
     } catch (error) {
-      if (closeIfStale(error, action, dialog, change)) return;
-      const uncertain = error instanceof ApiError && error.uncertain;
-      dialog.wasUnknown ||= uncertain;
-      const code = error instanceof ApiError && error.problem.code;
-      let text = action.errors?.[code || ''] ?? messageOf(error);
-      if (uncertain) text = 'The outcome is unknown. Check the page before you repeat the change.';
-      const hopeless = isUnresolved() && error instanceof ApiError && !error.transient;
-      if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${unknownText(change)}` : unknownText(change);
-      if (problem.isConnected) fill(problem, notice('bad', text));
-      else toast(text, 'bad');
-      offerButtons(hopeless);
-      if (uncertain || action.movesMoney || change.further) refresh();
+      if (error instanceof Outdated) showNews(error);
+      else if (!closeIfStale(error, action, dialog)) showFailure(error);
     }
   }
 
@@ -242,7 +288,8 @@ function review(action, dialog, change, back) {
 /** @param {Action} action */
 export async function perform(action) {
   if (action.movesMoney && unresolved()) return resolveOutbox();
-  const prepare = async (/** @type {Params} */ values) => withRevision(await action.prepare(values), action.player);
+  const marks = pageMarks();
+  const prepare = (/** @type {Params} */ values) => withMark(() => action.prepare(values), marks, action.player);
   if (!action.fields) {
     const change = await prepare({});
     return review(action, openDialog(action.title), change, null);
@@ -250,7 +297,12 @@ export async function perform(action) {
   const dialog = openDialog(action.title);
   const problem = div('slot');
   const next = h('button', 'primary', 'Review');
-  const edit = () => dialog.show(h('p', 'muted', action.effect), fields);
+
+  /** @param {News} [news] Once it is shown, it is no longer news. */
+  function edit(news) {
+    if (news) marks.set(news.player.id, news.mark);
+    dialog.show(news ? newsAboveForm(news) : h('p', 'muted', action.effect), fields);
+  }
 
   /** @param {Params} values */
   async function submit(values) {
