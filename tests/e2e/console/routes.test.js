@@ -148,7 +148,7 @@ test('voids during a payout', async () => {
   await compare([ofWin(win, 'Void win')], { Reason }, new RegExp(`^This takes 50.00 EUR from the player; the casino loses 450.00 EUR.${held}`));
   await compare([ofRound('gus', 'Void round')], { Reason }, new RegExp(`^This takes 50.00 EUR from the player; the casino loses 440.00 EUR.${held}`));
   const [bet] = (await read('players/gus/transactions?type=bet')).transactions;
-  await compare([ofWin(bet.id, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.$/);
+  await compare([ofWin(bet.id, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.\nThis round has paid a win of 500.00 EUR/);
 });
 
 test('paying a missing win, marking it final, and voiding the win that replaced it', async () => {

@@ -1,7 +1,7 @@
 // Granting and forfeiting a bonus.
 /** @import {Bonus, BonusTerms, Entry, Params, Player} from '../lib/types.js' */
 import { parseAmount } from '../lib/amount.js';
-import { path, request } from '../lib/api.js';
+import { get, path, request } from '../lib/api.js';
 import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
@@ -12,7 +12,6 @@ import { perform } from '../ui/dialog.js';
 import {
   NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
-import { withReason } from './money.js';
 
 const DAY_S = 86_400;
 
@@ -129,11 +128,21 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
 });
 
 /** @param {Bonus} bonus */
-export const forfeitBonus = ({ id, player, funds, currency }) => withReason({
+export const forfeitBonus = ({ id, player, currency }) => perform({
   title: 'Forfeit bonus',
   effect: 'The player loses the bonus funds, and the bonus part of any win still to come. ' +
     'Cash is not touched. This cannot be undone.',
   success: 'Bonus forfeited.',
   danger: true,
   errors: { invalid_state: 'This bonus has ended in the meantime, so nothing was changed.' },
-}, path`/players/${player}/bonuses/${id}/forfeit`, {}, { type: 'bonus_end', original: id, player, amount: funds, currency });
+  movesMoney: true,
+  fields: reasonField(),
+  async prepare({ reason }) {
+    /** @type {Bonus} Play changes the funds, and is no news. */
+    const { funds } = await get(path`/players/${player}/bonuses/${id}`);
+    return {
+      call: { method: 'POST', path: path`/players/${player}/bonuses/${id}/forfeit`, body: { reason } },
+      ...await describe({ type: 'bonus_end', original: id, player, amount: funds, currency, reason }, {}),
+    };
+  },
+});

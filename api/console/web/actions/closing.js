@@ -1,7 +1,10 @@
 // Closing an account, and erasing its records.
 /** @import {Player} from '../lib/types.js' */
 import { forfeitWarnings } from '../lib/bonus.js';
+import { readWaitingRequests } from '../lib/marks.js';
+import { href } from '../lib/router.js';
 import { session } from '../lib/session.js';
+import { operationName } from '../lib/text.js';
 import { staffButton } from '../ui/access.js';
 import { perform } from '../ui/dialog.js';
 import { warningNotice } from '../ui/effects.js';
@@ -18,6 +21,16 @@ const ERRORS = { compliance_lock: 'Compliance has locked this player’s withdra
 
 /** @param {Player} player */
 const detailNames = ({ metadata = {} }) => Object.keys(metadata);
+
+/**
+ * Its approval could give money to an account whose owner can no longer be told.
+ * @param {Player} player
+ */
+const waitingWarnings = async ({ id }) => (await readWaitingRequests(id)).map(({ approval, operation, requested_by: requester }) => ({
+  text: `A request for this player is waiting for approval: ${operationName(operation.type).toLowerCase()}, by ${requester}. ` +
+    'Have it decided before you erase the account.',
+  links: [{ text: 'Open request', href: href('approval', { id: approval }) }],
+}));
 
 /** @param {Player} player */
 const closeAccount = (player) => perform({
@@ -44,8 +57,10 @@ const eraseAccount = (player) => perform({
   danger: true,
   player,
   fields: [warningNotice(KEEP_RECORDS), reasonField()],
-  prepare: ({ reason }) =>
-    update(player, { status: 'closed', erase: true, reason }, ['Erases', [...detailNames(player), 'notes'].join(', ')]),
+  prepare: async ({ reason }) => ({
+    ...update(player, { status: 'closed', erase: true, reason }, ['Erases', [...detailNames(player), 'notes'].join(', ')]),
+    warnings: await waitingWarnings(player),
+  }),
 });
 
 /** @param {Player} player */
@@ -60,7 +75,7 @@ const closeAndErase = (player) => perform({
   fields: [warningNotice(KEEP_RECORDS), reasonField()],
   prepare: async ({ reason }) => ({
     ...update(player, { status: 'closed', reason }, ['Erases', [...detailNames(player), 'password', 'notes'].join(', ')]),
-    warnings: [KEEP_RECORDS, ...await forfeitWarnings(player.id, () => true)],
+    warnings: [KEEP_RECORDS, ...await waitingWarnings(player), ...await forfeitWarnings(player.id, () => true)],
   }),
 });
 

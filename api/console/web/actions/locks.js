@@ -1,45 +1,20 @@
 // Locking and unlocking a player's withdrawals, and making a lock compliance's.
-/** @import {Player, PlayerEvent} from '../lib/types.js' */
-import { get, path } from '../lib/api.js';
-import { div, fill } from '../lib/dom.js';
+/** @import {Player} from '../lib/types.js' */
 import { session } from '../lib/session.js';
-import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
+import { withAuthors } from '../ui/authors.js';
 import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
 import { notice } from '../ui/widgets.js';
 import { update } from './player.js';
 
 /**
- * Every lock since the withdrawals were last unlocked, newest first.
- * @param {Player} player
- */
-async function readLocks({ id }) {
-  const locks = [];
-  for (let after; after !== null; ) {
-    /** @type {{events: PlayerEvent[], next: string | null}} */
-    const page = await get(path`/players/${id}/timeline`, { after, limit: 100 });
-    for (const { withdrawals_locked: locked, principal, at, reason } of page.events) {
-      if (locked === false) return locks;
-      if (locked) locks.push(`Locked by ${principal} on ${formatTime(at)}: “${reason}”`);
-    }
-    after = page.next;
-  }
-  return locks;
-}
-
-/**
  * Says whose lock it is, and who set it.
  * @param {Player} player One whose withdrawals are locked.
  */
-export function lockText(player) {
-  const whose = player.locked_by_compliance ? 'This withdrawal lock is compliance’s, so support cannot lift it.'
-    : 'This withdrawal lock is not compliance’s, so support can lift it.';
-  const text = div({}, whose);
-  readLocks(player).then((locks) => fill(text, whose, locks.map((lock) => div('muted', lock))),
-    () => {}); // the card of changes reports the error
-  return text;
-}
+export const lockText = (player) => withAuthors(player, 'withdrawals_locked', player.locked_by_compliance
+  ? 'This withdrawal lock is compliance’s, so support cannot lift it.'
+  : 'This withdrawal lock is not compliance’s, so support can lift it.');
 
 const CHANGES = {
   lock: {

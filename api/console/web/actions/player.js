@@ -11,11 +11,13 @@ import { findLimit, limitName, statusText, zoneOf } from '../lib/player.js';
 import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { endOfDay, formatTime, today } from '../lib/time.js';
+import { hasBlock, withAuthors } from '../ui/authors.js';
 import { perform } from '../ui/dialog.js';
 import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
 } from '../ui/form.js';
+import { notice } from '../ui/widgets.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
 
@@ -43,7 +45,7 @@ export const toggleFreeze = (player) => perform({
   success: player.frozen ? 'Player unfrozen.' : 'Player frozen.',
   danger: !player.frozen,
   player,
-  fields: reasonField(),
+  fields: [player.frozen && notice('warn', withAuthors(player, 'frozen', 'This lifts every freeze of the player.')), reasonField()],
   prepare: ({ reason }) => ({ ...update(player, { frozen: !player.frozen, reason }), protects: !player.frozen }),
 });
 
@@ -107,6 +109,7 @@ export const changeStatus = (player) => perform({
   danger: true,
   player,
   fields: [
+    hasBlock(player) && notice('warn', withAuthors(player, 'blocked', 'The player has a block.')),
     div('fields',
       field('Status', select('status', labelled(STATUSES.filter((status) => status !== 'closed')),
         player.status === 'closed' ? undefined : player.status)),

@@ -11,6 +11,9 @@ import { formatTime } from './time.js';
 const LOOK_BACK_DAYS = { settle: 90, correction: 7, win: 7 };
 const SHOWN_MAX = 5;
 
+/** @type {Record<string, (keyof typeof LOOK_BACK_DAYS)[] | undefined>} What a credit of each type may repeat. */
+const MAY_REPEAT = { correction: ['settle', 'correction', 'win'], settle: ['correction'], unallocated_assign: ['correction'] };
+
 /** @typedef {NonNullable<Approval['duplicates']>[number]} Duplicate */
 
 /** @param {{voids?: VoidedWin[]}} subject A round, or the approval of its settle. */
@@ -41,7 +44,7 @@ export function duplicateWarnings({ operation, duplicates = [], ...approval }) {
 }
 
 /**
- * @param {Operation} correction
+ * @param {Operation} operation
  * @param {string[]} types
  * @returns {Promise<Duplicate[]>}
  */
@@ -55,7 +58,7 @@ async function equalRequests({ player, currency, amount = '0' }, types) {
 }
 
 /**
- * @param {Operation} correction
+ * @param {Operation} operation
  * @param {keyof typeof LOOK_BACK_DAYS} type
  * @returns {Promise<{found: Duplicate[], isCut: boolean}>}
  */
@@ -73,13 +76,14 @@ async function equalEntries({ player = '', currency, amount = '0' }, type) {
 }
 
 /**
- * What an approver of this correction would be told. A credit may also repeat a win. Never fails.
+ * The equal entries and requests that a correction, a missing win or an assignment may repeat. Never fails.
  * @param {Operation} operation
  * @returns {Promise<Warning[]>}
  */
-export async function correctionWarnings(operation) {
-  /** @type {(keyof typeof LOOK_BACK_DAYS)[]} */
-  const types = operation.amount?.startsWith('-') ? ['correction'] : ['settle', 'correction', 'win'];
+export async function repeatWarnings(operation) {
+  /** @type {(keyof typeof LOOK_BACK_DAYS)[] | undefined} */
+  const types = operation.type === 'correction' && operation.amount?.startsWith('-') ? ['correction'] : MAY_REPEAT[operation.type];
+  if (!types || !operation.amount) return [];
   try {
     const waiting = await equalRequests(operation, types); // first, so that one that is approved meanwhile is found
     const booked = await Promise.all(types.map((type) => equalEntries(operation, type)));

@@ -8,7 +8,7 @@ import { formatMoney, isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { forfeitWarnings } from './bonus.js';
 import { listGames } from './catalogue.js';
-import { correctionWarnings, voidWarnings } from './duplicates.js';
+import { repeatWarnings, voidWarnings } from './duplicates.js';
 import { bonusDeadline } from './held.js';
 import { replacedBy, roundOf, spinWarnings } from './round.js';
 import { href } from './router.js';
@@ -189,10 +189,19 @@ export function reversalWarning(entry) {
 }
 
 /**
+ * @param {Entry} bet
+ * @param {Round} [round]
+ */
+const paidWinWarning = (bet, round) => round !== undefined && !bet.reversed_by && toUnits(round.won) > 0n &&
+  `This round has paid a win of ${formatMoney(round.won, round.currency)}, which the player keeps beside the returned stake. ` +
+    '“Void round” takes back the win too.';
+
+/**
  * @param {Subject} subject
  * @returns {Found}
  */
 function ofVoid({ entry, round }) {
+  if (entry?.type === 'bet') return [reversalWarning(entry), paidWinWarning(entry, round)];
   const replaced = entry && replacedBy(entry, round);
   if (!replaced?.settle) return [reversalWarning(entry), replaced?.warning];
   return [reversalWarning(entry), {
@@ -237,10 +246,11 @@ async function ofFreeRounds({ provider = '', game }) {
 async function ofOperation(operation, subject) {
   const [{ player = '', currency, amount = '0' }, { entry, round, approval }] = [operation, subject];
   switch (operation.type) {
-    case 'correction': return approval ? [] : correctionWarnings(operation); // an approval brings its own
+    case 'correction': return approval ? [] : repeatWarnings(operation); // an approval brings its own
+    case 'unallocated_assign': return repeatWarnings(operation);
     case 'void': return ofVoid(subject);
     case 'win_release': return ofRelease(operation, subject);
-    case 'settle': return round ? [...voidWarnings(round), ...await spinWarnings(round)] : [];
+    case 'settle': return round ? [...voidWarnings(round), ...await spinWarnings(round), ...approval ? [] : await repeatWarnings(operation)] : [];
     case 'refund': case 'chargeback': return ofTakeBack(operation, subject);
     case 'withdrawal_confirm': return entry ? payoutWarnings(entry, approval) : [];
     case 'withdrawal_cancel': return [entry && await attemptWarning(entry, approval)];

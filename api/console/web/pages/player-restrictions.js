@@ -7,6 +7,7 @@ import { div, h } from '../lib/dom.js';
 import { limitName, statusText } from '../lib/player.js';
 import { href } from '../lib/router.js';
 import { formatCount, plural } from '../lib/text.js';
+import { hasBlock, withAuthors } from '../ui/authors.js';
 import { roundLink, transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { card } from '../ui/widgets.js';
@@ -30,14 +31,20 @@ const STOPS = { blocked: 'no bets', self_excluded: 'no bets or deposits' };
 
 /**
  * @param {Player} player
+ * @param {string} text
+ */
+const statusLine = (player, text) => line('bad', hasBlock(player) ? withAuthors(player, 'blocked', text) : text);
+
+/**
+ * @param {Player} player
  * @param {Balance[]} balances
  */
 const statusLines = (player, balances) => [
-  player.status in STOPS && line('bad', `${statusText(player, player)}: ${STOPS[player.status]}.`),
+  player.status in STOPS && statusLine(player, `${statusText(player, player)}: ${STOPS[player.status]}.`),
   player.status === 'closed' && line('bad', balances.some(isUnsettled)
     ? 'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.' : 'This account is closed.'),
-  player.restriction && line('bad', `Also while it is closed: ${statusText(player.restriction, player)}.`),
-  player.frozen && line('bad', 'Frozen: no bets, deposits or withdrawals.'),
+  player.restriction && statusLine(player, `Also while it is closed: ${statusText(player.restriction, player)}.`),
+  player.frozen && line('bad', withAuthors(player, 'frozen', 'Frozen: no bets, deposits or withdrawals.')),
   player.withdrawals_locked && line('bad', lockText(player)),
 ];
 
