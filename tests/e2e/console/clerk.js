@@ -36,7 +36,7 @@ async function readRestrictions(cluster, id) {
 }
 
 export class Clerk {
-  /** What the screen said after each step: warned, unknown, stale, repeat, waiting, refused or success. */
+  /** What the screen said after each step: warned, unknown, stale, repeat, waiting, refused, discarded or success. */
   outcomes = [];
 
   /** @param {Ticket} ticket */
@@ -103,5 +103,10 @@ export class Clerk {
       await tab.button('Resolve').click();
     }
     await this.confirm();
+    if (this.outcomes.at(-1) === 'stale' && await tab.button('Discard…').count() > 0) {
+      await tab.button('Discard…').click();
+      await tab.button('Discard request').click();
+      this.outcomes.push('discarded');
+    }
   }
 }

@@ -1,7 +1,9 @@
 // The work that two-people.test.js hands to its staff: the console's actions on a player.
-import { correction, payment, unique } from '../staff/desk.js';
+import { correction, hire, payment, unique } from '../staff/desk.js';
 import { DAY_MS, moneyOf } from '../support/money.js';
 import { payment as cardPayment } from '../support/providers/stripe.js';
+import { Refusal } from '../support/stand-ins/stand-in.js';
+import { otherRouteOf } from './meanwhile.js';
 
 /**
  * @typedef {object} Ticket
@@ -11,32 +13,57 @@ import { payment as cardPayment } from '../support/providers/stripe.js';
  * @property {(player: string) => Promise<unknown>} [setUp] The player starts with 1,000 EUR.
  * @property {(player: string) => [string, object]} [page] By default, the player's.
  * @property {(player: string) => Promise<number>} [paid] How often the ticket's money has moved.
+ * @property {string} [worth] A correction of this amount settles the ticket too.
  * @property {RegExp} [shown] The ticket's entry or waiting request, on the page.
  * @property {boolean} [paysOut] After a success, the clerk sends money at the gateway.
  * @property {string} [topic] The kind of restriction that the ticket changes.
  * @property {boolean} [tightens]
- * @property {boolean} [isDaily] Staff do this so often that it meets every mishap in every run.
+ * @property {boolean} [isDaily] Staff do this so often that it meets every mishap and event in every round.
+ * @property {boolean} [needsFullKey] One with neither scopes nor allowance.
  */
 
 export const ALLOWANCE = '50000';
+
+/** Has no allowance, and makes the requests that the clerks decide. */
+export const JUNIOR = 'junior';
 
 const Reason = 'Ticket 4711';
 const tomorrow = () => new Date(Date.now() + DAY_MS).toISOString().slice(0, 10);
 
 /** @returns {Record<string, Ticket>} */
-function moneyTickets(cluster, cards) {
-  const { send, read, play, settle, terms } = moneyOf(cluster);
+function moneyTickets(cluster, cards, studio, junior) {
+  const { post, send, read, play, settle, terms } = moneyOf(cluster);
   const entries = (type) => async (player) =>
-    (await read(`players/${player}/transactions?type=${type}`)).transactions.filter(({ outcome }) => outcome === 'applied').length;
+    (await read(`players/${player}/transactions?type=${type}`)).transactions
+      .filter(({ id, outcome }) => outcome === 'applied' && id !== otherRouteOf(player)).length;
+  const voids = async (player) =>
+    (await read(`players/${player}/transactions?type=rollback`)).transactions.filter(({ original }) => original === player).length;
   const atBank = (player) => ['transaction', { id: player, gateway: 'bank' }];
   const atProvider = (player) => ['transaction', { id: player, provider: 'demo' }];
   const hold = (player, amount = '500') => send('gateway', 'withdrawals', payment(player, amount, player));
   const deposit = (player, id = player, amount = '100') => send('gateway', 'deposits', payment(player, amount, id));
-  const bet = (player) => play('bets', player, '10');
+  const bet = (player) => play('bets', player, '10', { id: player });
   const referenced = (player) => ({ Amount: '30', Reference: `${player}-back`, Reason });
+  const freeRounds = (player) =>
+    ({ id: player, player, provider: 'acme', game: 'slot-a', currency: 'EUR', rounds: 5, bet: '0.20', expires_s: 86_400 });
+  const takenBack = (path) => (player) => deposit(player, unique('d'))
+    .then(({ id }) => send('gateway', path, { ...payment(player, '30', player), original: id }));
 
+  async function unconfirmedRounds(player) {
+    studio.beforeIssue = () => Promise.reject(new Refusal(500, {}));
+    await post('platform', 'free-rounds', freeRounds(player));
+    studio.beforeIssue = null;
+  }
+
+  const requests = new Map();
+  const ofRequest = {
+    form: { Reason },
+    setUp: async (player) => requests.set(player, await junior.ask('corrections', correction(player, '80'))),
+    page: (player) => ['approval', { id: requests.get(player) }],
+  };
   const credit = { button: 'Post correction', paid: entries('correction') };
   const payout = { button: 'Confirm withdrawal', form: { Reason }, page: atBank, paid: entries('withdrawal_confirm'), paysOut: true };
+  const reversal = { form: { Reason }, page: atBank, worth: '30', paid: entries('reversal') };
   const ofRound = { form: { Reason }, setUp: bet, page: (player) => ['round', { id: 'r', provider: 'demo', player }] };
   const ofWin = { form: { Reason }, setUp: (player) => play('wins', player, '2000', { id: player }), page: atProvider };
   const ofStray = {
@@ -46,7 +73,7 @@ function moneyTickets(cluster, cards) {
   return {
     correction: { ...credit, form: { Amount: '80', Reason }, shown: /Correction.*80\.00/, isDaily: true },
     'large correction': { ...credit, form: { Amount: '80000', Reason }, shown: /Correction.*80,000\.00/ },
-    bonus: { button: 'Grant bonus', form: { Amount: '25', Wagering: '5', Reason }, shown: /25\.00/, paid: entries('bonus_grant') },
+    bonus: { button: 'Grant bonus', form: { Amount: '25', Wagering: '5', Reason }, shown: /25\.00/, worth: '25', paid: entries('bonus_grant') },
     forfeit: { button: 'Forfeit', form: { Reason }, setUp: (player) => send('platform', 'bonuses', terms(player, '25')), paid: entries('bonus_end') },
     'free rounds': {
       button: 'Grant free rounds',
@@ -54,53 +81,61 @@ function moneyTickets(cluster, cards) {
       shown: /slot-a/,
       paid: async (player) => (await read(`players/${player}/free-rounds`)).free_rounds.length,
     },
-    'end of free rounds': {
-      button: 'Cancel',
-      form: {},
-      setUp: (player) => send('platform', 'free-rounds',
-        { id: player, player, provider: 'acme', game: 'slot-a', currency: 'EUR', rounds: 5, bet: '0.20', expires_s: 86_400 }),
-    },
+    'retry of free rounds': { button: 'Retry', setUp: unconfirmedRounds, worth: '1', paid: (player) => studio.setsOf(player).length },
+    'end of free rounds': { button: 'Cancel', form: {}, setUp: (player) => send('platform', 'free-rounds', freeRounds(player)) },
     withdrawal: { button: 'Create withdrawal', form: { Amount: '70', Gateway: 'bank' }, shown: /70\.00/, paid: entries('withdrawal') },
     payout: { ...payout, setUp: hold, isDaily: true },
     'large payout': { ...payout, setUp: (player) => deposit(player, unique('d'), '80000').then(() => hold(player, '80000')) },
+    'late payout': {
+      ...payout,
+      button: 'Book as paid',
+      setUp: (player) => send('platform', 'withdrawals', payment(player, '500', player))
+        .then(() => send('platform', `withdrawals/${player}/cancel`, { player })),
+      paysOut: false,
+      needsFullKey: true,
+    },
     cancellation: { button: 'Cancel withdrawal', form: { Reason }, setUp: hold, page: atBank, paid: entries('withdrawal_cancel') },
     return: {
       button: 'Book return',
       form: referenced,
       setUp: (player) => hold(player).then(() => send('gateway', `withdrawals/${player}/confirm`, {})),
       page: atBank,
+      worth: '30',
       paid: entries('withdrawal_return'),
     },
-    refund: { button: 'Book refund', form: referenced, setUp: deposit, page: atBank, paid: entries('refund'), paysOut: true },
-    chargeback: { button: 'Book chargeback', form: referenced, setUp: deposit, page: atBank, paid: entries('chargeback') },
-    'won dispute': {
-      button: 'Reverse chargeback',
-      form: { Reason },
-      setUp: (player) => deposit(player, unique('d'))
-        .then(({ id }) => send('gateway', 'chargebacks', { ...payment(player, '30', player), original: id })),
-      page: atBank,
-      paid: entries('reversal'),
-    },
-    assignment: { ...ofStray, button: 'Assign', form: (Player) => ({ Player, Reason }), paid: entries('deposit&gateway=cards') },
+    refund: { button: 'Book refund', form: referenced, setUp: deposit, page: atBank, worth: '-30', paid: entries('refund'), paysOut: true, isDaily: true },
+    chargeback: { button: 'Book chargeback', form: referenced, setUp: deposit, page: atBank, worth: '-30', paid: entries('chargeback') },
+    'won dispute': { ...reversal, button: 'Reverse chargeback', setUp: takenBack('chargebacks') },
+    'failed refund': { ...reversal, button: 'Reverse refund', setUp: takenBack('refunds') },
+    assignment: { ...ofStray, button: 'Assign', form: (Player) => ({ Player, Reason }), worth: '100', paid: entries('deposit&gateway=cards') },
     'stray refund': { ...ofStray, button: 'Refund', form: { Reason }, paysOut: true },
+    'failed stray refund': {
+      ...ofStray,
+      button: 'Reverse refund',
+      form: { Reason },
+      setUp: (player) => ofStray.setUp(player).then(() => send('platform', `unallocated/pi_${player}/refund`, { gateway: 'cards' })),
+    },
+    approval: { ...ofRequest, button: 'Approve', worth: '80', paid: entries('correction') },
+    rejection: { ...ofRequest, button: 'Reject' },
     release: { ...ofWin, button: 'Release win', paid: entries('win_release') },
-    void: { ...ofWin, button: 'Void win', paid: entries('rollback') },
-    'missing win': { ...ofRound, button: 'Pay missing win', form: { Amount: '40', Reason }, paid: entries('settle') },
+    void: { ...ofWin, button: 'Void win', paid: voids },
+    'stuck bet': { ...ofRound, button: 'Void bet', page: atProvider, worth: '10', paid: voids, isDaily: true },
+    'missing win': { ...ofRound, button: 'Pay missing win', form: { Amount: '40', Reason }, worth: '40', paid: entries('settle') },
     'final win': { ...ofRound, button: 'Mark win final', setUp: (player) => bet(player).then(() => settle(player, 'r', '40')) },
-    'failed round': { ...ofRound, button: 'Void round', paid: entries('rollback') },
+    'failed round': { ...ofRound, button: 'Void round', worth: '10', paid: voids },
     'lost round': { ...ofRound, button: 'Close round' },
   };
 }
 
 /** @returns {Record<string, Ticket>} */
 function accountTickets(cluster) {
-  const { send } = moneyOf(cluster);
+  const { send, read } = moneyOf(cluster);
   const having = (...updates) => async (player) => {
     for (const body of updates) await cluster.ok('platform', 'PATCH', `/v1/players/${player}`, { ...body, reason: 'Earlier' });
   };
   const emptied = (setUp) => (player) => send('platform', 'corrections', correction(player, '-1000')).then(() => setUp(player));
   const limit = (amount) => ({ limits: [{ kind: 'deposit', period: 'day', currency: 'EUR', amount }] });
-  const addTwin = (player) => cluster.addPlayer(`${player}-twin`);
+  const addTwin = async (player) => send('platform', 'players', { id: `${player}-twin`, shard: (await read(`players/${player}`)).shard });
   const status = (Status, end) => ({ button: 'Change status', form: { Status, ...end, Reason }, topic: 'status' });
   const form = { Reason };
   return {
@@ -137,11 +172,13 @@ function accountTickets(cluster) {
 }
 
 /**
- * Needs the provider `acme` with free rounds, and `cards`, a Stripe gateway of that name.
+ * Needs `studio`, the stand-in of the provider `acme` with free rounds, and `cards`, a Stripe gateway of that name.
  * @returns {Promise<(Ticket & {name: string})[]>}
  */
-export async function openTickets(cluster, cards) {
+export async function openTickets(cluster, cards, studio) {
+  const junior = await hire(cluster, '0', { principal: JUNIOR });
   await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
   await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'asks-twice', cooling_off_s: 0, confirm_increase: true });
-  return Object.entries({ ...moneyTickets(cluster, cards), ...accountTickets(cluster) }).map(([name, ticket]) => ({ name, ...ticket }));
+  const all = { ...moneyTickets(cluster, cards, studio, junior), ...accountTickets(cluster) };
+  return Object.entries(all).map(([name, ticket]) => ({ name, ...ticket }));
 }

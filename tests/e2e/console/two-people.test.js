@@ -1,27 +1,34 @@
-// Two people work on one player, each in a browser, while tabs age and connections fail. Three laws hold:
+// Two people work on one player, each in a browser, while tabs age, connections fail, and providers
+// and back ends go on. The players live on two shards. Seven laws hold:
 //
-// 1. A ticket is paid at most once.
+// 1. A ticket is paid at most once, by whichever route.
 // 2. At most one clerk is told to pay a payout.
 // 3. No restriction is loosened that the dialog did not name. clerk.js checks this at every confirmation.
+// 4. No clerk returns a stake and leaves the win that its round has paid.
+// 5. No clerk is told to pay a payout that was booked after a write-off.
+// 6. A retry finds the request that was booked.
+// 7. Metadata stops no clerk.
 //
-// SEED chooses the draw. DRAWS is the number of episodes besides the daily tickets; from 200 on,
-// every ticket meets every mishap.
+// SEED chooses the draw. Each round has every ticket once, and the daily ones with every mishap and
+// every event that can do harm. With ROUNDS=20, every ticket meets every mishap with every event.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { euros, payment } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
-import { startCluster } from '../support/cluster.js';
+import { moneyOf } from '../support/money.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { Stripe } from '../support/providers/stripe.js';
+import { startShards } from '../support/shards.js';
 import { ROUNDS_STAND_INS } from '../support/stand-ins/free-rounds.js';
 import { seededRandom } from '../support/util.js';
 import { Clerk } from './clerk.js';
+import { eventsOf, otherRouteOf } from './meanwhile.js';
 import { launchBrowser, openTab } from './support.js';
-import { ALLOWANCE, openTickets } from './tickets.js';
+import { ALLOWANCE, JUNIOR, openTickets } from './tickets.js';
 
 const SEED = process.env.SEED ?? 1;
-const DRAWS = Number(process.env.DRAWS ?? 9);
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
 const random = seededRandom(SEED);
 
 /** Lists its games as having free rounds, because the console would otherwise warn. */
@@ -33,16 +40,29 @@ class Studio extends ROUNDS_STAND_INS.beexar {
   }
 }
 
-const cluster = await startCluster({ nodes: 1 });
+const site = await startShards(2, { nodes: 1 });
+const cluster = site.home;
+const { post, send, read } = moneyOf(cluster);
 const studio = await new Studio(new Beexar(cluster, 'acme')).start();
 const browser = await launchBrowser();
-after(() => Promise.all([browser.close(), cluster.stop(), studio.stop()]));
-const tickets = await openTickets(cluster, await new Stripe(cluster, 'cards').create());
-const scopes = ['read', 'players', 'compliance', 'disputes', 'payments', 'bonuses', 'corrections'];
-const tabs = await Promise.all(['anna', 'ben'].map(async (name) => {
+after(() => Promise.all([browser.close(), site.stop(), studio.stop()]));
+const tickets = await openTickets(cluster, await new Stripe(cluster, 'cards').create(), studio);
+const EVENTS = eventsOf(cluster);
+const scopes = ['read', 'players', 'compliance', 'disputes', 'payments', 'bonuses', 'corrections', 'approve'];
+const staffTabs = await Promise.all(['anna', 'ben'].map(async (name) => {
   cluster.keys[name] = await addStaff(cluster, name, { scopes, allowance: euros(ALLOWANCE) });
   return openTab(browser, cluster.nodes[0], name);
 }));
+const fullTabs = await Promise.all(staffTabs.map(() => openTab(browser, cluster.nodes[0], 'platform')));
+const reached = new Set();
+
+// The outbox's pauses between attempts would be half of the test's time.
+for (const { page } of [...staffTabs, ...fullTabs]) {
+  await page.evaluate(() => {
+    const wait = setTimeout;
+    globalThis.setTimeout = (callback, ms) => wait(callback, ms === 400 || ms === 800 ? 0 : ms);
+  });
+}
 
 /** Draws each item once before it draws any again. */
 function deckOf(items) {
@@ -53,73 +73,113 @@ function deckOf(items) {
   };
 }
 
-const losing = (lost) => async (clerk, colleague, later) => {
+const losing = (lost) => async (clerk, event, later) => {
   if (!await clerk.review()) return;
   await clerk.confirm(lost);
-  await colleague();
+  await event();
   await clerk.retry(later);
 };
 
-/** Each lets a colleague act at another moment of the clerk's work. */
+/** Each lets the event happen at another moment of the clerk's work. */
 const MISHAPS = {
-  async 'an old tab'(clerk, colleague) {
-    await colleague();
+  async 'an old tab'(clerk, event) {
+    await event();
     if (await clerk.review()) await clerk.confirm();
   },
-  async 'an open dialog'(clerk, colleague) {
+  async 'an open dialog'(clerk, event) {
     if (!await clerk.review()) return;
-    await colleague();
+    await event();
     await clerk.confirm();
   },
   'a lost request': losing('request'),
   'a lost response': losing('response'),
 };
 
-/** The colleague tightens the restriction that a ticket changes, and repeats any other ticket. */
+/** A colleague tightens the restriction that a ticket changes, and repeats any other ticket. */
 function drawEpisodes() {
-  const decks = tickets.map((ticket) => ({
-    ticket,
-    mishap: deckOf(Object.keys(MISHAPS)),
-    other: deckOf(ticket.topic ? tickets.filter(({ topic, tightens }) => tightens && topic === ticket.topic) : [ticket]),
-  }));
-  const daily = decks.filter(({ ticket }) => ticket.isDaily).flatMap((deck) => Object.keys(MISHAPS).map(() => deck));
-  const drawn = Array.from({ length: DRAWS }, deckOf(decks.filter(({ ticket }) => !ticket.isDaily)));
-  return [...daily, ...drawn].map(({ ticket, mishap, other }) => ({ ticket, mishap: mishap(), other: other(), later: random.int(2) === 0 }));
+  const decks = tickets.map((ticket) => {
+    const suitable = Object.keys(EVENTS).filter((name) => EVENTS[name].suits(ticket));
+    const events = suitable.flatMap((name) => (ticket.isDaily && !EVENTS[name].isHarmless ? Object.keys(MISHAPS).map(() => name) : name));
+    return {
+      ticket,
+      count: ticket.isDaily ? events.length : 1,
+      event: deckOf(events),
+      mishaps: Object.fromEntries(suitable.map((name) => [name, deckOf(Object.keys(MISHAPS))])),
+      other: deckOf(ticket.topic ? tickets.filter(({ topic, tightens }) => tightens && topic === ticket.topic) : [ticket]),
+    };
+  });
+  const round = decks.flatMap((deck) => Array(deck.count).fill(deck));
+  return Array(ROUNDS).fill(round).flat().map((deck) => {
+    const event = deck.event();
+    const [later, shard] = [random.int(2) === 0, ['home', 's2'][random.int(2)]];
+    return { ticket: deck.ticket, event, mishap: deck.mishaps[event](), other: deck.other(), later, shard };
+  });
 }
 
-/** The laws must not depend on an approver's care. */
+/** The laws must not depend on an approver's care, unless the ticket is the approver's. */
 async function approveAll(player) {
-  const { approvals } = await cluster.ok('auditor', 'GET', `/v1/approvals?player=${player}`);
-  for (const { approval } of approvals) await cluster.request('platform', 'POST', `/v1/approvals/${approval}/approve`, { reason: 'Fine' });
+  const { approvals } = await read(`approvals?player=${player}`);
+  for (const { approval } of approvals.filter(({ requested_by: requester }) => requester !== JUNIOR)) {
+    await post('platform', `approvals/${approval}/approve`, { reason: 'Fine' });
+  }
 }
 
 /** A clerk whose request had to wait pays once that request is approved. */
 async function isToldToPay({ outcomes, approval }) {
-  return approval ? (await cluster.ok('auditor', 'GET', `/v1/approvals/${approval}`)).status === 'approved' : outcomes.includes('success');
+  return approval ? (await read(`approvals/${approval}`)).status === 'approved' : outcomes.includes('success');
 }
 
-const reached = new Set();
+async function checkLaws({ ticket, event, mishap }, player, [anna, ben]) {
+  const { finishes, isHarmless } = EVENTS[event];
+  const entries = (await read(`players/${player}/transactions`)).transactions.filter(({ outcome }) => outcome === 'applied');
+  const isAfter = (earlier, isLater) => earlier && entries.some((entry) => entry.seq > earlier.seq && isLater(entry));
+  const byId = (wanted) => entries.find(({ id }) => id === wanted);
 
-for (const [number, { ticket, mishap, other, later }] of drawEpisodes().entries()) {
-  test(`seed ${SEED}: ${ticket.name} with ${mishap}, and a colleague’s ${other.name}`, async (t) => {
+  if (ticket.paid) {
+    const times = await ticket.paid(player) + Number(byId(otherRouteOf(player)) !== undefined);
+    assert.ok(finishes || isHarmless ? times === 1 : times <= 1, `the ticket was paid ${times} times`);
+  }
+  if (ticket.paysOut) assert.ok(!(await isToldToPay(anna) && await isToldToPay(ben)), 'both clerks were told to pay');
+
+  const win = entries.find(({ id }) => id === `${player}-late` && !entries.some(({ original }) => original === id));
+  assert.ok(!isAfter(win, ({ type, original }) => type === 'rollback' && byId(original).type === 'bet'), 'a stake was returned beside its win');
+
+  const writeOff = entries.find((entry) => Number(entry.written_off) > 0);
+  assert.ok(!(anna.outcomes.includes('success') && isAfter(writeOff, ({ type }) => type === 'withdrawal_confirm')), 'a payout followed a write-off');
+  if (writeOff) reached.add('write-off');
+
+  assert.ok(!(mishap === 'a lost response' && anna.outcomes.includes('discarded')), 'a booked request was called not booked');
+
+  // An update whose response was lost is itself news.
+  if (isHarmless && (ticket.paid || mishap !== 'a lost response')) assert.ok(!anna.outcomes.includes('stale'), 'metadata stopped the clerk');
+}
+
+/** So that an episode that fails half way does not fail the next ones. */
+const forgetRequest = (tab) => tab.page.evaluate(async () => (await import('./lib/outbox.js')).discardUnresolved());
+
+for (const [number, episode] of drawEpisodes().entries()) {
+  const { ticket, event, mishap, other, later, shard } = episode;
+  test(`seed ${SEED}: ${ticket.name} with ${mishap} and ${event === 'a colleague' ? `a colleague’s ${other.name}` : event}`, async (t) => {
     const player = `p${number}`;
-    await cluster.ok('platform', 'POST', '/v1/players', { id: player, rule_set: ticket.ruleSet });
-    await cluster.ok('gateway', 'POST', '/v1/deposits', payment(player, '1000'));
+    await send('platform', 'players', { id: player, shard, rule_set: ticket.ruleSet });
+    await send('gateway', 'deposits', payment(player, '1000'));
+    await EVENTS[event].setUp?.(player);
     await ticket.setUp?.(player);
+    const tabs = ticket.needsFullKey ? fullTabs : staffTabs;
+    t.after(() => Promise.all(tabs.map(forgetRequest)));
     const [anna, ben] = [new Clerk(tabs[0], ticket, player), new Clerk(tabs[1], other, player)];
     assert.ok(await anna.look(), `the page does not offer “${ticket.button}”`);
-    await MISHAPS[mishap](anna, async () => await ben.look() && await ben.review() && ben.confirm(), later);
+    await MISHAPS[mishap](anna, () => EVENTS[event].happen(player, ben), later);
     await approveAll(player);
 
     t.diagnostic(`Anna: ${anna.outcomes.join(', ')}. Ben: ${ben.outcomes.join(', ') || 'nothing to do'}.`);
-    const outcomes = [...anna.outcomes, ...ben.outcomes];
-    for (const outcome of outcomes) reached.add(outcome);
-    if (ticket.paid) assert.equal(await ticket.paid(player), 1, 'the ticket was not paid exactly once');
-    if (ticket.paysOut) assert.ok(!(await isToldToPay(anna) && await isToldToPay(ben)), 'both clerks were told to pay');
+    for (const outcome of [...anna.outcomes, ...ben.outcomes]) reached.add(outcome);
+    await checkLaws(episode, player, [anna, ben]);
     for (const tab of tabs) tab.assertNoErrors(/ERR_FAILED|status of (409|422)/);
   });
 }
 
 test('the episodes have reached each safeguard', () => {
-  assert.deepEqual(['success', 'warned', 'unknown', 'stale', 'repeat'].filter((outcome) => !reached.has(outcome)), []);
+  const wanted = ['success', 'warned', 'unknown', 'stale', 'repeat', 'discarded', 'write-off'];
+  assert.deepEqual(wanted.filter((outcome) => !reached.has(outcome)), []);
 });

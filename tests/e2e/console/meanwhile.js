@@ -1,0 +1,58 @@
+// What two-people.test.js lets happen to a player in the middle of a clerk's work.
+/** @import {Clerk} from './clerk.js' */
+/** @import {Ticket} from './tickets.js' */
+import { correction } from '../staff/desk.js';
+import { moneyOf } from '../support/money.js';
+
+/**
+ * @typedef {object} Event
+ * @property {(ticket: Ticket) => unknown} suits
+ * @property {(player: string) => Promise<unknown>} [setUp] Leaves the balance as it is.
+ * @property {(player: string, colleague: Clerk) => Promise<unknown>} happen
+ * @property {boolean} [finishes] The ticket is then paid, if not by the clerk then by the colleague.
+ * @property {boolean} [isHarmless] It is no reason to stop the clerk.
+ */
+
+/** The id of the correction with which a colleague settles a ticket. */
+export const otherRouteOf = (player) => `${player}-otherwise`;
+
+/** @returns {Record<string, Event>} */
+export function eventsOf(cluster) {
+  const { post, send, read, update, money, play, funds } = moneyOf(cluster);
+  return {
+    'a colleague': {
+      suits: () => true,
+      happen: async (_, colleague) => await colleague.look() && await colleague.review() && colleague.confirm(),
+      finishes: true,
+    },
+    'a colleague’s other route': {
+      suits: ({ worth }) => worth,
+      async happen(player, { ticket }) {
+        const { approvals } = await read(`approvals?player=${player}&principal=anna`);
+        if (approvals.length > 0 || await ticket.paid(player) > 0) return;
+        await send('ben', 'corrections', correction(player, ticket.worth, otherRouteOf(player)));
+      },
+      finishes: true,
+    },
+    'a late win': {
+      suits: ({ paid }) => paid,
+      happen: (player) => post('provider', 'wins', money(player, '80', { id: `${player}-late`, round: 'r' })),
+    },
+    'the rollback of a spent win': {
+      suits: ({ paid }) => paid,
+      async setUp(player) {
+        await play('wins', player, '900', { id: `${player}-spent`, round: 'earlier' });
+        await play('bets', player, '900', { round: 'earlier' });
+      },
+      async happen(player) {
+        await post('provider', 'bets', money(player, `${(await funds(player)).available}`, { round: 'later' }));
+        await send('provider', 'rollbacks', { id: `${player}-undone`, player, currency: 'EUR', original: `${player}-spent` });
+      },
+    },
+    'a back end’s metadata': {
+      suits: () => true,
+      happen: (player) => update(player, { metadata: { tier: 'gold' } }),
+      isHarmless: true,
+    },
+  };
+}
