@@ -10,7 +10,7 @@
 // 7. Metadata stops no clerk.
 //
 // SEED chooses the draw. Each round has every ticket once, and the daily ones with every mishap and
-// every event that can do harm. With ROUNDS=20, every ticket meets every mishap with every event.
+// every event. With ROUNDS=20, that holds for every ticket.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -99,11 +99,10 @@ const MISHAPS = {
 function drawEpisodes() {
   const decks = tickets.map((ticket) => {
     const suitable = Object.keys(EVENTS).filter((name) => EVENTS[name].suits(ticket));
-    const events = suitable.flatMap((name) => (ticket.isDaily && !EVENTS[name].isHarmless ? Object.keys(MISHAPS).map(() => name) : name));
     return {
       ticket,
-      count: ticket.isDaily ? events.length : 1,
-      event: deckOf(events),
+      count: ticket.isDaily ? suitable.length * Object.keys(MISHAPS).length : 1,
+      event: deckOf(suitable),
       mishaps: Object.fromEntries(suitable.map((name) => [name, deckOf(Object.keys(MISHAPS))])),
       other: deckOf(ticket.topic ? tickets.filter(({ topic, tightens }) => tightens && topic === ticket.topic) : [ticket]),
     };
