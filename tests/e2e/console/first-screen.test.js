@@ -30,8 +30,9 @@ test('an ordinary player’s first screen has the name, the funds and five trans
   await addRegular('p-1001', { first_name: 'Maren', last_name: 'Holt', email: 'maren@example.com' });
   boss.requests.length = 0;
   await boss.open('player', { id: 'p-1001' });
-  // The player, balances, providers, approvals, three reports, the history and its four wins, and five lists.
-  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 17);
+  // The player twice, with the five reads of the mark between them. Then
+  // balances, providers, approvals, three reports, the history and its four wins, and five lists.
+  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 23);
   assert.equal(await boss.main.locator('h1').innerText(), 'Maren Holt');
   await boss.onBothScreens(async (width) => {
     assert.deepEqual(await boss.outOfView(essentials(boss).or(latest(boss, 5))), [], `${width} px`);
@@ -83,6 +84,9 @@ test('closing an account keeps its records, until compliance erases them', async
   await boss.look('erase-account');
   boss.assertNoErrors(/status of 4(09|22)/);
   await send('gateway', `withdrawals/${await hold('p-1003', '30')}/confirm`, {});
+  await boss.navigate(() => boss.button('Erase account').click());
+  await boss.see('Since then', boss.dialog);
+  await boss.button('Review').click();
   await boss.navigate(() => boss.button('Erase account').click());
   const { status, metadata } = await read('players/p-1003');
   assert.deepEqual([status, metadata], ['closed', undefined]);
