@@ -11,6 +11,7 @@ import { dueDiligencePage } from './pages/due-diligence.js';
 import { keysPage } from './pages/keys.js';
 import { monthEndPage } from './pages/month-end.js';
 import { overviewPage } from './pages/overview.js';
+import { paymentsPage } from './pages/payments.js';
 import { playerPage } from './pages/player.js';
 import { playersPage } from './pages/players.js';
 import { gatewayPage, providerPage, providersPage } from './pages/providers.js';
@@ -42,7 +43,8 @@ export const ROUTES = [
   { name: 'attention', render: attentionPage, icon: 'inbox', queues: QUEUES.map(({ name }) => name) },
   { name: 'approvals', render: approvalsPage, icon: 'check', queues: ['approvals'] },
   { name: 'due-diligence', render: dueDiligencePage, icon: 'search' },
-  { name: 'reports', render: reportsPage, icon: 'report', group: 'Finance' },
+  { name: 'payments', render: paymentsPage, icon: 'payment', group: 'Finance' },
+  { name: 'reports', render: reportsPage, icon: 'report' },
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },
   { name: 'month-end', render: monthEndPage, icon: 'calendar' },
   { name: 'providers', render: providersPage, icon: 'plug', group: 'Operations' },

@@ -58,6 +58,7 @@ try {
   await playDemo(cluster, 5);
   cluster.keys.support = await addStaff(cluster, 'support', { scopes: ['read', 'players', 'disputes', 'bonuses'] });
   const operator = await openTab(browser, cluster.nodes[0], 'operator');
+  await operator.page.setViewportSize({ width: 1366, height: 768 });
   await operator.open('overview');
   await operator.page.locator('.attention .badge').nth(8).waitFor();
   await save(operator.page, 'console');
@@ -75,6 +76,13 @@ try {
   await playRound('player-2001', 5, 1250, 'harbour-nights');
   await support.open('player', { id: 'player-2001' });
   await save(support.page, 'player');
+
+  cluster.keys.cashier = await addStaff(cluster, 'cashier', { scopes: ['read', 'payments'] });
+  const payout = await send('gateway', 'withdrawals', fields('payout', 'player-1000', 180, { gateway: 'bank' }));
+  await send('cashier', `withdrawals/${payout.id}/confirm`, { gateway: 'bank', player: payout.player });
+  await operator.open('payments');
+  await operator.card('Totals').waitFor();
+  await save(operator.page, 'payments');
 } finally {
   await Promise.all([browser.close(), cluster.stop()]);
 }

@@ -166,7 +166,7 @@ test('an agent’s pages are accessible, fit a phone and use plain words', async
   await cluster.nodes[0].request('provider', 'POST', '/v1/wins', { id: 'malformed', player: 'lia', currency: 'EUR', amount: '-1' });
   const queues = ['held-wins', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'payments-to-check', 'closed-accounts'];
   const pages = [
-    ['overview'], ['players'], ['approvals'], ['reconciliation'],
+    ['overview'], ['players'], ['approvals'], ['payments'], ['reconciliation'],
     ['search', { q: 'player-' }],
     ['search', { q: 'malformed' }],
     ['due-diligence', { amount: 1 }],

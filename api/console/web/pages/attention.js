@@ -5,13 +5,15 @@
 /** @import {Column} from '../ui/table.js' */
 import { releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
+import { sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
+import { identityOf } from '../lib/player.js';
 import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
 import { href, refresh, remember } from '../lib/router.js';
 import { can } from '../lib/session.js';
-import { label } from '../lib/text.js';
+import { label, plural } from '../lib/text.js';
 import { payoutWarnings } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
 import { countBadge } from '../ui/counts.js';
@@ -21,14 +23,44 @@ import { input, switcher } from '../ui/form.js';
 import { idLink, playerLink, roundLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { card, empty, notice, pageHeader, tabs, time } from '../ui/widgets.js';
+import { card, clipped, empty, money, notice, pageHeader, tabs, time } from '../ui/widgets.js';
+import { CONFIRMED_TODAY } from './payments.js';
 import { isUnsettled } from './player-funds.js';
 import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const PAGE_ITEMS = 50;
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
-/** @typedef {Balance & {player: string}} Leftover */
+/** @typedef {{player?: string, playerName?: string}} Named */
+
+/**
+ * Adds the players' names, with one read for each player of a page. A row must not fail with its name.
+ * @template {Named} T
+ * @param {T[]} rows
+ * @returns {Promise<T[]>}
+ */
+async function withNames(rows) {
+  const nameOf = async (id = '') => identityOf(await get(path`/players/${id}`)).name;
+  const names = new Map([...new Set(rows.map(({ player }) => player))].map((id) => [id, nameOf(id).catch(() => undefined)]));
+  return Promise.all(rows.map(async (row) => ({ ...row, playerName: await names.get(row.player) })));
+}
+
+/** @param {Named} row */
+const playerCell = ({ player, playerName }) =>
+  player && [playerName && div({}, clipped(playerName)), playerLink(player)];
+
+/**
+ * @param {Entry[]} rows
+ * @param {(row: any) => string} amountOf
+ * @param {boolean} partial The queue has other pages.
+ */
+function totalLine(rows, amountOf, partial) {
+  const codes = [...new Set(rows.map(({ currency }) => currency))].sort();
+  return rows.length > 0 && h('p', 'note row total', partial ? `Total of this page’s ${plural(rows.length, 'row')} only` : 'Total',
+    codes.map((code) => h('strong', {}, money(sum(rows.filter(({ currency }) => currency === code).map(amountOf)), code))));
+}
+
+/** @typedef {Balance & Named} Leftover */
 
 /**
  * One row for each currency that is not settled.
@@ -36,18 +68,19 @@ const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0
  * @returns {Promise<Leftover[]>}
  */
 async function readLeftovers(players) {
-  const rows = await Promise.all(players.map(async ({ id }) => {
+  const rows = await Promise.all(players.map(async (player) => {
     /** @type {{balances: Balance[]}} */
-    const { balances } = await get(path`/players/${id}/balances`);
+    const { balances } = await get(path`/players/${player.id}/balances`);
     const unsettled = balances.filter(isUnsettled);
-    return (unsettled.length > 0 ? unsettled : balances).map((each) => ({ ...each, player: id }));
+    return (unsettled.length > 0 ? unsettled : balances)
+      .map((each) => ({ ...each, player: player.id, playerName: identityOf(player).name }));
   }));
   return rows.flat();
 }
 
 /** @returns {Column<Leftover>[]} */
 const leftoverColumns = () => [
-  { title: 'Player', cell: (row) => playerLink(row.player) },
+  { title: 'Player', cell: playerCell },
   { title: 'Balance', amount: (row) => row.balance, currency: (row) => row.currency },
   { title: 'Available', amount: (row) => row.available },
   { title: 'Debt', amount: (row) => row.debt, tone: () => 'alarming' },
@@ -58,7 +91,7 @@ const heldWinColumns = () => [
   { title: 'Time', cell: (win) => time(win.at) },
   { title: 'Type', cell: (win) => label(win.type), class: 'wide' },
   { title: 'Transaction', cell: (win) => transactionLink(win.id, win) },
-  { title: 'Player', cell: (win) => playerLink(win.player) },
+  { title: 'Player', cell: playerCell },
   { title: 'Provider', cell: sourceOf, class: 'wide' },
   { title: 'Why it is held', cell: (win) => win.why, class: 'wrap' },
   { title: 'Amount', amount: (win) => win.held_amount, currency: (win) => win.currency },
@@ -83,7 +116,7 @@ function slowProvidersField() {
 const stuckRoundColumns = () => [
   { title: 'Opened', cell: (row) => time(row.at) },
   { title: 'Round', cell: (row) => roundLink(row.round, row) },
-  { title: 'Player', cell: (row) => playerLink(row.player) },
+  { title: 'Player', cell: playerCell },
   { title: 'Provider', cell: (row) => idLink('provider', row.provider) },
   { title: 'Open stakes', amount: (row) => row.amount, currency: (row) => row.currency },
 ];
@@ -93,7 +126,7 @@ const doubtColumns = () => [
   { title: 'Time', cell: (row) => time(row.at) },
   { title: 'What happened', cell: (row) => label(row.kind), class: 'wrap' },
   { title: 'Transaction', cell: (row) => transactionLink(row.id, row) },
-  { title: 'Player', cell: (row) => playerLink(row.player) },
+  { title: 'Player', cell: playerCell },
   { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency },
 ];
 
@@ -160,7 +193,7 @@ function payoutRemark({ warnings }) {
 const withdrawalColumns = () => [
   { title: 'Time', cell: (hold) => time(hold.at) },
   { title: 'Withdrawal', cell: (hold) => transactionLink(hold.id, hold) },
-  { title: 'Player', cell: (hold) => playerLink(hold.player) },
+  { title: 'Player', cell: playerCell },
   { title: 'Gateway', cell: sourceOf, class: 'wide' },
   { title: 'Expires', cell: (hold) => time(hold.expires_at) ?? 'Never' },
   { title: 'Confirmation', cell: confirmationState, class: 'wrap' },
@@ -173,14 +206,15 @@ const withdrawalColumns = () => [
 
 /**
  * @type {{name: string, title: string, tab?: string, summary: string, columns: () => (Column<any> | false)[],
- *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, none?: string}[]}
+ *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, total?: (row: any) => string, none?: string}[]}
  */
 export const QUEUES = [
   {
     name: 'held-wins',
     title: 'Held wins',
     summary: 'Not available to the player until released',
-    rows: withCauses,
+    rows: (wins) => withCauses(wins).then(withNames),
+    total: (win) => win.held_amount,
     remark: ({ deadline }) => deadline && warningNotice(deadline),
     columns: heldWinColumns,
   },
@@ -188,6 +222,7 @@ export const QUEUES = [
     name: 'stuck-rounds',
     title: 'Stuck rounds',
     summary: 'Bets without a result',
+    rows: withNames,
     columns: stuckRoundColumns,
   },
   {
@@ -208,7 +243,8 @@ export const QUEUES = [
     name: 'withdrawals',
     title: 'Pending withdrawals',
     summary: 'Waiting for the payout',
-    rows: withWarnings,
+    rows: (holds) => withWarnings(holds).then(withNames),
+    total: (hold) => hold.requested,
     remark: payoutRemark,
     columns: withdrawalColumns,
   },
@@ -216,6 +252,7 @@ export const QUEUES = [
     name: 'payments-to-check',
     title: 'Payments to check',
     summary: `Perhaps paid twice, or despite a lock, in the last ${DOUBT_DAYS} days`,
+    rows: withNames,
     columns: doubtColumns,
   },
   {
@@ -256,10 +293,12 @@ export function attentionPage(params) {
     tabs(QUEUES.map(({ name, title, tab = title }) =>
       ({ text: [tab, countBadge([name])], href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
-      paged(read, ({ items, cut }) => [
+      paged(read, ({ items, cut }, partial) => [
         cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
+        queue.total && totalLine(items, queue.total, partial),
         div('queue', table(items, queue.columns(), none, { stacked: true, remark: queue.remark })),
       ]),
-      queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
+      queue.name === 'withdrawals' ? h('a', { href: CONFIRMED_TODAY }, 'Confirmed today')
+        : queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
   ];
 }

@@ -1,4 +1,5 @@
-// Today's figures, the last 30 days, what needs attention, and the newest transactions.
+// Today's figures, a chart of the last 30 days or of a young ledger's hours, what needs attention, and
+// the newest transactions.
 /** @import {Entry, Params, Report, Row} from '../lib/types.js' */
 import { formatAmount, isZero } from '../lib/amount.js';
 import { get } from '../lib/api.js';
@@ -7,7 +8,7 @@ import { div, h } from '../lib/dom.js';
 import { readCluster, warningsOf } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { plural } from '../lib/text.js';
-import { addDays, formatDay, today, zone } from '../lib/time.js';
+import { addDays, formatDay, formatTime, today, zone } from '../lib/time.js';
 import { barChart } from '../ui/chart.js';
 import { countBadge } from '../ui/counts.js';
 import { entryTable } from '../ui/entries.js';
@@ -19,6 +20,9 @@ import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widg
 import { QUEUES } from './attention.js';
 
 const DAYS = 30;
+const HOUR_MS = 3_600_000;
+const YOUNG_HOURS = 48;
+const HOURS_MIN = 6; // so that the first hour's bars do not stand alone
 const LIVE_ENTRIES = 10;
 
 /** @param {number} days Up to and including today. */
@@ -66,20 +70,70 @@ function todaysFigures(filter) {
   ]), 10_000));
 }
 
+/** @param {(string | undefined)[]} shards Whether none has an entry that is two days old. */
+async function isYoung(shards) {
+  const before = new Date(Date.now() - YOUNG_HOURS * HOUR_MS).toISOString();
+  const positions = await Promise.all(shards.map((shard) => get('/ledger/position', { shard, before })));
+  return positions.every(({ seq }) => seq === 0);
+}
+
+/** @typedef {{label: string, row?: Row}} Bar */
+
 /**
  * @param {Row[]} rows
- * @param {string} currency
+ * @returns {Bar[]}
  */
-function dailyChart(rows, currency) {
-  if (rows.length === 0) {
-    return empty('No bets yet', 'Stakes and GGR will appear here by day.', 'report');
-  }
-  const days = Array.from({ length: DAYS }, (_, i) => addDays(today(), i + 1 - DAYS));
-  const byDay = days.map((day) => rows.find((row) => row.day === day));
-  return barChart(days.map(formatDay), [
-    { name: 'Stakes', values: byDay.map((row) => row?.bets ?? '0') },
-    { name: 'GGR', values: byDay.map((row) => row?.ggr ?? '0') },
-  ], currency);
+const dailyBars = (rows) => Array.from({ length: DAYS }, (_, i) => addDays(today(), i + 1 - DAYS))
+  .map((day) => ({ label: formatDay(day), row: rows.find((row) => row.day === day) }));
+
+/**
+ * From the first hour with play up to the present one.
+ * @param {Row[]} rows Oldest first, and at least one.
+ * @returns {Bar[]}
+ */
+function hourlyBars(rows) {
+  const startOf = (/** @type {Row} */ row) => Date.parse(row.hour);
+  const first = startOf(rows[0]);
+  const played = 1 + Math.floor((Math.max(Date.now(), ...rows.map(startOf)) - first) / HOUR_MS);
+  const length = Math.max(played, HOURS_MIN);
+  return Array.from({ length }, (_, i) => first + (played - length + i) * HOUR_MS).map((start) => {
+    const [date, clock] = formatTime(start).split(' ');
+    return {
+      label: `${date === today() ? '' : `${formatDay(date)}, `}${clock.slice(0, 5)}`,
+      row: rows.find((row) => startOf(row) >= start && startOf(row) < start + HOUR_MS),
+    };
+  });
+}
+
+/**
+ * @param {Params} filter A currency and segments.
+ * @param {(string | undefined)[]} shards
+ * @returns {Promise<{title: string, bars: Bar[]}>}
+ */
+async function readChart(filter, shards) {
+  // The days will do if hours cannot be had, as from a shard of 1.0.0. They report any other error.
+  const hours = await isYoung(shards).then((young) => (young ? recentRows('ggr', 3, { ...filter, group_by: 'hour' }) : [])).catch(() => []);
+  if (hours.length > 0) return { title: 'By the hour', bars: hourlyBars(hours) };
+  const days = await recentRows('ggr', DAYS, { ...filter, group_by: 'day' });
+  return { title: `Last ${DAYS} days`, bars: days.length > 0 ? dailyBars(days) : [] };
+}
+
+/**
+ * @param {Params} filter A currency and segments.
+ * @param {(string | undefined)[]} shards
+ */
+function chartCard(filter, shards) {
+  const heading = h('h2', {}, 'Stakes and GGR');
+  const chart = load(() => readChart(filter, shards), ({ title, bars }) => {
+    heading.textContent = title;
+    if (bars.length === 0) return empty('No bets yet', 'Stakes and GGR will appear here.', 'report');
+    return barChart(bars.map(({ label }) => label), [
+      { name: 'Stakes', values: bars.map(({ row }) => row?.bets ?? '0') },
+      { name: 'GGR', values: bars.map(({ row }) => row?.ggr ?? '0') },
+    ], filter.currency);
+  }, 30_000);
+  return h('section', { class: 'card', 'aria-label': 'Stakes and GGR' },
+    h('header', {}, heading, h('a', { href: href('reports', filter) }, 'Open report')), chart);
 }
 
 /**
@@ -151,14 +205,10 @@ export function overviewPage(params) {
     /** @param {Params} segments */
     function figures(segments) {
       const filter = { currency, ...segmentQuery(segments) };
-      const daily = () => recentRows('ggr', DAYS, { ...filter, group_by: 'day' });
       return [
         segmentNotice(filter),
         todaysFigures(filter),
-        div('columns overview',
-          card(`Last ${DAYS} days`, load(daily, (rows) => dailyChart(rows, currency), 30_000),
-            h('a', { href: href('reports', filter) }, 'Open report')),
-          card('Needs attention', attention(everyShard))),
+        div('columns overview', chartCard(filter, everyShard), card('Needs attention', attention(everyShard))),
         totalCard(`All currencies, last ${DAYS} days`, currencies,
           { ...recentPeriod(DAYS), ...segmentQuery(segments) }),
       ];

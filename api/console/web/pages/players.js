@@ -84,7 +84,8 @@ export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(pa
 export const playerTable = (players, withDetails = false) =>
   table(players, [
     { title: 'Player', cell: (player) => playerLink(player.id) },
-    !withDetails && { title: 'Name', cell: (player) => clipped(identityOf(player).name) },
+    !withDetails && players.some((player) => identityOf(player).name) &&
+      { title: 'Name', cell: (player) => clipped(identityOf(player).name) },
     withDetails && { title: 'Details', cell: (player) =>
       Object.values(player.metadata ?? {}).map((value) => div({}, h('bdi', {}, value))), class: 'wrap' },
     { title: 'Status', cell: statusBadges },

@@ -1,0 +1,18 @@
+// CSV that a spreadsheet can open safely, by the rules of api/files/csv_cell.c.
+
+/**
+ * Text that could run as a formula gets a leading apostrophe, and so does text that has one already.
+ * @param {string} text
+ */
+function cellOf(text) {
+  const safe = /^(['\t]|[ \t]*[-=+@\r\n])/.test(text) ? `'${text}` : text;
+  return /[,;\t"\r\n]|^ | $/.test(text) ? `"${safe.replaceAll('"', '""')}"` : safe;
+}
+
+/**
+ * Starts with the byte order mark that Excel needs for UTF-8. Every cell counts as text, so a
+ * negative amount would get an apostrophe.
+ * @param {(string | number | undefined)[][]} rows
+ */
+export const csvFile = (rows) =>
+  new Blob(['\ufeff', ...rows.map((row) => `${row.map((cell) => cellOf(`${cell ?? ''}`))}\r\n`)], { type: 'text/csv' });

@@ -1,0 +1,229 @@
+// The payments of all players. Totals, "No payments" and the download need the whole period, so
+// they wait for the end of the search.
+/** @import {Payment} from '../lib/payment-search.js' */
+/** @import {Params} from '../lib/types.js' */
+/** @import {Column} from '../ui/table.js' */
+import { formatAmount, isZero, negate, parseAmount, sum } from '../lib/amount.js';
+import { ApiError, get, saveFile } from '../lib/api.js';
+import { currencyCodes, principalIds } from '../lib/catalogue.js';
+import { csvFile } from '../lib/csv.js';
+import { div, fill, h } from '../lib/dom.js';
+import { PaymentSearch, ROWS_MAX } from '../lib/payment-search.js';
+import { href, refresh } from '../lib/router.js';
+import { formatCount, label, messageOf, plural } from '../lib/text.js';
+import { formatTime, knownZone, today, zone } from '../lib/time.js';
+import { foldedFilters } from '../ui/folded-filters.js';
+import { field, input, labelled, select } from '../ui/form.js';
+import { icon } from '../ui/icons.js';
+import { idLink, personLink, playerLink, transactionLink } from '../ui/links.js';
+import { load } from '../ui/load.js';
+import { periodFields } from '../ui/period.js';
+import { table } from '../ui/table.js';
+import { badge, button, clipped, empty, money, muted, notice, pageHeader, stats, tabs } from '../ui/widgets.js';
+
+const SHOWN_ROWS = 50;
+
+// An entry does not say whether it reverses a refund or a chargeback.
+const BOTH_REVERSALS = 'Refunds and Disputes both list and count every reversal.';
+const KINDS = [
+  { name: 'deposits', types: ['deposit', 'unallocated'] },
+  { name: 'withdrawals', types: ['withdrawal', 'withdrawal_confirm', 'withdrawal_cancel', 'withdrawal_return'] },
+  { name: 'refunds', types: ['refund', 'reversal'], note: BOTH_REVERSALS },
+  { name: 'disputes', types: ['chargeback', 'reversal'], note: BOTH_REVERSALS },
+];
+/** @type {{name: string, types: string[], note?: string}[]} */
+const TABS = [{ name: 'all', types: [...new Set(KINDS.flatMap(({ types }) => types))] }, ...KINDS];
+
+/** @type {(keyof Payment)[]} Those of `florinctl payments`. */
+const CSV_COLUMNS = ['at', 'type', 'outcome', 'id', 'original', 'player', 'gateway', 'currency', 'requested',
+  'paid_in', 'paid_out', 'principal', 'shard', 'seq'];
+
+/** Without dates, the page shows the day on which it is opened. */
+export const CONFIRMED_TODAY = href('payments', { tab: 'withdrawals', type: 'withdrawal_confirm', outcome: 'applied' });
+
+/** @param {Payment} payment */
+function typeCell({ type, outcome, paid_out: paidOut }) {
+  const name = type === 'unallocated' && !isZero(paidOut) ? 'Taken from unallocated' : label(type);
+  return outcome === 'applied' ? name : [div({}, name), badge(outcome)];
+}
+
+/** @param {Payment} payment One without a player belongs to the unallocated payment that it names. */
+const paymentLink = ({ id, original, player, gateway }) => (player ? transactionLink(id, { gateway, player })
+  : h('a', { class: 'clip', href: href('unallocated', { id: original ?? id, gateway }), title: id }, id));
+
+/** @param {string} amount */
+const unlessZero = (amount) => (isZero(amount) ? undefined : amount);
+
+/**
+ * @param {string} tz
+ * @returns {Column<Payment>[]}
+ */
+const columns = (tz) => [
+  { title: 'Time', cell: ({ at }) => h('time', { datetime: at, title: at }, formatTime(at, tz)) },
+  { title: 'Type', cell: typeCell },
+  { title: 'Transaction', cell: paymentLink },
+  { title: 'Player', cell: ({ player }) => playerLink(player) },
+  { title: 'Gateway', cell: ({ gateway }) => idLink('gateway', gateway), class: 'wide' },
+  { title: 'Booked by', cell: ({ principal, gateway }) => (principal === gateway ? clipped(principal) : personLink(principal)) },
+  { title: 'Requested', amount: (payment) => payment.requested, currency: (payment) => payment.currency ?? '' },
+  { title: 'Paid in', amount: (payment) => unlessZero(payment.paid_in) },
+  { title: 'Paid out', amount: (payment) => unlessZero(payment.paid_out) },
+];
+
+/** @param {Payment[]} payments */
+function totals(payments) {
+  const codes = [...new Set(payments.flatMap(({ currency }) => currency ?? []))].sort();
+  const sums = codes.map((code) => {
+    const own = payments.filter(({ currency }) => currency === code);
+    const [paidIn, paidOut] = [sum(own.map((each) => each.paid_in)), sum(own.map((each) => each.paid_out))];
+    return { code, paidIn, paidOut, net: sum([paidIn, negate(paidOut)]) };
+  });
+  if (sums.length === 0) return undefined;
+  const [only] = sums;
+  return h('section', { class: 'card', 'aria-label': 'Totals' }, stats(sums.length === 1
+    ? [['Paid in', money(only.paidIn, only.code)], ['Paid out', money(only.paidOut, only.code)], ['Net', money(only.net, only.code)]]
+    : sums.map(({ code, paidIn, paidOut, net }) =>
+      [`Net in ${code}`, money(net, code), `${formatAmount(paidIn)} in, ${formatAmount(paidOut)} out`])));
+}
+
+/**
+ * What stands in for the totals while the search is incomplete.
+ * @param {PaymentSearch} search
+ * @param {HTMLElement} reached
+ */
+function progress(search, reached) {
+  const { state, error } = search;
+  const resume = (/** @type {string} */ text) => button(text, () => void search.resume(), 'small');
+  if (state === 'searching') return notice('info', reached, button('Stop', () => search.stop(), 'small'));
+  if (state === 'stopped') return notice('warn', [reached, ' Stopped, so earlier payments are missing.'], resume('Continue'));
+  if (state === 'full') {
+    return notice('warn', [reached, ` This page holds ${formatCount(ROWS_MAX)} payments, so earlier ones are missing. Choose a shorter period.`]);
+  }
+  if (error instanceof ApiError && error.problem.code === 'history_changed') {
+    return notice('bad', 'The ledger was restored, or its clock was reset, during the search. These rows may be outdated.',
+      button('Search again', refresh, 'small'));
+  }
+  return notice('bad', [reached, ` Earlier payments are missing. ${messageOf(error)}`], resume('Try again'));
+}
+
+/**
+ * @param {Params} query
+ * @param {import('../lib/payment-search.js').Page} first
+ * @param {(rows: Payment[]) => void} onComplete
+ */
+function searchView(query, first, onComplete) {
+  const tz = knownZone(query.tz);
+  const [summary, list, more] = [div('slot'), div('slot'), div('slot')];
+  const [reached, count] = [h('span'), muted('')];
+  const search = new PaymentSearch(query, first, update);
+  const showMore = button('Show more', () => {
+    wanted += 4 * SHOWN_ROWS;
+    updateList();
+  }, 'small');
+  let wanted = SHOWN_ROWS;
+  let drawn = { state: '', rows: 0 };
+
+  // A part is replaced only when it changes, so that a click on Stop or on a link is not lost.
+  function updateList() {
+    const { rows, state } = search;
+    const shown = Math.min(wanted, rows.length);
+    if (shown !== drawn.rows) fill(list, div('payments', table(rows.slice(0, shown), columns(tz), undefined, { stacked: true })));
+    if (drawn.rows === 0 && shown > 0) fill(more, h('footer', 'pager', count, showMore));
+    drawn = { ...drawn, rows: shown };
+    showMore.hidden = shown === rows.length;
+    count.textContent = `${showMore.hidden ? '' : `${formatCount(shown)} of `}${plural(rows.length, 'entry', 'entries')}` +
+      (state === 'complete' ? '' : ' so far');
+    results.hidden = shown === 0 && state !== 'complete';
+  }
+
+  function update() {
+    const { rows, state, searchedTo } = search;
+    if (searchedTo) reached.textContent = `Searched back to ${formatTime(searchedTo, tz)}.`;
+    if (state !== drawn.state) fill(summary, state === 'complete' ? totals(rows) : progress(search, reached));
+    drawn = { ...drawn, state };
+    updateList();
+    if (state !== 'complete') return;
+    if (rows.length === 0) fill(list, empty('No payments', 'Try other dates or filters.', 'payment'));
+    onComplete(rows);
+  }
+
+  const results = h('section', { class: 'card', 'aria-label': 'Entries' }, list, more);
+  search.resume();
+  return { search, content: [summary, results] };
+}
+
+/**
+ * @param {Params} params
+ * @param {string[]} types
+ * @param {string[][]} catalogue The gateways and the currencies.
+ */
+function filterFields(params, types, [gateways, currencies]) {
+  const all = ['', 'All'];
+  const amount = (/** @type {string} */ name) => input(name, { value: params[name], inputmode: 'decimal', placeholder: 'Any', size: 8 });
+  const day = today(knownZone(params.tz ?? zone()));
+  return [
+    periodFields({ from: params.to ?? day, to: day, ...params }),
+    field('Type', select('type', [all, ...labelled(types)], params.type)),
+    field('Gateway', select('gateway', [all, ...gateways], params.gateway)),
+    field('Outcome', select('outcome', [all, ...labelled(['applied', 'rejected'])], params.outcome)),
+    field('Currency', select('currency', [all, ...currencies], params.currency)),
+    field('At least', amount('min_amount')),
+    field('At most', amount('max_amount')),
+  ];
+}
+
+/**
+ * Throws, with a message for the user, if a value cannot be read.
+ * @param {Params} values
+ * @param {string[]} types
+ * @returns {Params}
+ */
+function queryOf({ type, min_amount: min, max_amount: max, ...others }, types) {
+  if (!others.from) throw new Error('Choose the first day of the period.');
+  return { ...others, type: type || types.join(), min_amount: min && parseAmount(min), max_amount: max && parseAmount(max) };
+}
+
+/** @param {Params} params */
+export function paymentsPage(params) {
+  const tab = TABS.find(({ name }) => name === params.tab) ?? TABS[0];
+  const [sections, actions] = [div('slot'), div('slot')];
+  /** @type {{search?: PaymentSearch}} Replaced whenever the filters change. */
+  let current = {};
+
+  /**
+   * @param {Params} values
+   * @param {Payment[]} [rows] All of the period.
+   */
+  function offerDownload({ from, to }, rows) {
+    const name = [tab === TABS[0] ? 'payments' : tab.name, from, to].filter(Boolean).join('_');
+    const save = button([icon('download'), 'CSV'], () =>
+      rows && saveFile(csvFile([CSV_COLUMNS, ...rows.map((row) => CSV_COLUMNS.map((column) => row[column]))]), `${name}.csv`));
+    save.disabled = !rows;
+    if (!rows) save.title = 'Available once the whole period has been searched';
+    fill(actions, save);
+  }
+
+  /** @param {Params} values */
+  function show(values) {
+    current.search?.stop();
+    const own = (current = /** @type {typeof current} */ ({}));
+    fill(sections, tabs(TABS.map(({ name }) => ({
+      text: name === 'all' ? 'All payments' : label(name),
+      href: href('payments', { tab: name, ...values, type: '' }),
+      current: name === tab.name,
+    }))));
+    offerDownload(values);
+    return load(() => get('/payments', { ...queryOf(values, tab.types), limit: SHOWN_ROWS }), (first) => {
+      if (own !== current) return undefined;
+      const { search, content } = searchView(queryOf(values, tab.types), first, (rows) => offerDownload(values, rows));
+      own.search = search;
+      return content;
+    });
+  }
+
+  return load(() => Promise.all([principalIds('gateway'), currencyCodes()]), (catalogue) => [
+    pageHeader('Payments', { below: ['The payments of all players, including test players.', tab.note].join(' ').trim(), actions }),
+    sections,
+    foldedFilters(filterFields(params, tab.types, catalogue), show),
+  ]);
+}
