@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,15 +16,13 @@ import { BUILD } from '../../e2e/support/cluster.js';
 import { cpuSeconds, median, timed } from '../reports/support.js';
 import { openLoop } from '../stress/client.js';
 import { printTable, range } from '../support/launch.js';
-import { PLAYERS, must, openLedger } from './ledger.js';
+import { CLOUD, LOCAL, MEMORY, onDisk } from './disk.js';
+import { PLAYERS, openLedger } from './ledger.js';
 
-/** @typedef {{ name: string, readUs: number }} Disk */
+/** @typedef {import('./disk.js').Disk} Disk */
 /** @typedef {{ entries: number, seconds: number, cpuS: number, waits: number, peakMiB: number, p99Ms?: number }} Run */
 /** @typedef {(build: string, disk: Disk) => Promise<Run>} Job */
 
-const MEMORY = { name: 'in memory', readUs: 0 };
-const LOCAL = { name: 'reads of 0.1 ms', readUs: 100 };
-const CLOUD = { name: 'reads of 0.6 ms', readUs: 600 };
 const SLOW_REBUILD_ENTRIES = 512_000; // one thread would need many minutes for all
 // The bets have a currency of their own, so that each rebuild must give the same reports in the other.
 const BETS = { rate: 230, currency: 'USD', players: Array.from({ length: 1000 }, (_, i) => `p${(i * PLAYERS) / 1000}`) };
@@ -58,23 +56,6 @@ function watchMemory(/** @type {number} */ pid) {
     clearInterval(timer);
     return peakKiB / 1024;
   };
-}
-
-/** Runs `work` while `file` lies on that disk. @type {(file: string, disk: Disk, work: () => Promise<Run>) => Promise<Run>} */
-async function onDisk(file, disk, work) {
-  await must('dd', `if=${file}`, 'of=/dev/null', 'bs=1M'); // the real disk is to add no delay
-  if (disk === MEMORY) return work();
-  const args = [join(BUILD, 'tests/bench/aged/slow_file'), file, Math.round(statSync(file).size / 10), disk.readUs];
-  const server = spawn('setpriv', ['--pdeathsig', 'TERM', ...args.map(String)], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const exit = once(server, 'exit');
-  await Promise.race([once(server.stdout, 'data'), exit]);
-  assert.equal(server.exitCode, null, 'the slow disk needs FUSE');
-  try {
-    return await work();
-  } finally {
-    server.kill();
-    await exit;
-  }
 }
 
 /** @type {Job} */
