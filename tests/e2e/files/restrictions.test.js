@@ -94,6 +94,7 @@ test('a wrong row names its line and cause, and nothing is sent', async () => {
     ['frozen,SPARED', /line 3: player 'SPARED' does not exist/],
     ['blocked,spared', /line 3, column restriction: 'blocked' is not a restriction/],
     ['not frozen,spared', /line 3.*is not a restriction/],
+    ['Total ban,spared', /line 3.*'Total ban' is not a restriction/],
     [',spared', /line 3.*is not a restriction/],
     ['frozen,', /line 3.*is not a player id/],
     [`frozen,${'x'.repeat(129)}`, /line 3.*is not a player id/],
@@ -102,7 +103,9 @@ test('a wrong row names its line and cause, and nothing is sent', async () => {
   ]) {
     await refused(2, message, [HEADER, 'frozen,spared', row]);
   }
-  await refused(2, /line 3.*'frozn' is not a restriction/, ['player,restriction', 'spared,frozen', 'Total,frozn']);
+  for (const row of ['Total,frozn', 'Total Fan,', 'Total Fan,1']) {
+    await refused(2, /line 3.*is not a restriction/, ['player,restriction', 'spared,frozen', row]);
+  }
   await refused(2, /has no rows/, [HEADER]);
 });
 

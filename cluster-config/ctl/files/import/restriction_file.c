@@ -22,15 +22,19 @@ const struct import_form restriction_form = {
     .id = IMPORT_PLAYER,
 };
 
-/* A label alone does not decide, because a player may be named "Total Fan". If such a row has a
- * word as its restriction, that word is misspelt, and the row must not be skipped. */
+/* Skipping a player's row would leave that player unrestricted. So a cell that only begins like a
+ * label, such as "Total Fan" or "Total ban", is none. And if the row of a player "Total" has a word
+ * as its restriction, that word is misspelt. */
 static bool is_total_row(const struct player_file *f)
 {
     const int label = csv_total_label(&f->table);
     const struct slice restriction = player_file_text(f, IMPORT_TYPE);
 
-    return label != CSV_NO_COLUMN && (label == f->columns[IMPORT_TYPE] || restriction.len == 0 ||
-                                      isdigit((unsigned char)restriction.base[0]));
+    if (label == CSV_NO_COLUMN || !csv_ends_in_total(f->table.row.cells[label])) {
+        return false;
+    }
+    return label == f->columns[IMPORT_TYPE] || restriction.len == 0 ||
+           isdigit((unsigned char)restriction.base[0]);
 }
 
 int restriction_file_row(struct player_file *f, struct restriction_row *row, struct fault *fault)
