@@ -129,3 +129,34 @@ test('a second brand moves in and back out while the first brand bets', async (t
   assert.doesNotMatch(written, /^(1001|7),/m);
   await home.ctlOk('verify');
 });
+
+test("a clash that the real import finds keeps the other person free of the brand's transactions", async () => {
+  await site.addPlayer('newcomer', 's2', '20');
+  home.write('players.csv', 'player,currency,balance,brand\nnewcomer,EUR,5000.50,south\n');
+  home.write('transactions.csv', 'type,id,player,currency,amount,provider,round\nbet,south-1,newcomer,EUR,10.00,demo,r-2\n');
+  // Without -e, as when the block is pasted into a terminal.
+  const { code, stderr } = await run('bash', ['--norc', '-c', importMoney], shell);
+  assert.match(stderr, /line 2: segment_fixed/);
+  const { transactions } = await home.ok('platform', 'GET', '/v1/players/newcomer/transactions');
+  assert.deepEqual([code, transactions.map(({ type }) => type)], [1, ['deposit']]);
+});
+
+test('a brand that was taken back before it opened moves in later under new ids', async () => {
+  const exportBrand = (player, brand, balance) => {
+    home.write('players.csv', `player,currency,balance,brand\n${player},EUR,${balance},${brand}\n`);
+    home.write('transactions.csv', `type,id,player,currency,amount,provider\nbet,${brand}-1,${player},EUR,10.00,demo\n`);
+    home.write('frozen.csv', `restriction,player,brand\nfrozen,${player},${brand}\n`);
+  };
+  exportBrand('eve', 'east', '90.50');
+  await succeed(importMoney + freeze);
+
+  exportBrand('eve', 'east', '40.50');
+  assert.match(await succeed(dryRun), /^existing +1$/m);
+  assert.equal((await bash(importMoney)).code, 1);
+  exportBrand('eve-2', 'east2', '40.50');
+  await succeed(dryRun + importMoney);
+  for (const [player, balance, frozen] of [['eve', '90.50000', true], ['eve-2', '40.50000', false]]) {
+    const get = (path) => home.ok('platform', 'GET', `/v1/players/${player}${path}`);
+    assert.deepEqual([(await get('/balances')).balances[0].balance, (await get('')).frozen], [balance, frozen]);
+  }
+});
