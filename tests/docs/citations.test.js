@@ -83,7 +83,7 @@ for (const top of ['cluster-config', 'tests']) {
 test('cited make targets exist', () => {
   const rules = files.filter((file) => /^Makefile$|\.mk$/.test(file)).map(read).join('');
   const targets = (page) =>
-    captures(code(page), /^make((?: [a-z][\w-]*)+)/gm).flatMap((list) => list.trim().split(' '));
+    captures(code(page), /^make((?: [a-z][\w.-]*)+)/gm).flatMap((list) => list.trim().split(' '));
   check(pages, targets, (target) => rules.includes(`\n${target}:`));
 });
 
