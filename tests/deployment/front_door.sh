@@ -25,8 +25,7 @@ buy_certificate() {
         $new -subj /CN=intermediate -CA root.crt -CAkey root.key -keyout middle.key -out middle.crt
         $new -subj /CN=florin.example -addext subjectAltName=DNS:florin.example -addext basicConstraints=CA:false \
             -CA middle.crt -CAkey middle.key -keyout api.key -out api.crt
-        cat api.key api.crt middle.crt >api.pem
-        echo florin_api_pem=api.pem >>inventory" 2>>"$work/guide.log"
+        cat api.key api.crt middle.crt >api.pem" 2>>"$work/guide.log"
     on "$WORKSTATION" "cp /home/admin/$site/root.crt /usr/local/share/ca-certificates/; update-ca-certificates" &>>"$work/guide.log"
 }
 
@@ -50,7 +49,7 @@ install_door() {
         printf '%s\n' "nameserver $WORKSTATION" 'search site.example' >"$(root_of "$host")/etc/resolv.conf"
     done
     manual_inventory | sed "s/10\.0\.0\.\(.\)/$naming/" | operator 'cat >inventory'
-    [ "$authority" != root.crt ] || buy_certificate
+    [ "$authority" != root.crt ] || { buy_certificate && operator 'echo florin_api_pem=api.pem >>inventory'; }
     [ "$blackbox" = no ] || operator 'echo florin_blackbox=localhost:9115 >>inventory'
     play install
     operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games; florinctl gateway add bank

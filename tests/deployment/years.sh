@@ -121,9 +121,10 @@ serves_api_pem() {
 
 step_public_certificate() {
     local host options=()
-    operator "ln -s $site ../site"
+    operator "ln -sfn $site ../site"
     buy_certificate
     site_variables+=(florin_api_pem=api.pem)
+    write_inventory
     provider_trusts secrets/ca.crt root.crt
     play renew
     play install
