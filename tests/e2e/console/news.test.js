@@ -2,8 +2,9 @@
 // request whose outcome is unknown.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 
+import { restore } from '../shards/support.js';
 import { balance, correction, hire, payment, unique } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
 import { DAY_MS, moneyOf } from '../support/money.js';
@@ -12,8 +13,10 @@ import { ROUNDS_STAND_INS } from '../support/stand-ins/free-rounds.js';
 import { openDesk, Reason } from './desk.js';
 import { openTab } from './support.js';
 
-const { cluster, boss } = await openDesk();
+const { cluster, anna, boss } = await openDesk();
 const { send, read, update, money, play, settle, release, terms, hold } = moneyOf(cluster);
+const studio = await new ROUNDS_STAND_INS.beexar(new Beexar(cluster, 'acme')).start();
+after(() => studio.stop());
 const ben = await hire(cluster, '10000', { principal: 'ben' });
 const junior = await hire(cluster, '0', { principal: 'junior' });
 await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
@@ -55,9 +58,7 @@ async function spin(player, count) {
   }
 }
 
-test('each cause of a higher revision is news', async (t) => {
-  const studio = await new ROUNDS_STAND_INS.beexar(new Beexar(cluster, 'acme')).start();
-  t.after(() => studio.stop());
+test('each cause of a higher revision is news', async () => {
   const by = (path, body) => send(ben.credential, path, body);
   const held = (player) => play('wins', player, '2000', { id: player });
   const disputed = { provider: 'demo', reason: Reason };
@@ -208,6 +209,18 @@ test('a lost confirmation is not retried after a write-off, and stays stored unt
   boss.assertNoErrors(FAILED);
 });
 
+test('a retry finds the missing win that it has paid', async () => {
+  await cluster.addPlayer('eve', '50');
+  await play('bets', 'eve', '10');
+  await boss.open('round', { id: 'r', provider: 'demo', player: 'eve' });
+  await boss.lose('response', 'Pay missing win', { Amount: '80', Reason });
+  await boss.navigate(() => boss.button('Retry').click());
+  assert.deepEqual(await boss.dialog.allTextContents(), []);
+  await boss.page.getByText('No money moved again').last().waitFor();
+  assert.equal(await balance(cluster, 'eve'), 120);
+  boss.assertNoErrors(FAILED);
+});
+
 test('a lost approval is not retried after a colleague has paid', async () => {
   await cluster.addPlayer('flo', '50');
   await boss.open('approval', { id: await junior.ask('corrections', correction('flo', '80')) });
@@ -217,6 +230,18 @@ test('a lost approval is not retried after a colleague has paid', async () => {
   await discard();
   assert.equal(await balance(cluster, 'flo'), 130);
   boss.assertNoErrors(FAILED);
+});
+
+test('free rounds under the id of a correction do not count as its approval', async () => {
+  await cluster.addPlayer('fay', '50');
+  await boss.open('approval', { id: await junior.ask('corrections', correction('fay', '80', 'ticket-71')) });
+  const confirm = await boss.prepare('Approve', { Reason });
+  await confirm.waitFor();
+  await send(ben.credential, 'free-rounds',
+    money('fay', undefined, { id: 'ticket-71', provider: 'acme', game: 'slot-a', rounds: 5, bet: '0.20', expires_s: 600 }));
+  await boss.navigate(() => confirm.click());
+  assert.equal(await balance(cluster, 'fay'), 50);
+  await boss.see(/Since then.*5 free rounds/, boss.dialog);
 });
 
 test('a correction that gets 504 and commits later is paid once', async () => {
@@ -310,4 +335,16 @@ test('staff with each preset of scopes get news, and can then act', async () => 
     tab.assertNoErrors();
     await tab.page.context().close();
   }
+});
+
+// It comes last, because it replaces the cluster's data.
+test('old entries are not called new if a restore has lost the marked one', async () => {
+  await cluster.addPlayer('jo', '50');
+  await cluster.ctlOk('backup', 'backup');
+  await ben.post('corrections', correction('jo', '1'));
+  await boss.open('player', { id: 'jo' });
+  await restore(cluster);
+  await expectNews(await boss.prepare('Post correction', CREDIT), /^Nothing was changed.*Deposit of 50\.00.*Not all/);
+  assert.doesNotMatch(await boss.dialog.textContent(), /Since then/);
+  for (const tab of [anna, boss]) tab.assertNoErrors(/ERR_/); // they poll while the node is down
 });

@@ -168,7 +168,6 @@ export function decisionLines(detail, { type, id, original, player }) {
     .flatMap(([field, value]) => (value ? [[field, value]] : []));
   const known = [start, ...ids.map((pair) => pair.join('=')), ''].join(' ');
   const rest = detail.slice(known.length);
-  // After a restore, the approval of that name can be another one.
   if (!detail.startsWith(known) || !/^(amount=\S+ )*reason=/.test(rest)) return asRecorded(detail);
   const idLines = ids.map(([field, value]) => lineOf(field, /[\s=]/.test(value) ? `“${value}”` : value));
   return [...detailLines(start), ...idLines, ...detailLines(rest)];

@@ -109,13 +109,15 @@ async function readRecent(id, mark) {
  */
 function showsRequest({ call, about = {} }, { transactions, free_rounds: grants, approvals }) {
   const { type = '', approval } = about;
-  if (approval) return transactions.some((entry) => entry.approval === approval) || grants.some(({ id }) => id === about.id);
+  if (approval) {
+    return type === 'free_rounds' ? grants.some(({ id }) => id === about.id) : transactions.some((entry) => entry.approval === approval);
+  }
 
   const [me, { id }] = [session()?.principal, Object(call.body)];
   /** @param {{id?: string, original?: string, round?: string, gateway?: string}} row */
   function isSame(row) {
     if (about.gateway && row.gateway && row.gateway !== about.gateway) return false;
-    if (id) return row.id === id;
+    if (id) return row.id === id || (type === 'settle' && row.id === `${id}:settle`);
     if (about.original) return row.original === about.original;
     if (about.round) return row.round === about.round;
     return about.id !== undefined && (row.id === about.id || row.id?.startsWith(`${about.id}:assign`));

@@ -39,12 +39,12 @@ const happeningsOf = ({ player, events, transactions, approvals, free_rounds: gr
   ...grants.map(({ granted_at: at, granted_by: by, rounds, reason }) => ({ at, what: plural(rounds, 'free round'), by, reason })),
 ].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 
-/** @param {News} news */
+/** @param {News} news If a restore has lost the marked row, the rows reach back before the page. */
 function newsTable(news) {
   const rows = happeningsOf(news);
   return [
     rows.length > 0 && div('funds', table(rows.slice(0, ROWS_SHOWN), [
-      { title: 'Since then', class: 'wrap', cell: ({ what, reason }) => [what, reason && div('muted', h('bdi', {}, reason))] },
+      { title: news.isCut ? 'Latest' : 'Since then', class: 'wrap', cell: ({ what, reason }) => [what, reason && div('muted', h('bdi', {}, reason))] },
       { title: 'By', cell: ({ by, at }) => [by, div({}, time(at))] },
     ])),
     rows.length > ROWS_SHOWN && h('p', 'muted', `The player’s history has ${formatCount(rows.length - ROWS_SHOWN)} more.`),
