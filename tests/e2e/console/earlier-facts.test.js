@@ -77,6 +77,21 @@ test('a request to return does not end the list of a block’s authors, but a li
   await anna.see(/a block\.Blocked by ben on [^“]*“Abuse”Blocked by ben on [^“]*“Fraud”(?!Blocked by)/, anna.dialog);
 });
 
+test('a lifted block is left out, or marked if the timeline cannot tell its lifting from a return', async () => {
+  await send('operator', 'rule-sets', { id: 'waits', return_wait_s: 1 });
+  for (const [id, ruleSet, older] of [['dot', 'waits', /^$/], ['dan', undefined, /“Cleared” This one may have been lifted since\.$/]]) {
+    await send('platform', 'players', { id, rule_set: ruleSet });
+    await change(id, { status: 'blocked' }, 'Cleared');
+    await waitFor('an exclusion', () => change(id, { status: 'self_excluded', until: new Date(Date.now() + 300).toISOString() }));
+    await waitFor('the block again', async () => (await send('platform', `players/${id}/return`)).status === 'blocked');
+    await change(id, { status: 'active' }, 'No fraud');
+    await change(id, { status: 'blocked' }, 'Abuse');
+    await anna.open('player', { id });
+    await anna.see('“Abuse”', restrictions);
+    assert.match((await restrictions.getByText(/^Blocked by/).allTextContents()).slice(1).join(), older);
+  }
+});
+
 test('erasing warns of a request that awaits approval', async () => {
   await cluster.addPlayer('ed');
   await junior.ask('corrections', correction('ed', '80'));

@@ -4,6 +4,7 @@
 import { rowsOf } from './marks.js';
 
 /** @typedef {'withdrawals_locked' | 'frozen' | 'blocked'} Restriction */
+/** @typedef {PlayerEvent & {mayBeLifted?: boolean}} Setting */
 
 /**
  * @param {AsyncIterable<PlayerEvent>} events Newest first.
@@ -19,26 +20,25 @@ async function flagSettings(events, flag) {
 }
 
 /**
- * The timeline shows a request to return as the status active, like the lifting of a block. Only the
- * status before it tells them apart. In doubt, an older block is listed.
+ * The timeline shows a return without a wait as the status active, like the lifting of a block. So
+ * that status, if it follows a self-exclusion, leaves the older blocks in doubt.
  * @param {AsyncIterable<PlayerEvent>} events Newest first.
  */
 async function blockSettings(events) {
-  /** @type {PlayerEvent[]} */
+  /** @type {Setting[]} */
   const found = [];
-  let mayBeLifted = false;
+  let [becameActive, mayBeLifted] = [false, false];
   for await (const event of events) {
-    const { status, next_status: waiting, lapses } = event;
+    const status = event.status ?? event.next_status;
+    if (status === undefined || status === 'closed') continue; // closing keeps the status beneath it
+    const wasExcluded = event.next_status !== undefined || (status === 'self_excluded' && !event.lapses);
     const [end, later] = [event.until ?? event.next_until, found.at(-1)];
-    if (status === 'active') {
-      mayBeLifted = later !== undefined; // else it has lifted nothing, because the player is blocked
-    } else if (status ?? waiting) {
-      const wasExcluded = waiting !== undefined || (status === 'self_excluded' && !lapses);
-      const hadEnded = end !== undefined && later !== undefined && Date.parse(end) <= Date.parse(later.at);
-      if ((mayBeLifted && !wasExcluded) || (status === 'blocked' && hadEnded)) break;
-      if ((status ?? waiting) === 'blocked' && !hadEnded) found.push(event);
-      mayBeLifted = false;
-    }
+    const hadEnded = end !== undefined && later !== undefined && Date.parse(end) <= Date.parse(later.at);
+    if ((becameActive && !wasExcluded) || (event.status === 'blocked' && hadEnded)) break;
+    mayBeLifted ||= becameActive;
+    if (status === 'blocked' && !hadEnded) found.push({ ...event, mayBeLifted });
+    // After the newest block, that status has lifted nothing, because the player is blocked.
+    becameActive = status === 'active' && !event.returns_at && later !== undefined;
   }
   return found;
 }
@@ -46,7 +46,7 @@ async function blockSettings(events) {
 /**
  * @param {string} player
  * @param {Restriction} restriction
- * @returns {Promise<PlayerEvent[]>} Every setting since it was last lifted, newest first.
+ * @returns {Promise<Setting[]>} Every setting since it was last lifted, newest first.
  */
 export function readSettings(player, restriction) {
   const events = rowsOf(player, 'events');

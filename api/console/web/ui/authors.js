@@ -1,6 +1,6 @@
 // Lists who has set a player's restriction, when and why.
-/** @import {Restriction} from '../lib/restrictions.js' */
-/** @import {Player, PlayerEvent} from '../lib/types.js' */
+/** @import {Restriction, Setting} from '../lib/restrictions.js' */
+/** @import {Player} from '../lib/types.js' */
 import { div, fill } from '../lib/dom.js';
 import { readSettings } from '../lib/restrictions.js';
 import { formatTime } from '../lib/time.js';
@@ -20,9 +20,10 @@ export function hasBlock(player) {
  */
 export function withAuthors({ id }, restriction, text) {
   const element = div({}, text);
-  /** @param {PlayerEvent} event */
-  const lineOf = ({ principal, at, reason }) =>
-    div('muted', `${VERBS[restriction]} by ${principal} on ${formatTime(at)}${reason ? `: “${reason}”` : '.'}`);
+  /** @param {Setting} setting */
+  const lineOf = ({ principal, at, reason, mayBeLifted }) =>
+    div('muted', `${VERBS[restriction]} by ${principal} on ${formatTime(at)}${reason ? `: “${reason}”` : '.'}`,
+      mayBeLifted && ' This one may have been lifted since.');
   readSettings(id, restriction).then(
     (events) => fill(element, text, events.map(lineOf)),
     () => fill(element, text, div('muted', 'Who set this: not checked. The player’s changes could not be read.')));
