@@ -81,6 +81,28 @@ test('a linked account stays excluded until it asks', async () => {
   assert.equal((await ask('cy-2')).body.status, 'active');
 });
 
+test('a return that other updates keep outdating gets 503, and its repeat succeeds', async () => {
+  let tries = 0;
+  const { player, response } = await waitFor('a return that loses three times', async () => {
+    const id = `busy-${++tries}`;
+    await create(id, 'at-once');
+    await exclude(id);
+    let isAnswered = false;
+    const keepWriting = async () => {
+      while (!isAnswered) await update(id, { metadata: { tier: 'gold' } });
+    };
+    const writers = Array.from({ length: 16 }, keepWriting);
+    const answer = await home.nodes[0].request('platform', 'POST', `/v1/players/${id}/return`); // `ask` would retry
+    isAnswered = true;
+    await Promise.all(writers);
+    return answer.status !== 200 && { player: id, response: answer };
+  });
+  assert.deepEqual([response.status, response.body.code], [503, 'unavailable']);
+  assert.match(response.body.detail, /keep changing the player/);
+  assert.equal((await read(`players/${player}`)).status, 'self_excluded');
+  assert.equal((await ask(player)).body.status, 'active');
+});
+
 test('a return needs feature level 9', async (t) => {
   const old = await startCluster({ nodes: 1, config: { initial_feature_level: 8 } });
   t.after(() => old.stop());

@@ -45,6 +45,16 @@ test('the events of a player with the key’s name hide nothing', async () => {
   assert.equal(outcome(await boss.approve(stolen)), 'requester_disabled');
 });
 
+test('another shard approves while the home shard does not answer', async (t) => {
+  const clerk = await hire(home, '100');
+  await site.addPlayer('al', 's2');
+  const approval = await clerk.ask('corrections', correction('al', '200'));
+  home.nodes[0].process.kill('SIGSTOP');
+  t.after(() => home.nodes[0].process.kill('SIGCONT'));
+  const response = await s2.nodes[0].request(boss.credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'r' });
+  assert.equal(response.body.status, 'approved', response.text);
+});
+
 test('another shard approves while the home shard is down', async () => {
   const clerk = await hire(home, '100');
   await site.addPlayer('ann', 's2');
