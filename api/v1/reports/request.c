@@ -181,11 +181,13 @@ static int read_period(struct exchange *x, struct report_request *request,
     return 0;
 }
 
-static int reject_key(struct exchange *x, const char *name, const char *word, unsigned allowed)
+static int reject_key(struct exchange *x, const char *name, const char *word, unsigned allowed,
+                      bool allows_hour)
 {
-    char expected[128] = "any of";
-    const char *separator = " ";
+    char expected[128];
+    const char *separator = allows_hour ? ", " : " ";
 
+    snprintf(expected, sizeof expected, "any of%s", allows_hour ? " hour" : "");
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         if (allowed & REPORT_BIT(key)) {
             size_t len = strlen(expected);
@@ -202,6 +204,7 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
 {
     const struct report_definition *definition = request->definition;
     unsigned allowed = definition->groups | REPORT_BIT(BY_CURRENCY);
+    const bool allows_hour = definition->type == REPORT_GGR;
     unsigned groups = 0;
     char *rest;
 
@@ -209,7 +212,7 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
          word = strtok_r(NULL, ", ", &rest)) {
         unsigned key = 0;
 
-        if (definition->type == REPORT_GGR && strcasecmp(word, "hour") == 0) {
+        if (allows_hour && strcasecmp(word, "hour") == 0) {
             request->query.hourly = true;
             continue;
         }
@@ -217,7 +220,7 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
             key++;
         }
         if (!(allowed & REPORT_BIT(key))) {
-            return reject_key(x, "group_by", word, allowed);
+            return reject_key(x, "group_by", word, allowed, allows_hour);
         }
         groups |= REPORT_BIT(key);
     }
@@ -240,7 +243,7 @@ static int read_list(struct exchange *x, const struct report_request *request, e
     size_t len = 0;
 
     if (list[0] != '\0' && !(request->definition->filters & REPORT_BIT(key))) {
-        return reject_key(x, "the filter", name, request->definition->filters);
+        return reject_key(x, "the filter", name, request->definition->filters, false);
     }
     for (const char *c = list; *c != '\0'; c++) {
         if (*c != ' ' || (len > 0 && list[len - 1] != ',')) {
@@ -292,7 +295,8 @@ static int read_filters(struct exchange *x, struct report_request *request,
 
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         if (request->filters[key][0] != '\0' && !(request->definition->filters & REPORT_BIT(key))) {
-            return reject_key(x, "the filter", report_key_name(key), request->definition->filters);
+            return reject_key(x, "the filter", report_key_name(key), request->definition->filters,
+                              false);
         }
         if (request->filters[key][0] == '\0' && (required & REPORT_BIT(key))) {
             return reject_missing(x, request, report_key_name(key));

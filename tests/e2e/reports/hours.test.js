@@ -43,4 +43,5 @@ test('only ggr has hours, and not together with days', async () => {
   for (const path of ['ggr?group_by=day,hour', 'payments?group_by=hour']) {
     assert.equal((await home.request('auditor', 'GET', `/v1/reports/${path}`)).status, 400, path);
   }
+  assert.match((await home.request('auditor', 'GET', '/v1/reports/ggr?group_by=hours')).body.detail, /any of hour, month, day/);
 });
