@@ -98,6 +98,11 @@ static int build_path(struct listing *l)
     ctl_path_add(l->path, sizeof l->path, "min_amount", ctl_option(ctl, "min-amount"));
     ctl_path_add(l->path, sizeof l->path, "max_amount", ctl_option(ctl, "max-amount"));
     for (size_t i = 0; i < sizeof passed_on / sizeof *passed_on; i++) {
+        /* If only the last value counted, the list would lack the rows of the others. */
+        if (ctl_option_at(ctl, passed_on[i], 1) != NULL) {
+            return ctl_fail(CTL_USAGE, "give --%s only once; --type takes a list with commas",
+                            passed_on[i]);
+        }
         ctl_path_add_option(ctl, l->path, passed_on[i]);
     }
     /* The other half is for the cursor. */

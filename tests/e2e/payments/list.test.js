@@ -89,6 +89,14 @@ test('florinctl follows all pages, and writes a table, JSON or CSV', async () =>
     { code: 0, stdout: '', stderr: 'florinctl: no payment matches\n' });
 });
 
+test('florinctl refuses a repeated filter, and does not list a part of what was asked for', async () => {
+  for (const [option, first, second] of [['--type', 'deposit', 'chargeback'], ['--gateway', 'bank', 'stripe']]) {
+    const { code, stdout, stderr } = await cluster.ctl('payments', '--from', from, option, first, option, second);
+    assert.deepEqual([code, stdout], [2, '']);
+    assert.match(stderr, new RegExp(`give ${option} only once`));
+  }
+});
+
 test('if a later page fails, florinctl writes nothing', async (t) => {
   const first = await cluster.ok('platform', 'GET', pathOf({ from, limit: 2 }));
   const server = createServer((request, response) => {
