@@ -149,10 +149,19 @@ static enum command_type type_of(const struct record *r)
     return r->type == COMMAND_UNALLOCATED ? unallocated_entry_of(r).acts_as : r->type;
 }
 
-/* An imported payment moved its money in another wallet, and an adopted one in another shard. */
+/* Whatever moves a gateway's account is listed, so that the sums equal the payments report's. Of
+ * the rest, a correction is no payment, an imported payment moved its money in another wallet, and
+ * an adopted one in another shard. */
+static bool is_listed(const struct record *r)
+{
+    return type_is_payment(r->type) &&
+           (record_credit_to(r, ACCOUNT_GATEWAY, NULL) != 0 ||
+            (r->type != COMMAND_CORRECTION && !r->imported && !r->adopted));
+}
+
 static bool matches(const struct payment_filter *f, const struct record *r)
 {
-    return type_is_payment(r->type) && !r->imported && !r->adopted && f->types[type_of(r)] &&
+    return is_listed(r) && f->types[type_of(r)] &&
            (r->verdict == VERDICT_APPLIED ? f->applied : f->rejected) &&
            (f->gateway[0] == '\0' || slice_is(r->gateway, f->gateway)) &&
            (f->currency[0] == '\0' || slice_is(r->currency, f->currency)) &&

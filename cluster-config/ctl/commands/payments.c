@@ -281,9 +281,10 @@ const struct ctl_command ctl_payment_list_commands[] = {
      "List or save the payments of all players, newest first. TIME is an RFC 3339 time, or a date "
      "in --tz (default UTC), and is inclusive. The default period is today. LIST has some of "
      "deposit, unallocated, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, "
-     "refund, chargeback and reversal, separated by commas. The search reads every ledger entry of "
-     "the period, and writes nothing unless it reaches the end. --output takes the format from the "
-     "file's extension. --bom starts a CSV with the byte order mark that Excel needs for UTF-8.",
+     "refund, chargeback, reversal and correction, separated by commas. The search reads every "
+     "ledger entry of the period, and writes nothing unless it reaches the end. --output takes the "
+     "format from the file's extension. --bom starts a CSV with the byte order mark that Excel "
+     "needs for UTF-8.",
      .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
+import { listPayments } from '../payments/support.js';
 import { restoreInto } from '../shards/restoring.js';
 import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
@@ -104,6 +105,18 @@ test('an adopted correction is not booked to its category again', () => {
   assert.deepEqual(april.journal.map((row) => row.account), accounts);
   assert.deepEqual(numbers(april.journal[0], 'debit', 'credit'), [0, 1000]);
   assert.equal(sum(april.journal, 'debit'), sum(april.journal, 'credit'));
+});
+
+test('the list of payments has the offset but no copies, and adds up to the report in both months', async () => {
+  for (const [period, { payments }] of [[MARCH, closed], [APRIL, april]]) {
+    const rows = await listPayments(home, period);
+    assert.equal(sum(rows, 'paid_in') - sum(rows, 'paid_out'), sum(payments, 'net'), period.from);
+  }
+  const [offset, ...others] = (await listPayments(home, APRIL)).filter(({ type }) => type !== 'withdrawal_cancel');
+  assert.deepEqual([offset.type, offset.gateway, ...numbers(offset, 'paid_in', 'paid_out'), others], ['correction', 'bank', 0, 1000, []]);
+  assert.deepEqual(await listPayments(home, { from: MARCH.from, type: 'correction', gateway: 'bank' }), [offset]);
+  const found = await home.ok('auditor', 'GET', `/v1/transactions/${offset.id}?player=ann&gateway=bank`);
+  assert.equal(found.seq, offset.seq);
 });
 
 test('a statement marks adopted entries, and runs from one closing balance to the next', async () => {

@@ -31,8 +31,8 @@ const KINDS = [
   { name: 'refunds', types: ['refund', 'reversal'], note: BOTH_REVERSALS },
   { name: 'disputes', types: ['chargeback', 'reversal'], note: BOTH_REVERSALS },
 ];
-/** @type {{name: string, types: string[], note?: string}[]} */
-const TABS = [{ name: 'all', types: [...new Set(KINDS.flatMap(({ types }) => types))] }, ...KINDS];
+/** @type {{name: string, types: string[], note?: string}[]} A merge's correction can offset any kind. */
+const TABS = [{ name: 'all', types: [...new Set(KINDS.flatMap(({ types }) => types)), 'correction'] }, ...KINDS];
 
 /** @type {(keyof Payment)[]} Those of `florinctl payments`. */
 const CSV_COLUMNS = ['at', 'type', 'outcome', 'id', 'original', 'player', 'gateway', 'currency', 'requested',
