@@ -18,7 +18,7 @@ import { otherRouteOf } from './meanwhile.js';
  * @property {boolean} [paysOut] After a success, the clerk sends money at the gateway.
  * @property {string} [topic] The kind of restriction that the ticket changes.
  * @property {boolean} [tightens]
- * @property {boolean} [isDaily] Staff do this so often that it meets every mishap and event in every round.
+ * @property {boolean} [isDaily] Staff do this so often that it meets every event in every round.
  * @property {boolean} [needsFullKey] One with neither scopes nor allowance.
  */
 
@@ -139,7 +139,7 @@ function accountTickets(cluster) {
   const status = (Status, end) => ({ button: 'Change status', form: { Status, ...end, Reason }, topic: 'status' });
   const form = { Reason };
   return {
-    'short block': { ...status('blocked', { 'Last day': tomorrow() }), isDaily: true },
+    'short block': status('blocked', { 'Last day': tomorrow() }),
     'permanent block': { ...status('blocked', { 'No end date': true }), tightens: true },
     exclusion: { ...status('self_excluded', { 'Last day': tomorrow() }), tightens: true },
     break: { button: 'Take a break', form, topic: 'status', tightens: true },

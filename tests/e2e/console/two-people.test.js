@@ -9,8 +9,8 @@
 // 6. A retry finds the request that was booked.
 // 7. Metadata stops no clerk.
 //
-// SEED chooses the draw. Each round has every ticket once, and the daily ones with every mishap and
-// every event. With ROUNDS=20, that holds for every ticket.
+// SEED chooses the draw. Each round has every ticket once, and the daily ones with every event. In four
+// rounds, a daily ticket meets each event with every mishap. In twenty, every ticket does.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -95,23 +95,27 @@ const MISHAPS = {
   'a lost response': losing('response'),
 };
 
-/** A colleague tightens the restriction that a ticket changes, and repeats any other ticket. */
+/**
+ * The mishaps of an event take turns, from ticket to ticket and from round to round. So the daily
+ * tickets together meet an event with every mishap in one round, whatever the seed.
+ */
 function drawEpisodes() {
-  const decks = tickets.map((ticket) => {
+  const mishaps = Object.keys(MISHAPS);
+  const firstTurns = Object.keys(EVENTS).map((name) => [name, random.int(mishaps.length)]);
+  const round = tickets.toSorted((a, b) => Boolean(b.isDaily) - Boolean(a.isDaily)).flatMap((ticket, place) => {
     const suitable = Object.keys(EVENTS).filter((name) => EVENTS[name].suits(ticket));
-    return {
+    return Array(ticket.isDaily ? suitable.length : 1).fill({
       ticket,
-      count: ticket.isDaily ? suitable.length * Object.keys(MISHAPS).length : 1,
       event: deckOf(suitable),
-      mishaps: Object.fromEntries(suitable.map((name) => [name, deckOf(Object.keys(MISHAPS))])),
+      turns: Object.fromEntries(firstTurns.map(([name, turn]) => [name, turn + place])),
+      // A colleague tightens the restriction that a ticket changes, and repeats any other ticket.
       other: deckOf(ticket.topic ? tickets.filter(({ topic, tightens }) => tightens && topic === ticket.topic) : [ticket]),
-    };
+    });
   });
-  const round = decks.flatMap((deck) => Array(deck.count).fill(deck));
   return Array(ROUNDS).fill(round).flat().map((deck) => {
     const event = deck.event();
     const [later, shard] = [random.int(2) === 0, ['home', 's2'][random.int(2)]];
-    return { ticket: deck.ticket, event, mishap: deck.mishaps[event](), other: deck.other(), later, shard };
+    return { ticket: deck.ticket, event, mishap: mishaps[deck.turns[event]++ % mishaps.length], other: deck.other(), later, shard };
   });
 }
 
