@@ -227,7 +227,7 @@ static int read_window(struct payment_search *s, unsigned shard)
                             .seq = s->cursor.shards[shard].next - n + 1, .limit = n};
     struct payment_lane *lane = &s->lanes[shard];
     struct fault fault;
-    struct answer a;
+    struct answer a = {0};
     struct record r;
     int more;
 
