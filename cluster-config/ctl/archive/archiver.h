@@ -89,6 +89,9 @@ int archiver_store(const struct archiver *a, struct archive_file *file,
                    struct packed_content content, const struct packed_watch *watch,
                    struct fault *fault);
 
+/* Frees the room of a base that a killed archiver was packing. Only the base job calls this. */
+void archiver_drop_unfinished_base(const struct archiver *a);
+
 /* Seconds between now and the file's writing, or UINT64_MAX if it is missing. */
 uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file);
 

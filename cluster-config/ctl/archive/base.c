@@ -218,6 +218,8 @@ static int take_if_due(struct archiver *a, struct fault *fault)
 int archiver_base_step(struct archiver *a, struct fault *fault)
 {
     struct archive_bases bases;
+
+    archiver_drop_unfinished_base(a);
     /* What is already here is uploaded even while the cluster is down. */
     int taken = take_if_due(a, fault);
     int rc = archive_list_bases(a->shard_dir, NULL, &bases, fault);

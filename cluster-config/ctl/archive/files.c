@@ -27,14 +27,26 @@ int archiver_make_directory(const char *path, struct fault *fault)
     return 0;
 }
 
-/* Creates the hidden file. Only one job writes each `kind` of file, so the name cannot collide. A
- * leftover file is unlinked instead of reused, because the age process of a killed archiver may
- * still be writing to it. */
+/* Only one job writes each `kind` of file, so the name cannot collide. */
+static char *hidden_path(const struct archiver *a, const char *kind,
+                         char path[static ARCHIVE_PATH_MAX])
+{
+    return archive_path(path, "%s/.%s.partial", a->shard_dir, kind);
+}
+
+void archiver_drop_unfinished_base(const struct archiver *a)
+{
+    char path[ARCHIVE_PATH_MAX];
+
+    unlink(hidden_path(a, "base", path));
+}
+
+/* Creates the hidden file. A leftover file is unlinked instead of reused, because the age process
+ * of a killed archiver may still be writing to it. */
 static int begin(const struct archiver *a, const char *kind, struct ctl_partial *partial,
                  struct fault *fault)
 {
-    archive_path(partial->path, "%s/.%s.partial", a->shard_dir, kind);
-    unlink(partial->path);
+    unlink(hidden_path(a, kind, partial->path));
     if (archiver_make_directory(a->shard_dir, fault) != 0) {
         return -1;
     }

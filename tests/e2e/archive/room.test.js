@@ -106,4 +106,13 @@ describe('room', { concurrency: 2, skip }, () => {
     assert.equal(bases(site).length, 1, site.archiver.output);
     assert.equal((await verify(site.home, site.dir)).code, 0);
   });
+
+  test('the half-packed base of a killed archiver does not take the room of the next one', async (t) => {
+    const site = await started(t, 40, 2);
+    site.leaveFree(site.space.total / 10 + 8 * MIB);
+    fs.mkdirSync(`${site.dir}/shard-home`);
+    fs.writeFileSync(`${site.dir}/shard-home/.base.partial`, Buffer.alloc(6 * MIB));
+    await site.runArchiver(3);
+    assert.equal(bases(site).length, 1, site.archiver.output);
+  });
 });
