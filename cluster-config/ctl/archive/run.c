@@ -112,6 +112,17 @@ static int complete(struct archiver *a, archiver_step_fn *step)
     return CTL_OK;
 }
 
+/* After a job has failed, uploads what is here and applies the retention, as the other jobs of
+ * --follow would. Otherwise a base that does not fit would keep the log from the remote, and a log
+ * that does not fit would never get room. */
+static void do_what_is_left(struct archiver *a)
+{
+    struct fault ignored; /* the run has failed already, and the next run repeats these steps */
+
+    archiver_upload_step(a, &ignored);
+    archiver_base_step(a, &ignored);
+}
+
 static int archive_shard(struct archiver *a)
 {
     /* The second log step tells the nodes what has been uploaded. */
@@ -130,6 +141,9 @@ static int archive_shard(struct archiver *a)
         }
     } while (rc == CTL_OK &&
              (strcmp(history, a->source.history) != 0 || hole != archiver_hole(a, history)));
+    if (rc == CTL_UNAVAILABLE) {
+        do_what_is_left(a);
+    }
     if (rc != CTL_OK) {
         return rc;
     }

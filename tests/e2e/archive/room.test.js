@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { describe, test } from 'node:test';
 
-import { enterMountNamespace, MIB, SmallSite } from './small-site.js';
+import { archived, enterMountNamespace, MIB, SmallSite } from './small-site.js';
 import { files, verify } from './support.js';
 
 const skip = !enterMountNamespace() && 'needs user namespaces';
@@ -27,6 +27,9 @@ async function playDays(site, ...steps) {
 const bases = (site) => files(site.dir, 'base');
 /** Leaves room for the log, but not for a base of over 1 MiB. */
 const squeeze = (site) => site.leaveFree(site.space.total / 10 + 1.5 * MIB);
+
+/** Runs the archiver without --follow. */
+const runOnce = (site) => site.home.ctl('archive', site.dir, '--timeout', '2s', ...site.archiver.options);
 
 describe('room', { concurrency: 2, skip }, () => {
   for (const [name, options, quietDays] of [['a remote', [], 3], ['--base-every auto', ['--base-every', 'auto'], 9], ['no remote', null, 3]]) {
@@ -114,5 +117,31 @@ describe('room', { concurrency: 2, skip }, () => {
     fs.writeFileSync(`${site.dir}/shard-home/.base.partial`, Buffer.alloc(6 * MIB));
     await site.runArchiver(3);
     assert.equal(bases(site).length, 1, site.archiver.output);
+  });
+
+  test('without --follow, the log is uploaded although no base fits', async (t) => {
+    const site = await started(t, 40, 2);
+    await site.moveRemote('command');
+    assert.equal((await runOnce(site)).code, 0);
+    await site.grow('home', 1);
+    fs.utimesSync(bases(site)[0], 0, 0);
+    site.leaveFree(site.space.total / 10);
+    assert.match((await runOnce(site)).stderr, /no space for a base backup/);
+    assert.deepEqual(archived(site.dir).filter((name) => !fs.existsSync(`${site.remote}/${name}`)), []);
+  });
+
+  test('without --follow, a run that has no room for the log makes room for the next run', async (t) => {
+    const site = await started(t, 40, 2);
+    await site.moveRemote('command');
+    for (let i = 0; i < 3; i++) {
+      for (const base of bases(site)) fs.utimesSync(base, 0, 0);
+      await site.grow('home', 1);
+      assert.equal((await runOnce(site)).code, 0);
+    }
+    await site.grow('home', 1);
+    site.leaveFree(site.space.total / 20);
+    assert.match((await runOnce(site)).stderr, /no space for the log/);
+    const next = await runOnce(site);
+    assert.equal(next.code, 0, next.stderr);
   });
 });
