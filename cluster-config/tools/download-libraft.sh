@@ -98,21 +98,13 @@ suite_from_sources() { # FILE SUITE
         END { finish() }' "$1"
 }
 
-write_source() { # SUITE DIR
-    local file form entry
-    while read -r file; do
-        if [[ $file == *.sources ]]; then
-            form=sources entry=$(suite_from_sources "$file" "$1")
-        else
-            form=list entry=$(suite_from_list "$file" "$1")
-        fi
-        if [ -n "$entry" ]; then
-            echo "$entry" >"$2/libraft.$form"
-            return
-        fi
-    done < <(source_files)
-    echo "deps: no apt source for $codename with the component main is in: $(source_files | paste -sd' ')" >&2
-    exit 1
+write_source() { # FILE SUITE DIR; fails if FILE has no entry for the machine's release
+    if [[ $1 == *.sources ]]; then
+        suite_from_sources "$1" "$2" >"$3/libraft.sources"
+    else
+        suite_from_list "$1" "$2" >"$3/libraft.list"
+    fi
+    [ -s "$3/libraft.${1##*.}" ]
 }
 
 apt_get() { # DIR ARGUMENT...
@@ -123,17 +115,25 @@ apt_get() { # DIR ARGUMENT...
 
 suites=(trixie)
 [ "$codename" = trixie ] || suites=("$codename-backports" trixie)
+# Other vendors also call their suites "stable" or after the release, so each file gets its turn.
+mapfile -t files < <(source_files)
 for suite in "${suites[@]}"; do
-    dir=$work/$suite
-    mkdir -p "$dir"/{sources,lists/partial,packages}
-    write_source "$suite" "$dir/sources"
     echo "deps: looking for libraft in $suite" >&2
-    if (cd "$dir/packages" && apt_get "$dir" update && apt_get "$dir" download {libraft-dev,libraft0}"=$raft_version-*") &>>"$work/log"; then
-        mv "$dir"/packages/*.deb "$out"
-        echo "$suite"
-        exit 0
-    fi
+    for file in "${files[@]}"; do
+        dir=$(mktemp -d -p "$work")
+        mkdir -p "$dir"/{sources,lists/partial,packages}
+        write_source "$file" "$suite" "$dir/sources" || continue
+        if (cd "$dir/packages" && apt_get "$dir" update && apt_get "$dir" download {libraft-dev,libraft0}"=$raft_version-*") &>>"$work/log"; then
+            mv "$dir"/packages/*.deb "$out"
+            echo "$suite"
+            exit 0
+        fi
+    done
 done
+if [ ! -e "$work/log" ]; then
+    echo "deps: no apt source for $codename with the component main is in: ${files[*]}" >&2
+    exit 1
+fi
 cat "$work/log" >&2
 echo "deps: this machine's mirror has no libraft-dev $raft_version in ${suites[*]}. Use a full Debian mirror, or" \
     "install that version's packages libraft-dev and libraft0, and run 'make deps' again" >&2
