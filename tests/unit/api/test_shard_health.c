@@ -164,6 +164,22 @@ static void a_later_call_overtakes_by_its_start_less_its_duration(void **state)
     assert_true(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
 }
 
+/* On a slow shard, a probe that arrives just after a commit is answered at once. */
+static void an_answer_outweighs_an_earlier_overtaking(void **state)
+{
+    struct site *s = *state;
+    const uint64_t began_us = s->now_us;
+
+    wait_for(s, NEED_LOG, 400000);
+    answer_at_once(s, s->b, NEED_LOG, HEALTH_SERVED);
+    answer_at_once(s, s->a, NEED_LOG, HEALTH_SERVED);
+    wait_for(s, NEED_LOG, HEALTH_LEAVE_US);
+    assert_false(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
+    assert_true(health_take_doubt(&s->health));
+    answer_at_once(s, s->b, NEED_LOG, HEALTH_SERVED);
+    assert_true(health_should_leave(s->a, NEED_LOG, began_us, s->now_us));
+}
+
 static void a_standby_follows_even_a_voter_that_has_failed(void **state)
 {
     struct site *s = *state;
@@ -200,6 +216,7 @@ int main(void)
         AT_A_SITE(a_call_leaves_only_for_an_endpoint_that_works),
         AT_A_SITE(a_call_stays_while_the_whole_shard_is_slow),
         AT_A_SITE(a_later_call_overtakes_by_its_start_less_its_duration),
+        AT_A_SITE(an_answer_outweighs_an_earlier_overtaking),
         AT_A_SITE(a_standby_follows_even_a_voter_that_has_failed),
         AT_A_SITE(a_new_url_and_an_unprobed_one_start_afresh),
     };
