@@ -96,6 +96,8 @@ export function callsOf(today, entry) {
     report('transaction: payouts in doubt', 'exceptions', { player, ...days(1), kind: 'withdrawal_in_doubt' }),
     report('transaction: rollback after a win', 'exceptions', { player, ...days(1), kind: 'rollback_after_win' }),
     ['round', `rounds/${entry.round}`, { provider, player }],
+    list('payments: today', 'payments', days(1)),
+    list('payments: yesterday, a rare type', 'payments', { ...yesterday, type: 'chargeback' }),
     list('audit log', 'audit'),
     list('audit log: of a subject', 'audit', { subject: player }),
     list('audit log: of a person', 'audit', { principal: 'office' }),
