@@ -113,7 +113,7 @@ for (const [column, disk] of disks.entries()) {
     if (!rows.has(name)) rows.set(name, disks.map(() => []));
     rows.get(name)[column].push(value);
   };
-  for (let run = 0; run < (disk === MEMORY ? runs : 1); run++) {
+  for (let run = 0; run < runs; run++) {
     console.error(`payments, ${disk.name}`);
     await onDisk(join(node.dataDir, 'state/data.mdb'), disk, async () => {
       await node.start().ready();
