@@ -53,9 +53,11 @@ done < <(basename -s .c tests/fuzz/fuzz_*.c | sed 's/^fuzz_//' | xargs -n 4)
 
 piece deb-test 60m 'root namespaces' "${make[@]}" deb-test
 # An even seed runs trixie's Ansible. The drift cases depend on the seed in no other way.
-for run in playbooks-{1,2,3} door-{1,2,3} drift-{1,2} recover-1 drill-{1,2} mishaps-{1,2} aging-{1,2} old_secrets-1 old_hosts-2 years-1; do
+for run in playbooks-{1,2,3} door-{1,2,3} drift-{1,2} recover-1 drill-{1,2} mishaps-{1,2} aging-{1,2} old_secrets-1 old_hosts-2 years-{1,2}; do
     piece "deployment-test/$run" 120m 'root namespaces git_history' \
         "${make[@]}" deployment-test "ONLY=${run%-*}" "SEED=${run#*-}"
 done
+piece deployment-test/old_secrets-of-1.0.0 120m 'root namespaces git_history' \
+    "${make[@]}" deployment-test ONLY=old_secrets FROM=1.0.0 SEED=2
 piece container-test 60m 'root namespaces' "${make[@]}" container-test
 piece kubernetes-test 90m 'root namespaces micromamba' "${parallel[@]}" kubernetes-test
