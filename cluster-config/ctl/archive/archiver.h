@@ -62,6 +62,7 @@ struct archiver {
         uint64_t until, bytes;
     } tally;
     uint64_t backup_bytes; /* the size of the shard's uncompressed backup, as of the last attempt */
+    uint64_t make_room_at_ms; /* ctl_now_ms before which no more files are removed early */
 
     /* Only the log job uses the rest. */
     unsigned endpoint; /* the last one that served the log */
@@ -95,6 +96,9 @@ void archiver_drop_unfinished_base(const struct archiver *a);
 /* Seconds between now and the file's writing, or UINT64_MAX if it is missing. */
 uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file);
 
+/* The file's size, or 0 if it is missing. */
+uint64_t archiver_file_bytes(const struct archiver *a, const struct archive_file *file);
+
 /* Reads a note, which is a small JSON file in a history's directory. Returns NULL if the note is
  * missing or malformed. The caller owns the result. */
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name);
@@ -117,9 +121,10 @@ int archiver_check_room(const struct archiver *a, uint64_t bytes, bool for_base,
 /* Records the size of the shard's uncompressed backup. Only the base job calls this. */
 void archiver_expect_backup(struct archiver *a, uint64_t bytes);
 
-/* Whether two uncompressed backups of every shard would not fit beside the reserve. One is for the
- * download, and the other for its packed copy and for growth. */
-bool archiver_is_crowded(const struct archiver *a);
+/* Returns how many bytes are lacking for two uncompressed backups of every shard to fit beside the
+ * reserve. One is for the download, and the other for its packed copy and for growth. The disk is
+ * called crowded unless this is 0. */
+uint64_t archiver_lacking_bytes(const struct archiver *a);
 
 /* --- source.c --- */
 
@@ -169,10 +174,6 @@ char *archiver_tidy_command(const char *command);
  * it. Only the log job calls this. */
 bool archiver_storage_changed(const struct archiver *a, const char *history);
 
-/* Whether the history is this archiver's, and began with today's recipients, upload command and
- * rclone configuration. */
-bool archiver_has_present_remote(const struct archiver *a, const char *history);
-
 /* --- upload.c --- */
 
 /* Returns the log index up to which a history's bases, or its segments, are uploaded. Returns
@@ -188,18 +189,20 @@ uint64_t archiver_hole(const struct archiver *a, const char *history);
  * their archive metrics. */
 uint64_t archiver_protected(const struct archiver *a, const char *history);
 
-/* Runs the upload command for one file. On success, advances the index that archiver_uploaded
- * returns. */
+/* Runs the upload command for one file, and records nothing. */
+int archiver_send(const struct archiver *a, const struct archive_file *file, struct fault *fault);
+
+/* Sends a file. On success, advances the index that archiver_uploaded returns. */
 int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault);
 
 /* --- retention.c --- */
 
 /* Removes the files that no point of the last keep_s needs. While the disk is crowded, also removes
- * the oldest files that the present remote has. A segment is removed only after its upload. `bases`
- * are all of the shard's bases, which the caller must have uploaded. */
+ * the oldest files, each after sending it again. A segment is removed only after its upload.
+ * `bases` are all of the shard's bases, which the caller must have uploaded. */
 int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault);
 
-/* If there are histories that never make room, because the present remote may lack them, appends a
+/* If there are histories that never make room, because they began with other settings, appends a
  * sentence that names them to the fault's text. */
 void archiver_name_kept_histories(const struct archiver *a, struct fault *fault);
 

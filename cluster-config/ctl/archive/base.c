@@ -15,7 +15,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
@@ -158,21 +157,12 @@ static int take_base(struct archiver *a, struct archive_source *source, struct f
     return rc;
 }
 
-static uint64_t file_bytes(const struct archiver *a, const struct archive_file *file)
-{
-    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
-    struct stat status;
-
-    archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
-    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
-}
-
 static int tally_segment(void *context, const struct archive_file *segment, struct fault *fault)
 {
     struct archiver *a = context;
 
     (void)fault;
-    a->tally.bytes += file_bytes(a, segment);
+    a->tally.bytes += archiver_file_bytes(a, segment);
     a->tally.until = segment->last;
     return 0;
 }
@@ -186,7 +176,7 @@ static bool is_outgrown(struct archiver *a, const struct archive_file *base)
     }
     archive_each_segment(NULL, a->shard_dir, base->history, a->tally.until, tally_segment, a,
                          &ignored);
-    return a->tally.bytes * BASE_TO_LOG >= file_bytes(a, base);
+    return a->tally.bytes * BASE_TO_LOG >= archiver_file_bytes(a, base);
 }
 
 /* A base's age is that of its file, because the ledger's clock may differ from this host's. */

@@ -95,23 +95,6 @@ static bool hash_configuration(char out[static 2 * HASH_BYTES + 1])
     return is_read && has_remote;
 }
 
-bool archiver_has_present_remote(const struct archiver *a, const char *history)
-{
-    char hash[2 * HASH_BYTES + 1];
-    struct archive_source source;
-
-    if (a->settings->upload_command == NULL || !archiver_source_read(a, history, &source) ||
-        strcmp(archiver_settings_hash(a, hash), source.settings) != 0) {
-        return false;
-    }
-    json_t *note = archiver_note_read(a, history, STORAGE_FILE);
-    const bool is_same =
-        hash_configuration(hash) ? ctl_text_is(note, "rclone", hash) : note == NULL;
-
-    json_decref(note);
-    return is_same;
-}
-
 bool archiver_storage_changed(const struct archiver *a, const char *history)
 {
     char hash[2 * HASH_BYTES + 1];

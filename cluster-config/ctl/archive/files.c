@@ -95,6 +95,15 @@ uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *fil
     return stat(path, &status) == 0 ? (uint64_t)imaxabs(time(NULL) - status.st_mtime) : UINT64_MAX;
 }
 
+uint64_t archiver_file_bytes(const struct archiver *a, const struct archive_file *file)
+{
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    struct stat status;
+
+    archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
+    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
+}
+
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name)
 {
     char path[ARCHIVE_PATH_MAX];

@@ -7,11 +7,12 @@
  * removed before its upload.
  *
  * While the disk is crowded (room.c), keep_s yields: the oldest bases and their log are removed one
- * by one, but never the newest base. Only the histories that went to the present remote take part,
- * so every removed point can still be restored from that remote. */
+ * by one, but never the newest base. A remote can be emptied or repointed without a sign, so no
+ * note is believed: each file goes through the upload command again just before it is removed. */
 #include <errno.h>
 #include <inttypes.h>
 #include <libgen.h>
+#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -19,16 +20,27 @@
 
 enum { STOP = 1 };
 
+/* Some file systems, such as ZFS and Btrfs, show a removed file's room only after many seconds. */
+enum { SETTLE_MS = 60000 };
+
+/* One pass of removals. */
 struct pruning {
     const struct archiver *archiver;
-    uint64_t up_to; /* the last log index that may be removed */
+    const char *first;    /* the oldest history that takes part */
+    bool is_early;        /* the files are within keep_s */
+    uint64_t up_to;       /* the last log index that may be removed from the history at hand */
+    uint64_t freed_bytes; /* so far */
 };
 
-static int remove_file(const struct archiver *a, const struct archive_file *file,
-                       struct fault *fault)
+static int remove_file(struct pruning *p, const struct archive_file *file, struct fault *fault)
 {
+    const struct archiver *a = p->archiver;
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
 
+    if (p->is_early && archiver_send(a, file, fault) != 0) {
+        return -1;
+    }
+    p->freed_bytes += archiver_file_bytes(a, file);
     if (unlink(archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name))) != 0) {
         return fault_set(fault, "cannot remove %s: %s", path, strerror(errno));
     }
@@ -38,16 +50,26 @@ static int remove_file(const struct archiver *a, const struct archive_file *file
 
 static int prune_segment(void *context, const struct archive_file *segment, struct fault *fault)
 {
-    const struct pruning *p = context;
+    struct pruning *p = context;
 
-    return segment->last > p->up_to ? STOP : remove_file(p->archiver, segment, fault);
+    return segment->last > p->up_to ? STOP : remove_file(p, segment, fault);
+}
+
+static int remove_segments(struct pruning *p, const char *history, uint64_t up_to,
+                           struct fault *fault)
+{
+    const char *shard_dir = p->archiver->shard_dir;
+
+    p->up_to = up_to;
+    return archive_each_segment(NULL, shard_dir, history, 0, prune_segment, p, fault) < 0 ? -1 : 0;
 }
 
 /* Removes the uploaded segments that `base` covers. The newest segment always stays, because the
  * log job finds its position by that file. */
-static int prune_log(const struct archiver *a, const struct archive_file *base, struct fault *fault)
+static int prune_log(struct pruning *p, const struct archive_file *base, struct fault *fault)
 {
-    struct pruning p = {a, archiver_uploaded(a, base->history, false)};
+    const struct archiver *a = p->archiver;
+    const uint64_t uploaded = archiver_uploaded(a, base->history, false);
     struct archive_file newest;
     size_t n;
 
@@ -57,23 +79,25 @@ static int prune_log(const struct archiver *a, const struct archive_file *base, 
     if (n == 0) {
         return 0;
     }
-    if (p.up_to > base->last) {
-        p.up_to = base->last;
-    }
-    if (p.up_to >= newest.last) {
-        p.up_to = newest.last - 1;
-    }
-    return archive_each_segment(NULL, a->shard_dir, base->history, 0, prune_segment, &p, fault) < 0
-               ? -1
-               : 0;
+    return remove_segments(p, base->history, MIN(MIN(uploaded, base->last), newest.last - 1),
+                           fault);
 }
 
-/* Removes the histories from `first` on that come before `kept`, if their log is uploaded. */
-static int remove_histories(const struct archiver *a, const char *first, const char *kept,
-                            struct fault *fault)
+static int remove_history(struct pruning *p, const char *history, struct fault *fault)
 {
-    struct archive_listing histories;
     char path[ARCHIVE_PATH_MAX];
+
+    if (p->is_early && remove_segments(p, history, UINT64_MAX, fault) != 0) {
+        return -1;
+    }
+    return archive_remove_tree(archive_path(path, "%s/%s", p->archiver->shard_dir, history), fault);
+}
+
+/* Removes the histories that come before `kept`, if their log is uploaded. */
+static int remove_histories(struct pruning *p, const char *kept, struct fault *fault)
+{
+    const struct archiver *a = p->archiver;
+    struct archive_listing histories;
     int rc = archive_list_histories(a->shard_dir, &histories, fault);
 
     for (size_t i = 0; rc == 0 && i < histories.n; i++) {
@@ -84,12 +108,12 @@ static int remove_histories(const struct archiver *a, const char *first, const c
         if (strcmp(history, kept) == 0) {
             break;
         }
-        if (strcmp(history, first) < 0) {
+        if (strcmp(history, p->first) < 0) {
             continue;
         }
         rc = archive_last_segment(NULL, a->shard_dir, history, &newest, &n, fault);
         if (rc == 0 && newest.last <= archiver_uploaded(a, history, false)) {
-            rc = archive_remove_tree(archive_path(path, "%s/%s", a->shard_dir, history), fault);
+            rc = remove_history(p, history, fault);
         }
     }
     archive_listing_release(&histories);
@@ -118,35 +142,46 @@ static size_t count_old(const struct archiver *a, const struct archive_bases *ba
     return n;
 }
 
-/* Removes the log that lies before `base`, in the histories from `first` on. The earlier bases must
- * be gone, because a base whose log is gone would look like damage. */
-static int remove_log_before(const struct archiver *a, const char *first,
-                             const struct archive_file *base, struct fault *fault)
+/* Removes the log that lies before `base`. The earlier bases must be gone, because a base whose log
+ * is gone would look like damage. */
+static int remove_log_before(struct pruning *p, const struct archive_file *base,
+                             struct fault *fault)
 {
-    return remove_histories(a, first, base->history, fault) != 0 ? -1 : prune_log(a, base, fault);
+    return remove_histories(p, base->history, fault) != 0 ? -1 : prune_log(p, base, fault);
 }
 
 /* Removes what lies before the base `kept`. */
 static int remove_old(const struct archiver *a, const struct archive_bases *bases,
                       const struct archive_file *kept, struct fault *fault)
 {
+    struct pruning p = {.archiver = a, .first = ""};
+
     for (const struct archive_file *base = bases->files; base < kept; base++) {
-        if (remove_file(a, base, fault) != 0) {
+        if (remove_file(&p, base, fault) != 0) {
             return -1;
         }
         ctl_say(&a->ctl, "shard %s: removed the base backup at seq %" PRIu64, a->shard, base->seq);
     }
-    return remove_log_before(a, "", kept, fault);
+    return remove_log_before(&p, kept, fault);
 }
 
-/* Returns how many histories, from the oldest on, must stay on a crowded disk. A history that went
- * to another remote holds all earlier ones too, even if they have today's settings: their last
- * files may have been uploaded while that other remote was in use. */
+static bool has_present_settings(const struct archiver *a, const char *history)
+{
+    char hash[2 * HASH_BYTES + 1];
+    struct archive_source source;
+
+    return archiver_source_read(a, history, &source) &&
+           strcmp(archiver_settings_hash(a, hash), source.settings) == 0;
+}
+
+/* Returns how many histories, from the oldest on, must stay on a crowded disk: those up to the last
+ * one that today's command must not send. Such a history may have another key or none, or be a
+ * partial download, whose empty files would replace the remote's. */
 static size_t count_kept(const struct archiver *a, const struct archive_listing *histories)
 {
     size_t n = histories->n;
 
-    while (n > 0 && archiver_has_present_remote(a, histories->entries[n - 1]->d_name)) {
+    while (n > 0 && has_present_settings(a, histories->entries[n - 1]->d_name)) {
         n--;
     }
     return n;
@@ -164,30 +199,32 @@ void archiver_name_kept_histories(const struct archiver *a, struct fault *fault)
         const struct fault cause = *fault;
 
         fault_set(fault,
-                  "%s. The archiver does not remove history %s%s for that, because the present "
-                  "remote may lack it; see docs/operating/archive.md",
+                  "%s. The archiver does not remove history %s%s for that, because it began "
+                  "with another upload command or key; see docs/operating/archive.md",
                   cause.text, histories.entries[n - 1]->d_name, n > 1 ? " or an earlier one" : "");
     }
     archive_listing_release(&histories);
 }
 
-/* `first` is the oldest history that may be removed, and `base` its oldest base or a later one.
- * Each turn begins with the log, which a kill or a late upload may have left behind. */
-static int remove_early(const struct archiver *a, const char *first,
-                        const struct archive_file *base, const struct archive_file *newest,
-                        struct fault *fault)
+/* Removes the bases from `base` on and their log, until the disk has room. Each turn begins with
+ * the log, which a kill or a late upload may have left behind. */
+static int remove_early(struct pruning *p, const struct archive_file *base,
+                        const struct archive_file *newest, struct fault *fault)
 {
+    const struct archiver *a = p->archiver;
+    const uint64_t lacking_bytes = archiver_lacking_bytes(a);
+
     for (;; base++) {
         struct fault warning;
 
-        if (remove_log_before(a, first, base, fault) != 0) {
+        if (remove_log_before(p, base, fault) != 0) {
             return -1;
         }
-        if (base == newest || !archiver_is_crowded(a) ||
-            base->last > archiver_uploaded(a, base->history, true)) {
+        /* Another shard may have made the room meanwhile. */
+        if (base == newest || p->freed_bytes >= lacking_bytes || archiver_lacking_bytes(a) == 0) {
             return 0;
         }
-        if (remove_file(a, base, fault) != 0) {
+        if (remove_file(p, base, fault) != 0) {
             return -1;
         }
         fault_set(&warning,
@@ -199,24 +236,31 @@ static int remove_early(const struct archiver *a, const char *first,
     }
 }
 
-/* The bases from `oldest` to `newest` are those that the directory has. */
-static int make_room(const struct archiver *a, const struct archive_file *oldest,
-                     const struct archive_file *newest, struct fault *fault)
+/* The bases from `oldest` to `newest` are those that the directory has. A failure is only a
+ * warning, because the next base may still fit. */
+static void make_room(struct archiver *a, const struct archive_file *oldest,
+                      const struct archive_file *newest)
 {
+    struct pruning p = {.archiver = a, .is_early = true};
     struct archive_listing histories;
-    int rc = archive_list_histories(a->shard_dir, &histories, fault);
+    struct fault fault;
+    int rc = archive_list_histories(a->shard_dir, &histories, &fault);
     const size_t n_kept = count_kept(a, &histories);
 
     if (rc == 0 && n_kept < histories.n) {
-        const char *first = histories.entries[n_kept]->d_name;
-
-        while (oldest <= newest && strcmp(oldest->history, first) < 0) {
+        p.first = histories.entries[n_kept]->d_name;
+        while (oldest <= newest && strcmp(oldest->history, p.first) < 0) {
             oldest++;
         }
-        rc = oldest <= newest ? remove_early(a, first, oldest, newest, fault) : 0;
+        rc = oldest <= newest ? remove_early(&p, oldest, newest, &fault) : 0;
     }
     archive_listing_release(&histories);
-    return rc;
+    if (rc != 0) {
+        ctl_fail(CTL_OK, "warning: shard %s: cannot make room: %s", a->shard, fault.text);
+    }
+    if (rc != 0 || p.freed_bytes > 0) {
+        a->make_room_at_ms = ctl_now_ms() + SETTLE_MS;
+    }
 }
 
 int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault)
@@ -230,5 +274,9 @@ int archiver_retain(struct archiver *a, const struct archive_bases *bases, struc
     if (n_old > 0 && remove_old(a, bases, oldest, fault) != 0) {
         return -1;
     }
-    return archiver_is_crowded(a) ? make_room(a, oldest, &bases->files[bases->n - 1], fault) : 0;
+    if (a->settings->upload_command != NULL && ctl_now_ms() >= a->make_room_at_ms &&
+        archiver_lacking_bytes(a) > 0) {
+        make_room(a, oldest, &bases->files[bases->n - 1]);
+    }
+    return 0;
 }

@@ -73,7 +73,10 @@ void archiver_expect_backup(struct archiver *a, uint64_t bytes)
     a->backup_bytes = bytes;
 }
 
-bool archiver_is_crowded(const struct archiver *a)
+uint64_t archiver_lacking_bytes(const struct archiver *a)
 {
-    return usable_bytes(look(a)) / 2 <= *a->settings->backups_bytes;
+    const struct space space = look(a);
+    const uint64_t wanted = space.reserve_bytes + MARGIN_BYTES + 2 * *a->settings->backups_bytes;
+
+    return wanted > space.free_bytes ? wanted - space.free_bytes : 0;
 }

@@ -106,7 +106,7 @@ static void fill(struct bytes *out, const char *command, const char *path, const
     bytes_append_u8(out, '\0');
 }
 
-int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault)
+int archiver_send(const struct archiver *a, const struct archive_file *file, struct fault *fault)
 {
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
     unsigned timeout_s = file->is_base ? BASE_TIMEOUT_S : SEGMENT_TIMEOUT_S;
@@ -133,6 +133,14 @@ int archiver_upload(const struct archiver *a, const struct archive_file *file, s
     }
     if (access(path, F_OK) != 0) {
         return fault_set(fault, "%s is gone; the upload command must copy it, not move it", path);
+    }
+    return 0;
+}
+
+int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault)
+{
+    if (archiver_send(a, file, fault) != 0) {
+        return -1;
     }
     return write_index(a, file->history, note_name(file->is_base), file->last, fault);
 }

@@ -25,7 +25,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { ROUND_S = 10, POLL_NS = 5000000, ROUND_SHIFT = 16 };
+enum { ROUND_S = 60, POLL_NS = 5000000, ROUND_SHIFT = 16 };
 
 /* The layout is shared with lockstep.js. */
 struct control {
@@ -34,6 +34,7 @@ struct control {
     _Atomic int32_t offset_s;
     _Atomic int32_t kill_at; /* counts down with each sync and removal; 0: never */
     _Atomic int32_t no_holes;
+    _Atomic int32_t frees_late; /* a removed file keeps its room until the process ends */
     _Atomic int32_t least_after_base, least_after_segment; /* free bytes */
 };
 
@@ -176,6 +177,9 @@ int fsync(int fd)
 int unlink(const char *name)
 {
     kill_if_due();
+    if (host.control->frees_late && strstr(name, ".zst") != NULL) {
+        (void)open(name, O_RDONLY | O_CLOEXEC);
+    }
     return host.unlink(name);
 }
 

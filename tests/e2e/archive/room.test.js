@@ -75,24 +75,75 @@ describe('room', { concurrency: 2, skip }, () => {
     assert.deepEqual([local.code, remote.code, local.hash], [0, 0, remote.hash], local.breaks);
   });
 
-  test('a history stays once the remote has been elsewhere, and the warning names it', async (t) => {
+  test('a history of another upload command stays, and the warning names it', async (t) => {
     const site = await started(t, 40, 2);
-    await site.moveRemote('configuration');
-    const first = fs.readFileSync(site.home.path('rclone.conf'));
-    await playDays(site, 0);
-    site.uploadsFail = true;
-    await playDays(site, 1);
-    site.uploadsFail = false;
-    await site.moveRemote('configuration'); // gets the first history's second base
-    await playDays(site, 0);
-    site.home.write('rclone.conf', first);
+    await site.moveRemote('command');
+    await playDays(site, 0, 1);
+    await site.moveRemote('command');
     await playDays(site, 0);
     const before = bases(site);
-    assert.equal(before.length, 4);
+    assert.equal(before.length, 3);
     squeeze(site);
     await playDays(site, 1);
     assert.deepEqual(bases(site), before);
-    assert.ok(site.archiver.output.includes(`does not remove history ${before[2].split('/').at(-3)} or an earlier one`), site.archiver.output);
+    assert.ok(site.archiver.output.includes(`does not remove history ${before[0].split('/').at(-3)} `), site.archiver.output);
+  });
+
+  // Each change leaves the present remote without some files that the archiver has uploaded.
+  const unseenChanges = {
+    'an encrypted configuration is repointed': (site, point) => point('second'),
+    'the remote is emptied': (site) => fs.rmSync(site.home.path('first'), { recursive: true }),
+    'the remote moves away and back': async (site, point) => {
+      point('second');
+      await playDays(site, 1);
+      point('first');
+    },
+  };
+  for (const [name, change] of Object.entries(unseenChanges)) {
+    test(`the remote has every file that makes room, after ${name}`, async (t) => {
+      const site = await started(t, 40, 2);
+      // As in an encrypted file, the archiver finds no remote in this one.
+      const point = (remote) => site.home.write('rclone.conf', (site.remote = site.home.path(remote)));
+      site.archiver.options = ['--upload-command', 'install -D {file} "$(cat rclone.conf)"/{name}'];
+      point('first');
+      await playDays(site, 0, 1);
+      await change(site, point);
+      await playDays(site, 1);
+      const before = archived(site.dir);
+      site.leaveFree(site.space.total / 20);
+      await site.runArchiver(2);
+      assert.equal(bases(site).length, 1, site.archiver.output);
+      const present = [...archived(site.dir), ...archived(site.remote)];
+      assert.deepEqual(before.filter((file) => !present.includes(file)), []);
+    });
+  }
+
+  test('nothing makes room while the remote does not answer', async (t) => {
+    const site = await started(t, 40, 2);
+    await site.moveRemote('command');
+    await playDays(site, 0, 1, 1);
+    const before = archived(site.dir);
+    site.uploadsFail = true;
+    squeeze(site);
+    await site.runArchiver(2);
+    assert.deepEqual(archived(site.dir), before);
+    assert.match(site.archiver.output, /cannot make room: the upload command ended with exit code 1/);
+    site.uploadsFail = false;
+    await site.runArchiver(2);
+    assert.ok(bases(site).length < 3, site.archiver.output);
+  });
+
+  test('a disk that frees space late loses only the bases that it needs to', async (t) => {
+    const site = await started(t, 60, 2);
+    await site.moveRemote('command');
+    await playDays(site, 0, 1, 1, 1);
+    const backup = site.home.path('backup');
+    await site.home.ctlOk('backup', backup);
+    site.archiver.set('freesLate', 1);
+    // Less than one base is missing.
+    site.leaveFree(site.space.total / 10 + 2 * fs.statSync(backup).size + MIB / 2);
+    await site.runArchiver(1);
+    assert.equal(bases(site).length, 3, site.archiver.output);
   });
 
   test('packing needs no room of its own, or else stops at the reserve', async (t) => {

@@ -104,6 +104,18 @@ export class SmallSite {
     }
   }
 
+  /** Someone deletes the remote's files from before its latest upload of a base. Nothing tells the archiver. */
+  loseOlderUploads() {
+    const newestBaseDay = (shard) =>
+      Math.max(...[...this.uploadedOn].filter(([name]) => name.startsWith(`${shard}/`) && name.includes('/base/')).map(([, day]) => day));
+    const lost = [...this.uploadedOn].filter(([name, day]) => day < newestBaseDay(name.split('/')[0])).map(([name]) => name);
+    for (const name of lost) {
+      fs.rmSync(`${this.remote}/${name}`);
+      this.uploadedOn.delete(name);
+    }
+    return lost;
+  }
+
   set uploadsFail(failing) {
     if (failing) this.home.write('failing', '');
     else fs.rmSync(this.home.path('failing'), { force: true });

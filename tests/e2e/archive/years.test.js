@@ -1,6 +1,6 @@
 // The archiver over months, with its default settings, on a small disk that it shares with a node.
-// Each seed draws growth, failing uploads, a moved remote, kills, a wrong clock and a neighbour that
-// fills the disk. The laws are in `checkDay`. SEEDS=1-50 runs more seeds.
+// Each seed draws growth, failing uploads, a moved remote, one that loses files, kills, a wrong clock
+// and a neighbour that fills the disk. The laws are in `checkDay`. SEEDS=1-50 runs more seeds.
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { describe, test } from 'node:test';
@@ -25,6 +25,8 @@ class Months {
   /** The first violation of each law. */
   violations = new Map();
   remoteSince = 0;
+  /** The files that a remote has lost. */
+  lost = new Set();
 
   constructor(site, seed) {
     this.site = site;
@@ -52,6 +54,7 @@ class Months {
     this.failing = this.failing ? !this.oneIn(3) : this.oneIn(12);
     site.uploadsFail = this.failing;
     if (this.oneIn(25)) await this.moveRemote();
+    if (this.oneIn(8)) for (const name of site.loseOlderUploads()) this.lost.add(name);
     this.squeezed = this.squeezed ? !this.oneIn(2) : this.oneIn(15);
     site.leaveFree(this.squeezed ? (2 + random.int(4)) * MIB : Infinity);
     for (const shard of site.shards) await site.grow(shard, site.space.free > 2 * MIB ? 1 + random.int(this.growthKiB) : 1);
@@ -80,6 +83,7 @@ class Months {
     for (const [name, day] of removed.filter(([, written]) => site.day - written < KEEP_DAYS)) {
       this.law(site.uploadedOn.has(name), 'within --keep, only what the present remote has is removed', `${name} of day ${day}`);
       reached.add(name.includes('/base/') ? 'a base made room' : 'a segment made room');
+      if (this.lost.has(name)) reached.add('a file that the remote had lost made room');
     }
 
     // The node may begin a segment of its own log between the archiver's look and its write.
@@ -153,6 +157,6 @@ describe('months of an archiver', { concurrency: 2, skip }, () => {
 
 test('the seeds reach every case', { skip: skip || LAST - FIRST < 3 }, () => {
   const cases = ['1 shards', '2 shards', 'a kill', 'a base made room', 'a segment made room', 'only the log had room',
-    "a remote's last base was about to expire"];
+    "a remote's last base was about to expire", 'a file that the remote had lost made room'];
   assert.deepEqual(cases.filter((name) => !reached.has(name)), []);
 });
