@@ -4,7 +4,9 @@ import { test } from 'node:test';
 
 import { addBets, assertLists, listPayments, pathOf, paymentEntries } from '../e2e/payments/support.js';
 import { startShards } from '../e2e/support/shards.js';
-import { NEW, restartAs, V10 } from './support.js';
+import { fileNeeds, NEW, restartAs, V10 } from './support.js';
+
+fileNeeds(V10);
 
 test('a shard of 1.0.0 gives the same payments', async (t) => {
   const site = await startShards(1, { nodes: 1 });

@@ -2,7 +2,9 @@
 import { test } from 'node:test';
 
 import { mixSharedCalls } from '../e2e/shards/sharing/mix.js';
-import { V10 } from './support.js';
+import { fileNeeds, V10 } from './support.js';
+
+fileNeeds(V10);
 
 const [FIRST, LAST = FIRST] = (process.env.SEEDS ?? '2').split('-').map(Number);
 
