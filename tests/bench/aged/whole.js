@@ -1,5 +1,5 @@
-// The jobs that read the whole ledger, against an earlier release: `verify FILE`, and a rebuild of
-// the reports beside bets. Each runs in memory, and on slow volumes with a tenth of the store cached.
+// The jobs that read the whole ledger: `verify FILE`, and a rebuild of the reports beside bets. Each
+// runs in memory against an earlier release, and on slow volumes with a tenth of the store cached.
 // Run it as root, in a mount namespace of its own.
 //
 // usage: whole.js FOLDER ENTRIES RUNS EARLIER_BUILD    FOLDER keeps the ledger.
@@ -147,8 +147,8 @@ const [rows, hours] = [[], []];
 async function measure(name, job) {
   for (const disk of [MEMORY, LOCAL, CLOUD]) {
     console.error(`${name}, ${disk.name}`);
-    const builds = disk === LOCAL ? [BUILD] : [BUILD, earlier];
-    const sides = await alternate(builds, disk === MEMORY ? runs : 1, (build) => job(build, disk));
+    const builds = disk === MEMORY ? [BUILD, earlier] : [BUILD];
+    const sides = await alternate(builds, runs, (build) => job(build, disk));
     const rates = sides.map((side) => side.map((run) => run.entries / run.seconds));
     for (const [i, side] of sides.entries()) {
       const typical = (/** @type {(run: Run) => number} */ of) => median(side.map(of));
@@ -160,7 +160,7 @@ async function measure(name, job) {
         typical((run) => (1e6 * run.cpuS) / run.entries).toFixed(1),
         typical((run) => run.waits / run.entries).toFixed(3),
         Math.max(...side.map((run) => run.peakMiB)).toFixed(0),
-        side.map((run) => run.p99Ms?.toFixed(1)).filter(Boolean).join('; '),
+        side[0].p99Ms === undefined ? '' : range(side.map((run) => run.p99Ms), 1),
       ]);
     }
     hours.push([`${name}, ${disk.name}`, ...Object.values(SIZES).map((size) => (size / median(rates[0]) / 3600).toFixed(1))]);
@@ -178,6 +178,6 @@ await measure(`rebuild beside ${BETS.rate} bets/s`, rebuild);
 await cluster.stop();
 
 console.log(`${ledger.entries} entries in ${(ledger.storeBytes / 1e9).toFixed(2)} GB\n`);
-printTable(['job', 'release', 'entries/s', 'times as fast', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)', 'p99 of the bets in each run (ms)'], rows);
+printTable(['job', 'release', 'entries/s', 'times as fast', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)', 'p99 of the bets (ms)'], rows);
 console.log();
 printTable(['hours, calculated for this release', ...Object.keys(SIZES)], hours);
