@@ -25,6 +25,8 @@ class Months {
   /** The first violation of each law. */
   violations = new Map();
   remoteSince = 0;
+  /** The histories of an earlier upload command, which never make room. */
+  keptHistories = new Set();
   /** The files that a remote has lost. */
   lost = new Set();
 
@@ -42,7 +44,9 @@ class Months {
   }
 
   async moveRemote() {
+    const command = this.site.archiver.options.at(-1);
     await this.site.moveRemote(this.random.pick(['configuration', 'command']));
+    if (this.site.archiver.options.at(-1) !== command) this.keptHistories = new Set(archived(this.site.dir).map(historyOf));
     this.remoteSince = this.site.day;
   }
 
@@ -102,7 +106,7 @@ class Months {
 
       const local = basesOf(this.writtenOn.keys(), shard);
       if (this.writtenOn.get(local.at(-1)) !== site.day) {
-        const spare = local.slice(0, -1).filter((name) => uploaded.includes(name) && historyOf(name) === historyOf(local.at(-1)));
+        const spare = local.slice(0, -1).filter((name) => !this.keptHistories.has(historyOf(name)));
         this.law(this.failing || spare.length === 0, 'a base is missed only after all room has been made', `shard ${shard} keeps ${spare.map((name) => basename(name))}`);
         if (!this.failing) reached.add(least.segment <= site.space.total ? 'only the log had room' : 'nothing had room');
       }
