@@ -19,7 +19,8 @@
 
 #include "consensus/peer/peer_private.h"
 
-enum { RIG_NODES = 3, RIG_LINES = 256, RIG_WATCHDOG_MS = 20000, RIG_TICK_MS = 2 };
+/* The watchdog only ends a test that hangs. Under qemu or coverage, a sound test can take 30 s. */
+enum { RIG_NODES = 3, RIG_LINES = 256, RIG_WATCHDOG_MS = 180000, RIG_TICK_MS = 2 };
 
 struct rig_node {
     struct rig *rig;
