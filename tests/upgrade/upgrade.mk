@@ -37,7 +37,7 @@ ifdef NO_HISTORY
 run_upgrades = $(call say_skipped,building the earlier releases)
 else
 run_upgrades = BUILD=$(BUILD) BUILT_RELEASES='$(1)' TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
-upgrade-test upgrade-check: $(BINARIES) $(SITE) $(NPM_TOOLS) $(STATE_DIGEST)
+upgrade-test upgrade-check: $(BINARIES) $(SITE) $(NPM_TOOLS) $(SLOW_DISK) $(STATE_DIGEST)
 endif
 
 upgrade-test: earlier-releases ## earlier releases beside this build: rolling upgrade, downgrade, activation
