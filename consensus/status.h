@@ -110,7 +110,7 @@ struct cluster_status {
     struct status_histogram commit_latency; /* proposed to applied, on the leader */
     struct status_histogram sync_latency;   /* one write and sync of the log */
     uint64_t sync_age_us;                   /* of the oldest unfinished log write; 0: none */
-    uint64_t slow_handovers;                /* of leadership, because this node's log trailed */
+    uint64_t slow_handovers;                /* of leadership, because its log or store trailed */
     bool stalled, behind;                   /* as in submit.h */
     uint64_t queue_tickets, queue_bytes;    /* waiting in the gate now */
     uint64_t queue_limit;                   /* tickets that may: it falls when they take long */

@@ -357,9 +357,10 @@ static void write_stalls(const struct cluster_status *s, struct bytes *out)
     metrics_one(out, "florin_stalled", "gauge",
                 "1 while this node has trailed the commit index for 2 s without progress.",
                 s->stalled);
-    metrics_one(out, "florin_slow_handovers_total", "counter",
-                "Times this node gave up leadership because its log trailed its followers'.",
-                s->slow_handovers);
+    metrics_one(
+        out, "florin_slow_handovers_total", "counter",
+        "Times this node gave up leadership because its log or store trailed its followers'.",
+        s->slow_handovers);
     series_header(out, "florin_peer_round_trip_seconds", "gauge",
                   "Round-trip time of the last probe of this member, or 0 if none was answered.");
     for (uint32_t i = 0; i < s->n_members; i++) {

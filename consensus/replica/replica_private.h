@@ -300,8 +300,8 @@ void replica_standing_init(struct replica *r);
 void replica_judge_standing(struct replica *r); /* once per pump, after applying */
 void replica_standing_view(const struct replica *r, struct gate_view *view);
 bool replica_keeps_up(const struct replica *r);
-/* A leader that cannot apply what it has stored hands over to a voter that keeps up. */
-int replica_yield_if_stalled(struct replica *r, struct fault *fault);
+/* A leader that is behind in applying what it has stored hands over to a voter that keeps up. */
+int replica_yield_if_behind(struct replica *r, struct fault *fault);
 unsigned replica_peer_troubles(void *replica, uint64_t peer); /* as struct peer_reports */
 /* True when there has been no leader for longer than an election takes. */
 bool replica_lacks_leader(const struct replica *r);

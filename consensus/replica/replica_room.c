@@ -211,7 +211,7 @@ int replica_room(struct replica *r, bool short_of_room, struct fault *fault)
         r->no_room = false; /* the leader judges */
         return 0;
     }
-    if (replica_yield_if_stalled(r, fault) != 0) {
+    if (replica_yield_if_behind(r, fault) != 0) {
         return -1;
     }
     rooms = look(r, &s);

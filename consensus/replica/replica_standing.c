@@ -106,11 +106,19 @@ static void judge_stall(struct replica *r, uint64_t commit)
     s->stalled = now - s->progress_ms >= STALL_MS;
 }
 
+/* A node that has just started, or has found a leader again, first gets time to catch up. */
+static bool stays_behind(const struct replica *r)
+{
+    const struct standing *s = &r->standing;
+    uint64_t now = replica_now_ms(r);
+
+    return s->stalled || (now >= s->current_until_ms && now >= s->catch_up_until_ms);
+}
+
 static void log_change(struct replica *r, uint64_t commit)
 {
     struct standing *s = &r->standing;
-    uint64_t now = replica_now_ms(r);
-    bool behind = s->stalled || (now >= s->current_until_ms && now >= s->catch_up_until_ms);
+    bool behind = stays_behind(r);
 
     if (behind && !s->behind_logged) {
         report(r->options.driver.reporter, LEVEL_WARN, "consensus",
@@ -180,13 +188,14 @@ unsigned replica_peer_troubles(void *replica, uint64_t peer)
     return (applies ? 0 : TROUBLE_NOT_APPLYING) | (word->short_of_room ? TROUBLE_NO_ROOM : 0);
 }
 
-int replica_yield_if_stalled(struct replica *r, struct fault *fault)
+int replica_yield_if_behind(struct replica *r, struct fault *fault)
 {
     bool accepted = false;
 
-    /* This handles only a store that cannot apply entries. If no stored entry waits to be applied,
-     * the log is what is slow, and driver_lead.c deals with that. */
-    if (!r->standing.stalled || driver_applicable(r->driver) <= r->applied) {
+    /* A leader answers a command only after it has applied every earlier entry. So a leader that
+     * works slowly through a backlog answers as little as a stalled one. If no stored entry waits
+     * to be applied, the log is what is slow, and driver_lead.c deals with that. */
+    if (!stays_behind(r) || driver_applicable(r->driver) <= r->applied) {
         return 0;
     }
     uint64_t target =
@@ -199,7 +208,7 @@ int replica_yield_if_stalled(struct replica *r, struct fault *fault)
     if (accepted) {
         r->counters.slow_handovers++;
         report(r->options.driver.reporter, LEVEL_WARN, "consensus",
-               "this node cannot apply entries: transferring leadership",
+               "this node cannot apply entries in time: transferring leadership",
                "node=%llu remedy=\"check the disk and the free space of this node's store\"",
                (unsigned long long)r->options.driver.id);
     }

@@ -278,6 +278,51 @@ static void test_a_follower_that_progresses_too_slowly_is_behind(void **state)
     host_free(h);
 }
 
+/* A follower with 400 unapplied entries wins an election, and applies some of them every 1.5 s.
+ * Returns when it began a transfer, or NEVER. */
+static unsigned ms_until_a_slow_winner_transfers(bool another_keeps_up)
+{
+    enum { BACKLOG = 400, BURST_EVERY_MS = 1500, LOOK_EVERY_MS = 100, RUN_MS = 12000 };
+    struct host *h = current_follower();
+    const struct driver *d = h->replica->driver;
+    struct advertisement a = {
+        FEATURE_LEVEL_MAX, slice_of("v"), {.known = true}, slice_of(""), {.sent_us = 1}};
+    struct fault fault;
+    unsigned at;
+    bool again;
+
+    h->is_full = true;
+    for (uint64_t last = 2; last <= 1 + BACKLOG; last++) {
+        hear(h, last, last, true);
+        host_write_all(h);
+    }
+    win_election(h);
+    a.health.keeps_up = another_keeps_up;
+    for (at = 0; at < RUN_MS; at += LOOK_EVERY_MS, h->now_ms += LOOK_EVERY_MS) {
+        h->is_full = at % BURST_EVERY_MS != 0;
+        assert_int_equal(replica_pump(h->replica, &again, &fault), 0);
+        h->is_full = true;
+        acknowledge(h, 3, driver_last_index(d));
+        advertise(h, 3, &a);
+        assert_int_equal(replica_room(h->replica, false, &fault), 0);
+        host_forget_sent(h);
+        assert_true(driver_is_leader(d) && !view_of(h).stalled && h->applied < BACKLOG);
+        if (driver_transferring(d)) {
+            break;
+        }
+    }
+    assert_int_equal(h->replica->counters.slow_handovers, at < RUN_MS);
+    host_free(h);
+    return at < RUN_MS ? at : NEVER;
+}
+
+static void test_a_leader_that_applies_too_slowly_hands_over_if_another_keeps_up(void **state)
+{
+    (void)state;
+    assert_in_range(ms_until_a_slow_winner_transfers(true), 900, 1100);
+    assert_int_equal(ms_until_a_slow_winner_transfers(false), NEVER);
+}
+
 /* After a restart of all nodes, the leader's commit index starts from its checkpoint. */
 static void test_a_new_leaders_commit_index_is_not_believed(void **state)
 {
@@ -524,6 +569,7 @@ int main(void)
         cmocka_unit_test(test_a_leader_that_cannot_apply_hands_over_if_another_can),
         cmocka_unit_test(test_a_follower_whose_disk_hangs_is_stalled),
         cmocka_unit_test(test_a_follower_that_progresses_too_slowly_is_behind),
+        cmocka_unit_test(test_a_leader_that_applies_too_slowly_hands_over_if_another_keeps_up),
         cmocka_unit_test(test_a_new_leaders_commit_index_is_not_believed),
         cmocka_unit_test(test_a_loop_that_hangs_is_behind_unless_it_is_the_only_voter),
         cmocka_unit_test(test_a_thawed_node_does_not_believe_the_heartbeats_that_waited),
