@@ -194,8 +194,9 @@ int replica_yield_if_behind(struct replica *r, struct fault *fault)
 
     /* A leader answers a command only after it has applied every earlier entry. So a leader that
      * works slowly through a backlog answers as little as a stalled one. If no stored entry waits
-     * to be applied, the log is what is slow, and driver_lead.c deals with that. */
-    if (!stays_behind(r) || driver_applicable(r->driver) <= r->applied) {
+     * to be applied, the log is what is slow, and driver_lead.c deals with that. Only entries
+     * that the last turn of applying left over are a backlog, not those committed since. */
+    if (!stays_behind(r) || !r->standing.trails || driver_applicable(r->driver) <= r->applied) {
         return 0;
     }
     uint64_t target =
@@ -209,8 +210,9 @@ int replica_yield_if_behind(struct replica *r, struct fault *fault)
         r->counters.slow_handovers++;
         report(r->options.driver.reporter, LEVEL_WARN, "consensus",
                "this node cannot apply entries in time: transferring leadership",
-               "node=%llu remedy=\"check the disk and the free space of this node's store\"",
-               (unsigned long long)r->options.driver.id);
+               "node=%llu to=%llu remedy=\"none if this node was catching up; otherwise check the "
+               "disk and the free space of its store\"",
+               (unsigned long long)r->options.driver.id, (unsigned long long)target);
     }
     return 0;
 }

@@ -420,7 +420,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
-              summary: "n1 gave up leadership because its disk was slower than the others'."
+              summary: "n1 gave up leadership because it was slower than the other nodes."
               runbook: "docs/monitoring/README.md#florinleaderhandedover"
   - interval: 1m
     input_series:

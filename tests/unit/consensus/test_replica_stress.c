@@ -6,7 +6,7 @@
 
 enum { STEP_MS = 10, NEVER = 1000000, SILENT };
 
-static void receive(struct host *h, uint64_t peer, const struct raft_message *m)
+static void deliver(struct host *h, uint64_t peer, const struct raft_message *m)
 {
     struct bytes b = {0};
     struct fault fault;
@@ -14,6 +14,11 @@ static void receive(struct host *h, uint64_t peer, const struct raft_message *m)
     message_encode(m, &b);
     assert_int_equal(replica_frame(h->replica, peer, FRAME_RAFT, slice_of_bytes(&b), &fault), 0);
     bytes_release(&b);
+}
+
+static void receive(struct host *h, uint64_t peer, const struct raft_message *m)
+{
+    deliver(h, peer, m);
     host_pump(h);
 }
 
@@ -323,6 +328,39 @@ static void test_a_leader_that_applies_too_slowly_hands_over_if_another_keeps_up
     assert_int_equal(ms_until_a_slow_winner_transfers(false), NEVER);
 }
 
+/* The election ends within the node's patience, so it gets no time to catch up. Its first commit
+ * comes later, and the node looks at its standing before it has had a turn to apply that commit. */
+static void test_a_new_leader_is_not_blamed_for_its_first_commit(void **state)
+{
+    struct host *h = current_follower();
+    const struct driver *d = h->replica->driver;
+    struct advertisement a = {FEATURE_LEVEL_MAX,
+                              slice_of("v"),
+                              {.known = true, .keeps_up = true},
+                              slice_of(""),
+                              {.sent_us = 1}};
+    struct raft_message stored = {.type = RAFT_APPEND_ENTRIES_RESULT};
+    struct fault fault;
+
+    (void)state;
+    hear(h, 2, 1, true);
+    host_write_all(h);
+    h->now_ms += 900;
+    win_election(h);
+    advertise(h, 3, &a);
+    h->now_ms += 150;
+    host_pump(h);
+    host_write_all(h);
+    stored.append_entries_result.term = driver_term(d);
+    stored.append_entries_result.last_log_index = driver_last_index(d);
+    deliver(h, 3, &stored);
+    assert_true(gate_is_behind(h->gate, 0) && driver_applicable(d) > h->applied);
+
+    assert_int_equal(replica_room(h->replica, false, &fault), 0);
+    assert_false(driver_transferring(d));
+    host_free(h);
+}
+
 /* After a restart of all nodes, the leader's commit index starts from its checkpoint. */
 static void test_a_new_leaders_commit_index_is_not_believed(void **state)
 {
@@ -570,6 +608,7 @@ int main(void)
         cmocka_unit_test(test_a_follower_whose_disk_hangs_is_stalled),
         cmocka_unit_test(test_a_follower_that_progresses_too_slowly_is_behind),
         cmocka_unit_test(test_a_leader_that_applies_too_slowly_hands_over_if_another_keeps_up),
+        cmocka_unit_test(test_a_new_leader_is_not_blamed_for_its_first_commit),
         cmocka_unit_test(test_a_new_leaders_commit_index_is_not_believed),
         cmocka_unit_test(test_a_loop_that_hangs_is_behind_unless_it_is_the_only_voter),
         cmocka_unit_test(test_a_thawed_node_does_not_believe_the_heartbeats_that_waited),

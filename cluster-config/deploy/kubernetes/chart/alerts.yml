@@ -104,7 +104,7 @@ groups:
         expr: increase(florin_slow_handovers_total[10m]) > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.instance }} gave up leadership because its disk was slower than the others'."
+          summary: "{{ $labels.instance }} gave up leadership because it was slower than the other nodes."
           runbook: "docs/monitoring/README.md#florinleaderhandedover"
 
       - alert: FlorinPeerSlow
