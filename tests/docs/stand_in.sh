@@ -15,6 +15,11 @@ stop() { # UNIT
 start() { # UNIT
     local command=(florind --config "$host/etc/florin/florin.conf")
     [ ! -e "$host/$1.pid" ] || [ ! -e "/proc/$(cat "$host/$1.pid")/exe" ] || return 0
+    if [ "$1" = florind ] && ! grep -q '^http_threads' "$host/etc/florin/florin.conf"; then
+        # The hosts of all runbooks share one machine. With 1,600 workers each, 21 nodes would
+        # use up its 32,768 process ids.
+        echo 'http_threads = 160' >>"$host/etc/florin/florin.conf"
+    fi
     if [ "$1" = haproxy ]; then
         # The test has no haproxy user and no syslog.
         sed -i '/^ *\(user\|group\|log\) /d' "$host/etc/haproxy/haproxy.cfg"
