@@ -101,7 +101,7 @@ test('a node that cannot reach a leader does not reject a position ahead of it',
   t.after(() => three.stop());
   const [behind, ...others] = three.nodes;
   await three.addPlayer('alice', '100');
-  await behind.ready();
+  await three.caughtUp(behind);
   await behind.stop();
   await play(2, three);
   await Promise.all(others.map((node) => node.kill()));

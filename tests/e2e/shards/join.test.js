@@ -150,18 +150,21 @@ test('a request that waits for the join is not served with the key that the join
   const key = joined.keys.operator;
   const [late, ...others] = joined.nodes;
   const knowsKey = () => waitFor('its key', async () => (await late.request(key, 'GET', '/v1/cluster')).status === 200);
-  await knowsKey();
+  await joined.caughtUp(late);
   await late.stop();
   await own.home.ctlOk('shard', 'add', 's2', ...others.map(({ url }) => url), '--timeout', '90s');
   await Promise.all(others.map((node) => node.stop()));
   late.start();
   await knowsKey();
 
-  const refusal = waitFor('a final response', async () => {
-    const { status } = await late.request(key, 'GET', '/v1/ledger?shard=home', undefined, { 'florin-timeout-ms': '30000' });
-    return status < 500 && status;
+  const readLedger = () => late.request(key, 'GET', '/v1/ledger?shard=home', undefined, { 'florin-timeout-ms': '30000' });
+  // A retry after the node's 503 may be served, because the node accepts the key until it has applied the join.
+  const refusal = waitFor('a response that knows of the join', async () => {
+    const { status, text } = await readLedger();
+    return (status < 500 || /its cluster is a shard/.test(text)) && status;
   });
   await knowsKey();
   others.forEach((node) => node.start());
-  assert.equal(await refusal, 401);
+  assert.match(String(await refusal), /^(401|503)$/);
+  await waitFor('the key to be refused', async () => (await readLedger()).status === 401);
 });

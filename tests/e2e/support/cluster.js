@@ -273,6 +273,20 @@ class Cluster {
     });
   }
 
+  /**
+   * Waits until `node` has applied everything that is committed now. Neither `ready` nor an answered
+   * read proves that, because the leader answers a follower's reads.
+   */
+  async caughtUp(node) {
+    const status = (asked) =>
+      waitFor(`the status of node ${asked.id}`, async () => {
+        const response = await asked.request('operator', 'GET', '/v1/cluster');
+        return response.status === 200 && response.body;
+      });
+    const goal = (await status(await this.leader())).commit_index;
+    await waitFor(`node ${node.id} to apply entry ${goal}`, async () => (await status(node)).applied_index >= goal);
+  }
+
   /** The environment that points florinctl at this cluster. */
   get env() {
     return {
