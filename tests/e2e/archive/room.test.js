@@ -118,6 +118,23 @@ describe('room', { concurrency: 2, skip }, () => {
     });
   }
 
+  for (const kind of ['base', 'log']) {
+    test(`an emptied ${kind} file does not replace the remote's copy, and deleting it lets the archiver go on`, async (t) => {
+      const site = await started(t, 40, 2);
+      await site.moveRemote('command');
+      await playDays(site, 0, 1, 1);
+      const [emptied] = files(site.dir, kind);
+      fs.truncateSync(emptied);
+      site.leaveFree(site.space.total / 20);
+      await site.runArchiver(2);
+      assert.notEqual(fs.statSync(emptied.replace(site.dir, site.remote)).size, 0);
+      assert.ok(site.archiver.output.includes(`cannot make room: ${emptied} is empty`), site.archiver.output);
+      fs.rmSync(emptied);
+      await site.runArchiver(2);
+      assert.deepEqual([bases(site).length, (await verify(site.home, site.remote)).code], [1, 0], site.archiver.output);
+    });
+  }
+
   test('nothing makes room while the remote does not answer', async (t) => {
     const site = await started(t, 40, 2);
     await site.moveRemote('command');
