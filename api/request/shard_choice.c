@@ -190,7 +190,7 @@ static int load_topology(struct exchange *x)
         (rc = shards_refresh(&call, SHARD_LOCAL)) == 0) {
         atomic_store(&call.shards->confirmed, true);
         /* This cluster has joined as a shard, which may have disabled the API key that admitted
-         * this request. A retry is authenticated against the current keys. */
+         * this request. The node refuses that key once it has applied the join. */
         if (call.topology != NULL && call.topology->self != SHARD_HOME) {
             rc = problem_set(&x->problem, PROBLEM_UNAVAILABLE,
                              "This node has just learned that its cluster is a shard. The request "
