@@ -10,7 +10,7 @@ COVERED_E2E := $(patsubst %,tests/e2e/%.test.js,back-office money replicas archi
     shards/money/missing-wins shards/money/withdrawals)
 
 coverage: ## measure coverage (as root: installs gcovr); ADD='e2e ONLY=sso' adds a suite to the last run
-	@cluster-config/tools/deps.sh run test coverage
+	@cluster-config/tools/deps.sh run test jepsen coverage
 	@$(MAKE) $(COVERED) -j$(JOBS) coverage-programs
 	@$(if $(ADD),,find $(COVERAGE) -name '*.gcda' -delete)
 	@COVERED_FLORIND=$(abspath $(COVERAGE)/florind) LD_PRELOAD=$(abspath $(COVERAGE)/tests/coverage/kill.so) \

@@ -1,7 +1,11 @@
 // Shifts the system clock of nodes with libfaketime. The monotonic clock is left alone.
-import { renameSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, renameSync } from 'node:fs';
 
 export const DAY_S = 86_400;
+
+const LIBRARY = 'faketime/libfaketimeMT.so.1';
+const isInstalled = () => readdirSync('/usr/lib').some((folder) => existsSync(`/usr/lib/${folder}/${LIBRARY}`));
 
 // A sanitizer's allocator otherwise reads the clock while it holds its lock. That deadlocks with
 // trixie's libfaketime, which allocates on its first call.
@@ -9,6 +13,8 @@ const withoutAllocatorClock = (options = '') => `${options} allocator_release_to
 
 /** Call before the nodes start. */
 export function fakeClock(cluster, offsetS = 0) {
+  // The loader ignores a missing library, and the nodes would run on the real clock.
+  assert.ok(isInstalled(), 'libfaketime is not installed: run `make test-deps`');
   const set = (seconds, nodes = cluster.nodes) => {
     offsetS = seconds;
     for (const node of nodes) {
@@ -20,7 +26,7 @@ export function fakeClock(cluster, offsetS = 0) {
   set(offsetS);
   for (const node of cluster.nodes) {
     Object.assign(node.env, {
-      LD_PRELOAD: '/usr/$LIB/faketime/libfaketimeMT.so.1',
+      LD_PRELOAD: `/usr/$LIB/${LIBRARY}`,
       FAKETIME_TIMESTAMP_FILE: cluster.path(`clock${node.id}`),
       FAKETIME_NO_CACHE: '1',
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
