@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { metric } from '../../e2e/support/log.js';
 import { run } from '../../e2e/support/util.js';
 import { call, inMs, inSeconds } from './client.js';
 import { startBehindProxies } from './haproxy.js';
@@ -54,6 +55,8 @@ async function batches(trial) {
   await besideProvider(trial, nodes, { kind: 'batches', connections: 32, size: 8000 }, () => trial.checkP99(300));
 }
 
+const HISTORY = '/v1/players/regular/transactions?limit=1000';
+
 /** Books 1,000 bets of the player regular, far enough apart that each needs its own read. @param {object} cluster */
 async function bookHistory(cluster) {
   await cluster.addPlayer('regular', '1000');
@@ -64,6 +67,8 @@ async function bookHistory(cluster) {
     });
     await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
   }
+  // Not after the restart: the node would keep this list's slow reads, and the measured lists would need few.
+  assert.equal((await cluster.ok('platform', 'GET', HISTORY)).transactions.length, 1000);
   // A clean stop moves the memtable into the store.
   await Promise.all(cluster.nodes.map((node) => node.stop()));
   await Promise.all(cluster.nodes.map((node) => node.start().ready()));
@@ -71,10 +76,8 @@ async function bookHistory(cluster) {
 
 /** @param {Trial} trial */
 async function history(trial) {
-  const path = '/v1/players/regular/transactions?limit=1000';
   const cluster = await trial.start();
   await bookHistory(cluster);
-  assert.equal((await cluster.ok('platform', 'GET', path)).transactions.length, 1000);
   const leader = await cluster.leader();
   const load = { ...trial.load(cluster.nodes, 50), players: PLAYERS.slice(0, 20) };
   for (const node of cluster.nodes) trial.disks.slowReads(node, 1);
@@ -84,13 +87,15 @@ async function history(trial) {
   let longestMs = 0;
   for (const until = performance.now() + 1000 * trial.seconds; performance.now() < until; await sleep(500)) {
     const began = performance.now();
-    const status = await call({ url: leader.url }, path, { key: cluster.keys.platform, deadlineMs: 30_000 });
+    const status = await call({ url: leader.url }, HISTORY, { key: cluster.keys.platform, deadlineMs: 30_000 });
     statuses[status] = (statuses[status] ?? 0) + 1;
     longestMs = Math.max(longestMs, performance.now() - began);
   }
   await running;
   trial.checkP99(asBeforeMs(trial.healthy));
   trial.check(Object.keys(statuses).join() === '200', `lists: ${listed(statuses)}; the longest took ${inSeconds(longestMs)}`, 'all 200');
+  const pauses = await metric(leader, 'florin_query_pauses_total');
+  trial.check(pauses >= 400, `the lists paused for the disk ${pauses} times`, 'at least 400, or they read little');
   await trial.checkLeaderChanges(0);
   trial.noteLog(/main loop was blocked|route=\S*transactions/);
 }
