@@ -189,7 +189,7 @@ uint64_t archiver_hole(const struct archiver *a, const char *history);
  * their archive metrics. */
 uint64_t archiver_protected(const struct archiver *a, const char *history);
 
-/* Runs the upload command for one file, and records nothing. */
+/* Runs the upload command for one file, and records nothing. Refuses an empty file. */
 int archiver_send(const struct archiver *a, const struct archive_file *file, struct fault *fault);
 
 /* Sends a file. On success, advances the index that archiver_uploaded returns. */

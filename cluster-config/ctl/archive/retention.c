@@ -39,11 +39,6 @@ static int remove_file(struct pruning *p, const struct archive_file *file, struc
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
 
     archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
-    /* The archiver writes no empty file, but an operator may empty one to relieve a full disk. */
-    if (p->is_early && size_bytes == 0) {
-        return fault_set(fault, "%s is empty, and would replace the remote's copy. Delete it",
-                         path);
-    }
     if (p->is_early && archiver_send(a, file, fault) != 0) {
         return -1;
     }

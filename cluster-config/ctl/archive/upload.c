@@ -7,6 +7,7 @@
  * If someone removes a segment before its upload, the remote's log has a hole. The note hole.json
  * records where the hole ends. The base job then takes a new base backup, unless the newest one
  * already lies beyond the hole. */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -117,8 +118,16 @@ int archiver_send(const struct archiver *a, const struct archive_file *file, str
     struct stat st;
 
     archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
+    if (stat(path, &st) != 0) {
+        return fault_set(fault, "cannot read %s: %s", path, strerror(errno));
+    }
+    /* The archiver writes no empty file, but an operator may empty one to relieve a full disk. */
+    if (st.st_size == 0) {
+        return fault_set(fault, "%s is empty, and would damage the remote's archive. Delete it",
+                         path);
+    }
     fill(&command, a->settings->upload_command, path, path + strlen(a->settings->dir) + 1);
-    if (file->is_base && stat(path, &st) == 0) {
+    if (file->is_base) {
         timeout_s += (unsigned)(st.st_size >> 20);
     }
     snprintf(timeout, sizeof timeout, "%u", timeout_s);

@@ -133,6 +133,24 @@ describe('room', { concurrency: 2, skip }, () => {
       await site.runArchiver(2);
       assert.deepEqual([bases(site).length, (await verify(site.home, site.remote)).code], [1, 0], site.archiver.output);
     });
+
+    test(`a ${kind} file that is emptied before its first upload does not count as archived`, async (t) => {
+      const site = await started(t, 40);
+      await site.moveRemote('command');
+      await playDays(site, 0);
+      site.uploadsFail = true;
+      await playDays(site, 1);
+      const emptied = files(site.dir, kind).at(-1);
+      fs.truncateSync(emptied);
+      site.uploadsFail = false;
+      await playDays(site, 0);
+      assert.ok(!fs.existsSync(emptied.replace(site.dir, site.remote)), site.archiver.output);
+      assert.ok(site.archiver.output.includes(`${emptied} is empty`), site.archiver.output);
+      fs.rmSync(emptied);
+      await playDays(site, 0);
+      const { code, stderr } = await verify(site.home, site.remote, '--to-seq', 'latest');
+      assert.equal(code, 0, stderr + site.archiver.output);
+    });
   }
 
   test('nothing makes room while the remote does not answer', async (t) => {
