@@ -1,8 +1,10 @@
 // A site whose archiver shares a small disk with the home shard's node, and whose days a test plays.
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
@@ -15,6 +17,8 @@ import { files } from './support.js';
 export const MIB = 1 << 20;
 export const NODE_SEGMENT_BYTES = MIB / 2;
 export const REMOTE_EXPIRY_DAYS = 32;
+
+const ABANDONED_BACKUP_MS = 60_000;
 
 const CONFIG = {
   http_threads: 16,
@@ -145,8 +149,18 @@ export class SmallSite {
     return this.deployment.shards[shard].ok('provider', 'POST', '/v1/batches', { transactions });
   }
 
+  /** A round stands for a minute, in which a node would end an abandoned backup. So a round that meets one is repeated. */
+  async #round() {
+    for (const deadline = Date.now() + ABANDONED_BACKUP_MS; ; await sleep(50)) {
+      const { length } = this.archiver.output;
+      await this.archiver.round();
+      if (!this.archiver.output.slice(length).includes('A backup is in progress')) return;
+      assert.ok(Date.now() < deadline, 'the node does not end an abandoned backup');
+    }
+  }
+
   async runArchiver(rounds) {
-    for (let i = 0; i < rounds; i++) await this.archiver.round();
+    for (let i = 0; i < rounds; i++) await this.#round();
     for (const name of this.remote ? archived(this.remote) : []) {
       if (!this.uploadedOn.has(name)) this.uploadedOn.set(name, this.day);
     }
