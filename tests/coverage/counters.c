@@ -35,6 +35,11 @@ __attribute__((constructor)) static void start_thread(void)
     sigset_t all, before;
     pthread_t thread;
 
+    /* libgcov's own save at exit takes no lock, and would race with the thread's. It skips
+     * counters that are saved already. */
+    if (atexit(save_counters) != 0) {
+        abort();
+    }
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
     if (pthread_create(&thread, NULL, await_signal, NULL) != 0) {
