@@ -67,7 +67,8 @@ async function bookHistory(cluster) {
     });
     await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
   }
-  // Not after the restart: the node would keep this list's slow reads, and the measured lists would need few.
+  // This check comes before the restart. A node keeps the results of slow reads, so after the
+  // restart it would spare the measured lists their reads.
   assert.equal((await cluster.ok('platform', 'GET', HISTORY)).transactions.length, 1000);
   // A clean stop moves the memtable into the store.
   await Promise.all(cluster.nodes.map((node) => node.stop()));
