@@ -2,8 +2,8 @@
  *
  * A replica that skipped a step because it lacked memory would diverge from the others, so these
  * functions log the cause and abort. Use plain malloc where the caller can reject the request
- * instead. The caller owns the memory and releases it with free. Any thread may call these
- * functions. */
+ * instead. The caller owns the memory and, unless stated, releases it with free. Any thread may
+ * call these functions. */
 #ifndef FLORIN_ALLOC_H
 #define FLORIN_ALLOC_H
 
@@ -36,5 +36,13 @@ static inline void *xreallocarray(void *memory, size_t n, size_t size)
 {
     return xcheck(reallocarray(memory, n, size));
 }
+
+enum { CACHE_LINE_BYTES = 64 };
+
+/* Returns `n` zeroed cache lines that begin at a line's boundary, or NULL. As with calloc, a large
+ * allocation takes no memory until it is written. Release it with free_cache_lines, which also
+ * accepts NULL. */
+void *calloc_cache_lines(size_t n);
+void free_cache_lines(void *lines);
 
 #endif

@@ -5,10 +5,12 @@
  * of a range agree in the cached bytes. */
 #include "statemachine/store/change_sort.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "statemachine/base/alloc.h"
+#include "statemachine/base/huge.h"
 
 enum { INSERTION_MAX = 24, BUCKETS = 256, PREFETCH_AHEAD = 8 };
 
@@ -119,7 +121,7 @@ void change_sort(struct change *const *entries, size_t n, struct store_write *ou
         }
         return;
     }
-    struct item *items = xmalloc(2 * n * sizeof *items);
+    struct item *items = xcheck(huge_alloc(2 * n * sizeof *items));
 
     for (size_t i = 0; i < n; i++) {
         items[i] = (struct item){0, entries[i]};
@@ -128,6 +130,9 @@ void change_sort(struct change *const *entries, size_t n, struct store_write *ou
     for (size_t i = 0; i < n; i++) {
         __builtin_prefetch(items[MIN(i + PREFETCH_AHEAD, n - 1)].entry);
         out[i] = write_of(items[i].entry);
+        /* changes_append does not look for the key. */
+        assert(i == 0 || items[i].digits != items[i - 1].digits ||
+               !slice_equal(out[i].key, out[i - 1].key));
     }
     free(items);
 }

@@ -6,6 +6,11 @@
 #include <stdio.h>
 #include <cmocka.h>
 
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include "statemachine/store/layers.h"
 #include "statemachine/store/scan.h"
 #include "tests/unit/support/ledger_fixture.h"
@@ -269,12 +274,86 @@ static void test_layers(void **state)
     fixture_remove(folder);
 }
 
+static void test_appended_keys_are_listed_in_order(void **state)
+{
+    struct changes *s = changes_new(), *hashed = changes_new();
+    static const char *const keys[] = {"\1b", "\2a", "\1a"};
+    size_t n;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        changes_append(s, TABLE_INDEX, slice_of(keys[i]));
+        put(hashed, TABLE_INDEX, keys[i], "");
+    }
+    assert_int_equal(changes_size(s), changes_size(hashed));
+    put(s, TABLE_INDEX, "\1c", ""); /* as from a draft */
+    put(s, TABLE_INDEX, "\3z", "value");
+    has(s, TABLE_INDEX, "\3z", "value");
+    assert_null(get(s, TABLE_PLAYER, "\1a"));
+    struct store_write *sorted = changes_sorted(s, &n);
+    static const char *const expected[] = {"\1a", "\1b", "\1c", "\2a", "\3z"};
+
+    assert_int_equal(n, 5);
+    for (size_t i = 0; i < n; i++) {
+        assert_true(slice_is(sorted[i].key, expected[i]));
+    }
+    free(sorted);
+    changes_clear(s);
+    assert_null(get(s, TABLE_INDEX, "\1a"));
+    changes_free(s);
+    changes_free(hashed);
+}
+
+static void look_up_appended(struct changes *s)
+{
+    get(s, TABLE_INDEX, "\1a");
+}
+
+static void put_appended_again(struct changes *s)
+{
+    size_t n;
+
+    put(s, TABLE_INDEX, "\1a", "");
+    free(changes_sorted(s, &n));
+}
+
+static void expect_abort(void (*misuse)(struct changes *s))
+{
+    const pid_t child = fork();
+    int status;
+
+    if (child == 0) {
+        struct changes *s = changes_new();
+
+        setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+        signal(SIGABRT, SIG_DFL);
+        close(STDERR_FILENO);
+        changes_append(s, TABLE_INDEX, slice_of("\1a"));
+        misuse(s);
+        _exit(0);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
+}
+
+static void test_misuse_of_an_appended_key_aborts(void **state)
+{
+    (void)state;
+    expect_abort(look_up_appended);
+    expect_abort(put_appended_again);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_replace), cmocka_unit_test(test_collisions),
-        cmocka_unit_test(test_order),   cmocka_unit_test(test_many),
-        cmocka_unit_test(test_ledger),  cmocka_unit_test(test_layers),
+        cmocka_unit_test(test_replace),
+        cmocka_unit_test(test_collisions),
+        cmocka_unit_test(test_order),
+        cmocka_unit_test(test_many),
+        cmocka_unit_test(test_ledger),
+        cmocka_unit_test(test_layers),
+        cmocka_unit_test(test_appended_keys_are_listed_in_order),
+        cmocka_unit_test(test_misuse_of_an_appended_key_aborts),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
