@@ -188,6 +188,39 @@ static void test_totals_are_kept_for_each_bucket(void **state)
     fixture_remove(directory);
 }
 
+/* A change above 64 bits is added at once, and so overtakes the small changes that are deferred. */
+static void test_large_and_deferred_changes_keep_their_buckets(void **state)
+{
+    enum { BUCKETS = 5 };
+    const struct series_key key = {SERIES_PLAYER, slice_of("alice"), .currency = slice_of("EUR")};
+    const struct sums small = {.of[SUM_BETS] = 1}, large = {.of[SUM_BETS] = (wide_sum)1 << 64};
+    char directory[256];
+
+    (void)state;
+    fixture_folder(directory);
+    struct database *db = database_open(directory, DATABASE_WRITE);
+    struct rollup *rollup = rollup_new(db);
+
+    for (int64_t bucket = 0; bucket < BUCKETS; bucket++) {
+        assert_true(rollup_reserve(rollup, bucket, 3));
+        rollup_add(rollup, &key, &small, MEASURE_BIT(SUM_BETS));
+        rollup_add(rollup, &key, &large, MEASURE_BIT(SUM_BETS));
+        rollup_add(rollup, &key, &small, MEASURE_BIT(SUM_BETS));
+    }
+    rollup_flush(rollup);
+    database_commit(db);
+    for (int64_t bucket = 0; bucket <= BUCKETS; bucket++) {
+        struct series series = series_find(db, &key);
+
+        series_rewind(db, &series, bucket);
+        assert_true(series.totals.of[SUM_BETS] == bucket * (large.of[SUM_BETS] + 2));
+    }
+    rollup_free(rollup);
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
+}
+
 static void test_every_recorded_type_has_a_movement(void **state)
 {
     (void)state;
@@ -271,6 +304,7 @@ int main(void)
         cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
         cmocka_unit_test(test_a_full_rollup_loses_nothing),
         cmocka_unit_test(test_totals_are_kept_for_each_bucket),
+        cmocka_unit_test(test_large_and_deferred_changes_keep_their_buckets),
         cmocka_unit_test(test_every_recorded_type_has_a_movement),
         cmocka_unit_test(test_text_of_another_release_is_indexed_again_alone),
         cmocka_unit_test(test_text_is_indexed_again_when_the_locale_returns),
