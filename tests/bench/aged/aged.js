@@ -1,5 +1,5 @@
 // An old ledger beside a young one with the same players, each on one node. Every start is from a
-// cold disk, and both nodes get a tenth of the old store as page cache.
+// cold disk, and both nodes get a tenth of the old store as page cache, or CACHE_GB.
 //
 // usage: aged.js FOLDER ENTRIES RUNS SECONDS [PART,...]    FOLDER keeps the old ledger.
 import { rmSync, statfsSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { median, timed } from '../reports/support.js';
 import { evict, limitCache } from './cache.js';
 import { BATCHES, DAY_MS, SINGLE, must, openLedger } from './ledger.js';
 import { site } from './site.js';
+import { usageOf } from './usage.js';
 
 const WARM_SECONDS = 3;
 const CACHE_BYTES_MIN = 512 << 20;
@@ -46,9 +47,12 @@ function bets(ledger, note) {
     note('filter (MiB)', (await ledger.metric('id_filter_bytes')) / 2 ** 20);
     await ledger.send(SINGLE, WARM_SECONDS);
     for (const [name, load] of [['single bets', SINGLE], ['batches', BATCHES]]) {
+      const before = usageOf(ledger.node.process.pid);
       const sent = await ledger.send(load, seconds);
+      const after = usageOf(ledger.node.process.pid);
       note(`${name} (entries/s)`, sent.entries / sent.seconds);
       note(`${name}, p99 (ms)`, sent.p99Ms);
+      for (const measure of Object.keys(after)) note(`${name}, ${measure}`, (after[measure] - before[measure]) / sent.entries);
     }
     await ledger.indexed();
   });
@@ -133,7 +137,7 @@ if (!chosen.every((name) => parts[name]) || !(entries > 0 && runs > 0 && seconds
   process.exit(2);
 }
 const old = await openLedger(folder, entries);
-const cacheBytes = Math.max(old.storeBytes / 10, CACHE_BYTES_MIN);
+const cacheBytes = process.env.CACHE_GB * 1e9 || Math.max(old.storeBytes / 10, CACHE_BYTES_MIN);
 const youngFolder = join(folder, 'young');
 
 console.log(`${old.entries} entries in ${(old.storeBytes / 1e9).toFixed(1)} GB, ${(cacheBytes / 1e9).toFixed(1)} GB of page cache`);

@@ -7,7 +7,7 @@ AGED_EARLIER := $(BUILD)/release-0.9.0-optimized
 
 bench-aged: $(if $(filter whole,$(AGED_PARTS)),$(SLOW_FILE) $(AGED_EARLIER)/.shipped)
 bench-aged: $(if $(filter payments,$(AGED_PARTS)),$(SLOW_FILE))
-bench-aged: $(BINARIES) $(SITE) $(BUILD)/tests/bench/bench_send ## an old ledger beside a young one (as root): ENTRIES=50000000 WHOLE_ENTRIES=2000000 STORE=folder RUNS=3 TIME=20 ONLY=bets,lag,failover,site,restore,away,cold,whole,payments
+bench-aged: $(BINARIES) $(SITE) $(BUILD)/tests/bench/bench_send ## an old ledger beside a young one (as root): ENTRIES=50000000 WHOLE_ENTRIES=2000000 STORE=folder CACHE_GB=n RUNS=3 TIME=20 ONLY=bets,lag,failover,site,restore,away,cold,whole,payments
 	@$(if $(AGED_PAIRS),BUILD=$(BUILD) node tests/bench/aged/aged.js '$(or $(STORE),$(BUILD)/aged)' \
 	    $(or $(ENTRIES),50000000) $(or $(RUNS),3) $(or $(TIME),20) $(shell echo $(AGED_PAIRS) | tr ' ' ,))
 	@$(if $(filter away,$(AGED_PARTS)),BUILD=$(BUILD) node tests/bench/aged/away.js 1000000 1024)
