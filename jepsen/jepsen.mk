@@ -16,8 +16,6 @@ $(NAMES): jepsen/names/names.c
 $(POWER) $(NAMES): | $(BUILD)/.checked
 	$(link_preloaded)
 
-# ccache does not notice changes to embedded files.
-$(BUILD)/jepsen/html/report_assets.o: export CCACHE_DISABLE := 1
 $(BUILD)/jepsen/html/report_assets.o: jepsen/html/report.css jepsen/html/report.js
 
 # Fault injection on real nodes, as root: NEMESIS=kill,partition WORKLOAD=bank TIME=seconds NODES=5

@@ -12,4 +12,3 @@ $(BUILD)/api/console/console_files.bin: $(CONSOLE_FILES) $(sort $(dir $(CONSOLE_
 
 $(BUILD)/api/console/serve.o: $(BUILD)/api/console/console_files.bin
 $(BUILD)/api/console/serve.o: CFLAGS += -I$(BUILD)/api/console
-$(BUILD)/api/console/serve.o: export CCACHE_DISABLE := 1

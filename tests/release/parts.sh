@@ -14,7 +14,7 @@ has_clang() { has_root || command -v clang; }
 has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/installed" ]; }
 
 # Options of the calling make, or of the shell, must not narrow a suite or give it another program.
-unset MAKEFLAGS MFLAGS MAKELEVEL ONLY DIR DEV SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
+unset MAKEFLAGS MFLAGS MAKELEVEL ONLY DIR DEV LTO SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
 unset CLIENTS RATE EPISODE SKIP_TESTS FLORIND OPTIMIZE STORE
 make=(make --no-print-directory)
 parallel=("${make[@]}" "-j$(nproc)") # for the targets that do not choose their own jobs

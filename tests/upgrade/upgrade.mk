@@ -11,7 +11,7 @@ $(BUILD)/release-%/.built:
 	@mkdir -p $(@D)
 	@git archive $(COMMIT_$*) Makefile statemachine consensus api node cluster-config | tar -x -C $(@D)
 	$(call say,CC)env -u MAKEFLAGS make -s -C $(@D) -j$(JOBS) BUILD=build CC="$(CCACHE) $(CC)" \
-	    CCACHE= DEV= SANITIZE= DEFINES= OPTIMIZE=-O0 WARNINGS=-w all >/dev/null
+	    CCACHE= DEV= LTO= SANITIZE= DEFINES= OPTIMIZE=-O0 WARNINGS=-w all >/dev/null
 	@touch $@
 
 # The TypeScript client exists from 0.4.0 on. It is compiled with today's packages.
