@@ -7,8 +7,9 @@ $(FUZZ_TARGETS:=.replay): %.replay: %.o $(BUILD)/tests/fuzz/replay_main.o $(TEST
 	$(link)
 
 # ... and with libFuzzer (clang).
-$(FUZZ_TARGETS:=.fuzz): %.fuzz: %.o $(TEST_ARCHIVES)
-	$(call say,LD)$(CC) $(filter-out -fsanitize=%,$(LDFLAGS)) -fsanitize=fuzzer,address,undefined $^ $(LIBS) -o $@
+$(FUZZ_TARGETS:=.fuzz): %.fuzz: %.o $(BUILD)/tests/fuzz/caches.o $(TEST_ARCHIVES)
+	$(call say,LD)$(CC) $(filter-out -fsanitize=%,$(LDFLAGS)) -fsanitize=fuzzer,address,undefined \
+	    -Wl,--wrap=regcomp,--wrap=regfree,--wrap=iconv_open $^ $(LIBS) -o $@
 
 FUZZ_JOBS ?= $(JOBS)
 FUZZED    := $(or $(ONLY:%=$(BUILD)/tests/fuzz/fuzz_%),$(FUZZ_TARGETS))
