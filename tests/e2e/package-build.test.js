@@ -1,0 +1,25 @@
+// The package's build, which uses link-time optimization and a folder of its own.
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { run } from './support/util.js';
+
+const dir = mkdtempSync(join(tmpdir(), 'florin-package.'));
+after(() => rmSync(dir, { recursive: true }));
+// Without SHLVL, each of make's shells would read ~/.bashrc.
+const env = { PATH: `${dir}:${process.env.PATH}`, SHLVL: '1' };
+const addProgram = (name, script) => writeFileSync(join(dir, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+
+test('the package of the deployment test holds the given programs, and compiles none', async () => {
+  for (const name of ['florind', 'florinctl', 'florin-site']) addProgram(name, '');
+  // This stand-in's "package" lists the commands that would have made the real one.
+  addProgram('dpkg-buildpackage', 'SHLVL=1 debian/rules --dry-run override_dh_auto_build override_dh_auto_install >../florin_0.deb');
+  const { code, stdout, stderr } = await run('tests/deployment/package.sh', ['.', dir, join(dir, 'commands')], { env });
+  assert.equal(code, 0, stdout + stderr);
+  const commands = readFileSync(join(dir, 'commands'), 'utf8');
+  assert.equal(/ CC \S+\.o/.exec(commands)?.[0], undefined);
+  assert.match(commands, /^install .* build\/florind /m);
+});
