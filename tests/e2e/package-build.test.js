@@ -23,3 +23,10 @@ test('the package of the deployment test holds the given programs, and compiles 
   assert.equal(/ CC \S+\.o/.exec(commands)?.[0], undefined);
   assert.match(commands, /^install .* build\/florind /m);
 });
+
+test("Clang gets link-time optimization without GCC's own option", async () => {
+  const object = join(dir, 'statemachine/base/alloc.o');
+  const { stdout } = await run('make', ['--dry-run', 'CC=clang', 'LTO=1', `BUILD=${dir}`, object], { env });
+  assert.match(stdout, /clang .* -flto/);
+  assert.doesNotMatch(stdout, /-mstringop-strategy/);
+});
