@@ -2,7 +2,7 @@
  * series is usually read and written once for a whole batch, and not once for each entry. It also
  * buffers the events of bets and results, so that most bets end before they are written.
  *
- * The buffer takes about 54 MiB. Writing it out is slow, and the indexer runs inside a scan of the
+ * The buffer takes about 66 MiB. Writing it out is slow, and the indexer runs inside a scan of the
  * feed, which must be brief. So the indexer reserves room before each entry. If that fails, the
  * caller ends the scan, calls rollup_make_room, and continues with the same entry.
  *
@@ -13,6 +13,9 @@
 #include "node/reporting/database/database.h"
 
 struct rollup;
+
+/* After rollup_make_room, the events of so many bets and wins fit. */
+enum { ROLLUP_ENTRIES = 96000 };
 
 /* Borrows the connection. */
 struct rollup *rollup_new(struct database *db);

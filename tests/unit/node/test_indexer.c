@@ -103,7 +103,8 @@ static void test_asks_for_a_flush_and_loses_nothing(void **state)
 {
     (void)state;
     expect_flushes(9, 2, BUCKET_MS, 0); /* new buckets need none */
-    expect_flushes(66000, 1, 0, 1);     /* too many round events */
+    expect_flushes(96000, 1, 0, 0);     /* nor does the follower's largest page */
+    expect_flushes(113000, 1, 0, 1);    /* too many round events */
 }
 
 /* Long names fill the memory first. Each player also gets more measures than it has room for. */
