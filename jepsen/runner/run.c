@@ -494,8 +494,11 @@ void run_stopped(struct run *run, int i)
     while (node->pid > 0 && waitpid(node->pid, &status, WNOHANG) == 0 && test_now_us() < until_us) {
         usleep(LOOK_US);
     }
-    if (node->pid > 0 &&
-        (!WIFEXITED(status) || WEXITSTATUS(status) != 0 || test_now_us() >= until_us)) {
+    /* A removed node may have been ending already, with its own exit code. */
+    const bool in_order =
+        members_left(run, i, status) || (WIFEXITED(status) && WEXITSTATUS(status) == 0);
+
+    if (node->pid > 0 && (!in_order || test_now_us() >= until_us)) {
         snprintf(run->surprise, sizeof run->surprise, "node %d did not stop in order at SIGTERM",
                  i + 1);
         cluster_signal(&run->cluster, i, SIGKILL);
