@@ -83,7 +83,7 @@ create_services() {
         ip -n "$net-$service" link set lo up
         echo "10.0.0.$n $service" >>"$work/hosts"
         quietly "${buildah[@]}" from --pull-never --name "$net-$service" \
-            --ulimit "nofile=$(setting "$service" '.ulimits.nofile // 1024')" "$(setting "$service" .image)"
+            --ulimit "nofile=$(setting "$service" '.ulimits.nofile // "1024:4096"')" "$(setting "$service" .image)"
     done
     chmod 644 "$work/hosts"
     jq -r '.volumes | keys[]' "$work/compose.json" | xargs -I{} mkdir -p "$work/volumes/{}"
