@@ -4,6 +4,7 @@
 
 #include "consensus/raft/message.h"
 #include "consensus/replica/advertisement.h"
+#include "consensus/replica/forward.h"
 #include "consensus/replica/replica.h"
 #include "tests/sim/guards.h"
 #include "tests/sim/rig.h"
@@ -16,8 +17,9 @@ struct scene {
     struct gate *gate;
     struct replica *replica;
     uint64_t applied;
-    uint64_t probe;  /* the number of the last probe sent */
-    unsigned echoes; /* sent */
+    uint64_t probe;   /* the number of the last probe sent */
+    unsigned echoes;  /* sent */
+    uint64_t request; /* the number of the last request forwarded */
     struct ticket *reads[READS_MAX];
     unsigned n_reads;
     const char *wrong; /* the first finding */
@@ -86,6 +88,13 @@ static bool send_frame(void *impl, uint64_t peer, enum frame_kind kind, struct s
     if (subtype == ROOM_READ_PROBE) {
         cursor_u64(&c);
         s->probe = cursor_u64(&c);
+    }
+    if (kind == FRAME_FORWARD) {
+        uint32_t count;
+
+        must(forward_begin(frame, &c, &count, &s->rig.fault));
+        s->request = cursor_u64(&c);
+        return true;
     }
     s->echoes += subtype == ROOM_READ_ECHO;
     return s->raft.send(impl, peer, kind, frame);
@@ -177,11 +186,12 @@ static void expect_answer(struct scene *s, struct ticket *t)
     expect(s, cursor_u64(&c) == last_index(s), "a read misses a committed entry");
 }
 
-/* A follower that knows its peers' levels. */
-static void open_scene(struct scene *s, enum mutant mutant)
+/* A follower that knows its peers' levels, and has started `later_ms` after the rig's clock. */
+static void open_scene_at(struct scene *s, enum mutant mutant, uint64_t later_ms)
 {
     *s = (struct scene){0};
     rig_init(&s->rig, 1, MEMBERS, mutant);
+    s->rig.now_ms += later_ms;
     s->gate = gate_new(&(struct gate_options){
         .max_tickets = READS_MAX, .max_bytes = 1024, .wake = wake, .now_ms = now_ms, .context = s});
     struct replica_options options = {.driver = rig_prepare(&s->rig),
@@ -203,6 +213,11 @@ static void open_scene(struct scene *s, enum mutant mutant)
     for (uint64_t peer = 2; peer <= MEMBERS; peer++) {
         advertise(s, peer, FEATURE_LEVEL_MAX);
     }
+}
+
+static void open_scene(struct scene *s, enum mutant mutant)
+{
+    open_scene_at(s, mutant, 0);
 }
 
 /* A leader that has committed an entry of its term. */
@@ -474,6 +489,40 @@ static const char *late_news_is_old_news(enum mutant mutant)
     return close_scene(&s);
 }
 
+static void answer_forwarded(struct scene *s, uint64_t request)
+{
+    struct bytes frame = {0};
+
+    forward_result_append(&frame, &(struct forward_result){request, FORWARD_OK, slice_of("any")});
+    must(replica_frame(s->replica, 2, FRAME_FORWARD_RESULT,
+                       (struct slice){(const char *)frame.base, frame.len}, &s->rig.fault));
+    bytes_release(&frame);
+    pump(s);
+}
+
+/* The leader answers, over the new connection, what this node had forwarded before its restart. */
+static const char *answers_from_before_a_restart_do_not_count(enum mutant mutant)
+{
+    struct scene s;
+
+    open_scene(&s, mutant);
+    hear_leader(&s, 1);
+    begin_read(&s);
+    const uint64_t earlier = s.request;
+
+    close_scene(&s);
+    open_scene_at(&s, mutant, 1000);
+    hear_leader(&s, 1);
+    struct ticket *t = begin_read(&s);
+
+    expect(&s, earlier != 0 && s.request != 0, "a follower does not forward its read");
+    answer_forwarded(&s, earlier);
+    expect(&s, !ticket_is_done(t), "a read gets the answer to a read from before the restart");
+    answer_forwarded(&s, s.request);
+    expect(&s, ticket_is_done(t), "a forwarded read is not answered");
+    return close_scene(&s);
+}
+
 const struct guard guards_read[] = {
     {"reads_need_a_majority_and_no_entry", reads_need_a_majority_and_no_entry},
     {"reads_need_a_later_probe", reads_need_a_later_probe},
@@ -488,5 +537,6 @@ const struct guard guards_read[] = {
     {"a_lost_probe_is_replaced", a_lost_probe_is_replaced},
     {"a_read_tells_followers_the_commit", a_read_tells_followers_the_commit},
     {"late_news_is_old_news", late_news_is_old_news},
+    {"answers_from_before_a_restart_do_not_count", answers_from_before_a_restart_do_not_count},
 };
 const size_t n_guards_read = sizeof guards_read / sizeof guards_read[0];
