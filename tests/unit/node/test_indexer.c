@@ -103,8 +103,32 @@ static void test_asks_for_a_flush_and_loses_nothing(void **state)
 {
     (void)state;
     expect_flushes(9, 2, BUCKET_MS, 0); /* new buckets need none */
-    expect_flushes(96000, 1, 0, 0);     /* nor does the follower's largest page */
     expect_flushes(113000, 1, 0, 1);    /* too many round events */
+}
+
+/* rollup_make_room keeps up to 16,384 open bets in the buffer. */
+static void test_a_whole_page_fits_beside_the_kept_bets(void **state)
+{
+    enum { KEPT = 16384 };
+    char directory[256];
+
+    (void)state;
+    fixture_folder(directory);
+    struct database *db = database_open(directory, DATABASE_WRITE);
+    struct rollup *rollup = rollup_new(db);
+
+    for (unsigned seq = 1; seq <= KEPT + ROLLUP_ENTRIES; seq++) {
+        const struct feed_entry entry = bet_of_one(seq, "alice", 0);
+
+        assert_true(indexer_add(db, rollup, &entry));
+        if (seq == KEPT) {
+            rollup_make_room(rollup);
+        }
+    }
+    rollup_free(rollup);
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
 }
 
 /* Long names fill the memory first. Each player also gets more measures than it has room for. */
@@ -303,6 +327,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
+        cmocka_unit_test(test_a_whole_page_fits_beside_the_kept_bets),
         cmocka_unit_test(test_a_full_rollup_loses_nothing),
         cmocka_unit_test(test_totals_are_kept_for_each_bucket),
         cmocka_unit_test(test_large_and_deferred_changes_keep_their_buckets),
