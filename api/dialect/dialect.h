@@ -68,6 +68,7 @@ struct dialect {
     /* The policies that a provider gets with this dialect. `settlement` cannot be changed later. */
     enum settlement settlement;
     enum shortfall shortfall;
+    bool keeps_shortfall; /* a provider that exists already keeps its own */
 
     const struct dialect_route *routes; /* ends with a NULL path */
     struct safe_fields safe_fields;     /* all that is kept of a refused request */

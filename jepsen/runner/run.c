@@ -168,7 +168,8 @@ static void create_dialects(struct run *run)
     const char *key = run->cluster.operator_key;
 
     run_create(run, key, "/v1/providers",
-               "{\"id\":\"" DIALECT_PROVIDER "\",\"shortfall\":\"debt\"," DIALECT("beexar") "}");
+               "{\"id\":\"" DIALECT_PROVIDER
+               "\",\"shortfall\":\"debt\",\"require_session\":false," DIALECT("beexar") "}");
     run_create(run, key, "/v1/keys",
                "{\"principal\":\"" DIALECT_PROVIDER "\",\"role\":\"provider\","
                "\"key\":\"" DIALECT_PROVIDER "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");
@@ -203,7 +204,8 @@ static void make_cluster(struct run *run)
     cluster_seed(c, 0, NULL);
     shards_populate(run);
     run_create(run, c->operator_key, "/v1/providers",
-               "{\"id\":\"" STRICT_PROVIDER "\",\"settlement\":\"once\",\"shortfall\":\"debt\"}");
+               "{\"id\":\"" STRICT_PROVIDER
+               "\",\"settlement\":\"once\",\"shortfall\":\"debt\",\"require_session\":false}");
     run_create(run, c->operator_key, "/v1/keys",
                "{\"principal\":\"" STRICT_PROVIDER "\",\"role\":\"provider\","
                "\"key\":\"" STRICT_KEY_ID "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");

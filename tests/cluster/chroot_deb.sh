@@ -158,7 +158,7 @@ inside '
         i=$((i + 1)); [ $i -lt 100 ] || exit 1
         sleep 0.1
     done
-    florinctl provider add games && florinctl gateway add bank
+    florinctl provider add games --require-session no && florinctl gateway add bank
     umask 077
     echo games-key.0123456789abcdef0123456789abcdef >games.key
     echo office-key.0123456789abcdef0123456789abcdef >office.key

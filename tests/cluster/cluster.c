@@ -459,7 +459,7 @@ void cluster_seed(struct cluster *c, int players, const char *amount)
 
     http_init(&http);
     must(c, &http, "/v1/currencies", c->operator_key, "{\"code\":\"EUR\",\"scale\":5}");
-    must(c, &http, "/v1/providers", c->operator_key, "{\"id\":\"demo\"}");
+    must(c, &http, "/v1/providers", c->operator_key, "{\"id\":\"demo\",\"require_session\":false}");
     must(c, &http, "/v1/gateways", c->operator_key, "{\"id\":\"bank\"}");
     must_key(c, &http, c->provider_key, "demo", "provider");
     must_key(c, &http, c->platform_key, "casino", "platform");

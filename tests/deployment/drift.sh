@@ -15,7 +15,7 @@ install_previous_release() {
     on "$WORKSTATION" 'dpkg -i /home/admin/previous.deb' &>>"$work/apt.log"
     manual_inventory | sed 's/10\.0\.0\./10.5.0./' | operator 'cat >inventory'
     play install -e florin_package=../previous.deb
-    operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games; florinctl gateway add bank
+    operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games --require-session no; florinctl gateway add bank
         florinctl --json key add games provider | jq -r .credential >games.key
         florinctl --json key add backoffice platform | jq -r .credential >backoffice.key' &>>"$work/guide.log"
     mkdir "${bets:?}"

@@ -52,7 +52,7 @@ install_door() {
     [ "$authority" != root.crt ] || { buy_certificate && operator 'echo florin_api_pem=api.pem >>inventory'; }
     [ "$blackbox" = no ] || operator 'echo florin_blackbox=localhost:9115 >>inventory'
     play install
-    operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games; florinctl gateway add bank
+    operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games --require-session no; florinctl gateway add bank
         florinctl --json key add games provider | jq -r .credential >games.key
         florinctl --json key add backoffice platform | jq -r .credential >backoffice.key' &>>"$work/guide.log"
     mkdir "$bets"

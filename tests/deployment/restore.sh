@@ -10,7 +10,7 @@ set_up_by_playbook() { # PACKAGE
     create_secrets_with_remote
     write_inventory
     play install
-    operator 'cd secrets; umask 077; florinctl currency add EUR 2; florinctl provider add games; florinctl gateway add bank
+    operator 'cd secrets; umask 077; florinctl currency add EUR 2; florinctl provider add games --require-session no; florinctl gateway add bank
         florinctl --json key add backoffice platform | jq -r .credential >backoffice.key
         florinctl --json key add games provider | jq -r .credential >games.key' >>"$work/guide.log" 2>&1
     mkdir -p "$bets"

@@ -149,7 +149,7 @@ set_up_by_hand() {
     old_environment+='; export FLORIN_CA=pki/ca.crt FLORIN_OPERATOR_KEY=$(cat operator.key) FLORIN_ENDPOINTS=https://10.0.0.1:8443'
     follow_old_guide archive 1 2
     on 10.0.0.2 "echo 'operator_name = Example Gaming' >>/etc/florin/florin.conf"
-    operator "cd secrets; $old_environment; florinctl provider add games
+    operator "cd secrets; $old_environment; florinctl provider add games --require-session no
         florinctl --json key add games provider | jq -r .credential >games.key
         florinctl --key-file backoffice.key player add ann EUR
         florinctl --key-file backoffice.key deposit ann-1 ann EUR 1000 bank" >/dev/null

@@ -44,7 +44,7 @@ test('a dispute: the transaction, its round and what settled it', async () => {
 });
 
 test('an id is found across providers, and providers see only their own', async () => {
-  await cluster.ctlOk('provider', 'add', 'scoped', '--ids-scope', 'player', '--if-missing');
+  await cluster.ctlOk('provider', 'add', 'scoped', '--require-session', 'no', '--ids-scope', 'player', '--if-missing');
   const key = await cluster.addKey('scoped', 'provider');
   assert.equal(await error('rounds/r1', key), 'unknown_round');
   assert.equal(await error('rounds/r1?provider=demo', key), 'forbidden');

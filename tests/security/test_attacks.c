@@ -56,7 +56,8 @@ static void furnish(struct attack *a)
     json_t *json = NULL;
 
     cluster_seed(&a->cluster, PLAYERS, "1000");
-    attack_must(a, 0, "POST", "/v1/providers", operator_key, "{\"id\":\"rival\"}", NULL);
+    attack_must(a, 0, "POST", "/v1/providers", operator_key,
+                "{\"id\":\"rival\",\"require_session\":false}", NULL);
     attack_must(a, 0, "POST", "/v1/gateways", operator_key, "{\"id\":\"shady\"}", NULL);
     add_key(a, RIVAL_KEY, "rival", "provider", "bearer");
     add_key(a, GATEWAY_KEY, "shady", "gateway", "bearer");

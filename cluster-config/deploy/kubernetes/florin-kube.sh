@@ -182,7 +182,7 @@ command_found() {
 command_trial() {
     mkdir -p "$secrets" && new_key provider trial-provider. && new_key platform trial-platform.
     admin currency add EUR --if-missing >/dev/null
-    admin provider add studio --if-missing >/dev/null
+    admin provider add studio --require-session no --if-missing >/dev/null
     admin gateway add bank --if-missing >/dev/null
     add_key "$(<"$secrets/provider.key")" studio provider
     add_key "$(<"$secrets/platform.key")" backoffice platform

@@ -60,7 +60,7 @@ async function playMonth(cluster) {
   await cluster.seed();
   await cluster.ctlOk('currency', 'add', 'USD', 2);
   for (const provider of PROVIDERS) {
-    await cluster.ctlOk('provider', 'add', provider);
+    await cluster.ctlOk('provider', 'add', provider, '--require-session', 'no');
     cluster.keys[provider] = await cluster.addKey(provider, 'provider');
   }
   await importPlayers(cluster, PLAYERS, currencyOf);

@@ -21,7 +21,7 @@ export const sum = (values) => values.reduce((total, value) => total + value, 0)
 export async function fill({ home, nodes }) {
   const keys = [];
   for (let rank = 1; rank <= PROVIDERS; rank++) {
-    await home.ctlOk('provider', 'add', `studio${rank}`);
+    await home.ctlOk('provider', 'add', `studio${rank}`, '--require-session', 'no');
     const key = await home.addKey(`studio${rank}`, 'provider');
     keys.push(...Array(Math.round(LARGEST_PERCENT / rank)).fill(key));
   }

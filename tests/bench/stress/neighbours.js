@@ -18,7 +18,7 @@ export const listed = (counts) => Object.entries(counts).map(([what, count]) => 
 /** Adds the provider noisy, and returns what neighbour.js needs to bet as it. @param {object[]} nodes */
 export async function addNoisyProvider(nodes) {
   const [{ cluster }] = nodes;
-  await cluster.ctlOk('provider', 'add', 'noisy');
+  await cluster.ctlOk('provider', 'add', 'noisy', '--require-session', 'no');
   const key = await cluster.addKey('noisy', 'provider');
   return { key, ports: nodes.map(({ port }) => port), players: PLAYERS };
 }

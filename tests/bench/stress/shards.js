@@ -64,7 +64,7 @@ async function floodedShard(trial) {
   const shard = await addShard(trial, (cluster) => (disks = fakeDisks(cluster)));
   const keys = [];
   for (let i = 0; i < QUIET_PROVIDERS; i++) {
-    await home.ctlOk('provider', 'add', `quiet${i}`);
+    await home.ctlOk('provider', 'add', `quiet${i}`, '--require-session', 'no');
     keys.push(await home.addKey(`quiet${i}`, 'provider'));
   }
   const noisy = { ...(await addNoisyProvider(home.nodes)), players: REMOTE_PLAYERS };

@@ -35,7 +35,7 @@ async function resultsOf(id) {
 
 /** Resolves to the credential, once every node accepts it. */
 async function newKey(principal, role, rights) {
-  if (role === 'provider') await home.ok('operator', 'POST', '/v1/providers', { id: principal });
+  if (role === 'provider') await home.ok('operator', 'POST', '/v1/providers', { id: principal, require_session: false });
   const { credential } = await home.ok('operator', 'POST', '/v1/keys', { principal, role, ...rights });
   for (const node of site.nodes) await waitFor('the key', async () => (await node.request(credential, 'GET', '/v1/whoami')).status === 200);
   return credential;

@@ -13,7 +13,7 @@ after(() => Promise.all([browser.close(), cluster.stop()]));
 const clock = fakeClock(cluster, -10 * DAY_S);
 await cluster.start();
 await cluster.seed();
-await cluster.ctlOk('provider', 'add', 'quiet');
+await cluster.ctlOk('provider', 'add', 'quiet', '--require-session', 'no');
 cluster.keys.quiet = await cluster.addKey('quiet', 'provider');
 await cluster.addPlayer('ann', '1000');
 
@@ -24,7 +24,7 @@ await send('quiet', rounds.flatMap((round, i) => [play('bet', round), ...(i % 4 
 await send('provider', rounds.flatMap((round) => [play('bet', round), play('win', round)]));
 
 // This provider closes its lost rounds, and is busy enough to miss over 500 results all the same.
-await cluster.ctlOk('provider', 'add', 'busy');
+await cluster.ctlOk('provider', 'add', 'busy', '--require-session', 'no');
 cluster.keys.busy = await cluster.addKey('busy', 'provider');
 await cluster.addPlayer('bob', '1000');
 for (const day of [1, 2]) {

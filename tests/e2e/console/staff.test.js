@@ -211,7 +211,7 @@ test('support works through what needs attention', async (t) => {
 });
 
 test('stuck rounds and exceptions leave out a sportsbook', async (t) => {
-  await cluster.ctlOk('provider', 'add', 'book');
+  await cluster.ctlOk('provider', 'add', 'book', '--require-session', 'no');
   await cluster.addPlayer('punter', '10');
   await cluster.ok(await cluster.addKey('book', 'provider'), 'POST', '/v1/bets',
     { id: 'ticket', player: 'punter', currency: 'EUR', amount: '1', round: 'cup-final' });

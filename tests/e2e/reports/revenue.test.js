@@ -73,7 +73,7 @@ test('jackpots are a part of wins, net of rollbacks, and the last column', async
 
 test('exceptions keep or leave out providers', async () => {
   const { player, money, play } = await newPlayer('100');
-  await home.ctlOk('provider', 'add', 'book');
+  await home.ctlOk('provider', 'add', 'book', '--require-session', 'no');
   await money(await home.addKey('book', 'provider'), 'bets', { amount: '7', round: 'match' });
   await play('bets', { amount: '3', round: 'spin' });
   const listed = async (filter) =>

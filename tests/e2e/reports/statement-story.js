@@ -10,7 +10,7 @@ export async function playStory(cluster, player, wait) {
   const policy = (shortfall) => cluster.ok('operator', 'PATCH', '/v1/providers/studio',
     { shortfall, max_win: [{ currency: 'EUR', amount: '1000' }] });
 
-  await cluster.ctlOk('provider', 'add', 'studio');
+  await cluster.ctlOk('provider', 'add', 'studio', '--require-session', 'no');
   cluster.keys.studio = await cluster.addKey('studio', 'provider');
   await policy('clamp');
   await post('platform', 'imports/players', { players: [{ id: player, currency: 'EUR', balance: '20' }] });

@@ -36,7 +36,7 @@ export class Traffic {
   async setUp() {
     const { cluster } = this;
     await cluster.ctlOk('currency', 'add', 'JPY', 0, '--if-missing');
-    await cluster.ctlOk('provider', 'add', 'acme', '--ids-scope', 'player', '--if-missing');
+    await cluster.ctlOk('provider', 'add', 'acme', '--require-session', 'no', '--ids-scope', 'player', '--if-missing');
     await cluster.ctlOk('gateway', 'add', 'cards', '--if-missing');
     cluster.keys.demo = cluster.keys.provider;
     cluster.keys.acme = await cluster.addKey('acme', 'provider');

@@ -102,7 +102,7 @@ test('a provider that fills the calls to a shard leaves room for another', async
   await site.addShard('s2', await site.startCandidate());
   await site.addPlayer('of-s2', 's2', '1000');
   const { home, s2 } = site.shards;
-  await home.ctlOk('provider', 'add', 'quiet');
+  await home.ctlOk('provider', 'add', 'quiet', '--require-session', 'no');
   const quiet = await home.addKey('quiet', 'provider');
   await home.ok(quiet, 'POST', '/v1/bets', bet('of-s2'));
   // On a busy machine, the shard may count as down before its 17 calls are taken.

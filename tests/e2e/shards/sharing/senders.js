@@ -47,7 +47,7 @@ export class Senders {
     await this.site.addPlayer('rich', 's2', '100000000');
     await this.site.addPlayer('poor', 's2', '0.5');
     for (const name of [...STUDIOS, 'ousted']) {
-      await home.ctlOk('provider', 'add', name);
+      await home.ctlOk('provider', 'add', name, '--require-session', 'no');
       this.#keys[name] = await home.addKey(name, 'provider');
     }
     await home.ctlOk('key', 'disable', this.#keys.ousted.split('.')[0]);
