@@ -36,7 +36,10 @@ int clear_check(const struct value *body, const char *clearable, struct problem 
                            clearable);
     }
     for (const struct value *v = value_first(body); v != NULL; v = v->next) {
-        if (v->kind != VALUE_NULL && lists(list, v->key)) {
+        /* A generated client may send an empty object for a field that its caller did not set. */
+        const bool is_set = v->kind != VALUE_NULL && !(v->kind == VALUE_MAP && v->n == 0);
+
+        if (is_set && lists(list, v->key)) {
             return problem_set(problem, PROBLEM_MALFORMED,
                                "%.*s: either set this field or name it in clear", (int)v->key.len,
                                v->key.base);

@@ -38,7 +38,7 @@ move_to_this_version() {
     for host in "${drift_hosts[@]}"; do
         curl -fsSk --noproxy '*' "https://$host:8444/haproxy-metrics" | grep 'server="own"' >/dev/null || fail "$host has its old routing"
     done
-    operator 'florinctl cluster upgrade --yes' >/dev/null
+    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 
 # needrestart evaluates its configuration as Perl, and matches each unit against these keys.

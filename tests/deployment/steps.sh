@@ -181,7 +181,7 @@ step_upgrade() {
     play upgrade
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
     [ "$(operator "$level")" = 6 ] || fail "the playbook raised the feature level"
-    operator 'florinctl cluster upgrade --yes' >/dev/null
+    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 
 add_hosts() { # SITE.SHARD...

@@ -80,7 +80,7 @@ test('only a service key names its platform, whether its secret is right or wron
 });
 
 test('the doctor warns of a wrong secret from twenty requests on all nodes, until one is booked', async () => {
-  const client = await new Beexar(home, 'studio').create({ deadline_ms: 5000 });
+  const client = await new Beexar(home, 'studio').create({ deadline_ms: 5000 }, { require_session: false });
   for (let i = 0; i < 20; i++) {
     if (i === 19) assert.deepEqual(await findings(), []);
     await waitFor('the refusal', async () =>

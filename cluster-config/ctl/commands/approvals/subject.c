@@ -21,9 +21,10 @@ void ctl_warn_of_bet_result(const json_t *entry)
 
     if (ctl_text_is(entry, "type", "bet") && win[0] != '\0' &&
         json_object_get(entry, "round") == NULL && json_object_get(entry, "reversed_by") == NULL) {
-        ctl_fail(CTL_OK,
-                 "warning: the win %s names this bet; the player keeps that win beside the "
-                 "returned stake, unless you void the win too",
-                 win);
+        ctl_fail(
+            CTL_OK,
+            "warning: the win %s names this bet; void that win first, so that the player does not "
+            "keep it beside the returned stake",
+            win);
     }
 }
