@@ -272,6 +272,9 @@ static void rebuild_hash(json_t *e, uint8_t hash[HASH_BYTES], const uint8_t prev
         MONEY(e, "requested", r.requested_minor);
     }
     MONEY(e, "balance", r.balance_minor);
+    if (json_object_get(e, "debt") != NULL) {
+        MONEY(e, "debt", r.debt_minor);
+    }
     r.principal = TEXT("provider");
     r.id = TEXT("id");
     r.player = TEXT("player");
@@ -323,7 +326,7 @@ static void the_ledger_can_be_recomputed_from_its_answers(void **state)
     json_int_t seq = 0;
     bool negative = false;
 
-    /* A rollback of a win that is spent: two postings, and a house account below zero. */
+    /* A rollback of a win that is spent: two postings, and a debt account below zero. */
     backend_create(&r->backend, COMMAND_PLAYER_CREATE, "spent", ROLE_NONE);
     r->key = "provider";
     rig_post(r, "/v1/wins",

@@ -134,6 +134,7 @@ static void update(struct rig *r, const char *name, const char *body)
 static void a_blocked_player_does_not_bet(void **state)
 {
     struct rig *r = rig_of(state);
+    char unblock[64];
 
     player(r, "blockee", "10");
     update(r, "blockee", "{\"status\":\"blocked\",\"reminder_s\":600}");
@@ -149,6 +150,11 @@ static void a_blocked_player_does_not_bet(void **state)
     rig_post(r, "/v1/sessions", "{\"player\":\"blockee\",\"provider\":\"demo\",\"game\":\"g\"}");
     assert_problem(r, 422, "player_blocked");
     update(r, "blockee", "{\"status\":\"active\"}");
+    assert_problem(r, 409, "revision_required");
+    rig_get(r, "/v1/players/blockee");
+    snprintf(unblock, sizeof unblock, "{\"status\":\"active\",\"if_revision\":%lld}",
+             (long long)rig_number(r, "revision"));
+    update(r, "blockee", unblock);
     assert_status(r, 200);
     post_money(r, "provider", "/v1/bets", "bl-3", "blockee", "1");
     assert_status(r, 200);
