@@ -3,11 +3,14 @@ import { request } from 'node:http';
 
 import { checkResponse } from './conformance.js';
 
+/** Functions that are called with each request and its response. */
+export const observers = new Set();
+
 /**
  * Resolves to { status, headers, bytes, text, body }; `body` is the parsed JSON, if any.
  * A string or Buffer is sent as it is, and any other body as JSON.
  */
-export function send(origin, method, path, { key, body, headers } = {}) {
+export function send(origin, method, path, { key, body, headers: given } = {}) {
   const payload = typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);
   const defaults = {
     ...(key && { authorization: `Bearer ${key}` }),
@@ -17,7 +20,7 @@ export function send(origin, method, path, { key, body, headers } = {}) {
     }),
   };
   return new Promise((resolve, reject) => {
-    request(origin, { method, path, headers: { ...defaults, ...headers } }, resolve)
+    request(origin, { method, path, headers: { ...defaults, ...given } }, resolve)
       .on('error', reject)
       .end(payload);
   }).then(async (response) => {
@@ -27,6 +30,7 @@ export function send(origin, method, path, { key, body, headers } = {}) {
     const { statusCode: status, headers } = response;
     const result = { status, headers, bytes, text, body: isJson ? JSON.parse(text) : undefined };
     checkResponse(method, path, result);
+    for (const observe of observers) observe({ origin, method, path, key, headers: given, payload }, result);
     return result;
   });
 }
