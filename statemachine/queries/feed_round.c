@@ -64,6 +64,9 @@ static int was_overtaken(const struct feed_window *w, const struct record *bet,
 
 static enum stakes_change change_without_leg(const struct record *r, const struct record *subject)
 {
+    if (record_is(r, CATEGORY_RETAKE)) { /* the stake has its result: the win that is released */
+        return STAKES_KEPT;
+    }
     if (r->type == COMMAND_BET || r->reinstates) {
         return STAKE_ADDED;
     }

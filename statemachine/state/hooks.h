@@ -11,11 +11,14 @@ int state_load_reopening(struct state *s, struct fault *fault);
 int state_load_expiry(struct state *s, struct fault *fault);
 
 /* features/reopening: finds the record behind an alias. An id becomes an alias when its principal
- * resends a payment that another principal has already booked. */
+ * reports a payment that another principal has already booked. */
 int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
                 struct fault *fault);
+/* Makes record `seq` stand for this id. A `seq` of 0 removes the
+ * alias. */
+void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
-/* Aliases arise only after the cluster has been closed, or in a merge, which needs level 3. */
+/* Below level 3, aliases arise only after the cluster has been closed. */
 static inline bool state_may_have_aliases(const struct state *s)
 {
     return s->reopening.closings > 0 || s->level >= FEATURE_LEVEL_3;

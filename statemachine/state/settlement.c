@@ -60,18 +60,26 @@ static struct slice early_key(const struct record *r, char out[static STORE_KEY_
     return (struct slice){out, put_key_text(out, len, r->currency)};
 }
 
+/* Reads a u64 of TABLE_REFERENCE, which is 0 if there is no such row. */
+static int read_number(const struct state *s, struct slice key, struct slice player,
+                       uint64_t *number, struct fault *fault)
+{
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_REFERENCE, key, &value, fault);
+
+    if (rc == 1 && value.len != sizeof *number) {
+        return state_damaged(fault, "early wins or lost stake of", player);
+    }
+    *number = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
+    return rc < 0 ? -1 : 0;
+}
+
 int settlement_early_wins(const struct state *s, const struct record *bet, uint64_t *wins,
                           struct fault *fault)
 {
     char key[STORE_KEY_MAX];
-    struct slice value;
-    int rc = layers_get(&s->layers, TABLE_REFERENCE, early_key(bet, key), &value, fault);
 
-    if (rc == 1 && value.len != sizeof *wins) {
-        return state_damaged(fault, "early wins of", bet->player);
-    }
-    *wins = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
-    return rc < 0 ? -1 : 0;
+    return read_number(s, early_key(bet, key), bet->player, wins, fault);
 }
 
 static int count_early(struct state *s, const struct record *win, int change, struct fault *fault)
@@ -115,4 +123,30 @@ int settlement_remove_win(struct state *s, struct id_space ids, const struct rec
         state_put_transaction(s, ids, win->bet, &bet.transaction);
     }
     return 0;
+}
+
+/* An empty text after the currency sets this key apart from that of early wins. */
+static struct slice lost_key(const struct record *r, char out[static STORE_KEY_MAX])
+{
+    size_t len = round_key(r->principal, r->player, r->round, out).len;
+
+    return (struct slice){out,
+                          put_key_text(out, put_key_text(out, len, r->currency), slice_of(""))};
+}
+
+void settlement_put_lost_stake(struct state *s, const struct record *bet)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, bet->seq);
+    state_put(s, TABLE_REFERENCE, lost_key(bet, key));
+}
+
+int settlement_lost_stake(const struct state *s, const struct record *r, uint64_t *seq,
+                          struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+
+    return read_number(s, lost_key(r, key), r->player, seq, fault);
 }

@@ -10,6 +10,9 @@
  * early wins under the provider, player, bet and currency, and the bet takes over that count when
  * it is applied.
  *
+ * From level 10 on, that table also has each round's last *lost* stake: a bet above zero that was
+ * rejected or reversed. A rejected bet opens no round, so the round's row cannot say that.
+ *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_SETTLEMENT_H
 #define FLORIN_SETTLEMENT_H
@@ -21,6 +24,14 @@
 static inline bool win_settles(const struct record *win)
 {
     return win->bet.len > 0 || win->win_kind == WIN_PLAIN || win->win_kind == WIN_FREESPIN;
+}
+
+/* Whether the record is a win that pays, and that only its round links to a stake. A prize has no
+ * stake. */
+static inline bool win_is_unnamed(const struct record *r)
+{
+    return r->type == COMMAND_WIN && r->bet.len == 0 && r->round.len > 0 &&
+           r->win_kind != WIN_PROMO && r->amount_minor > 0;
 }
 
 /* Returns 1 if `win` names an applied bet of its own player and currency, else 0. For a win from
@@ -43,6 +54,11 @@ int settlement_early_wins(const struct state *s, const struct record *bet, uint6
 
 /* Takes a reversed win off its bet's count, if it was counted. */
 int settlement_remove_win(struct state *s, struct id_space ids, const struct record *win,
+                          struct fault *fault);
+
+void settlement_put_lost_stake(struct state *s, const struct record *bet);
+/* The seq of the last lost stake of the record's round and currency, or 0. */
+int settlement_lost_stake(const struct state *s, const struct record *r, uint64_t *seq,
                           struct fault *fault);
 
 #endif

@@ -8,7 +8,7 @@
  *
  * state_payment looks in this order:
  * 1. among the caller's own ids;
- * 2. for an alias, which a resend after a restore or a merge has left under the caller's id;
+ * 2. for an alias, which a second report of the payment has left under the caller's id;
  * 3. among the ids of all platforms and gateways. If several have the id, the earliest report
  *    counts. If they name different gateways, the id is ambiguous and nothing is found. */
 #include "statemachine/state/hooks.h"
@@ -155,8 +155,8 @@ int state_assignment(const struct state *s, const struct payment_name *name,
                        fault);
 }
 
-/* Follows an alias to another principal's payment. The caller has resent that payment after a
- * restore, or staff have declared the two reports the same in a merge. */
+/* Follows an alias to another principal's payment. The caller has reported that payment too, or
+ * staff have declared the two reports the same in a merge. */
 static int reported_again(const struct state *s, const struct payment_name *name,
                           struct entry_ref *found, struct fault *fault)
 {

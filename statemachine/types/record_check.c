@@ -4,7 +4,8 @@
 
 const char *record_id_suffix(const struct record *r)
 {
-    bool by_staff = r->type == COMMAND_ROLLBACK && r->actor.len > 0;
+    bool by_staff = r->type == COMMAND_ROLLBACK && r->actor.len > 0 &&
+                    !record_is(r, CATEGORY_RETAKE) && !record_is(r, CATEGORY_VOID_AGAIN);
 
     return command_spec(by_staff ? COMMAND_VOID : r->type)->id_suffix;
 }

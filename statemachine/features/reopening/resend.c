@@ -102,6 +102,7 @@ static bool passes_through(enum verdict verdict)
     return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
            verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
            verdict == VERDICT_PLAYER_CHANGED || verdict == VERDICT_SETTLE_STANDS ||
+           verdict == VERDICT_BET_HAS_RESULT || verdict == VERDICT_WHICH_WIN ||
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 

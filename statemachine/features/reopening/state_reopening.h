@@ -56,10 +56,6 @@ void state_put_waived(struct state *s, struct waived waived);
 int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
                       struct fault *fault);
 
-/* Makes record `seq` stand for this id (state_alias in state/hooks.h). A `seq` of 0 removes the
- * alias. */
-void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
-
 /* Whether resend_note_player has found the player active since the cluster closed: 1, 0 or -1. */
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);
