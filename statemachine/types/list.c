@@ -20,6 +20,8 @@ enum {
 enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
 /* Stands for ITEM_PENDING with `was_refused`. A struct confirmation follows. */
 enum { PENDING_REFUSED = HAS_UNHELD - 1 };
+/* Stands for ITEM_HELD with a `hold_cause`, which follows as a byte. */
+enum { HELD_WITH_CAUSE = HAS_UNHELD - 2 };
 _Static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)
@@ -105,16 +107,23 @@ void list_filter_take(struct cursor *in, struct list_filter *f)
     }
 }
 
+static unsigned state_bits(const struct list_item *item)
+{
+    if (item->hold_cause != HOLD_CAUSE_NONE) {
+        return HELD_WITH_CAUSE;
+    }
+    return item->was_refused ? PENDING_REFUSED : (unsigned)item->state;
+}
+
 void list_item_append(const struct list_item *item, struct bytes *out)
 {
     bool has_lifecycle =
         item->lifecycle != LIFECYCLE_NONE || item->round_lifecycle != LIFECYCLE_NONE;
     bool has_round = item->changed_by != 0 || item->has_settle;
 
-    bytes_append_u8(out,
-                    (uint8_t)((item->was_refused ? PENDING_REFUSED : (unsigned)item->state) |
-                              (has_lifecycle ? HAS_LIFECYCLE : 0) | (has_round ? HAS_ROUND : 0) |
-                              (item->unheld_minor != 0 ? HAS_UNHELD : 0)));
+    bytes_append_u8(out, (uint8_t)(state_bits(item) | (has_lifecycle ? HAS_LIFECYCLE : 0) |
+                                   (has_round ? HAS_ROUND : 0) |
+                                   (item->unheld_minor != 0 ? HAS_UNHELD : 0)));
     if (has_lifecycle) {
         bytes_append_u8(out, (uint8_t)item->lifecycle);
         bytes_append_u8(out, (uint8_t)item->round_lifecycle);
@@ -134,6 +143,9 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     }
     if (item->was_refused) {
         confirmation_append(out, &item->attempt);
+    }
+    if (item->hold_cause != HOLD_CAUSE_NONE) {
+        bytes_append_u8(out, (uint8_t)item->hold_cause);
     }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
@@ -167,10 +179,12 @@ int list_step_next(struct list_step *step, struct list_item *item)
     if (in->left == 0 && !in->failed) {
         return 0;
     }
-    uint8_t state = cursor_u8(in);
+    const uint8_t state = cursor_u8(in);
+    const unsigned bits = state & (HAS_UNHELD - 1);
+    const bool has_cause = bits == HELD_WITH_CAUSE;
 
-    item->was_refused = (state & (HAS_UNHELD - 1)) == PENDING_REFUSED;
-    item->state = item->was_refused ? ITEM_PENDING : state & (HAS_UNHELD - 1);
+    item->was_refused = bits == PENDING_REFUSED;
+    item->state = item->was_refused ? ITEM_PENDING : has_cause ? ITEM_HELD : bits;
     item->lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
@@ -187,6 +201,8 @@ int list_step_next(struct list_step *step, struct list_item *item)
     item->limit.period = item->limit.known ? cursor_u8(in) : 0;
     in->failed |= item->limit.kind >= LIMIT_KINDS || item->limit.period >= LIMIT_PERIODS;
     item->attempt = item->was_refused ? confirmation_take(in) : (struct confirmation){0};
+    item->hold_cause = has_cause ? cursor_u8(in) : HOLD_CAUSE_NONE;
+    in->failed |= has_cause && item->hold_cause == HOLD_CAUSE_NONE;
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

@@ -9,6 +9,7 @@
 
 #include "statemachine/types/command.h"
 #include "statemachine/types/confirmation.h"
+#include "statemachine/types/hold_cause.h"
 #include "statemachine/types/outcome.h"
 
 enum {
@@ -120,6 +121,7 @@ struct list_item {
     enum lifecycle lifecycle, round_lifecycle;
     /* With ITEM_HELD: the part of the amount that a settle or its wins have taken off the hold. */
     int64_t unheld_minor;
+    enum hold_cause hold_cause; /* level 10, with ITEM_HELD */
     struct reached_limit limit;
     /* Level 5, with ITEM_PENDING: a confirmation of the withdrawal has failed, so the money may
      * have been paid out. `attempt` describes that confirmation, if it is known. */

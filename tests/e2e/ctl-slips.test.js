@@ -96,12 +96,9 @@ test("a server's or a proxy's error after a write leaves the outcome unknown", a
   }
 });
 
-// The command that repeats such a write finds the keys and the secret gone, and so cannot warn.
+// The command that repeats such a write finds the secret gone, and so cannot warn.
 test('a write with an unknown outcome warns of what it may have ended', async (t) => {
   const failing = await failingAfterWrite(t, 500, '{"code":"internal"}');
-  await cluster.ctlOk('player', 'metadata', 'ann', 'name=Ann');
-  assert.match((await cluster.ctl('player', 'metadata', 'ann', 'phone=1', ...failing)).stderr, /may have dropped the key name/);
-
   const secret = (name) => ['--secret-file', cluster.write(name, `${name}-`.repeat(8))];
   await cluster.ctlOk('provider', 'add', 'flaky', '--dialect', 'beexar', ...secret('first'));
   await cluster.ctlOk('provider', 'dialect', 'flaky', ...secret('typo'));
@@ -116,14 +113,6 @@ test('a second rotation says that it has ended the secret in use', async () => {
   assert.match(await rotate('right'), /ends it NOW.*bring it back/);
   await cluster.ctlOk('provider', 'dialect', 'acme', '--overlap', '0');
   assert.doesNotMatch(await rotate('later'), /ends it/);
-});
-
-test('new metadata names the keys that it drops, but not their values', async () => {
-  await cluster.ctlOk('player', 'metadata', 'ann', 'name=Ann', 'email=ann@example.com', 'phone=0');
-  const { stderr } = await cluster.ctl('player', 'metadata', 'ann', 'phone=1');
-  assert.deepEqual(stderr.match(/(?<=dropped the key )\w+/g).sort(), ['email', 'name']);
-  assert.doesNotMatch(stderr, /example/);
-  assert.equal((await cluster.ctl('player', 'metadata', 'ann', 'phone=2', 'name=Ann')).stderr, '');
 });
 
 test('the history shows which way each amount went', async () => {

@@ -37,17 +37,18 @@ test('a freeze is audited with its reason', async () => {
   assert.equal(await bet('ann'), 'ok');
 });
 
-test('closing erases the password and the metadata, which no chain contains', async () => {
+test('closing erases the password, and erasing the metadata, which no chain contains', async () => {
   await post('platform', '/v1/players', { id: 'bea', metadata: { email: 'bea@example.com' } });
   assert.deepEqual((await get('/v1/players/bea')).metadata, { email: 'bea@example.com' });
-  await cluster.ctlOk('player', 'metadata', 'bea', 'site=https://example.com/?a=b');
+  await cluster.ctlOk('player', 'metadata', 'bea', 'site=https://example.com/?a=b', 'email=');
   assert.deepEqual((await get('/v1/players/bea')).metadata, { site: 'https://example.com/?a=b' });
   assert.equal(await setPassword('bea', 'first password'), 'ok');
   await pay('/v1/deposits', 'bea');
   assert.equal(await result(patch('bea', { status: 'closed' })), '409 balance_not_zero');
   await bet('bea');
   const { body } = await patch('bea', { status: 'closed' });
-  assert.deepEqual([body.status, body.has_password, body.metadata], ['closed', false, undefined]);
+  assert.deepEqual([body.status, body.has_password, body.records_kept], ['closed', false, true]);
+  assert.equal((await patch('bea', { status: 'closed', erase: true })).body.metadata, undefined);
   const login = post(null, '/v1/login', { player: 'bea', password: 'first password' });
   assert.equal(await result(login), '401 bad_credentials');
   assert.equal(await result(patch('bea', { metadata: { a: 'b' } })), '422 player_closed');

@@ -45,12 +45,12 @@ test('a win that overtakes its bet is paid when it is retried', async () => {
   });
 });
 
-test('a prize waits for the first session, and shows no balance until then', async () => {
+test('a prize needs no session, and a play that moves nothing shows no balance without one', async () => {
   const { client, play } = await setUp();
   const stranger = { player: randomUUID(), currency: 'EUR', token: undefined };
   await cluster.addPlayer(stranger.player, '100');
-  const early = await play([win('w', '50', { kind: 'promo' })], stranger);
-  assert.deepEqual([...refusal(early), early.playable], ['session_required', true, undefined]);
+  assert.equal((await play([win('w', '50', { kind: 'promo' })], stranger)).available, '150.00000');
+  assert.deepEqual(Object.keys(await play([win('zero', '0', { kind: 'promo' })], stranger)), ['steps']);
   assert.deepEqual(refusal(await play([bet('b', '1')], stranger)), ['session_required', undefined]);
   assert.deepEqual(Object.keys(await play([rollback('r', 'none')], stranger)), ['steps']);
   await client.launch(stranger);
@@ -92,12 +92,14 @@ test('no rollback undoes a void by staff', async () => {
     assert.equal(await net(), 100, original);
   }
   assert.equal((await play([bet('d', '1')], { round: 'r' })).code, 'round_closed');
-  assert.equal((await play([win('x', '1', { bet: 'c' })])).code, 'round_closed');
+  assert.equal((await play([win('x', '1', { bet: 'c' })])).available, '100.00000');
 
   await play([bet('alone', '10')]);
   const { id } = await cluster.ok('platform', 'POST', '/v1/transactions/alone/void', why);
   for (const step of [rollback('r1', id), rollback('r2', 'alone'), rollback('r3', 'r2')]) await play([step]);
-  assert.deepEqual([(await play([win('y', '9', { bet: 'alone' })])).code, await net()], ['invalid_bet', 100]);
+  assert.equal((await play([win('y', '9', { bet: 'alone' })])).available, '100.00000');
+  const { wins } = await cluster.ok('platform', 'GET', `/v1/held-wins?player=${wallet.player}`);
+  assert.deepEqual(wins.map((each) => each.id).sort(), ['x', 'y']);
 });
 
 test('policies, limits and restrictions apply', async () => {

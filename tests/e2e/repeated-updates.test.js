@@ -27,7 +27,7 @@ const limit = (change) => ({ limits: [{ kind: 'deposit', period: 'day', currency
 const read = (player) => cluster.ok('platform', 'GET', `/v1/players/${player}`);
 const patch = (player, body) => cluster.request('platform', 'PATCH', `/v1/players/${player}`, body);
 
-/** The updates of docs/integrating. With `guarded`, the guides ask for `if_revision`. */
+/** The updates of docs/integrating. With `guarded`, the guides ask for `if_revision`. With `enforced`, so does the ledger. */
 const UPDATES = {
   'low limit': { body: () => limit({ amount: '10' }) },
   'casino’s limit': { body: () => limit({ amount: '50', set_by: 'operator' }) },
@@ -36,8 +36,8 @@ const UPDATES = {
   currencies: { body: () => ({ currencies: ['EUR'] }) },
   'time zone': { body: () => ({ time_zone: 'Asia/Seoul' }) },
   'permanent block': { body: () => ({ status: 'blocked' }) },
-  'timed block': { body: () => ({ status: 'blocked', until: inDays(12) }), guarded: true },
-  unblocking: { body: () => ({ status: 'active' }), guarded: true },
+  'timed block': { body: () => ({ status: 'blocked', until: inDays(12) }), guarded: true, enforced: true },
+  unblocking: { body: () => ({ status: 'active' }), guarded: true, enforced: true },
   exclusion: { body: () => ({ status: 'self_excluded', until: inDays(4) }) },
   'permanent exclusion': { body: () => ({ status: 'self_excluded' }) },
   break: { body: () => ({ status: 'self_excluded', until: inDays(4), lapses: true }) },
@@ -123,8 +123,8 @@ test(`seed ${SEED}: the repeat of an update never leaves the player less protect
   assert.deepEqual(names.filter((name) => !applied.includes(name)), [], 'updates that were always refused');
 });
 
-test(`seed ${SEED}: each update for which the guides ask for if_revision needs it`, async () => {
+test(`seed ${SEED}: without if_revision, only the updates for which the ledger does not require it can loosen`, async () => {
   const names = Object.keys(UPDATES).filter((name) => UPDATES[name].guarded);
   const { loosened } = await compare(names, 4 * PASTS_PER_UPDATE, () => false);
-  assert.deepEqual(names.filter((name) => !loosened.some((twins) => twins.name === name)), []);
+  assert.deepEqual(names.filter((name) => !loosened.some((twins) => twins.name === name)), names.filter((name) => UPDATES[name].enforced));
 });

@@ -47,6 +47,17 @@ static bool attempts(struct ctl *ctl, const struct ctl_request *request, struct 
     return ctl_retry(ctl, request, r, reply) || (reply->status == 409 && !r->maybe_applied);
 }
 
+/* The server's remedy for these names fields of the API. */
+static void name_options(const struct ctl_reply *reply)
+{
+    if (ctl_is_problem(reply, "choice_required")) {
+        ctl_fail(CTL_OK, "repeat the release with --missing-win or --another-win");
+    } else if (ctl_is_problem(reply, "revision_required")) {
+        ctl_fail(CTL_OK,
+                 "use `player unblock`, or give the revision of `player show` in --if-revision");
+    }
+}
+
 /* The answer was for certain and is not a success: say which, in one line. */
 static int refused(struct ctl *ctl, const char *method, const struct ctl_reply *reply,
                    bool repeated)
@@ -73,6 +84,7 @@ static int refused(struct ctl *ctl, const char *method, const struct ctl_reply *
     rc = ctl_fail(ctl_exit_of_status(EXITS_CALL, reply->status), "%s (%d)%s%s%s%s",
                   code[0] ? code : "refused", reply->status, why[0] ? ": " : "", why,
                   differ ? "; differs in " : "", differ ? differ : "");
+    name_options(reply);
     free(differ);
     return rc;
 }

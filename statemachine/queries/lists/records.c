@@ -126,6 +126,7 @@ static int record_state(struct step *step, const struct record *r, struct list_i
         if (r->held) {
             item->state = held_minor > 0 ? ITEM_HELD : ITEM_RELEASED;
             item->unheld_minor = held_minor > 0 ? r->amount_minor - held_minor : 0;
+            item->hold_cause = held_minor > 0 ? t.hold_cause : HOLD_CAUSE_NONE;
         }
         return rc;
     }

@@ -51,7 +51,7 @@ test('a list is applied in order and as a whole', async () => {
   assert.equal((await succeeds(beexar.betwin(w, many), 50)).transactions.length, 1000);
 });
 
-test('rollbacks happen once, stop at zero and bar unknown originals', async () => {
+test('rollbacks happen once, leave a debt and bar unknown originals', async () => {
   const w = await beexar.newWallet();
   await beexar.betwin(w, [bet('c1', '10'), win('c2', '50'), bet('c3', '130')]);
   const items = [['c4', 'c1'], ['c5', 'late']];
@@ -61,7 +61,7 @@ test('rollbacks happen once, stop at zero and bar unknown originals', async () =
   await fails(beexar.betwin(w, [win('late', '1')]), 409);
   await succeeds(beexar.rollback(w, [['c7', 'c2']]), 0);
   assert.deepEqual(await beexar.rollback(w, items), first);
-  assert.equal(await staff.net(w), 0);
+  assert.equal(await staff.net(w), -30);
 });
 
 test('finish closes a round, and succeeds for a closed or unknown one', async () => {

@@ -106,7 +106,7 @@ test('the rollback of a spent win becomes a debt', async () => {
 });
 
 test('an ended session stops bets; an unknown one only under require_session', async () => {
-  const client = await new Slotegrator(cluster).create();
+  const client = await new Slotegrator(cluster).create({}, { require_session: false });
   const w = await client.newWallet();
   await staff.endSession(w);
   await expect(client.bet(w, 'i1', '1'), 'INTERNAL_ERROR');

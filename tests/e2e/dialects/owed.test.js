@@ -84,12 +84,12 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
     }
   });
 
-  test(`${name}: a prize waits for a first session, and for its currency`, async () => {
+  test(`${name}: a prize needs no session, but waits for its currency`, async () => {
     const client = await create({ require_session: true });
     const staff = staffOf(client);
     const w = { player: randomUUID(), currency: 'EUR', token: 'unknown' };
     await cluster.addPlayer(w.player);
-    await expectPostponed(client, [(c) => prize(c, w, 'a')], () => client.launch(w));
+    assert.ok(game.accepted(await prize(client, w, 'a')));
     assert.equal(await staff.net(w), 5);
     await staff.update(w, { currencies: ['EUR'] });
     const inDollars = (c) => prize(c, { ...w, currency: 'USD' }, 'b');

@@ -70,27 +70,12 @@ test('a key that cannot list players still makes its dry run, and is told what i
   assert.match(stderr, /cannot tell which players exist; that needs the scope read/);
 });
 
-test("the manual's three ways pay an imported player's prize under the strict profile", async () => {
-  await importPlayers(['player,excluded_until', 'early,', 'late,', 'prepared,', 'excluded,permanent']);
-  await home.ctlOk('provider', 'add', 'cups', '--profile', 'strict', '--require-session', 'no', '--max-win', 'EUR:50000');
+test("an imported player's prize needs no session, even under the strict profile", async () => {
+  await importPlayers(['player,excluded_until', 'winner,', 'excluded,permanent']);
+  await home.ctlOk('provider', 'add', 'cups', '--profile', 'strict', '--max-win', 'EUR:50000');
   const key = await home.addKey('cups', 'provider');
-  const requireSession = (value) => home.ctlOk('provider', 'set', 'cups', '--require-session', value);
-  const open = (player) => home.request('platform', 'POST', '/v1/sessions', { player, provider: 'cups', game: 'cup' });
-  const prize = async (player) => {
-    const { body } = await home.request(key, 'POST', '/v1/wins', { id: `cup-${player}`, player, currency: 'EUR', amount: '500', kind: 'promo' });
-    return body.code ?? (await balanceOf(player));
-  };
-  assert.equal(await prize('early'), '500.00000');
-
-  await requireSession('yes');
-  assert.equal(await prize('late'), 'session_required');
-  await open('late');
-  assert.equal(await prize('late'), 'session_required');
-
-  await home.ok('platform', 'DELETE', `/v1/sessions/${(await open('prepared')).body.id}`);
-  assert.equal(await prize('prepared'), '500.00000');
-
-  assert.equal((await open('excluded')).body.code, 'player_blocked');
-  await requireSession('no');
-  assert.equal(await prize('excluded'), '500.00000');
+  for (const player of ['winner', 'excluded']) {
+    await home.ok(key, 'POST', '/v1/wins', { id: `cup-${player}`, player, currency: 'EUR', amount: '500', kind: 'promo' });
+    assert.equal(await balanceOf(player), '500.00000');
+  }
 });

@@ -139,13 +139,15 @@ test("the second chargeback of Stripe's dispute names its id, and is a cut-off o
   assert.equal(await balanceOf('again'), '70.00000');
 });
 
-test("staff are not told to book Adyen's second chargeback under Stripe's form of id", async () => {
+test("staff can book Adyen's second chargeback only under the id of Adyen's event", async () => {
   const client = await new adyen.Adyen(home, 'second').create();
   await site.addPlayer('sid', 's2');
   await client.deliver(adyen.payment('P', 'sid', 100_00));
   for (const code of ['CHARGEBACK', 'CHARGEBACK_REVERSED']) await client.deliver(adyen.event(code, 'D', 'P', 30_00));
   const { stderr } = await home.ctl('chargeback', 'add', 'ticket-7', 'sid', 'EUR', 'second', 'P', 30);
-  assert.match(stderr, /invalid_state.*Only for Stripe.*DISPUTE:2/);
+  assert.match(stderr, /invalid_state.*DISPUTE:second for Adyen/);
+  assert.equal((await home.ctl('chargeback', 'add', 'D:2', 'sid', 'EUR', 'second', 'P', 30)).code, 1);
+  await home.ctlOk('chargeback', 'add', 'D:second', 'sid', 'EUR', 'second', 'P', 30);
   await client.deliver(adyen.event('SECOND_CHARGEBACK', 'D', 'P', 30_00));
   assert.equal(await balanceOf('sid'), '70.00000');
 });

@@ -84,7 +84,7 @@ test('the reports in a backup lack what has just been erased', async (t) => {
   await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: { name: 'VORBERG' } });
   await indexed(cluster);
   assert.ok(readFileSync(database(node)).includes('vorberg'));
-  await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: {} });
+  await cluster.ok('platform', 'PATCH', '/v1/players/al', { clear: ['metadata'] });
   await cluster.ctlOk('backup', 'backup');
   const backup = readFileSync(cluster.path('backup'));
   assert.deepEqual([backup.includes('SQLite format'), backup.includes('vorberg')], [true, false]);

@@ -47,6 +47,8 @@ async function change(seen, verb, fields) {
   });
 }
 
+const AFTER_VOID = 'The fees of those wins are returned. A late win is held for review.';
+
 const ENDINGS = {
   void: {
     title: 'Void round',
@@ -65,8 +67,9 @@ const ENDINGS = {
  * @param {Round} round
  * @param {keyof typeof ENDINGS} how
  */
-export const endRound = (round, how) => perform({
+export const endRound = async (round, how) => perform({
   ...ENDINGS[how],
+  ...(how === 'void' && (await readCluster()).feature_level >= 10 && { effect: `${ENDINGS.void.effect} ${AFTER_VOID}` }),
   movesMoney: true,
   fields: reasonField(),
   prepare: ({ reason }) => change(round, how, { reason }),

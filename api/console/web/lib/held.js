@@ -1,27 +1,49 @@
-// Why a win is held, and by when it must be released. The ledger records no cause, so the causes come
-// from the win's round and from the provider's settings of today.
-/** @import {Bonus, Entry, Principal} from './types.js' */
+// Why a win is held, and by when it must be released. A win that was held below feature level 10 has no
+// recorded cause, so its causes come from its round and from the provider's settings of today.
+/** @import {Bonus, Entry, Params, Principal} from './types.js' */
 import { formatMoney, isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
 import { roundOf, settledRound } from './round.js';
 import { formatTime } from './time.js';
+
+/** @type {Params} By the ledger's cause. The other causes are told with their amounts. */
+const CAUSES = {
+  stake_voided: 'Staff have voided its stake.',
+  round_voided: 'Staff have voided its round.',
+  stake_returned: 'The provider has returned its stake.',
+  bet_rejected: 'Its bet was rejected, so no stake was paid.',
+  bet_unknown: 'It came before its bet during a bonus, and only that bet can tell how much of it is cash.',
+  merge: 'Another copy of this player paid its stake from a bonus.',
+  fee: 'It may return a fee that was never taken.',
+};
+
+/** @type {Params} For when the round and the provider's settings no longer show the ledger's cause. */
+const FORMER_CAUSES = {
+  corrects_void: 'It corrects a win that staff have voided.',
+  settle: 'Staff may have paid it already, as a missing win.',
+  free_spins: 'The bonus of these free spins had converted, or is in another currency.',
+  max_win: 'It was above the provider’s maximum.',
+};
 
 /**
  * @param {Entry} win
  * @param {Principal} provider
  */
 async function causesOf(win, { max_win: limits = [], review_settles: reviews }) {
+  const cause = win.hold_cause ?? '';
   const round = await settledRound(win);
   const max = limits.find(({ currency }) => currency === win.currency)?.amount;
   const isSpin = win.spins || win.kind === 'freespin';
   const causes = [
+    CAUSES[cause],
     max !== undefined && toUnits(win.amount) > toUnits(max) && `It is above the provider’s maximum of ${formatMoney(max, win.currency)}.`,
     round && `Staff have paid a missing win of ${formatMoney(round.settle_amount ?? '0', win.currency)} in its round.`,
     isSpin && win.bonus_state === 'converted' && 'This free spin was won after its bonus had converted.',
     (await roundOf(win))?.voids?.length && 'Staff have voided a win of its round, which this one may correct.',
   ].filter(Boolean);
   if (causes.length > 0) return causes.join(' ');
-  if (reviews) return 'This provider’s wins are held beside any missing win of the player.';
+  if (reviews && ['', 'settle'].includes(cause)) return 'This provider’s wins are held beside any missing win of the player.';
+  if (cause in FORMER_CAUSES) return FORMER_CAUSES[cause];
   return isSpin ? 'These free spins may belong to a bonus in another currency.'
     : 'It corrects a voided win, or the provider’s settings or the round have changed since.';
 }
@@ -55,7 +77,7 @@ export function withCauses(wins) {
   return Promise.all(wins.map(async (win) => ({
     ...win,
     why: await Promise.resolve(providers.get(win.provider)).then((provider) => causesOf(win, provider))
-      .catch(() => 'Not checked: the cause could not be read.'),
+      .catch(() => ({ ...CAUSES, ...FORMER_CAUSES })[win.hold_cause ?? ''] ?? 'Not checked: the cause could not be read.'),
     deadline: await bonusDeadline(win),
   })));
 }

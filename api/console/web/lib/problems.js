@@ -14,6 +14,7 @@ import { label, limitText } from './text.js';
 const TEXTS = new Map(Object.entries({
   already_settled: 'The bet already has a result. To change it, void its win first.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
+  choice_required: 'Staff have paid a missing win in this round in the meantime. Open the release again.',
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
   exceeds_deposit: 'Refunds and chargebacks together cannot exceed their deposit.',
@@ -26,6 +27,7 @@ const TEXTS = new Map(Object.entries({
   payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
     'the player has it as a deposit, and only that deposit can be refunded.',
   player_in_debt: 'A player in debt gets no bonus.',
+  revision_required: 'The player has a block. Reload the player’s page, and change the status there.',
   stale: 'The amount or the round has changed.',
   unknown_currency: 'There is no such currency. The Setup page lists them.',
   unknown_gateway: 'There is no such gateway. The Providers page lists them.',

@@ -11,7 +11,8 @@ import { addDays, today, zone } from './time.js';
 export const DOUBT_DAYS = 30;
 export const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
 
-const DOUBTS = ['win_with_settle', 'win_after_final', 'rollback_after_win', 'withdrawal_in_doubt', 'withdrawal_forced'];
+const DOUBTS = ['win_with_settle', 'win_after_final', 'rollback_after_win', 'win_without_stake', 'rejected_win',
+  'withdrawal_in_doubt', 'withdrawal_forced'];
 const COUNT_UP_TO = 25;
 const COUNT_EVERY_MS = 30_000;
 
@@ -47,11 +48,12 @@ const tolerantReader = (path, member, filter, newer) => (...args) =>
   });
 
 /**
- * Below feature level 9 no rollback is listed, and a shard of 0.9.0 would refuse the kind's name.
+ * Two kinds begin at feature level 10, and a shard of 1.2.0 would refuse their names.
  * @param {string[]} kinds Of the exceptions report.
  */
 export const knownKinds = async (kinds) =>
-  ((await readCluster()).feature_level >= 9 ? kinds : kinds.filter((kind) => kind !== 'rollback_after_win'));
+  ((await readCluster()).feature_level >= 10 ? kinds
+    : kinds.filter((kind) => !['win_without_stake', 'rejected_win'].includes(kind)));
 
 /** @param {Query} filter */
 const newestExceptions = (filter) => tolerantReader('/reports/exceptions', 'rows', filter, { order: 'newest' });

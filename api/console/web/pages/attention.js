@@ -236,7 +236,7 @@ export const QUEUES = [
   {
     name: 'payments-to-check',
     title: 'Payments to check',
-    summary: `Perhaps paid twice, or despite a lock, in the last ${DOUBT_DAYS} days`,
+    summary: `Perhaps paid twice, left unpaid, or paid despite a lock, in the last ${DOUBT_DAYS} days`,
     rows: withNames,
     columns: doubtColumns,
   },

@@ -31,6 +31,7 @@ const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'],
 /** A row of these stays even when it is right, so only the month's own are counted. */
 const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
   ['rollback_after_win', 'Stakes returned while their win stands'],
+  ['win_without_stake', 'Wins paid without their stake'], ['rejected_win', 'Wins rejected for good'],
   ['withdrawal_in_doubt', 'Withdrawals given back, but perhaps paid out'],
   ['withdrawal_forced', 'Payouts despite a lock or an ended hold'],
   ['rejected_chargeback', 'Chargebacks that were not booked']];

@@ -27,10 +27,10 @@ export function stateOf(entry) {
 }
 
 /** @param {Entry} entry */
-export function typeName({ type, credit, bonus_state, imported, actor, reinstates }) {
+export function typeName({ type, credit, bonus_state, imported, actor, reinstates, category }) {
   if (imported) return `Imported ${label(type).toLowerCase()}`;
-  if (reinstates) return 'Bet reinstated';
-  if (type === 'rollback' && actor) return 'Void';
+  if (reinstates) return category === 'retake' ? 'Stake taken again' : 'Bet reinstated';
+  if (type === 'rollback' && (actor || category === 'void_again')) return 'Void';
   if (type === 'bonus_end' && bonus_state) return `Bonus ${bonus_state}`;
   if (type !== 'unallocated') return label(type);
   return credit.startsWith('house:') ? 'Set aside' : 'Taken from unallocated';

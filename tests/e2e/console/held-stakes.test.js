@@ -1,0 +1,90 @@
+// Wins whose stake does not stand: why they are held, their release, and the fee that a void leaves.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { balance, unique } from '../staff/desk.js';
+import { moneyOf } from '../support/money.js';
+import { openDesk, Reason } from './desk.js';
+
+const { cluster, anna, boss } = await openDesk();
+const { post, send, read, money, play } = moneyOf(cluster);
+
+/** From 100: a bet of 50, which staff void, and its win of 80. */
+async function winAfterVoid(player) {
+  await cluster.addPlayer(player, '100');
+  const { id: bet } = await play('bets', player, '50');
+  await send('platform', `transactions/${bet}/void`, { provider: 'demo', reason: 'Stuck' });
+  return (await play('wins', player, '80', { bet })).id;
+}
+
+test('the queue says why a win is held, and its release takes the voided stake again', async () => {
+  await winAfterVoid('ida');
+  await boss.open('attention', { queue: 'held-wins' });
+  await boss.see('Staff have voided its stake');
+  await boss.button('Release').click();
+  await boss.see('takes that stake of 50.00 EUR again', boss.dialog);
+  await boss.look('retake-form');
+  await boss.fill({ Reason }, boss.dialog);
+  await boss.button('Review').click();
+  assert.deepEqual((await boss.funds()).slice(0, 2), ['Available 100.00 +30.00 130.00', 'Held 80.00 −80.00 0.00']);
+  await boss.look('retake');
+  await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
+  assert.equal(await balance(cluster, 'ida'), 130);
+  await boss.open('player', { id: 'ida' });
+  await boss.see('Stake taken again');
+});
+
+test('a release without the stake is shown to its approver, and then listed', async () => {
+  const id = await winAfterVoid('joe');
+  await anna.open('transaction', { id, provider: 'demo' });
+  await anna.perform('Release win', { 'Do not take the stake: the player keeps it beside the win': true, Reason });
+  await anna.button('Close', anna.dialog).click();
+  await boss.open('approval', { id: (await read('approvals?player=joe')).approvals[0].approval });
+  await boss.see('Not taken again: the player keeps it');
+  await boss.perform('Approve', { Reason });
+  assert.equal(await balance(cluster, 'joe'), 180);
+  await boss.open('attention', { queue: 'payments-to-check' });
+  await boss.see('Win paid without its stake');
+  await boss.look('win-without-stake');
+});
+
+test('a stake that the provider has returned is not offered', async () => {
+  await cluster.addPlayer('kim', '100');
+  const { id: bet } = await play('bets', 'kim', '50');
+  await send('provider', 'rollbacks', money('kim', undefined, { original: bet }));
+  await boss.open('transaction', { id: (await play('wins', 'kim', '80', { bet })).id, provider: 'demo' });
+  await boss.see('The provider has returned its stake');
+  await boss.button('Release win').click();
+  await boss.see('Its cash part repays any debt', boss.dialog);
+  assert.equal(await boss.dialog.getByRole('checkbox').count(), 0);
+  await boss.page.keyboard.press('Escape');
+});
+
+test('a win that was rejected for good is listed, and its page says so', async () => {
+  await cluster.ctlOk('provider', 'add', 'strict', '--settlement', 'checked');
+  await cluster.addPlayer('lea');
+  await post(await cluster.addKey('strict', 'provider'), 'wins', money('lea', '25', { id: 'unpaid', bet: 'unknown' }));
+  await boss.open('attention', { queue: 'payments-to-check' });
+  await boss.see('Win rejected for good');
+  await boss.follow('unpaid');
+  await boss.see('the player has not got it');
+});
+
+test('the void of a win offers to void its fee too', async () => {
+  await cluster.addPlayer('max', '100');
+  const items = [{ type: 'win', id: 'won', amount: '40' }, { type: 'adjust', id: unique('fee'), amount: '-5' }];
+  await play('transactions', 'max', undefined, { items });
+  await boss.open('transaction', { id: 'won', provider: 'demo' });
+  await boss.button('Void win').click();
+  await boss.see('charged a fee of 5.00 EUR with this win', boss.dialog);
+  await boss.fill({ 'Then void the fee too': true, Reason }, boss.dialog);
+  await boss.look('void-with-fee');
+  await boss.button('Review').click();
+  await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
+  await boss.see('Void adjustment', boss.dialog);
+  assert.equal(await balance(cluster, 'max'), 95);
+  await boss.fill({ Reason }, boss.dialog);
+  await boss.button('Review').click();
+  await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
+  assert.equal(await balance(cluster, 'max'), 100);
+});

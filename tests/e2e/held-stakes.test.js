@@ -1,0 +1,97 @@
+// Wins whose stake does not stand, through the API and florinctl: why they are held, and what a release does.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { euros, hire, outcome, read as readApproval, unique } from './staff/desk.js';
+import { startCluster } from './support/cluster.js';
+import { moneyOf } from './support/money.js';
+
+const cluster = await startCluster({ nodes: 1 });
+after(() => cluster.stop());
+await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: euros('1000') });
+const { post, send, read, money, play, settle, release, cashAndDebt, listedAs } = moneyOf(cluster);
+
+async function newPlayer() {
+  const player = unique('p');
+  await cluster.addPlayer(player, '100');
+  return player;
+}
+
+/** From 100: a bet of 50, which staff void, and its win of 800. */
+async function winAfterVoid() {
+  const player = await newPlayer();
+  const { id: bet } = await play('bets', player, '50');
+  await send('platform', `transactions/${bet}/void`, { provider: 'demo', reason: 'stuck' });
+  return { player, id: (await play('wins', player, '800', { bet })).id };
+}
+
+const ctlRelease = (id, ...options) => cluster.ctl('held-win', 'release', id, '--provider', 'demo', ...options);
+
+test('a lookup and the list say why each win is held', async () => {
+  const voided = await winAfterVoid();
+  const player = await newPlayer();
+  const { id: original } = await play('bets', player, '50');
+  await send('provider', 'rollbacks', money(player, undefined, { original }));
+  const rejected = money(player, '5000');
+  assert.equal(outcome(await post('provider', 'bets', rejected)), 'insufficient_funds');
+  const expected = {
+    [voided.id]: 'stake_voided',
+    [(await play('wins', player, '20', { bet: original })).id]: 'stake_returned',
+    [(await play('wins', player, '20', { bet: rejected.id, round: undefined })).id]: 'bet_rejected',
+    [(await play('wins', player, '2000', { round: 'large' })).id]: 'max_win',
+  };
+  assert.deepEqual(Object.fromEntries((await read('held-wins')).wins.map(({ id, hold_cause: cause }) => [id, cause])), expected);
+  const table = await cluster.ctlOk('held-win', 'list');
+  for (const [id, cause] of Object.entries(expected)) {
+    assert.equal((await read(`transactions/${id}`)).hold_cause, cause);
+    assert.match(table, new RegExp(`${id} .* ${cause}`));
+  }
+  await release(voided.player, voided.id);
+  assert.equal((await read(`transactions/${voided.id}`)).hold_cause, undefined);
+});
+
+test('a release takes the voided stake again, as its preview has shown', async () => {
+  const { player, id } = await winAfterVoid();
+  assert.match((await ctlRelease(id, '--dry-run')).stdout, /available +100\.0+ +750\.0+ +850\.0+/);
+  assert.deepEqual(await cashAndDebt(player), [100, 0]);
+  assert.equal((await ctlRelease(id)).code, 0);
+  assert.deepEqual([await cashAndDebt(player), await listedAs(player, 'win_without_stake')], [[850, 0], []]);
+  const { transactions } = await read(`players/${player}/transactions?type=rollback&limit=1`);
+  assert.deepEqual([transactions[0].category, transactions[0].reinstates], ['retake', true]);
+});
+
+test('a release without the stake is listed', async () => {
+  const { player, id } = await winAfterVoid();
+  assert.equal((await ctlRelease(id, '--without-stake')).code, 0);
+  assert.deepEqual([await cashAndDebt(player), await listedAs(player, 'win_without_stake')], [[900, 0], [800]]);
+});
+
+test('an approval shows and keeps the choices of its release', async () => {
+  const [clerk, boss] = [await hire(cluster, '10'), await hire(cluster, '5000')];
+  const { player, id } = await winAfterVoid();
+  const approval = await clerk.ask(`wins/${id}/release`, { provider: 'demo', reason: 'goodwill', missing_win: false, without_stake: true });
+  const { operation } = await readApproval(cluster, approval);
+  assert.deepEqual([operation.missing_win, operation.without_stake], [false, true]);
+  assert.equal(outcome(await boss.approve(approval)), 200);
+  assert.deepEqual(await cashAndDebt(player), [900, 0]);
+});
+
+test('a release beside a settle must say whether it is the same money', async () => {
+  const player = await newPlayer();
+  await play('bets', player, '50');
+  await settle(player, 'r', '200');
+  await send('platform', 'rounds/r/settle/final', { provider: 'demo', player, reason: 'never' });
+  const { id } = await play('wins', player, '200');
+  assert.match((await ctlRelease(id)).stderr, /choice_required.*--missing-win.*--another-win/s);
+  assert.equal((await ctlRelease(id, '--missing-win', '--another-win')).code, 2);
+  assert.equal((await ctlRelease(id, '--another-win')).code, 0);
+  assert.deepEqual([await cashAndDebt(player), await listedAs(player, 'win_with_settle')], [[450, 0], [200]]);
+});
+
+test('a win that a stricter policy rejects is listed', async () => {
+  await cluster.ctlOk('provider', 'add', 'strict', '--settlement', 'checked');
+  const player = await newPlayer();
+  const key = await cluster.addKey('strict', 'provider');
+  assert.equal(outcome(await post(key, 'wins', money(player, '25', { bet: 'unknown' }))), 'invalid_bet');
+  assert.deepEqual(await listedAs(player, 'rejected_win'), [25]);
+});
