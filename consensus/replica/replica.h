@@ -70,9 +70,9 @@ uint64_t replica_deadline_ms(const struct replica *r);
  * came or comes. UINT64_MAX: it did not. */
 uint64_t replica_gather_until_us(const struct replica *r);
 
-/* A peer has asked for a copy of this node's state (begins), or has taken a piece of one: the log
- * that it will need is kept. False: it is no member, and must not have it. */
-bool replica_copying(struct replica *r, uint64_t peer, bool begins);
+/* A peer has asked for a copy of this node's state, or has taken a piece of one. False: it is no
+ * member or too old, and must not have it. */
+bool replica_copying(struct replica *r, uint64_t peer);
 
 /* Whether this node's disk has room to spare. The host says so at once when it changes, when a link
  * is up, and about every second: the peers are told that and what this node's clock says, and what

@@ -47,9 +47,9 @@ static bool ours(const struct copy *c, uint64_t peer, uint64_t number)
     return c->fetch.active && !c->fetch.ended && c->fetch.peer == peer && c->fetch.number == number;
 }
 
-static bool may_have(const struct copy *c, uint64_t peer, bool begins)
+static bool may_have(const struct copy *c, uint64_t peer)
 {
-    return c->options.sending == NULL || c->options.sending(c->options.context, peer, begins);
+    return c->options.sending == NULL || c->options.sending(c->options.context, peer);
 }
 
 static void take(struct copy *c, uint64_t peer, enum copy_what what, uint64_t number,
@@ -66,7 +66,7 @@ static void take(struct copy *c, uint64_t peer, enum copy_what what, uint64_t nu
         cursor_u8(in) >= COPY_SUM_CRC64) {
         kind = COPY_SUM_CRC64;
     }
-    if ((what == COPY_ASK || what == COPY_ACK) && !may_have(c, peer, what == COPY_ASK)) {
+    if ((what == COPY_ASK || what == COPY_ACK) && !may_have(c, peer)) {
         copy_send_stop(c, peer, number);
         copy_frame_begin(c, COPY_STOP, number); /* it need not wait */
         copy_post(c, peer);

@@ -92,11 +92,11 @@ static uint64_t state_bytes(void *context)
     return machine_copy_bytes(n->machine);
 }
 
-static bool sending(void *context, uint64_t peer, bool begins)
+static bool sending(void *context, uint64_t peer)
 {
     struct node *n = context;
 
-    return replica_copying(n->replica, peer, begins);
+    return replica_copying(n->replica, peer);
 }
 
 /* On a thread of its own. */

@@ -3,24 +3,20 @@
  *
  * The phase is normally replicated state. But a state below feature level 3 has no phase, so a node
  * that was restored with --closed also records in the file `restored` that it is closed. The node
- * then stays closed, across restarts, until it is opened locally or the replicated state holds a
- * phase that the new cluster itself has decided. */
+ * then stays closed, across restarts, until the replicated state holds a phase that the new
+ * cluster itself has decided. */
 #ifndef FLORIN_PHASE_KEEPER_H
 #define FLORIN_PHASE_KEEPER_H
-
-#include <pthread.h>
 
 #include "api/backend/phase_view.h"
 #include "node/datadir/restored.h"
 #include "statemachine/machine.h"
 
 struct phase_keeper {
-    struct phase_view view;         /* must be first: open_locally casts the view to its keeper */
+    struct phase_view view;
     struct restoration restoration; /* as read at startup */
     struct disk *disk;
     struct reporter *reporter;
-    /* Serializes writes of the file, which both workers and the loop thread make. */
-    pthread_mutex_t writing;
     enum cluster_phase logged; /* loop thread */
 };
 

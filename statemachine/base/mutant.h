@@ -23,7 +23,6 @@ enum mutant {
     MUTANT_READ_UNAPPLIED,    /* answer a confirmed read before the commit index is applied */
     MUTANT_READ_EARLY,       /* use the commit index before an entry of the own term is committed */
     MUTANT_ECHO_DEPOSED,     /* echo the probe of an earlier term's leader */
-    MUTANT_PROBE_OLDER,      /* send probes to voters that do not know them */
     MUTANT_ACK_BEFORE_SYNC,  /* report entries as durable when submitted */
     MUTANT_CHANGE_IN_BATCH,  /* hand a configuration to the core in the middle of a batch */
     MUTANT_LATE_REFUSAL,     /* believe a refusal of what was acknowledged since */

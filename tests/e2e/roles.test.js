@@ -75,7 +75,6 @@ const ACCESS = {
     POST /v1/sessions
     DELETE /v1/sessions/{session}
     POST /v1/sessions/{session}/rotate
-    POST /v1/shards/duplicates/{id}/merge
     POST /v1/transactions/{id}/void
     POST /v1/wins/{id}/release`,
   'platform operator auditor': `

@@ -121,8 +121,8 @@ static void advertise(struct scene *s, uint64_t peer, uint8_t level)
 {
     struct bytes frame = {0};
 
-    advertisement_encode(&(struct advertisement){.max_level = level, .version = slice_of("any")},
-                         &frame);
+    advertisement_encode(
+        &(struct advertisement){.max_level = level, .version = slice_of(FLORIN_RELEASE)}, &frame);
     receive(s, peer, &frame);
 }
 
@@ -378,38 +378,20 @@ static const char *a_deposed_leader_gets_no_echo(enum mutant mutant)
     return close_scene(&s);
 }
 
-/* Node 3 is down, and node 2 comes back with an older release while a read waits for its echo. */
-static const char *older_voters_get_a_barrier(enum mutant mutant)
-{
-    struct scene s;
-
-    open_leader(&s, mutant);
-    struct ticket *t = begin_read(&s);
-    uint64_t probe = s.probe;
-
-    advertise(&s, 2, FEATURE_LEVEL_5);
-    commit_with(&s, 2);
-    expect_answer(&s, t);
-    t = begin_read(&s);
-    commit_with(&s, 2);
-    expect_answer(&s, t);
-    expect(&s, s.probe == probe, "an older voter is sent a probe");
-    return close_scene(&s);
-}
-
+/* A leader that has committed no entry of its term cannot probe. */
 static const char *reads_need_a_later_barrier(enum mutant mutant)
 {
     struct scene s;
 
-    open_leader(&s, mutant);
-    advertise(&s, 3, FEATURE_LEVEL_1);
+    open_scene(&s, mutant);
+    rig_elect(&s.rig);
     struct ticket *first = begin_read(&s);
     struct ticket *second = begin_read(&s);
 
     commit_with(&s, 2);
     expect(&s, ticket_is_done(first) && !ticket_is_done(second),
            "a read shares an earlier barrier");
-    commit_with(&s, 2);
+    echo(&s, 2, s.probe);
     expect_answer(&s, second);
     return close_scene(&s);
 }
@@ -457,7 +439,7 @@ static void hear_leader(struct scene *s, uint64_t round_trip_ms)
 
         advertisement_encode(
             &(struct advertisement){
-                FEATURE_LEVEL_MAX, slice_of("any"), {.known = true}, .probe = probe},
+                FEATURE_LEVEL_MAX, slice_of(FLORIN_RELEASE), {.known = true}, .probe = probe},
             &frame);
         receive(s, 2, &frame);
     }
@@ -493,7 +475,8 @@ static void answer_forwarded(struct scene *s, uint64_t request)
 {
     struct bytes frame = {0};
 
-    forward_result_append(&frame, &(struct forward_result){request, FORWARD_OK, slice_of("any")});
+    forward_result_append(&frame,
+                          &(struct forward_result){request, FORWARD_OK, slice_of(FLORIN_RELEASE)});
     must(replica_frame(s->replica, 2, FRAME_FORWARD_RESULT,
                        (struct slice){(const char *)frame.base, frame.len}, &s->rig.fault));
     bytes_release(&frame);
@@ -532,7 +515,6 @@ const struct guard guards_read[] = {
     {"reads_wait_for_the_commit_index", reads_wait_for_the_commit_index},
     {"reads_wait_for_an_entry_of_the_term", reads_wait_for_an_entry_of_the_term},
     {"a_deposed_leader_gets_no_echo", a_deposed_leader_gets_no_echo},
-    {"older_voters_get_a_barrier", older_voters_get_a_barrier},
     {"reads_need_a_later_barrier", reads_need_a_later_barrier},
     {"a_lost_probe_is_replaced", a_lost_probe_is_replaced},
     {"a_read_tells_followers_the_commit", a_read_tells_followers_the_commit},

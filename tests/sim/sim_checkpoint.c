@@ -215,7 +215,7 @@ static bool disk_hangs(const struct node *n)
 static bool sender_aborts(struct node *n, struct node *peer)
 {
     return reaches(n, peer) && (peer->life != n->fetch_peer_life || peer->stopping ||
-                                !replica_copying(peer->replica, n->id, false));
+                                !replica_copying(peer->replica, n->id));
 }
 
 /* The ends of the transfer and of the check move by the time that is lost. */
@@ -290,7 +290,7 @@ static void ask(struct world *w, const struct event *e)
     const uint64_t sent_us = w->now_us + random_below(&w->random, w->profile.copy_max_us);
     const uint64_t checked_us = sent_us + random_below(&w->random, w->profile.copy_max_us);
 
-    if (node_awake(peer) && replica_copying(peer->replica, n->id, true)) {
+    if (node_awake(peer) && replica_copying(peer->replica, n->id)) {
         n->fetch_store = sim_store_copy(peer->store);
         n->fetch_peer_life = peer->life;
     }

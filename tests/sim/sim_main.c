@@ -56,7 +56,6 @@ static const struct {
     {"read-unapplied", MUTANT_READ_UNAPPLIED},
     {"read-early", MUTANT_READ_EARLY},
     {"echo-deposed", MUTANT_ECHO_DEPOSED},
-    {"probe-older", MUTANT_PROBE_OLDER},
     {"ack-before-sync", MUTANT_ACK_BEFORE_SYNC},
     {"change-in-batch", MUTANT_CHANGE_IN_BATCH},
     {"late-refusal", MUTANT_LATE_REFUSAL},

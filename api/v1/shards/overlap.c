@@ -127,6 +127,7 @@ static int visit_conflict(struct shard_call *call, const struct conflict *c, voi
 
 static int reject(struct repair *r)
 {
+    const char *merging = " Data before 0.4.0: restore with 1.2.0, then `shard merge`.";
     const struct finding *f = &r->cursor.finding;
     char point[sizeof "--to-seq  or less" + 20] = "a point before it had that one";
 
@@ -135,9 +136,9 @@ static int reject(struct repair *r)
     }
     return problem_set(r->edit.call.problem, PROBLEM_SHARD_CONFLICT,
                        "%s %.64s would be on two shards, so none was admitted. Restore shard %s "
-                       "from the history that the others have, or to %s.",
+                       "from the history that the others have, or to %s.%s",
                        f->is_player ? "Player" : "Payment or grant", f->id,
-                       r->status[f->shard].name, point);
+                       r->status[f->shard].name, point, f->is_player ? merging : "");
 }
 
 int overlap_reject_player(struct repair *r, const struct duplicate *d)

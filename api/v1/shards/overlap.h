@@ -1,11 +1,10 @@
-/* The check with which a repair begins from feature level 4 on. It looks for overlaps: duplicate
+/* The check with which a repair begins. It looks for overlaps: duplicate
  * players who are not merged (duplicates.h), and conflicts that involve a restored shard
  * (conflicts.h).
  *
  * Shards that were restored from different histories can each have the same player, payment or
- * grant. Lower levels admit those shards and leave a merge to staff. Level 4 instead fails the
- * repair before it merges the catalogues or admits a shard, and tells the operator which shard to
- * restore again.
+ * grant. The repair then fails before it merges the catalogues or admits a shard, and tells the
+ * operator which shard to restore again.
  *
  * Worker threads. Functions return 0, or -1 with the request's problem set. */
 #ifndef FLORIN_V1_SHARD_OVERLAP_H

@@ -6,11 +6,12 @@
  * the last one. It stops at the first node of which that can't be said. How a node is restarted is
  * the operator's command: this program knows neither hosts nor service managers. Given again it
  * begins anew, which only costs time. */
-#define _GNU_SOURCE /* environ */
+#define _GNU_SOURCE /* environ, strverscmp */
 #include "cluster-config/config/config.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/ctl_view.h"
 #include "cluster-config/os/process.h"
+#include "statemachine/base/feature_level.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -107,6 +108,33 @@ static int wait_whole(struct ctl *ctl, struct ctl_view *v)
         }
         ctl_pause_ms(LOOK_EVERY_MS);
     }
+}
+
+/* A node of this release ignores older peers. Below FEATURE_LEVEL_MIN it serves nothing, and raises
+ * the level for good if it becomes the leader. */
+static int check_age(const struct ctl_view *v)
+{
+    const char *remedy =
+        "so no node was restarted. First upgrade to " FLORIN_OLDEST_PEER " and run `florinctl "
+        "cluster upgrade`, both with that release's florinctl. Or take a backup, stop every node, "
+        "install this release, and start them";
+    json_t *member;
+    size_t i;
+
+    if (number_of(v->best, "feature_level") < FEATURE_LEVEL_MIN) {
+        return ctl_fail(CTL_REFUSED, "the cluster is below feature level %d, %s", FEATURE_LEVEL_MIN,
+                        remedy);
+    }
+    json_array_foreach(json_object_get(v->best, "members"), i, member)
+    {
+        const char *version = ctl_text(member, "version");
+
+        if (version[0] != '\0' && strverscmp(version, FLORIN_OLDEST_PEER) < 0) {
+            return ctl_fail(CTL_REFUSED, "node %lld runs version %s, %s", number_of(member, "id"),
+                            version, remedy);
+        }
+    }
+    return CTL_OK;
 }
 
 /* The members' ids, the leader's last. */
@@ -329,7 +357,6 @@ static int wait_back(struct ctl *ctl, struct restart *r)
     }
 }
 
-/* A release before 0.5.0 does not say, and is taken to answer. */
 static bool alone_answers_reports(const struct ctl_view *v, json_int_t id)
 {
     bool own = false, other = false, behind = false;
@@ -338,7 +365,7 @@ static bool alone_answers_reports(const struct ctl_view *v, json_int_t id)
 
     json_array_foreach(v->rows, i, row)
     {
-        const char *reports = ctl_text_or(row, "reports", is_ready(row) ? "current" : "");
+        const char *reports = ctl_text(row, "reports");
 
         *(number_of(row, "node") == id ? &own : &other) |= strcmp(reports, "current") == 0;
         behind |= strcmp(reports, "behind") == 0;
@@ -444,6 +471,7 @@ static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
     }
     rc = wait_whole(ctl, &v);
     if (rc == CTL_OK) {
+        rc = check_age(&v);
         n = order(&v, ids);
         /* A sole voter is the leader, and so the last. No node could take over from it. */
         if (count_voters(&v) == 1) {

@@ -403,6 +403,13 @@ static void plan_running(struct planner *p, struct shard *s)
         say(p->refusals, "No node of the shard " HOME " has listed the shards. Try again, and see "
                          "`florinctl shard list`.");
     }
+    if (strcmp(p->facts->action, "upgrade") == 0 && s->leader->feature_level < FEATURE_LEVEL_MIN) {
+        say(p->refusals,
+            "The shard %s is below feature level %d, so it cannot be upgraded one host at a time. "
+            "First upgrade to " FLORIN_OLDEST_PEER " and raise the level, with that release's "
+            "playbooks and florinctl.",
+            s->id, FEATURE_LEVEL_MIN);
+    }
     for (size_t i = 0; i < s->leader->n_members; i++) {
         const struct member_facts *member = &s->leader->members[i];
 

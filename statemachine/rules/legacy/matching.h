@@ -3,7 +3,7 @@
  *
  * Level 3 guesses by amounts and by the player's recent records, and holds for review whatever may
  * be the same money twice. Later levels do not guess (LEGACY_GUESSES_SETTLES).
- * docs/reference/older-levels/restores.md has the rules. The folder settle/ defines these
+ * The folder settle/ defines these
  * functions, on the rows of features/settle. Loop thread. */
 #ifndef FLORIN_LEGACY_MATCHING_H
 #define FLORIN_LEGACY_MATCHING_H

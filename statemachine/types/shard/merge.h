@@ -12,7 +12,7 @@
  *
  * Every step can be repeated, so an interrupted merge is run again. Each run is a *pass*. A *twin*
  * is another sender's report under the same id, such as a platform's report of a gateway's payment.
- * See docs/reference/older-levels/duplicate-players.md and docs/internals/sharding.md#restores.
+ * See docs/internals/sharding.md#restores.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_MERGE_H

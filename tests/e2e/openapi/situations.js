@@ -102,5 +102,4 @@ export const SITUATIONS = {
   resetClock: { from: () => ({ time: new Date().toISOString() }) },
   addMember: { samples: { id: 5000, address: '127.0.0.1:1' }, refused: 'id_too_high' },
   startSignOn: { refused: 'not_found' }, finishSignOn: { refused: 'not_found' }, linkSubject: { refused: 'not_found' },
-  mergeDuplicate: { refused: 'shard_conflict' },
 };

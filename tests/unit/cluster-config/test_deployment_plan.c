@@ -413,9 +413,22 @@ static void no_shard_is_added_during_an_upgrade(void **state)
 {
     (void)state;
     expect("install",
-           "'eu':{}," HOME("{'state':'leader','node':1,'feature_level':6,'members':[{'id':1,'"
+           "'eu':{}," HOME("{'state':'leader','node':1,'feature_level':9,'members':[{'id':1,'"
                            "address':'h:7001'}]}"),
            HOST(NODE) EU("q", "b") EU("r", "b") EU("s", "b"), "Finish the upgrade");
+}
+
+static void a_shard_below_level_9_is_not_upgraded(void **state)
+{
+    (void)state;
+    expect("upgrade",
+           HOME("{'state':'leader','node':1,'feature_level':8,'members':[{'id':1,'address':'h:7001'"
+                "}]}"),
+           HOST(NODE ",'enabled':true"), "is below feature level 9");
+    expect("upgrade",
+           HOME("{'state':'leader','node':1,'feature_level':9,'members':[{'id':1,'address':'h:7001'"
+                "}]}"),
+           HOST(NODE ",'enabled':true"), "\"refusals\":[]");
 }
 
 static void an_enabled_founder_with_an_empty_disk_has_run(void **state)
@@ -477,8 +490,8 @@ static void adoption_takes_nothing_from_clients(void **state)
 }
 
 #define WITH(role)                                                                                 \
-    HOME("{'state':'leader','node':1,'members':[{'id':1,'address':'h:7001'},{'id':2,'address':'s:" \
-         "7001','role':'" role "'}]}")
+    HOME("{'state':'leader','node':1,'feature_level':9,'members':[{'id':1,'address':'h:7001'},"    \
+         "{'id':2,'address':'s:7001','role':'" role "'}]}")
 
 static void an_upgrade_skips_only_a_standby_that_is_down(void **state)
 {
@@ -554,6 +567,7 @@ int main(void)
         cmocka_unit_test(a_missing_list_of_shards_is_refused),
         cmocka_unit_test(a_listed_shard_is_not_founded_again),
         cmocka_unit_test(no_shard_is_added_during_an_upgrade),
+        cmocka_unit_test(a_shard_below_level_9_is_not_upgraded),
         cmocka_unit_test(an_enabled_founder_with_an_empty_disk_has_run),
         cmocka_unit_test(a_host_that_does_not_say_whether_it_has_data_is_not_formatted),
         cmocka_unit_test(adoption_takes_nothing_from_clients),

@@ -21,7 +21,7 @@ struct host {
     uv_loop_t loop;
     char folder[256];
     struct copy *copy;
-    unsigned sent, fetched, asked, taken;
+    unsigned sent, fetched, asked;
     bool ok;
     bool stranger; /* the peer is no member */
 };
@@ -45,13 +45,12 @@ static void on_fetched(void *context, bool ok)
     h->ok = ok;
 }
 
-static bool on_sending(void *context, uint64_t peer, bool begins)
+static bool on_sending(void *context, uint64_t peer)
 {
     struct host *h = context;
 
     assert_int_equal(peer, PEER);
-    h->asked += begins;
-    h->taken += !begins;
+    h->asked++;
     return !h->stranger;
 }
 
@@ -164,10 +163,8 @@ static void a_sender_that_hears_nothing_ends(void **state)
     receive(&h, ASK);
     assert_true(copy_sending(h.copy));
     assert_int_equal(h.asked, 1);
-    assert_int_equal(h.taken, 0);
     receive(&h, ACK);
-    assert_int_equal(h.asked, 1);
-    assert_int_equal(h.taken, 1);
+    assert_int_equal(h.asked, 2);
     while (copy_sending(h.copy)) {
         uv_run(&h.loop, UV_RUN_NOWAIT);
         copy_look(h.copy);

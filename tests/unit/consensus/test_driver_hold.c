@@ -150,22 +150,6 @@ static void test_a_restart_keeps_the_hold(void **state)
     rig_release(&rig);
 }
 
-static void test_an_older_release_is_held_the_log_of_its_copy(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    lead(&rig, 0);
-    work_until(&rig, 20);
-    driver_take_position(rig.driver, rig.now_ms, 3, &(struct member_position){0});
-    assert_true(driver_copying(rig.driver, rig.now_ms, 3, true));
-    work_until(&rig, 40);
-    driver_take_position(rig.driver, rig.now_ms, 3, &(struct member_position){0});
-    assert_int_equal(first_after(&rig, 29 * HOLD_MS, false), 20);
-    assert_int_equal(first_after(&rig, HOLD_MS, false), 38);
-    rig_release(&rig);
-}
-
 /* What comes after the older snapshot goes when the newer one's manifest is written. */
 static void test_a_snapshot_is_not_offered_when_its_log_goes(void **state)
 {
@@ -255,14 +239,14 @@ static void test_only_members_get_the_state(void **state)
 
     (void)state;
     lead(&rig, 0);
-    assert_true(driver_copying(rig.driver, rig.now_ms, 3, true));
-    assert_false(driver_copying(rig.driver, rig.now_ms, 9, true));
+    assert_true(driver_copying(rig.driver, rig.now_ms, 3));
+    assert_false(driver_copying(rig.driver, rig.now_ms, 9));
     bytes_init(&frame);
     roster_news_encode(&news, &frame);
     driver_members_frame(rig.driver, rig.now_ms, 9,
                          (struct slice){(const char *)frame.base, frame.len});
     assert_true(driver_knows(rig.driver, 9));
-    assert_false(driver_copying(rig.driver, rig.now_ms, 9, true));
+    assert_false(driver_copying(rig.driver, rig.now_ms, 9));
     bytes_release(&frame);
     rig_release(&rig);
 }
@@ -274,7 +258,6 @@ int main(void)
         cmocka_unit_test(test_a_check_is_held_the_log_while_it_advances),
         cmocka_unit_test(test_a_low_disk_frees_the_files_without_a_checkpoint),
         cmocka_unit_test(test_a_restart_keeps_the_hold),
-        cmocka_unit_test(test_an_older_release_is_held_the_log_of_its_copy),
         cmocka_unit_test(test_a_snapshot_is_not_offered_when_its_log_goes),
         cmocka_unit_test(test_a_member_that_the_copy_names_causes_no_second_copy),
         cmocka_unit_test(test_the_driver_hears_of_room),

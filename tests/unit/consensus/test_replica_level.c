@@ -22,17 +22,25 @@ static void receive(struct host *h, const char *bytes, size_t len)
                      0);
 }
 
-/* Node 2 connects and leads. */
-static void follow(struct host *h, bool advertises)
+static void hear_status(struct host *h)
 {
-    static const char level[] = {ROOM_LEVEL, 2, 1, 'v'}, status[] = {ROOM_DISK, 0};
+    static const char status[] = {ROOM_DISK, 0};
 
-    replica_lost(h->replica, 2);
-    if (advertises) {
-        receive(h, level, sizeof level);
-    }
     receive(h, status, sizeof status);
     host_heartbeat(h, 2, 2);
+}
+
+/* Node 2 connects and leads. */
+static void follow(struct host *h, uint8_t max_level, const char *version)
+{
+    struct bytes frame = {0};
+
+    replica_lost(h->replica, 2);
+    advertisement_encode(
+        &(struct advertisement){.max_level = max_level, .version = slice_of(version)}, &frame);
+    receive(h, (const char *)frame.base, frame.len);
+    bytes_release(&frame);
+    hear_status(h);
 }
 
 static size_t sent(const struct host *h, enum frame_kind kind)
@@ -59,8 +67,8 @@ static void test_nothing_new_is_forwarded_to_a_downgraded_leader(void **state)
     struct host *h = host_at(3, 1);
 
     (void)state;
-    follow(h, true);
-    follow(h, false);
+    follow(h, 2, FLORIN_OLDEST_PEER);
+    follow(h, 1, FLORIN_OLDEST_PEER);
     expect_result(h, host_hand_in(h, TICKET_COMMANDS, 1, "new"), RESULT_UPGRADE_REQUIRED);
     expect_result(h, host_hand_in(h, TICKET_COMMANDS, 1, "upgrade"), RESULT_UPGRADE_REQUIRED);
     expect_result(h, host_hand_in(h, TICKET_QUERY, 0, "new"), RESULT_UPGRADE_REQUIRED);
@@ -74,7 +82,7 @@ static void test_a_lagging_follower_asks_the_leader(void **state)
     struct host *h = host_at(3, 1);
 
     (void)state;
-    follow(h, true);
+    follow(h, 2, FLORIN_OLDEST_PEER);
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
         struct ticket *t = host_hand_in(h, kinds[i], 1, "new");
 
@@ -106,14 +114,30 @@ static void test_an_old_node_is_excluded_after_activation(void **state)
     struct host *h = host_at(3, 2);
 
     (void)state;
-    follow(h, false);
+    follow(h, 1, FLORIN_OLDEST_PEER);
     assert_int_equal(driver_leader(h->replica->driver), 0);
-    assert_false(replica_copying(h->replica, 2, true));
+    assert_false(replica_copying(h->replica, 2));
     h->now_ms += 5000; /* an election */
     host_pump(h);
     host_write_all(h);
     assert_int_equal(sent(h, FRAME_RAFT), 0);
-    follow(h, true);
+    follow(h, 2, FLORIN_OLDEST_PEER);
+    assert_int_equal(driver_leader(h->replica->driver), 2);
+    host_free(h);
+}
+
+static void test_a_peer_of_an_earlier_release_is_ignored(void **state)
+{
+    struct host *h = host_at(3, 1);
+
+    (void)state;
+    hear_status(h); /* 0.1.0 advertises nothing */
+    assert_int_equal(driver_leader(h->replica->driver), 0);
+    follow(h, FEATURE_LEVEL_9, "1.1.0");
+    assert_int_equal(driver_leader(h->replica->driver), 0);
+    assert_false(replica_copying(h->replica, 2));
+    assert_int_equal(sent(h, FRAME_RAFT), 0);
+    follow(h, FEATURE_LEVEL_9, "1.10.0");
     assert_int_equal(driver_leader(h->replica->driver), 2);
     host_free(h);
 }
@@ -203,6 +227,7 @@ int main(void)
         cmocka_unit_test(test_a_lagging_follower_asks_the_leader),
         cmocka_unit_test(test_the_leader_waits_for_an_activation_in_its_log),
         cmocka_unit_test(test_an_old_node_is_excluded_after_activation),
+        cmocka_unit_test(test_a_peer_of_an_earlier_release_is_ignored),
         cmocka_unit_test(test_malformed_advertisements_are_dropped),
         cmocka_unit_test(test_the_url_is_optional_and_printable),
         cmocka_unit_test(test_the_archive_time_follows_even_an_empty_url),
