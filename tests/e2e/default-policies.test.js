@@ -60,7 +60,9 @@ test('a provider learns no balance from a request that moves nothing, until the 
   const key = await cluster.addKey('bare', 'provider');
   const [bet, win] = [money('bob', '1', { round: 'r' }), money('bob', '0', { round: 'r' })];
   const rollback = money('bob', undefined, { original: 'unknown' });
-  const requests = [['bets', bet], ['wins', win], ['rollbacks', rollback], ['wins', money('bob', '1', { dry_run: true })]];
+  const requests = [['bets', bet], ['wins', win], ['rollbacks', rollback], ['wins', money('bob', '1', { dry_run: true })],
+    ...[['0', false], ['1', true]].map(([amount, isDry]) =>
+      ['transactions', money('bob', undefined, { dry_run: isDry, items: [{ type: 'win', id: `item-${amount}`, amount }] })])];
   const lookups = [...[bet, win, rollback].map(({ id }) => `transactions/${id}`), 'rounds/r?player=bob'];
   const lookUp = async (path) => (await cluster.ok(key, 'GET', `/v1/${path}`));
   for (const [path, body] of [...requests, ...requests]) assert.doesNotMatch((await post(key, path, body)).text, /77[78]\.77/, path);
@@ -69,7 +71,8 @@ test('a provider learns no balance from a request that moves nothing, until the 
   const prize = money('bob', '1', { kind: 'promo' });
   await send(key, 'wins', prize);
   await cluster.addPlayer('bob', '100');
-  assert.doesNotMatch((await post(key, 'wins', prize)).text, /878\.77/);
+  const replay = await send(key, 'wins', prize);
+  assert.deepEqual([replay.balance, replay.balance_now, replay.available].map(Number), [778.77, 0, 0]);
 
   await send('platform', 'sessions', { player: 'bob', provider: 'bare', game: 'g' });
   assert.equal(Number((await lookUp(lookups[1])).balance), 777.77);

@@ -66,7 +66,7 @@ export class Casino {
     cluster.keys.auditor = await addKey('audit', 'auditor');
     const maxWin = CURRENCIES.map((currency) => ({ currency, amount: `${MAX_WIN}` }));
     await Promise.all(PROVIDERS.map(async (id) => {
-      await this.#post('operator', 'providers', { id, max_win: maxWin });
+      await this.#post('operator', 'providers', { id, require_session: false, max_win: maxWin });
       cluster.keys[id] = await addKey(id, 'provider');
     }));
     for (let first = 0; first < this.size.players; first += IMPORT_ROWS) {

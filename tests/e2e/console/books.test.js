@@ -239,12 +239,12 @@ test('the overview leaves out test players, and remembers another choice', async
 test('lifetime totals count cash only, and agree with the loss', async (t) => {
   const { id } = await play('wins', 'kiri', '100', { round: 'today' });
   await play('bets', 'kiri', '127', { round: 'all-in' });
-  await post('provider', 'rollbacks', { id: 'undo', player: 'kiri', currency: 'EUR', original: id }); // only 10 are left
+  await post('provider', 'rollbacks', { id: 'undo', player: 'kiri', currency: 'EUR', original: id }); // 90 become debt
   const tab = await signIn(t, 'platform');
   await tab.open('player', { id: 'kiri' });
-  assert.deepEqual(await cellsOf(tab.card('Lifetime totals')), [['EUR', '180.00', '20.00', '164.00', '99.00', '−65.00']]);
+  assert.deepEqual(await cellsOf(tab.card('Lifetime totals')), [['EUR', '180.00', '20.00', '164.00', '9.00', '−155.00']]);
   const { rows } = await cluster.ok('auditor', 'GET', '/v1/reports/thresholds?measure=loss&amount=1&currency=EUR&player=kiri');
-  assert.equal(Number(rows[0].latest_sum), 65);
+  assert.equal(Number(rows[0].latest_sum), 155);
 });
 
 test('a missing win that waits for approval names its round on the player’s other rounds', async (t) => {

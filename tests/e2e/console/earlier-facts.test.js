@@ -16,6 +16,7 @@ const { send, read, update, play, terms } = moneyOf(cluster);
 const ben = await hire(cluster, '10000', { principal: 'ben' });
 const junior = await hire(cluster, '0', { principal: 'junior' });
 const change = (player, body, reason) => cluster.ok(ben.credential, 'PATCH', `/v1/players/${player}`, { ...body, reason });
+const unblock = async (player, reason) => change(player, { status: 'active', if_revision: (await read(`players/${player}`)).revision }, reason);
 const restrictions = anna.card('Restrictions and holds');
 
 async function warningsOf(action, values) {
@@ -63,7 +64,7 @@ test('a request to return does not end the list of a block’s authors, but a li
   await send('operator', 'rule-sets', { id: 'asks', return_wait_s: 0 });
   await send('platform', 'players', { id: 'di', rule_set: 'asks' });
   await change('di', { status: 'blocked' }, 'Long ago');
-  await change('di', { status: 'active' }, 'Cleared');
+  await unblock('di', 'Cleared');
   await change('di', { status: 'blocked' }, 'Fraud');
   await waitFor('an exclusion', () => change('di', { status: 'self_excluded', until: new Date(Date.now() + 300).toISOString() }));
   await waitFor('the return', () => send('platform', 'players/di/return'));
@@ -84,7 +85,7 @@ test('a lifted block is left out, or marked if the timeline cannot tell its lift
     await change(id, { status: 'blocked' }, 'Cleared');
     await waitFor('an exclusion', () => change(id, { status: 'self_excluded', until: new Date(Date.now() + 300).toISOString() }));
     await waitFor('the block again', async () => (await send('platform', `players/${id}/return`)).status === 'blocked');
-    await change(id, { status: 'active' }, 'No fraud');
+    await unblock(id, 'No fraud');
     await change(id, { status: 'blocked' }, 'Abuse');
     await anna.open('player', { id });
     await anna.see('“Abuse”', restrictions);

@@ -9,16 +9,16 @@ import { openDesk, Reason } from './desk.js';
 const { cluster, anna, boss } = await openDesk();
 const { post, send, read, money, play } = moneyOf(cluster);
 
-/** From 100: a bet of 50, which staff void, and its win of 80. */
-async function winAfterVoid(player) {
+/** From 100: a bet of 50, which staff void, and its win. */
+async function winAfterVoid(player, amount) {
   await cluster.addPlayer(player, '100');
   const { id: bet } = await play('bets', player, '50');
   await send('platform', `transactions/${bet}/void`, { provider: 'demo', reason: 'Stuck' });
-  return (await play('wins', player, '80', { bet })).id;
+  return (await play('wins', player, amount, { bet })).id;
 }
 
 test('the queue says why a win is held, and its release takes the voided stake again', async () => {
-  await winAfterVoid('ida');
+  await winAfterVoid('ida', '80');
   await boss.open('attention', { queue: 'held-wins' });
   await boss.see('Staff have voided its stake');
   await boss.button('Release').click();
@@ -35,14 +35,14 @@ test('the queue says why a win is held, and its release takes the voided stake a
 });
 
 test('a release without the stake is shown to its approver, and then listed', async () => {
-  const id = await winAfterVoid('joe');
+  const id = await winAfterVoid('joe', '180');
   await anna.open('transaction', { id, provider: 'demo' });
   await anna.perform('Release win', { 'Do not take the stake: the player keeps it beside the win': true, Reason });
   await anna.button('Close', anna.dialog).click();
   await boss.open('approval', { id: (await read('approvals?player=joe')).approvals[0].approval });
   await boss.see('Not taken again: the player keeps it');
   await boss.perform('Approve', { Reason });
-  assert.equal(await balance(cluster, 'joe'), 180);
+  assert.equal(await balance(cluster, 'joe'), 280);
   await boss.open('attention', { queue: 'payments-to-check' });
   await boss.see('Win paid without its stake');
   await boss.look('win-without-stake');

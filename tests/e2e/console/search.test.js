@@ -50,7 +50,7 @@ test('every word must match, in any value and any order', async () => {
   assert.deepEqual([await find('split vorberg'), await find('ilse vorberg weiss'), await find(', ,')], [['split'], [], []]);
   await update('longer', { metadata: { first: 'Ilse', last: 'Vorberg' } });
   await update('split', { metadata: { first: 'Ilsa', last: 'Vorberger', alias: 'Ilse' } });
-  await update('middle', { metadata: {} });
+  await update('middle', { clear: ['metadata'] });
   assert.deepEqual(await find('Ilse Vorberg', { limit: 1 }), ['longer']);
 });
 
@@ -82,12 +82,12 @@ test('replaced and erased metadata leaves the search and the files of the model'
 
   await update('leaver', { metadata: { email: 'second-secret@mail.test', note: 'longer than before' } });
   assert.deepEqual([await find('first-secret'), await find('second-secret')], [[], ['leaver']]);
-  await update('leaver', { status: 'closed' });
-  await update('the-one', { metadata: {} });
+  for (const erase of [false, true]) await update('leaver', { status: 'closed', erase });
+  await update('the-one', { clear: ['metadata'] });
   assert.deepEqual([await find('-secret'), await find('EAVER')], [[], ['leaver']]);
   assert.ok(!(await find('ann@mail.test')).includes('the-one'));
   await waitFor('a commit that no reader overlaps', async () => {
-    await update('the-one', { metadata: {} });
+    await update('the-one', { clear: ['metadata'] });
     await find('the-one');
     return !stored('-secret') && !stored(Buffer.from('\xffann@mail.test', 'latin1'));
   });

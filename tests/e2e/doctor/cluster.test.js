@@ -67,9 +67,9 @@ test('a key that may not read the cluster', () =>
 test('an endpoint that does not answer', () =>
   finds(cluster, [/^problem endpoint -: .*connect/], endpoints(`127.0.0.1:${cluster.basePort + 30}`, cluster.nodes[0])));
 
-test('a provider with shortfall: clamp, unless it is disabled', async () => {
-  await cluster.ctlOk('provider', 'add', 'lenient');
-  await finds(cluster, [/^warning provider -: lenient has `shortfall: clamp`/]);
+test('a provider that needs no sessions, unless it is disabled', async () => {
+  await cluster.ctlOk('provider', 'add', 'lenient', '--require-session', 'no');
+  await finds(cluster, [/^warning provider -: lenient has `require_session: false`/]);
   await cluster.ok('operator', 'PATCH', '/v1/providers/lenient', { disabled: true });
   await finds(cluster, []);
 });

@@ -257,7 +257,8 @@ test('an approval fails if its amount, round, funds or key have changed', async 
   const win = await play('wins', player, '1', { round: 's' });
   await fails(settle, 'stale');
   await fails(bet, 'stale');
-  await agent.ask(`transactions/${stake.id}/void`, { provider: 'demo', reason: 'stuck', if_seq: win.seq });
+  const again = await agent.post(`transactions/${stake.id}/void`, { provider: 'demo', reason: 'stuck', if_seq: win.seq });
+  assert.equal(outcome(again), 'already_settled');
 
   const [debit, credit] = [correction(player, '-140'), correction(player, '1')];
   const [uncovered, orphaned] = [await agent.ask('corrections', debit), await agent.ask('corrections', credit)];

@@ -10,10 +10,11 @@ import { balance, hire, outcome, payment, read, unique } from './desk.js';
  */
 export async function betResultCases(cluster, shard) {
   const { post, send, money } = moneyOf(cluster);
+  const { feature_level: level } = await cluster.ok('operator', 'GET', `/v1/cluster?shard=${shard}`);
   const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '100000')];
   const [shared, scoped] = [unique('shared'), unique('scoped')];
   for (const [id, more] of [[shared, {}], [scoped, { ids_scope: 'player' }]]) {
-    await send('operator', 'providers', { id, max_win: [{ currency: 'EUR', amount: '1000' }], ...more });
+    await send('operator', 'providers', { id, require_session: false, max_win: [{ currency: 'EUR', amount: '1000' }], ...more });
     cluster.keys[id] = (await send('operator', 'keys', { key: id, principal: id, role: 'provider' })).credential;
   }
 
@@ -92,11 +93,11 @@ export async function betResultCases(cluster, shard) {
       send(shared, 'rollbacks', { id: unique('undo'), player, currency: 'EUR', original: (await win('80')).id })),
     'a voided win does not stop it': approvedAfter(async ({ win, ofStaff }) =>
       send('platform', `transactions/${(await win('80')).id}/void`, ofStaff)),
-    async 'a win from before the request does not stop it'() {
+    async 'a win of zero from before the request does not stop it'() {
       const stuck = await bet();
-      await stuck.win('80');
+      await stuck.win('0');
       await assertApproved(await stuck.ask());
-      await stuck.has(180);
+      await stuck.has(100);
     },
     async 'a repeated approval gets its first result after a later win'() {
       const stuck = await bet();
@@ -114,13 +115,14 @@ export async function betResultCases(cluster, shard) {
       assert.equal(outcome(await boss.approve(approval)), 'stale');
       assert.equal((await read(cluster, approval)).status, 'failed');
     },
-    async 'a program may void a bet and then its win, and florinctl warns of that win'() {
+    async 'florinctl warns of a bet’s win, which from level 10 must be voided first'() {
       const stuck = await bet();
       const win = await stuck.win('80');
       const { code, stderr } = await cluster.ctl('transaction', 'void', stuck.id, '--provider', shared, '--reason', 'stuck', '--if-seq', stuck.seq);
-      assert.equal(code, 0, stderr);
+      assert.deepEqual([code, /already_settled/.test(stderr)], level < 10 ? [0, false] : [1, true], stderr);
       assert.ok(stderr.includes(`warning: the win ${win.id} names this bet`), stderr);
       await send('platform', `transactions/${win.id}/void`, { ...stuck.ofStaff, if_seq: win.seq });
+      await send('platform', `transactions/${stuck.id}/void`, stuck.ofStaff);
       await stuck.has(100);
     },
   };

@@ -33,6 +33,7 @@ test('an erased note is in no backup taken afterwards', async (t) => {
   }
   assert.deepEqual(await backUp(), [...kept].sort());
   await cluster.ctlOk('player', 'status', 'bob', 'closed');
+  await cluster.ctlOk('player', 'status', 'bob', 'closed', '--erase');
   assert.deepEqual(await backUp(), [...kept].filter((mark) => !mark.includes('bob')).sort());
   await cluster.ctlOk('verify', cluster.path('backup'));
 });

@@ -65,7 +65,7 @@ test('a bad note is refused with its cause', async () => {
   assert.deepEqual(await list('bob'), []);
 });
 
-test('an erasure and a closing remove the text, which no chain or event has', async () => {
+test('erasing a note or the account removes the text, which no chain or event has', async () => {
   await site.addPlayer('eve', 's2');
   const notes = ['first', 'second', 'third'].map((id) => ({ id, kind: 'check', text: `${id}-secret` }));
   for (const note of notes) await home.ok(support, 'POST', path('eve'), note);
@@ -74,10 +74,10 @@ test('an erasure and a closing remove the text, which no chain or event has', as
   assert.equal((await home.request(support, 'DELETE', `${path('eve')}/second`)).status, 403);
   await home.ok(officer, 'DELETE', `${path('eve')}/second`);
   assert.equal(await result(add(support, 'eve', notes[1])), '201 true');
-  await home.ok('platform', 'PATCH', '/v1/players/eve', { metadata: {} });
+  await home.ok('platform', 'PATCH', '/v1/players/eve', { clear: ['metadata'] });
   assert.deepEqual(await texts(), ['third-secret', '2024', 'first-secret']);
   await home.ctlOk('note', 'erase', 'eve', 'second');
-  await home.ok('platform', 'PATCH', '/v1/players/eve', { status: 'closed' });
+  for (const erase of [false, true]) await home.ok('platform', 'PATCH', '/v1/players/eve', { status: 'closed', erase });
   assert.deepEqual(await texts(), ['2024', '2024', '2024']);
   assert.equal(await result(add(support, 'eve', { id: 'late', text: 'late-secret' })), '422 player_closed');
   assert.equal(await result(add(support, 'eve', { id: 'late', kind: 'check' })), '201 false');
@@ -107,14 +107,15 @@ test('support neither closes under compliance’s lock nor erases compliance’s
     await patch(officer, player, { withdrawals_locked: false });
     await patch(support, player, { withdrawals_locked: true, reason: 'Identity check' });
     for (const status of ['closed', 'active', 'closed']) assert.equal(await patch(support, player, { status }), '200');
-    assert.deepEqual(await texts(player), [undefined, 'suspicion']);
-    await home.ok(officer, 'DELETE', `${path(player)}/n1`);
+    assert.equal(await patch(support, player, { status: 'closed', erase: true }), '403 forbidden');
+    assert.deepEqual(await texts(player), ['call', 'suspicion']);
+    assert.equal(await patch(chief, player, { status: 'closed', erase: true }), '200');
     assert.deepEqual(await texts(player), [undefined, undefined]);
 
     for (const [name, who] of Object.entries({ chief, backEnd, unscoped: 'platform' })) {
       await suspect(`${name}-${shard}`, shard);
       assert.equal(await patch(who, `${name}-${shard}`, { status: 'closed' }), '200', name);
-      assert.deepEqual(await texts(`${name}-${shard}`), [undefined, undefined], name);
+      assert.deepEqual(await texts(`${name}-${shard}`), ['call', 'suspicion'], name);
     }
   }
 });

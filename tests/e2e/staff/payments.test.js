@@ -141,9 +141,12 @@ test('whoever resolves an unallocated payment is named, also with a key without 
   assert.deepEqual(resolutions.map(({ type, actor }) => `${type} ${actor}`).sort(), ['deposit pat', 'unallocated office', 'unallocated pat']);
 });
 
-test('a key without scopes keeps its own ids, and a gateway must be one', async () => {
+test('a key without scopes keeps its own ids, which only the gateway’s report matches, and a gateway must be one', async () => {
   const player = await newPlayer('home');
-  for (const who of ['platform', 'gateway']) assert.equal((await post(who, 'deposits', payment('own', player))).replayed, false);
+  const other = await home.addKey('other-office', 'platform');
+  for (const [who, replayed] of [['platform', false], [other, false], ['gateway', true]]) {
+    assert.equal((await post(who, 'deposits', payment('own', player))).replayed, replayed);
+  }
   const { body } = await home.request(pat, 'POST', '/v1/deposits', { ...payment('own', player), gateway: 'office' });
   assert.equal(body.code, 'unknown_gateway');
 });
