@@ -13,7 +13,7 @@ const CAUSES = {
   stake_returned: 'The provider has returned its stake.',
   bet_rejected: 'Its bet was rejected, so no stake was paid.',
   bet_unknown: 'It came before its bet during a bonus, and only that bet can tell how much of it is cash.',
-  merge: 'Another copy of this player paid its stake from a bonus.',
+  duplicate_player: 'Another copy of this player paid its stake from a bonus.',
   fee: 'It may return a fee that was never taken.',
 };
 
