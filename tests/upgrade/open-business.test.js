@@ -176,6 +176,7 @@ test('the raise is refused until the providers without sessions are named rightl
 
 test('the second shard is raised first, and only its players get the new rules', async () => {
   await s2.ctlOk('cluster', 'upgrade', '--yes', '--shard', 's2', '--without-sessions', 'dice,demo');
+  await home.ctlOk('shard', 'repair'); // it raises only restored shards
   await Promise.all([atLevel(home, 9), atLevel(s2, 10)]);
   assert.deepEqual(await needingSessions(), []);
   await finish('half raised');

@@ -8,8 +8,8 @@ import { launchBrowser, openTab } from './support.js';
 
 export const Reason = 'Ticket 4711';
 
-export async function openDesk(config = {}) {
-  const cluster = await startCluster({ nodes: 1, config });
+export async function openDesk(config = {}, options = {}) {
+  const cluster = await startCluster({ nodes: 1, config, ...options });
   const browser = await launchBrowser();
   after(() => Promise.all([browser.close(), cluster.stop()]));
   const scopes = ['read', 'players', 'disputes', 'payments', 'bonuses'];

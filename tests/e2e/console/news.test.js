@@ -163,7 +163,7 @@ test('fewer than 5,000 entries of play stop nothing and hide nothing', async () 
 });
 
 test('the result of its round stops the void of a bet, and other play does not', async () => {
-  for (const [player, round, won, expected] of [['cy', 'r', '80', 130], ['cal', 'r', '0', 50], ['cat', 'other', '80', 180]]) {
+  for (const [player, round, won, expected] of [['cal', 'r', '0', 50], ['cat', 'other', '80', 180]]) {
     await cluster.addPlayer(player, '100');
     await play('bets', player, '50', { id: player });
     await boss.open('transaction', { id: player, provider: 'demo' });
@@ -172,9 +172,14 @@ test('the result of its round stops the void of a bet, and other play does not',
     assert.equal(await balance(cluster, player), expected);
     assert.equal(await boss.dialog.filter({ hasText: /Since then.*Win/ }).count(), round === 'r' ? 1 : 0);
   }
+  await cluster.addPlayer('cy', '100');
+  await play('bets', 'cy', '50', { id: 'cy' });
   await boss.open('transaction', { id: 'cy', provider: 'demo' });
-  await (await boss.prepare('Void bet', { Reason })).waitFor();
-  assert.match((await boss.verdict()).warnings.join(), /This round has paid a win of 80\.00 EUR/);
+  await play('wins', 'cy', '80');
+  await boss.prepare('Void bet', { Reason });
+  await boss.see(/This round has paid a win of 80\.00 EUR.*void its win first/, boss.dialog);
+  await boss.page.keyboard.press('Escape');
+  boss.assertNoErrors(FAILED);
 });
 
 test('the form stays after a colleague’s refund, and the clerk can insist', async () => {
@@ -190,19 +195,19 @@ test('the form stays after a colleague’s refund, and the clerk can insist', as
   assert.equal(await balance(cluster, 'di'), 40);
 });
 
-test('a lost confirmation is not retried after a write-off, and stays stored until it is discarded', async () => {
+test('a lost confirmation is not retried after a colleague’s void, and stays stored until it is discarded', async () => {
   await cluster.addPlayer('ed');
   const win = await play('wins', 'ed', '500');
   const { id } = await send('platform', 'withdrawals', payment('ed', '500'));
   await boss.open('transaction', { id, gateway: 'bank' });
   await boss.lose('request', 'Confirm withdrawal', { Reason });
-  await send('provider', 'rollbacks', { id: 'undone', player: 'ed', currency: 'EUR', original: win.id });
-  await expectNews(boss.button('Retry'), /not sent again.*500\.00 EUR written off/);
+  await send(ben.credential, `transactions/${win.id}/void`, { provider: 'demo', reason: 'Malfunction' });
+  await expectNews(boss.button('Retry'), /not sent again.*Void.*ben/);
   await boss.look('news-after-attempt');
   await boss.lookNarrow('news-after-attempt');
   await boss.button('Later').click();
   await boss.button('Resolve').click();
-  await expectNews(boss.button('Retry'), /written off/);
+  await expectNews(boss.button('Retry'), /Void.*ben/);
   await discard();
   assert.equal(await balance(cluster, 'ed'), 500);
   assert.doesNotMatch(await boss.main.textContent(), /unknown outcome/);

@@ -6,10 +6,9 @@ import { openAdyen } from '../dialects/adyen-support.js';
 import { correction, hire, payment } from '../staff/desk.js';
 import { moneyOf } from '../support/money.js';
 import { payment as adyenPayment } from '../support/providers/adyen.js';
-import { Slotegrator } from '../support/providers/slotegrator.js';
 import { openDesk, Reason } from './desk.js';
 
-const { cluster, anna, boss } = await openDesk();
+const { cluster, anna, boss } = await openDesk({}, { level9: true }); // only that level writes off
 const { send, play, hold, correct, release, terms } = moneyOf(cluster);
 const agent = await hire(cluster, '0');
 
@@ -99,15 +98,14 @@ test('a payout says when its history was not checked', async () => {
 });
 
 test('a write-off that the casino has got back leaves no notice', async () => {
-  const slots = await new Slotegrator(cluster, 'slots').create();
-  await cluster.ok('operator', 'PATCH', '/v1/providers/slots', { shortfall: 'clamp' });
-  const wallet = await slots.newWallet('100');
-  await slots.bet(wallet, 'stake', '100');
-  await slots.refund(wallet, 'first', 'stake', '100');
-  const id = await hold(wallet.player, '100');
-  await slots.rollback(wallet, 'again', [['refund', 'first', '100']]);
+  await cluster.addPlayer('sol', '100');
+  const step = (fields) => send('provider', 'plays', { player: 'sol', currency: 'EUR', steps: [fields] });
+  await step({ type: 'bet', id: 'stake', amount: '100' });
+  await step({ type: 'rollback', id: 'first', original: 'stake' });
+  const id = await hold('sol', '100');
+  await step({ type: 'rollback', id: 'again', original: 'first' });
   assert.match(await warningsOn(boss, ...payoutPage(id)), /has written off 100.00 EUR/);
-  await slots.refund(wallet, 'second', 'stake', '100');
+  await step({ type: 'rollback', id: 'second', original: 'stake' });
   assert.equal(await warningsOn(boss, ...payoutPage(id)), '');
 });
 

@@ -1,4 +1,5 @@
 // A record with four postings, and a voided adjustment, in reports, reconciliation and the export.
+// Only level 9 writes off, which gives the fourth posting.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -8,7 +9,7 @@ import { createCluster } from '../support/cluster.js';
 import { startPostgres } from '../support/postgres.js';
 import { reconcile } from './support.js';
 
-const [cluster, postgres] = await Promise.all([createCluster({ nodes: 1 }), startPostgres()]);
+const [cluster, postgres] = await Promise.all([createCluster({ level9: true }), startPostgres()]);
 const clock = fakeClock(cluster, 0);
 after(() => Promise.all([postgres.stop(), cluster.stop()]));
 await cluster.start();

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
+import { startCluster } from '../support/cluster.js';
 import { Evolution } from '../support/providers/evolution.js';
 import { startShards } from '../support/shards.js';
 import { allRows } from './support.js';
@@ -87,13 +88,16 @@ test('exceptions keep or leave out providers', async () => {
   assert.match((await home.ctl('report', 'exceptions', '--provider', 'a/b')).stderr, /comma-separated providers/);
 });
 
-test('ggr shows what clamp wrote off', async () => {
-  const { player, play } = await newPlayer('10');
+test('ggr shows what level 9 wrote off', async (t) => {
+  const old = await startCluster({ level9: true });
+  t.after(() => old.stop());
+  await old.addPlayer('ann', '10');
+  const play = (path, fields) => old.ok('provider', 'POST', `/v1/${path}`, { id: path, player: 'ann', currency: 'EUR', ...fields });
   const win = await play('wins', { amount: '50' });
   await play('bets', { amount: '40' });
   await play('rollbacks', { original: win.id });
   for (const group_by of ['currency', 'provider']) {
-    const [row] = await allRows(home.nodes[0], 'ggr', { segment: player, group_by });
+    const [row] = await allRows(old.nodes[0], 'ggr', { group_by });
     assert.deepEqual([Object.keys(row).at(-2), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
   }
 });

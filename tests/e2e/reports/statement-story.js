@@ -7,12 +7,9 @@ export async function playStory(cluster, player, wait) {
   const undo = (id, original) => post('studio', 'rollbacks', { id, player, currency: 'EUR', original });
   const staff = (path, more) => post('platform', path, { provider: 'studio', player, reason: 'Internal note', ...more });
   const grant = (id, amount, terms) => post('platform', 'bonuses', money(id, amount, { expires_s: 3600, spend: 'bonus_first', ...terms }));
-  const policy = (shortfall) => cluster.ok('operator', 'PATCH', '/v1/providers/studio',
-    { shortfall, max_win: [{ currency: 'EUR', amount: '1000' }] });
 
-  await cluster.ctlOk('provider', 'add', 'studio', '--require-session', 'no');
+  await cluster.ctlOk('provider', 'add', 'studio', '--require-session', 'no', '--max-win', 'EUR:1000');
   cluster.keys.studio = await cluster.addKey('studio', 'provider');
-  await policy('clamp');
   await post('platform', 'imports/players', { players: [{ id: player, currency: 'EUR', balance: '20' }] });
   await pay('deposits', 'dep-1', '100');
   await grant('welcome', '38', { wagering: 1, max_conversion: '25' });

@@ -8,7 +8,7 @@ import { moneyOf } from '../support/money.js';
 import { waitFor } from '../support/util.js';
 import { correction, hire, payment } from './desk.js';
 
-const cluster = await startCluster({ nodes: 1 });
+const cluster = await startCluster({ level9: true }); // only that level writes off
 after(() => cluster.stop());
 const { send, read, play, hold, correct, money, funds, terms } = moneyOf(cluster);
 const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '0', { scopes: ['read', 'approve'] })];
