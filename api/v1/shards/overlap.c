@@ -2,7 +2,8 @@
  *
  * The check reads every player outside the home shard, and then the payment and grant ids of the
  * restored shards. It lets a conflict pass if neither of the two shards was restored. Such a
- * conflict is not the restore's doing, and staff resolve it by retracting a payment or grant. If
+ * conflict is not the restore's doing, and staff resolve it by retracting a payment or grant. The
+ * same holds for a conflict from below feature level 4, which may be older than every backup. If
  * the shards continue histories that were admitted together, only the newest records are read
  * (repair_limit_to_tail).
  *
@@ -109,6 +110,18 @@ static int find_record(const struct shard_call *call, const struct position *at,
     return rc;
 }
 
+/* Returns 1 if the shard has this record from below feature level 4, 0, or -1. */
+static int is_old(const struct shard_call *call, unsigned shard, uint64_t seq)
+{
+    const struct query q = {QUERY_HEAD, .seq = HEAD_OF_LEVEL_4, .limit = HEAD_OF_LEVEL_4};
+    struct ticket *held;
+    struct answer a;
+    int rc = shard_ask(call, shard, TICKET_QUERY, &q, &held, &a);
+
+    ticket_release(held);
+    return rc != 0 ? -1 : seq != UNKNOWN_SEQ && seq < a.seq;
+}
+
 static int visit_conflict(struct shard_call *call, const struct conflict *c, void *context)
 {
     struct repair *r = context;
@@ -121,8 +134,13 @@ static int visit_conflict(struct shard_call *call, const struct conflict *c, voi
     if (c->id.kind != CLAIM_GRANT && find_record(call, at, &c->of[at->shard], &seq) != 0) {
         return -1;
     }
-    note(&r->cursor.finding, at->shard, seq, false, c->id.id);
-    return 1;
+    /* A grant has no record, so it is old if the shard's last record is. */
+    int rc = is_old(call, at->shard, seq != UNKNOWN_SEQ ? seq : r->status[at->shard].seq);
+
+    if (rc == 0) {
+        note(&r->cursor.finding, at->shard, seq, false, c->id.id);
+    }
+    return rc < 0 ? -1 : 1;
 }
 
 static int reject(struct repair *r)
