@@ -14,11 +14,11 @@ SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
 # jepsen-short mostly waits, so it shares a step.
 SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console \
-                flips-check cluster-slow \
+                flips-check cluster-slow stored-test \
                 after:asan-programs asan-unit failpoints e2e-asan \
-                after:checked-releases e2e-long docs-test 'jepsen-short upgrade-check'
+                after:previous-release e2e-long docs-test 'jepsen-short upgrade-test'
 # The last two can use every core, in case they outlast the timed suites.
-SLOW_UNTIMED := tidy clang-check asan-programs checked-releases model laws replay replay-faults-plain failover-model \
+SLOW_UNTIMED := tidy clang-check asan-programs previous-release model laws replay replay-faults-plain failover-model \
                 count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'
 
 run_steps = tests/check.py $(BUILD)/logs/$@ $(JOBS)

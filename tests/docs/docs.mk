@@ -12,8 +12,8 @@ RUNBOOKS = tests/docs/run.sh $(BUILD)
 ifdef NO_HISTORY
 MAINTENANCE := $(BUILD) $(INSTALL) membership
 else
-MAINTENANCE := $(BUILD)/release-0.1.0/build $(INSTALL) upgrading membership
-docs-test: $(BUILD)/release-0.1.0/.built
+MAINTENANCE := $(BUILD)/release-$(PREVIOUS)/build $(INSTALL) upgrading membership
+docs-test: $(BUILD)/release-$(PREVIOUS)/.built
 endif
 
 docs-test: $(BINARIES) $(SITE) $(FLORIN_DEV) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages

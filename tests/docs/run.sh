@@ -79,10 +79,6 @@ translate() { # PAGE[#ANCHOR]
         file { print > file }'
     for block in "$work/$1".*.sh; do
         echo "echo; echo '--- ${block##*/}'"
-        # Release 0.1.0 has no policy profiles, so its first bet needs no session either.
-        if [ "${1%%#*}" = install ] && [ "$first" != "$new" ]; then
-            sed -i 's/ --profile strict.*//; /^florinctl session open/d' "$block"
-        fi
         read -r _ hosts <"$block"
         case $hosts in
         each) hosts="1 2 3" ;;

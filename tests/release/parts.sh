@@ -19,8 +19,6 @@ unset CLIENTS RATE EPISODE SKIP_TESTS FLORIND OPTIMIZE STORE
 make=(make --no-print-directory)
 parallel=("${make[@]}" "-j$(nproc)") # for the targets that do not choose their own jobs
 
-piece upgrade-test 60m git_history "${parallel[@]}" upgrade-test GIT_HISTORY=yes
-
 # Seeds that a release has been fixed to pass find nothing more. So each version draws its own first
 # seed, and keeps it beside the results, for a run that resumes.
 if [ ! -s "${results:?}/first-seed" ]; then

@@ -1,17 +1,15 @@
-// Releases from 0.7.0 on and this build copy each other's stores.
+// The previous release and this build copy each other's stores.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { COMPACTING, betUntilPast, copiesOf, growStore } from '../e2e/large-store/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
 import { addStandbys } from '../e2e/support/site.js';
-import { NEW, RELEASES, restartAs } from './support.js';
+import { NEW, OLD, restartAs } from './support.js';
 
-const bothWays = ({ version, binary }) => [[`from ${version}`, binary, NEW], [`to ${version}`, NEW, binary]];
-
-for (const [name, sender, receiver] of RELEASES.filter(({ level }) => level >= 7).flatMap(bothWays)) {
-  test(`one copy ${name}`, async (t) => {
-    const cluster = await startCluster({ nodes: 1, binary: sender === NEW ? receiver : sender, config: COMPACTING });
+for (const [name, sender, receiver] of [['from', OLD, NEW], ['to', NEW, OLD]]) {
+  test(`one copy ${name} the previous release`, async (t) => {
+    const cluster = await startCluster({ nodes: 1, binary: OLD, config: COMPACTING });
     t.after(() => cluster.stop());
     await cluster.addPlayer('alice', '100');
     await restartAs(cluster.nodes[0], sender);

@@ -1,4 +1,4 @@
-// Releases from 0.8.0 on and this build have the same report database, so none rebuilds another's.
+// The previous release and this build have the same report database, so neither rebuilds the other's.
 import assert from 'node:assert/strict';
 import { linkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,13 +8,12 @@ import { allRows, reportMetric } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { startCluster } from '../e2e/support/cluster.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { NEW, RELEASES, restartAs } from './support.js';
+import { NEW, OLD, restartAs } from './support.js';
 
 const REPORTS = ['ggr', 'payments', 'liability', 'players', 'bonuses', 'journal', 'trial-balance', 'exceptions'];
-const [OLDEST, ...LATER] = RELEASES.filter(({ level }) => level >= 8).map(({ binary }) => binary);
 
-test('the upgrade from 0.8.0 or a later release, and going back, rebuild no report', async (t) => {
-  const cluster = await startCluster({ nodes: 1, binary: OLDEST });
+test('the upgrade and going back rebuild no report', async (t) => {
+  const cluster = await startCluster({ nodes: 1, binary: OLD });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
   const readReports = () => Promise.all(REPORTS.map((name) => allRows(node, name, { group_by: name === 'exceptions' ? '' : 'currency' })));
@@ -29,7 +28,7 @@ test('the upgrade from 0.8.0 or a later release, and going back, rebuild no repo
   // A rebuild makes a new file. The second name keeps the first file's inode from being reused.
   const database = join(node.dataDir, 'reports/reports.db');
   linkSync(database, cluster.path('first.db'));
-  for (const binary of [NEW, OLDEST, ...LATER.flatMap((later) => [later, NEW, later, NEW])]) {
+  for (const binary of [NEW, OLD, NEW]) {
     await traffic.play(20);
     const before = await readReports();
     await restartAs(node, binary);

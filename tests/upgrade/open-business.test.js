@@ -8,11 +8,9 @@ import { doctor } from '../e2e/doctor/support.js';
 import { balance, euros, unique } from '../e2e/staff/desk.js';
 import { GAMES } from '../e2e/support/providers/games.js';
 import { startShards } from '../e2e/support/shards.js';
-import { fileNeeds, NEW, restartAs, until, V12 } from './support.js';
+import { NEW, OLD, restartAs, until } from './support.js';
 
-fileNeeds(V12);
-
-const site = await startShards(2, { binary: V12 });
+const site = await startShards(2, { binary: OLD });
 const { home, s2 } = site.shards;
 const SHARDS = ['home', 's2'];
 const STEPS = ['upgraded', 'back', 'again', 'half raised', 'raised'];
@@ -154,7 +152,7 @@ test('before the raise, no shard can be added', async () => {
 });
 
 test('the nodes go back to 1.2.0', async () => {
-  await rollTo(V12);
+  await rollTo(OLD);
   await finish('back');
 });
 

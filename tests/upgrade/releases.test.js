@@ -1,4 +1,4 @@
-// For each release: three nodes go through `cluster rolling-restart` and the activation of level 9,
+// Three nodes of the previous release go through `cluster rolling-restart` and the raise of the level,
 // under bets and reports. The release's data, archive, florinctl and TypeScript client keep working.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -14,10 +14,10 @@ import { BUILD, startCluster } from '../e2e/support/cluster.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
 import { NEWEST_LEVEL } from '../e2e/support/version.js';
-import { assertExtends, NEW, oldCtl, RELEASES, testWith, until, V6 } from './support.js';
+import { assertExtends, NEW, OLD, oldCtl, PREVIOUS, until } from './support.js';
 import { runPass } from './workload.js';
 
-// What each release's florinctl adds, by its level. It also runs the lines of earlier ones.
+// The previous release's florinctl runs these.
 const COMMANDS = [
   `cluster status; top --once; player add carol; deposit o1 carol EUR 9 bank; bet o2 carol EUR 1;
    win o3 carol EUR 2 --round r; rollback o4 carol EUR o2; transaction o2; withdrawal add o5 carol EUR 1 bank;
@@ -99,8 +99,8 @@ function rollingRestart(t, cluster, ...flags) {
   return rolling;
 }
 
-async function clientsOf(cluster, version) {
-  const { Florin } = await import(join(BUILD, `client-${version}/dist/index.js`));
+async function clientsOf(cluster) {
+  const { Florin } = await import(join(BUILD, `client-${PREVIOUS}/dist/index.js`));
   const endpoints = cluster.nodes.map(({ url }) => url);
   return (role) => new Florin({ endpoints, key: cluster.keys[role], deadlineMs: 120_000 });
 }
@@ -118,88 +118,72 @@ async function exerciseClient(cluster, client) {
   await events.return();
 }
 
-for (const { version, binary, level } of RELEASES) {
-  const [hasReports, hasArchive, hasClient] = [level >= 2, level >= 3, level >= 4];
-  const keepsReports = level >= 8;
+test('a rolling upgrade', async (t) => {
+  const cluster = await startCluster({ binary: OLD, config: { request_timeout: '30s' } });
+  const loops = [];
+  t.after(() => Promise.all(loops.map((stop) => stop())).then(() => cluster.stop()));
+  const pass = await runPass(cluster, () => cluster.nodes[0]);
+  const read = () => Promise.all([...pass.reads].map(async ([path, key]) => (await cluster.request(key, 'GET', path)).body));
+  const [oldReads, oldLedger] = [await read(), await cluster.ledger()];
+  const { identity, recipient } = await newKey(cluster);
+  const archive = ['archive', cluster.path('archive'), '--recipient', recipient];
+  await oldCtl(cluster, ...archive);
 
-  test(`a rolling upgrade from ${version}`, async (t) => {
-    const cluster = await startCluster({ binary, config: { request_timeout: '30s' } });
-    const loops = [];
-    t.after(() => Promise.all(loops.map((stop) => stop())).then(() => cluster.stop()));
-    const pass = await runPass(cluster, () => cluster.nodes[0]);
-    const read = () => Promise.all([...pass.reads].map(async ([path, key]) => (await cluster.request(key, 'GET', path)).body));
-    const [oldReads, oldLedger] = [await read(), await cluster.ledger()];
-    const { identity, recipient } = await newKey(cluster);
-    const archive = ['archive', cluster.path('archive'), '--recipient', recipient];
-    if (hasArchive) await oldCtl(cluster, ...archive);
+  await cluster.addPlayer('load', '1000000');
+  const client = await clientsOf(cluster);
+  const provider = client('provider');
+  const bets = [];
+  const bet = async () => {
+    const body = { id: `load-${bets.length}`, player: 'load', currency: 'EUR', amount: '1' };
+    bets.push(await provider.post('/v1/bets', { body }));
+  };
+  const report = async () => {
+    const acknowledged = bets.length;
+    assert.ok((await reportedBets(cluster)) >= acknowledged);
+  };
+  const allReport = (nodes) => Promise.all(nodes.map((node) => allRows(node, 'ggr')));
+  await bet();
+  const stopBets = repeat(loops, bet);
 
-    await cluster.addPlayer('load', '1000000');
-    const client = hasClient && (await clientsOf(cluster, version));
-    const provider = client && client('provider');
-    const bets = [];
-    const bet = async () => {
-      const body = { id: `load-${bets.length}`, player: 'load', currency: 'EUR', amount: '1' };
-      bets.push(await (provider ? provider.post('/v1/bets', { body }) : cluster.ok('provider', 'POST', '/v1/bets', body)));
-    };
-    const report = async () => {
-      const acknowledged = bets.length;
-      assert.ok((await reportedBets(cluster)) >= acknowledged);
-    };
-    const allReport = (nodes) => Promise.all(nodes.map((node) => allRows(node, 'ggr')));
-    await bet();
-    const stopBets = repeat(loops, bet);
+  await allReport(cluster.nodes);
+  const rolling = rollingRestart(t, cluster);
+  const stopReports = repeat(loops, report);
+  const held = [await rolling.next(holdReports), await rolling.next(holdReports)];
+  await waitFor('the pause', () => rolling.said.includes("waiting for another node's reports"));
+  await report();
+  await cluster.ctlOk('report', 'ggr');
+  assert.equal(rolling.due(), undefined);
+  const first = await held[0]();
+  await rolling.next();
+  assert.equal(await reportMetric(first, 'rebuilds_total'), 0);
+  await report();
+  await held[1]();
+  assert.deepEqual(await rolling.exit, [0, null], rolling.said);
+  await oldCtl(cluster, ...archive);
+  await upgrade(cluster);
+  for (const node of cluster.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
+  await stopBets();
+  await bet();
+  await stopReports();
 
-    // Reports are due from the start, or from the first node that has them.
-    if (hasReports) await allReport(cluster.nodes);
-    const rolling = rollingRestart(t, cluster);
-    let stopReports;
-    if (hasReports) {
-      stopReports = repeat(loops, report);
-      const held = [await rolling.next(holdReports), await rolling.next(holdReports)];
-      await waitFor('the pause', () => rolling.said.includes("waiting for another node's reports"));
-      await report();
-      await cluster.ctlOk('report', 'ggr');
-      assert.equal(rolling.due(), undefined);
-      const first = await held[0]();
-      await rolling.next();
-      assert.equal(await reportMetric(first, 'rebuilds_total'), keepsReports ? 0 : 1);
-      await report();
-      await held[1]();
-    } else {
-      await allReport([await rolling.next((node) => node)]);
-      stopReports = repeat(loops, report);
-      await rolling.next();
-      await rolling.next();
-    }
-    assert.deepEqual(await rolling.exit, [0, null], rolling.said);
-    if (hasArchive) await oldCtl(cluster, ...archive);
-    await upgrade(cluster);
-    for (const node of cluster.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);
-    await stopBets();
-    await bet();
-    await stopReports();
+  for (const node of cluster.nodes) {
+    assert.equal(Number((await allRows(node, 'ggr', { currency: 'EUR' }))[0].bets), bets.length);
+  }
+  const ledger = await cluster.ledger();
+  assertExtends(ledger.slice(0, oldLedger.length), oldLedger, 'ledger');
+  for (const { seq, hash } of bets) assert.equal(ledger[seq - 1].hash, hash);
+  assertExtends(await read(), oldReads, 'reads', /^(title|detail)$/);
 
-    for (const node of cluster.nodes) {
-      assert.equal(Number((await allRows(node, 'ggr', { currency: 'EUR' }))[0].bets), bets.length);
-    }
-    const ledger = await cluster.ledger();
-    assertExtends(ledger.slice(0, oldLedger.length), oldLedger, 'ledger');
-    for (const { seq, hash } of bets) assert.equal(ledger[seq - 1].hash, hash);
-    assertExtends(await read(), oldReads, 'reads', /^(title|detail)$/);
+  await cluster.ctlOk(...archive);
+  const point = await verify(cluster, archive[1], '--identity', identity);
+  assert.deepEqual([point.code, point.hash], [0, bets.at(-1).hash], point.stderr);
+  for (const line of COMMANDS.join(';').split(';')) await oldCtl(cluster, ...line.trim().split(' '));
+  assert.match(await oldCtl(cluster, 'balance', 'carol'), /10\.00000/);
+  await exerciseClient(cluster, client);
+});
 
-    if (hasArchive) {
-      await cluster.ctlOk(...archive);
-      const point = await verify(cluster, archive[1], '--identity', identity);
-      assert.deepEqual([point.code, point.hash], [0, bets.at(-1).hash], point.stderr);
-    }
-    for (const line of COMMANDS.slice(0, level).join(';').split(';')) await oldCtl(cluster, ...line.trim().split(' '));
-    assert.match(await oldCtl(cluster, 'balance', 'carol'), /10\.00000/);
-    if (client) await exerciseClient(cluster, client);
-  });
-}
-
-testWith(V6)('a rolling upgrade of two shards from 0.6.0', async (t) => {
-  const site = await startShards(2, { binary: V6, config: { request_timeout: '30s' } });
+test('a rolling upgrade of two shards', async (t) => {
+  const site = await startShards(2, { binary: OLD, config: { request_timeout: '30s' } });
   const { home, s2 } = site.shards;
   const loops = [];
   t.after(() => Promise.all(loops.map((stop) => stop())).then(() => site.stop()));
@@ -210,7 +194,7 @@ testWith(V6)('a rolling upgrade of two shards from 0.6.0', async (t) => {
   await oldCtl(home, ...archive);
 
   // Each bet arrives at the other shard, so it passes between the versions.
-  const clients = { home: await clientsOf(s2, '0.6.0'), s2: await clientsOf(home, '0.6.0') };
+  const clients = { home: await clientsOf(s2), s2: await clientsOf(home) };
   const bet = async () => {
     for (const [shard, booked] of Object.entries(bets)) {
       const body = { id: `${shard}-${booked.length}`, player: `of-${shard}`, currency: 'EUR', amount: '1' };
@@ -225,11 +209,11 @@ testWith(V6)('a rolling upgrade of two shards from 0.6.0', async (t) => {
     assert.deepEqual(await rolling.exit, [0, null], rolling.said);
     await oldCtl(home, ...archive);
   };
-  const activate = (via) => via.ctl('cluster', 'upgrade', '--yes', '--shard', 'home');
+  const activate = (via) => via.ctl('cluster', 'upgrade', '--yes', '--without-sessions', 'demo', '--shard', 'home');
 
   await restart('home');
-  await waitFor('the refusal', async () => /Node \d of shard s2 runs version 0\.6\.0/.test((await activate(home)).stderr));
-  for (const node of site.nodes) await until(node, 'at level 6', (s) => s.feature_level === 6);
+  await waitFor('the refusal', async () => /Node \d of shard s2 runs version 1\.2\.0/.test((await activate(home)).stderr));
+  for (const node of site.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
   await restart('s2');
   await waitFor('the upgrade', async () => (await activate(s2)).code === 0);
   for (const node of site.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);

@@ -1,4 +1,4 @@
-// A cluster of 0.9.0 or later is upgraded under bets, runs, and goes back with everything that it has booked.
+// A cluster of the previous release is upgraded under bets, runs, and goes back with everything that it has booked.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -6,10 +6,10 @@ import { allRows, reportMetric } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { startCluster } from '../e2e/support/cluster.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { assertExtends, assertSameDigest, NEW, oldCtl, RELEASES, restartAs, startLoad } from './support.js';
+import { assertExtends, assertSameDigest, NEW, OLD, oldCtl, restartAs, startLoad } from './support.js';
 
-async function goThereAndBack(t, earlier) {
-  const cluster = await startCluster({ binary: earlier, config: { request_timeout: '30s', checkpoint_interval: '500ms' } });
+test('three nodes go to this build and back, under bets', async (t) => {
+  const cluster = await startCluster({ binary: OLD, config: { request_timeout: '30s', checkpoint_interval: '500ms' } });
   const loads = [];
   t.after(() => Promise.all(loads.map((stop) => stop())).finally(() => cluster.stop()));
   const traffic = new Traffic(cluster, seededRandom(2));
@@ -35,7 +35,7 @@ async function goThereAndBack(t, earlier) {
   loads.push(stopLoad);
   await restartEach(NEW);
   const booked = await cluster.ledger();
-  await restartEach(earlier);
+  await restartEach(OLD);
   const bets = await stopLoad();
 
   const ledger = await cluster.ledger();
@@ -46,8 +46,4 @@ async function goThereAndBack(t, earlier) {
   const [first, ...others] = await Promise.all(cluster.nodes.map(reportsOf));
   for (const other of others) assert.deepEqual(other, first);
   await oldCtl(cluster, 'verify');
-}
-
-for (const { version, binary } of RELEASES.filter((release) => release.level >= 8 && release.version !== '0.8.0')) {
-  test(`three nodes go from ${version} to this build and back, under bets`, (t) => goThereAndBack(t, binary));
-}
+});

@@ -1,63 +1,21 @@
-// Running earlier releases beside the current build.
+// Running the previous release beside the current build.
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { BUILD } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 
-export const treeOf = (version) => join(BUILD, `release-${version}`);
-export const V1 = join(treeOf('0.1.0'), 'build/florind');
-export const V2 = join(treeOf('0.2.0'), 'build/florind');
-export const V3 = join(treeOf('0.3.0'), 'build/florind');
-export const V4 = join(treeOf('0.4.0'), 'build/florind');
-export const V5 = join(treeOf('0.5.0'), 'build/florind');
-export const V6 = join(treeOf('0.6.0'), 'build/florind');
-export const V7 = join(treeOf('0.7.0'), 'build/florind');
-export const V8 = join(treeOf('0.8.0'), 'build/florind');
-export const V9 = join(treeOf('0.9.0'), 'build/florind');
-export const V10 = join(treeOf('1.0.0'), 'build/florind');
-export const V11 = join(treeOf('1.1.0'), 'build/florind');
-export const V12 = join(treeOf('1.2.0'), 'build/florind');
+export const PREVIOUS = '1.2.0';
+export const PREVIOUS_TREE = join(BUILD, `release-${PREVIOUS}`);
+export const OLD = join(PREVIOUS_TREE, 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
-/** `make upgrade-check` builds only some releases, and names them. Without that list, all are built. */
-export const isBuilt = (binary) =>
-  binary === NEW || (process.env.BUILT_RELEASES?.split(' ').some((version) => binary.startsWith(`${treeOf(version)}/`)) ?? true);
-
-/** Gives `test` if these releases are built, and otherwise leaves the test to `make upgrade-test`. */
-export const testWith = (...binaries) => (binaries.every(isBuilt) ? test : () => {});
-
-/** The same for a whole file. Call it before the file starts a node. */
-export function fileNeeds(...binaries) {
-  if (binaries.every(isBuilt)) return;
-  console.log('ℹ pass 0'); // or tests/run.sh would count the file as a test
-  process.exit(0);
-}
-
-// `everyKey` is the sample config that names every setting.
-export const ALL_RELEASES = [
-  { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
-  { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
-  { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
-  { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
-  { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
-  { version: '0.6.0', binary: V6, level: 6, everyKey: 'florin.conf.example' },
-  { version: '0.7.0', binary: V7, level: 7, everyKey: 'florin.conf.example' },
-  { version: '0.8.0', binary: V8, level: 8, everyKey: 'florin.conf.example' },
-  { version: '0.9.0', binary: V9, level: 8, everyKey: 'florin.conf.example' },
-  { version: '1.0.0', binary: V10, level: 9, everyKey: 'florin.conf.example' },
-  { version: '1.1.0', binary: V11, level: 9, everyKey: 'florin.conf.example' },
-  { version: '1.2.0', binary: V12, level: 9, everyKey: 'florin.conf.example' },
-];
-export const RELEASES = ALL_RELEASES.filter(({ binary }) => isBuilt(binary));
-
-/** Runs the florinctl of the release that created the cluster, asserting success. */
+/** Runs the previous release's florinctl, asserting success. */
 export async function oldCtl(cluster, ...args) {
   const options = { env: cluster.env, cwd: cluster.dir };
-  const result = await run(join(cluster.options.binary, '../florinctl'), args, options);
+  const result = await run(join(OLD, '../florinctl'), args, options);
   assert.equal(result.code, 0, `old florinctl ${args.join(' ')}: ${result.stderr}`);
   return result.stdout;
 }

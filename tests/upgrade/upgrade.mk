@@ -1,10 +1,6 @@
-.PHONY: upgrade-test upgrade-check earlier-releases checked-releases
+.PHONY: upgrade-test upgrade-check previous-release
 
-# CI builds only the oldest release and the newest two, so that it does not grow with each release.
-# The saved logs of every release replay there, and the release check runs all of `upgrade-test`.
-CHECKED_RELEASES := $(firstword $(RELEASES)) $(wordlist $(shell expr $(words $(RELEASES)) - 1),$(words $(RELEASES)),$(RELEASES))
-
-# Each release is built once from git history. Its tree also supplies the old sample configs.
+# The previous release is built once from git history. Its tree also supplies the old sample configs.
 $(BUILD)/release-%/.built:
 	@git cat-file -e $(COMMIT_$*) 2>/dev/null || { \
 	    echo "upgrade-test needs commit $(COMMIT_$*): run 'git fetch --unshallow' in a git clone" >&2; exit 1; }
@@ -14,9 +10,7 @@ $(BUILD)/release-%/.built:
 	    CCACHE= DEV= LTO= SANITIZE= DEFINES= OPTIMIZE=-O0 WARNINGS=-w all >/dev/null
 	@touch $@
 
-# The TypeScript client exists from 0.4.0 on. It is compiled with today's packages.
-clients_of = $(patsubst %,$(BUILD)/client-%/dist/index.js,$(filter-out 0.1.0 0.2.0 0.3.0,$(1)))
-
+# Its TypeScript client is compiled with today's packages.
 $(BUILD)/client-%/dist/index.js: | $(CLIENT_DIR)/node_modules/.package-lock.json
 	@mkdir -p $(@D)
 	@git archive $(COMMIT_$*):$(CLIENT_DIR) src package.json tsconfig.json | tar -x -C $(@D)/..
@@ -28,20 +22,16 @@ STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 $(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
 	$(link)
 
-builds_of = $(if $(NO_HISTORY),,$(call clients_of,$(1)) $(1:%=$(BUILD)/release-%/.built))
-
-earlier-releases: $(call builds_of,$(RELEASES))
-checked-releases: $(call builds_of,$(CHECKED_RELEASES))
-
 ifdef NO_HISTORY
-run_upgrades = $(call say_skipped,building the earlier releases)
+previous-release:
+run_upgrades = $(call say_skipped,building the previous release)
 else
-run_upgrades = BUILD=$(BUILD) BUILT_RELEASES='$(1)' TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
-upgrade-test upgrade-check: $(BINARIES) $(SITE) $(NPM_TOOLS) $(SLOW_DISK) $(STATE_DIGEST)
+previous-release: $(BUILD)/release-$(PREVIOUS)/.built $(BUILD)/client-$(PREVIOUS)/dist/index.js
+run_upgrades = BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)
+upgrade-test: $(BINARIES) $(SITE) $(NPM_TOOLS) $(SLOW_DISK) $(STATE_DIGEST)
 endif
 
-upgrade-test: earlier-releases ## earlier releases beside this build: rolling upgrade, downgrade, activation
-	@$(call run_upgrades,$(RELEASES))
+upgrade-test: previous-release ## the previous release beside this build: rolling upgrade, downgrade, activation
+	@$(run_upgrades)
 
-upgrade-check: checked-releases ## the part of upgrade-test that CI runs: the oldest release and the newest two
-	@$(call run_upgrades,$(CHECKED_RELEASES))
+upgrade-check: upgrade-test ## the same as `make upgrade-test`

@@ -1,4 +1,4 @@
-// An unused column stops a file if it could be the player, the currency or the unit. tests/upgrade/files.test.js generates files.
+// An unused column stops a file if it could be the player, the currency or the unit. generated.test.js generates files.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 

@@ -27,7 +27,7 @@ export class Deployment {
   /** A running, empty cluster. By default it has the home shard's secret_box_file.
    * `prepare(cluster)` runs before its nodes start. */
   async startCandidate({ boxKey = readFileSync(this.home.path('box.key')), prepare, ...options } = {}) {
-    const cluster = await createCluster({ ...this.options, number: this.#clusters.length, ...options });
+    const cluster = await createCluster({ ...this.options, ...options });
     this.#clusters.push(cluster);
     cluster.write('box.key', boxKey);
     await prepare?.(cluster);

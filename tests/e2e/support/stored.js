@@ -22,8 +22,7 @@ export function takeData(cluster, folder, { id, keys }) {
   Object.assign(cluster, { id, keys });
 }
 
-/** Gives it an empty ledger of 1.2.0, at level 9. Each shard of a site needs another `number`, up to 3. */
-export function takeLevel9(cluster, number) {
-  const { clusters } = unpack('1.2.0/empty', cluster.path('stored'));
-  takeData(cluster, cluster.path(`stored/${number}`), clusters[number]);
+/** Gives it an empty ledger of 1.2.0, at level 9. */
+export function takeLevel9(cluster) {
+  takeData(cluster, cluster.path('stored/home'), unpack('1.2.0/empty', cluster.path('stored')));
 }

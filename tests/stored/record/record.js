@@ -5,14 +5,18 @@
 // - `reads`, which the release itself answered;
 // - `business`, which finishes what the release left open. 1.2.0 answered those at level 9, while the
 //   cases in business.js asserted the results.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { newKey } from '../../e2e/archive/support.js';
 import { newSecret, startReceiver } from '../../e2e/events/publisher.js';
+import { openCashier } from '../../e2e/shards/cashier.js';
 import { fakeClock } from '../../e2e/support/clock.js';
 import { ROOT } from '../../e2e/support/cluster.js';
 import { startPostgres } from '../../e2e/support/postgres.js';
+import { randomPlay } from '../../e2e/support/random-play.js';
+import { seededRandom } from '../../e2e/support/util.js';
 import { runPass } from '../../upgrade/workload.js';
 import { WEBHOOK_PORT } from '../ports.js';
 import { createDuplicates, eventCursor, merged, ofLevel2, ofLevel3, ofMoney, ofStaff, ordinary, repair, reportCursor } from './business.js';
@@ -92,24 +96,55 @@ const withDuplicate = (isContained) => async (release, file) => {
   await site.folder.pack(file, expected);
 };
 
-/** Clusters without a request, which share a secret box key. They date from before any test's clock. */
+/** Two shards have given the payment `contested` to different players. */
+async function withConflict(release, file) {
+  const site = await Site.start(release, 2);
+  const cashier = await openCashier(site.home);
+  await site.each(async (_, shard) => {
+    await site.addPlayer(`of-${shard}`, shard);
+    assert.equal(await cashier.deposit('contested', `of-${shard}`), 'ok');
+  });
+  const expected = await keep(site, { gateway: cashier.gateway });
+  await site.stop();
+  await site.folder.pack(file, expected);
+}
+
+/** Enough records for the index of level 2 to take many steps. */
+async function unindexed(release, file) {
+  const site = await Site.start(release, 1);
+  const { home, folder } = site;
+  const post = (who, path, body) => home.ok(who, 'POST', `/v1/${path}`, body);
+  await post('operator', 'currencies', { code: 'USD', scale: 5 });
+  for (const player of ['busy', 'two', 'late']) await home.addPlayer(player, '1000000');
+  await home.addPlayer('two', '1000000', 'USD');
+  const session = await post('platform', 'sessions', { player: 'two', provider: 'demo', game: 'g' });
+  await post('platform', 'withdrawals', { id: 'out', player: 'two', currency: 'EUR', amount: '1', gateway: 'bank' });
+  const oldBet = { id: 'old-bet', player: 'two', currency: 'EUR', amount: '1', round: 'old' };
+  const oldWin = { ...oldBet, id: 'old-win', bet: oldBet.id };
+  await post('provider', 'bets', oldBet);
+  await post('provider', 'wins', oldWin);
+  await randomPlay(home, seededRandom(1), 't', [])(30);
+  await site.checkpoint();
+  await folder.keep(home, 'home');
+  await site.stop();
+  await folder.pack(file, { time: Date.now(), keys: home.keys, shards: { home: { id: home.id } }, session, oldWin });
+}
+
+/** A cluster without a request. It dates from before any test's clock. */
 async function empty(release, file) {
-  const [folder, clusters] = [new Folder(), []];
-  for (let number = 0; number < 4; number++) {
-    const cluster = await createShard(release);
-    if (number > 0) cluster.write('box.key', readFileSync(folder.path('0/box.key')));
-    fakeClock(cluster, Math.round((Date.UTC(2020, 0) - Date.now()) / 1000));
-    await cluster.start();
-    await folder.keep(cluster, `${number}`);
-    clusters.push({ id: cluster.id, keys: cluster.keys });
-    await cluster.stop();
-  }
-  await folder.pack(file, { clusters });
+  const [folder, cluster] = [new Folder(), await createShard(release)];
+  fakeClock(cluster, Math.round((Date.UTC(2020, 0) - Date.now()) / 1000));
+  await cluster.start();
+  await folder.keep(cluster, 'home');
+  await cluster.stop();
+  await folder.pack(file, { id: cluster.id, keys: cluster.keys });
 }
 
 const LATER = [ordinary, ofStaff, reportCursor, eventCursor];
 const FIXTURES = {
   '0.1.0/site': withOpenBusiness(1, [ordinary]),
+  '0.1.0/unindexed': unindexed,
+  '0.2.0/conflict': withConflict,
   '0.2.0/site': withOpenBusiness(2, [ordinary, reportCursor, ofLevel2], [exportTables]),
   '0.2.0/duplicate': withDuplicate(false),
   '0.3.0/site': withOpenBusiness(2, [ordinary, ofStaff, reportCursor, ofLevel3], [archive, exportTables]),

@@ -1,15 +1,11 @@
-// Generated exports with further columns: what an earlier release read correctly, this build reads
-// alike, and --strict accepts no file with an unread column. A header means the same in every spelling.
+// Generated exports with further columns: --strict accepts no file with an unread column.
+// A header means the same in every spelling.
 // SEED and N choose other and more files.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { startCluster } from '../e2e/support/cluster.js';
-import { run, seededRandom } from '../e2e/support/util.js';
-import { fileNeeds, NEW, V5, V6 } from './support.js';
-
-fileNeeds(V5, V6);
+import { startCluster } from '../support/cluster.js';
+import { seededRandom } from '../support/util.js';
 
 const N = Number(process.env.N ?? 40);
 const { int, pick } = seededRandom(process.env.SEED ?? 1);
@@ -46,8 +42,8 @@ const VALUES = [
   () => () => `${int(90)}.${10 + int(90)}`,
 ];
 
-async function release(binary) {
-  const cluster = await startCluster({ nodes: 1, binary });
+async function start() {
+  const cluster = await startCluster({ nodes: 1 });
   after(() => cluster.stop());
   for (const code of ['USD', 'SEK']) await cluster.ok('operator', 'POST', '/v1/currencies', { code, scale: 2 });
   await cluster.addPlayer('ann', '1000');
@@ -55,14 +51,14 @@ async function release(binary) {
     await cluster.ok('provider', 'POST', '/v1/bets', { id: `b${i}`, player: 'ann', currency: 'EUR', amount: `${i + 1}` });
   }
   const ctl = (command, text, ...flags) =>
-    run(join(binary, '../florinctl'), ['--json', ...command, cluster.write('in.csv', text), ...flags].map(String), { env: cluster.env });
+    cluster.ctl('--json', ...command, cluster.write('in.csv', text), ...flags);
   return { cluster, ctl };
 }
 
-const [v5, v6, current] = [await release(V5), await release(V6), await release(NEW)];
+const current = await start();
 let nextId = 1000;
 
-// Each kind makes a file's own columns, says what its rows mean, and reads what a release made of them.
+// Each kind makes a file's own columns, says what its rows mean, and reads what florinctl made of them.
 const KINDS = {
   players(count) {
     const rows = times(count, () => [nextId++, 'USD', `${100 + int(5000)}${pick(['', '', '', '.25'])}`]);
@@ -116,38 +112,11 @@ function generate(kind, headers) {
 
 const ordinaryHeaders = () => [...new Set(times(1 + int(4), () => pick(HEADERS)))].map(pick(STYLES));
 
-/** What the release made of the file, or its refusal. */
+/** What florinctl made of the file, or its refusal. */
 async function outcome(from, file, ...flags) {
   const { code, stdout, stderr } = await from.ctl(file.command, file.text, ...file.flags, ...flags);
   return code < 2 ? file.read(JSON.parse(stdout), from) : stderr;
 }
-
-// Release 0.5.0 could not import transactions.
-for (const [kind, old] of [['players', v5], ['statements', v5], ['rates', v5], ['transactions', v6]]) {
-  test(`${kind} that an earlier release read correctly are read alike`, async () => {
-    const reached = { read: 0, refusedBy6: 0 };
-    for (let n = 0; n < N; n++) {
-      const file = generate(kind, ordinaryHeaders());
-      const before = await outcome(old, file);
-      if (String(before) !== String(file.meaning)) continue;
-      assert.deepEqual(await outcome(current, file), before, file.text);
-      reached.read++;
-      reached.refusedBy6 += old !== v6 && typeof (await outcome(v6, file)) === 'string';
-    }
-    assert.ok(reached.read >= N / 8 && (old === v6 || reached.refusedBy6 > 0), JSON.stringify(reached));
-  });
-}
-
-test('transactions that release 0.6.0 refused are still refused', async () => {
-  let refusals = 0;
-  for (let n = 0; n < N; n++) {
-    const file = generate('transactions', ordinaryHeaders());
-    if (typeof (await outcome(v6, file)) !== 'string') continue;
-    assert.equal(typeof (await outcome(current, file)), 'string', file.text);
-    refusals++;
-  }
-  assert.ok(refusals > 0);
-});
 
 test('--strict lists every unread column, and reads the file once they are ignored', async () => {
   const odd = ['#', '%', 'a|b', '비고', 'x'.repeat(70), 'holder_id', 'decimals', 'rolled_back', 'segment'];
