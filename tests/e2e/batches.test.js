@@ -1,11 +1,11 @@
-// Batches sent to a follower, before and after the upgrade to feature level 2.
+// Batches sent to a follower.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from './support/cluster.js';
 import { waitFor } from './support/util.js';
 
-const config = { initial_feature_level: 1, request_timeout: '30s' };
+const config = { request_timeout: '30s' };
 const cluster = await startCluster({ config });
 after(() => cluster.stop());
 await cluster.addPlayer('ann', '100');
@@ -23,20 +23,17 @@ function batch(transactions) {
   });
 }
 
-test('an item that needs an upgrade stops no other item', async () => {
+test('a bad item stops no other item', async () => {
   const codes = async (items) => (await batch(items)).map((result) => result.code);
-  assert.deepEqual(await codes([bet('a'), {}, bet('a@b'), bet(''), bet('b')]), [
+  assert.deepEqual(await codes([bet('a'), {}, bet(''), bet('b')]), [
     'applied',
     'malformed',
-    'upgrade_required',
     'bad_id',
     'applied',
   ]);
-  assert.deepEqual(await codes([bet('a@b')]), ['upgrade_required']);
 });
 
 test('results larger than a peer frame and its queue arrive, also for a bare replay', async () => {
-  await cluster.ok('operator', 'POST', '/v1/cluster/upgrade');
   const long = 'x'.repeat(128);
   await cluster.addPlayer(long);
   const calls = Array.from({ length: 128 }, (_, i) => ({

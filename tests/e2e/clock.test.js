@@ -49,46 +49,41 @@ async function stepPending(cluster, value) {
   }
 }
 
-for (const level of [1, 2]) {
-  test(`at level ${level}, a step of all clocks waits for confirmation`, async (t) => {
-    const config = { initial_feature_level: level };
-    const { cluster, clock, body, bet, exclude } = await setUp(t, { config });
-    await exclude('alice');
+test('a step of all clocks waits for confirmation', async (t) => {
+  const { cluster, clock, body, bet, exclude } = await setUp(t);
+  await exclude('alice');
 
-    clock.set(30 * DAY_S);
-    await stepPending(cluster, 1);
-    assert.equal(daysAhead((await bet('bob')).at), 0);
-    assert.equal((await bet('alice')).code, 'player_blocked');
-    const skew = await metric(cluster.nodes[0], 'florin_clock_skew_seconds');
-    assert.equal(Math.round(skew / DAY_S), -30);
-    assert.match(await cluster.ctlOk('cluster', 'status'), /30d 00:\S+ behind.*confirm-clock/);
-    assert.match((await cluster.ctl('cluster', 'confirm-clock', '--yes')).stderr, /must agree/);
+  clock.set(30 * DAY_S);
+  await stepPending(cluster, 1);
+  assert.equal(daysAhead((await bet('bob')).at), 0);
+  assert.equal((await bet('alice')).code, 'player_blocked');
+  const skew = await metric(cluster.nodes[0], 'florin_clock_skew_seconds');
+  assert.equal(Math.round(skew / DAY_S), -30);
+  assert.match(await cluster.ctlOk('cluster', 'status'), /30d 00:\S+ behind.*confirm-clock/);
+  assert.match((await cluster.ctl('cluster', 'confirm-clock', '--yes')).stderr, /must agree/);
 
-    // A node that restarts under the wrong clock is bounded by the others, even as leader.
-    await cluster.nodes[0].stop();
-    await cluster.nodes[0].start().ready();
-    await waitFor('node 1', () => cluster.ctlOk('cluster', 'transfer', 1));
-    assert.equal(daysAhead((await bet('bob')).at), 0);
+  // A node that restarts under the wrong clock is bounded by the others, even as leader.
+  await cluster.nodes[0].stop();
+  await cluster.nodes[0].start().ready();
+  await waitFor('node 1', () => cluster.ctlOk('cluster', 'transfer', 1));
+  assert.equal(daysAhead((await bet('bob')).at), 0);
 
-    clock.set(0);
-    await stepPending(cluster, 0);
-    assert.equal((await exclude('carol')).status, 'self_excluded');
-    assert.equal((await bet('carol')).code, 'player_blocked');
+  clock.set(0);
+  await stepPending(cluster, 0);
+  assert.equal((await exclude('carol')).status, 'self_excluded');
+  assert.equal((await bet('carol')).code, 'player_blocked');
 
-    clock.set(40 * DAY_S);
-    await stepPending(cluster, 1);
-    assert.equal((await cluster.ctl('cluster', 'confirm-clock', '--time', clock.now())).code, 2);
-    await cluster.ctlOk('cluster', 'confirm-clock', '--time', clock.now(), '--yes');
-    await stepPending(cluster, 0);
-    assert.equal(daysAhead((await bet('alice')).at), 40);
-    assert.equal((await body('auditor', 'GET', '/v1/audit')).actions[0].call, 'clock_confirm');
-  });
-}
+  clock.set(40 * DAY_S);
+  await stepPending(cluster, 1);
+  assert.equal((await cluster.ctl('cluster', 'confirm-clock', '--time', clock.now())).code, 2);
+  await cluster.ctlOk('cluster', 'confirm-clock', '--time', clock.now(), '--yes');
+  await stepPending(cluster, 0);
+  assert.equal(daysAhead((await bet('alice')).at), 40);
+  assert.equal((await body('auditor', 'GET', '/v1/audit')).actions[0].call, 'clock_confirm');
+});
 
 test('a reset brings back a cluster that was started in the future', async (t) => {
-  const { cluster, clock, body, patch, bet, withdraw, exclude, restart } = await setUp(t, {
-    config: { initial_feature_level: 1 },
-  });
+  const { cluster, clock, body, patch, bet, withdraw, exclude, restart } = await setUp(t);
   const limit = (amount) =>
     patch('carol', { limits: [{ kind: 'stake', period: 'day', currency: 'EUR', amount }] });
   const launch = { player: 'bob', provider: 'demo', game: 'g', ttl_s: 7200 };
@@ -110,9 +105,6 @@ test('a reset brings back a cluster that was started in the future', async (t) =
 
   await restart(0);
   assert.match(await cluster.ctlOk('cluster', 'status'), /ahead of its clock.*reset-clock/);
-  assert.equal((await exclude('bob')).code, 'until_in_past');
-  assert.match((await cluster.ctl('cluster', 'reset-clock', '--yes')).stderr, /upgrade_required/);
-  await waitFor('the upgrade', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));
   assert.equal((await exclude('bob')).code, 'until_in_past');
   const before = await cluster.ledger();
   await cluster.ctlOk('cluster', 'reset-clock', '--yes');

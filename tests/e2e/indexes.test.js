@@ -1,73 +1,32 @@
 // Indexed reads must agree with a scan of the ledger, for records written at level 1, during the
-// backfill and after it. SEED and BATCHES vary the run; OLD_FLORIND writes the level 1 part.
+// backfill and after it. SEED varies the run.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { BUILD, startCluster } from './support/cluster.js';
+import { fakeClock } from './support/clock.js';
+import { createCluster } from './support/cluster.js';
+import { randomPlay } from './support/random-play.js';
+import { takeData, unpack } from './support/stored.js';
+import { seededRandom } from './support/util.js';
 
-const { OLD_FLORIND: binary, SEED = 1, BATCHES = 30 } = process.env;
-const config = binary ? {} : { initial_feature_level: 1 };
-const cluster = await startCluster({ nodes: 1, binary, config });
+const cluster = await createCluster({ nodes: 1 });
 after(() => cluster.stop());
-
-let state = Number(SEED);
-const random = (n) => (state = (state * 48271) % 2147483647) % n;
-const pick = (list) => list[random(list.length)];
-const get = (path) => cluster.ok('auditor', 'GET', `/v1/${path}`);
-const post = (who, path, body) => cluster.ok(who, 'POST', `/v1/${path}`, body);
-const seqs = (entries) => entries.map((entry) => entry.seq);
-const PLAYERS = ['busy', 'busy', 'busy', 'busy', 'two', 'late'];
-const bets = [];
-let serial = 0;
-
-async function play(batches) {
-  const transaction = () => {
-    const id = `t${serial++}`;
-    const earlier = bets.at(random(10) ? -1 - random(20) : random(20));
-    if (earlier?.currency === 'EUR' && random(4) === 0) {
-      const { player, currency } = earlier;
-      return random(2)
-        ? { ...earlier, type: 'win', id, bet: earlier.id }
-        : { type: 'rollback', id, player, currency, original: earlier.id };
-    }
-    const currency = random(10) ? 'EUR' : 'USD';
-    const round = `r${serial >> 3}`;
-    bets.push({ type: 'bet', id, player: pick(PLAYERS), currency, amount: '1', round });
-    return bets.at(-1);
-  };
-  for (let i = 0; i < batches; i++) {
-    await post('provider', 'batches', { transactions: Array.from({ length: 200 }, transaction) });
-  }
-}
-
-await cluster.ctlOk('currency', 'add', 'USD', 5);
-for (const player of new Set(PLAYERS)) await cluster.addPlayer(player, '1000000');
-await cluster.addPlayer('two', '1000000', 'USD');
-const session = await post('platform', 'sessions', { player: 'two', provider: 'demo', game: 'g' });
-const hold = { id: 'out', player: 'two', currency: 'EUR', amount: '1', gateway: 'bank' };
-await post('platform', 'withdrawals', hold);
-const oldBet = { id: 'old-bet', player: 'two', currency: 'EUR', amount: '1', round: 'old' };
-const oldWin = { ...oldBet, id: 'old-win', bet: oldBet.id };
-await post('provider', 'bets', oldBet);
-await post('provider', 'wins', oldWin);
-await play(BATCHES);
 const [node] = cluster.nodes;
-await node.stop();
-node.binary = join(BUILD, 'florind');
+const { time, keys, shards, session, oldWin } = unpack('0.1.0/unindexed', cluster.path('stored'));
+takeData(cluster, cluster.path('stored/home'), { id: shards.home.id, keys });
+fakeClock(cluster, Math.ceil((time - Date.now()) / 1000));
 await node.start().ready();
 
-test('at level 1 the new reads ask for an upgrade', async () => {
-  for (const path of ['players', 'players/a%40b', 'players/two/transactions?type=bet']) {
-    const { body } = await cluster.request('auditor', 'GET', `/v1/${path}`);
-    assert.equal(body.code, 'upgrade_required', path);
-  }
-  assert.equal((await get('transactions/t0?provider=demo')).type, 'bet');
-  assert.equal((await get('players/two/transactions')).transactions[0].provider, 'demo');
-});
+const { int: random, pick } = seededRandom(process.env.SEED ?? 1);
+const get = (path) => cluster.ok('auditor', 'GET', `/v1/${path}`);
+const seqs = (entries) => entries.map((entry) => entry.seq);
+// Later wins and rollbacks also name the first and the last bets of level 1.
+const bets = (await cluster.ledger())
+  .filter(({ type, id, outcome }) => type === 'bet' && id !== 'old-bet' && outcome === 'applied')
+  .map(({ type, id, player, currency, round }) => ({ type, id, player, currency, amount: '1', round }));
+const play = randomPlay(cluster, { int: random, pick }, 'u', bets);
 
 test('the backfill survives a crash, and reads wait for it', async () => {
-  await post('operator', 'cluster/upgrade');
   await play(2);
   await cluster.addPlayer('late', '1000000', 'USD');
   await node.kill();

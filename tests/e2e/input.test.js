@@ -1,10 +1,10 @@
-// Times, nulls, amounts and names as ordinary clients send them. None needs feature level 2.
+// Times, nulls, amounts and names as ordinary clients send them.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from './support/cluster.js';
 
-const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 1 } });
+const cluster = await startCluster({ nodes: 1 });
 await cluster.addPlayer('alice', '1000');
 await cluster.addPlayer('bob');
 after(() => cluster.stop());

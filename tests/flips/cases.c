@@ -155,7 +155,7 @@ int main(int argc, char **argv)
         return 2;
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
-    scene_make(&s, argv[1], 0);
+    scene_make(&s, argv[1]);
     s.cluster.florinctl = argv[2];
     hidden_ids_are_not_paid_again(&s);
     recover_names_the_damage(&s);

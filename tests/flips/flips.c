@@ -1,5 +1,4 @@
-/* Flips one bit at a time in the store of a real leader, in each field in turn. Every other job
- * runs at feature level 1, whose store has no blocks.
+/* Flips one bit at a time in the store of a real leader, in each field in turn.
  *
  * usage: flips FLORIND N SEED JOBS */
 #include <stdatomic.h>
@@ -23,7 +22,7 @@ static void work(struct plan *plan, unsigned long job)
     static struct scene s;
 
     curl_global_init(CURL_GLOBAL_DEFAULT);
-    scene_make(&s, plan->florind, job % 2);
+    scene_make(&s, plan->florind);
     for (unsigned long i = job; i < plan->n; i += plan->jobs) {
         uint64_t random = plan->seed << 32 | i;
         const struct flip flip = flip_choose(&s.map, i / plan->jobs % FLIP_FIELDS, &random);

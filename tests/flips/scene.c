@@ -305,19 +305,14 @@ static void fill(struct scene *s)
     }
 }
 
-void scene_make(struct scene *s, const char *florind, unsigned level)
+void scene_make(struct scene *s, const char *florind)
 {
     struct cluster *c = &s->cluster;
-    char config[300];
 
     *s = (struct scene){.trial = "the setup"};
-    snprintf(
-        config, sizeof config,
-        "http_threads = 4\nsegment_bytes = 256KiB\ncheckpoint_interval = 100ms\nreports = no\n"
-        "group_bytes = 64KiB\nheartbeat = 20ms\nplayers_bytes = 1MiB\ninitial_feature_level = %u\n",
-        level);
     http_init(&s->http);
-    c->config = config;
+    c->config = "http_threads = 4\nsegment_bytes = 256KiB\ncheckpoint_interval = 100ms\n"
+                "reports = no\ngroup_bytes = 64KiB\nheartbeat = 20ms\nplayers_bytes = 1MiB\n";
     cluster_make(c, florind, SCENE_NODES);
     c->config = NULL;
     cluster_start_all(c);

@@ -28,8 +28,8 @@ struct scene {
     unsigned step;
 };
 
-/* `level` is the feature level, and 0 the highest. Leaves the nodes stopped. */
-void scene_make(struct scene *s, const char *florind, unsigned level);
+/* Leaves the nodes stopped. */
+void scene_make(struct scene *s, const char *florind);
 void scene_destroy(struct scene *s);
 
 /* Stops the nodes, and puts the saved files back. */

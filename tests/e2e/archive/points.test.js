@@ -8,7 +8,7 @@ import { waitFor } from '../support/util.js';
 import { NEWEST_LEVEL } from '../support/version.js';
 import { bet, files, restore, verify } from './support.js';
 
-const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
+const cluster = await startCluster({ level9: true });
 after(() => cluster.stop());
 const dir = cluster.path('archive');
 const get = (path) => cluster.ok('auditor', 'GET', `/v1/${path}`);
@@ -17,9 +17,9 @@ const money = { player: 'ann', currency: 'EUR' };
 await cluster.addPlayer('ann', '1000');
 await cluster.addPlayer('bob', '10');
 await cluster.ctlOk('archive', dir);
-const atLevel2 = await bet(cluster, 'ann');
-await waitFor('a later time', () => Date.now() > Date.parse(atLevel2.at));
-await cluster.ctlOk('cluster', 'upgrade', '--yes');
+const atLevel9 = await bet(cluster, 'ann');
+await waitFor('a later time', () => Date.now() > Date.parse(atLevel9.at));
+await cluster.ctlOk('cluster', 'upgrade', '--yes', '--without-sessions', 'demo');
 const transactions = ['b1', 'b2', 'b3'].map((id) => ({ type: 'bet', id, amount: '1', ...money }));
 await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
 const items = ['i1', 'i2'].map((id) => ({ type: 'bet', id, amount: '1' }));
@@ -104,13 +104,13 @@ test('the restored cluster starts a history beside the old one', async () => {
   assert.equal((await verify(cluster, dir, '--history', history)).hash, ledger.at(-1).hash);
 });
 
-test('a time before the upgrade gives level 2; the same restore again is a new history', async () => {
-  const local = new Date(Date.parse(atLevel2.at) + 7_200_000).toISOString().replace('Z', '+02:00');
+test('a time before the upgrade gives level 9; the same restore again is a new history', async () => {
+  const local = new Date(Date.parse(atLevel9.at) + 7_200_000).toISOString().replace('Z', '+02:00');
   const ids = [];
   for (const amount of ['7', '8']) {
     await restore(cluster, dir, '--to-time', local, '--history', history);
-    assert.deepEqual(await cluster.ledger(), ledger.slice(0, atLevel2.seq));
-    assert.equal((await get('cluster')).feature_level, 2);
+    assert.deepEqual(await cluster.ledger(), ledger.slice(0, atLevel9.seq));
+    assert.equal((await get('cluster')).feature_level, 9);
     await cluster.ctlOk('cluster', 'open');
     await cluster.ctlOk('archive', dir);
     const { hash } = await bet(cluster, 'ann', amount);

@@ -12,7 +12,7 @@ import * as adyen from '../support/providers/adyen.js';
 import { seededRandom } from '../support/util.js';
 import { launchBrowser, openTab } from './support.js';
 
-const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 7 } });
+const cluster = await startCluster({ nodes: 1 });
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), cluster.stop()]));
 const tab = await openTab(browser, cluster.nodes[0], 'platform');
@@ -29,22 +29,6 @@ async function winner(player) {
   await play('bet', player, '10', { round: 'r' });
   await play('win', player, '500', { round: 'r' });
 }
-
-test('a level or node without previews gets one warning, and the void still works', async () => {
-  for (const player of ['old-level', 'old-node']) {
-    await winner(player);
-    await openWin(player);
-    const confirm = await tab.prepare('Void win', { Reason });
-    await tab.see('cannot be shown until Florin has been upgraded', tab.dialog.locator('.notice'));
-    await tab.navigate(() => confirm.click());
-    assert.equal(await balance(cluster, player), 0);
-    await cluster.ctlOk('cluster', 'upgrade', '--yes');
-    await tab.page.route('**/void', (route) => (/dry_run|max_write_off/.test(route.request().postData())
-      ? route.fulfill({ status: 400, json: { status: 400, code: 'unknown_field' } }) : route.continue()));
-  }
-  await tab.page.unrouteAll();
-  tab.assertNoErrors(/status of 40[09]/);
-});
 
 test('a withdrawal outruns a void that waits for approval', async () => {
   await winner('ann');

@@ -255,9 +255,3 @@ test('a closed cluster asks for a retry', async () => {
   await c.deliver(paid);
   assert.equal(await c.net(c.player), 100);
 });
-
-test('the dialect needs feature level 3', async (t) => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
-  t.after(() => old.stop());
-  await assert.rejects(new Adyen(old).create(), /upgrade_required/);
-});

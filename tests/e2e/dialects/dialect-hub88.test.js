@@ -233,17 +233,4 @@ test('a prize is paid although its bet of zero is recorded as rejected, as by 0.
   await expect(hub88.win(w, 'late-prize', 'late', EUR, { is_supplier_promo: true }), 'OK', 101);
 });
 
-test('at level 2, a prize repeats after its bet has become known', async (t) => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
-  t.after(() => old.stop());
-  const hub = await new Hub88(old).create();
-  const w = await hub.newWallet();
-  const prize = (id, amount) => hub.win(w, id, 'zero', amount, { is_supplier_promo: true });
-  await expect(prize('prize', EUR), 'OK', 101);
-  await hub.rollback(w, 'undo', 'zero');
-  await expect(prize('prize', EUR), 'OK', 101);
-  await expect(prize('prize', 2 * EUR), 'DUPLICATE_TRANSACTION', 101);
-  await expect(prize('another', EUR), 'TRANSACTION_DOES_NOT_EXIST', 101);
-});
-
 test('the ledger verifies', () => staff.verify());

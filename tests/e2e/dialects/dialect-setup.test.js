@@ -133,17 +133,6 @@ test('disabling, allow-lists, rate limits and metrics apply', async () => {
   assert.match(metrics, counted('demo', 'ok'));
 });
 
-test('feature level 1 has no dialects', async () => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 1 } });
-  try {
-    await assert.rejects(new Beexar(old).create(), /409.*upgrade_required/);
-    assert.equal((await old.request(null, 'POST', '/p/demo/balance', {})).status, 404);
-    assert.equal((await old.ok('operator', 'GET', '/v1/providers/demo')).dialect, undefined);
-  } finally {
-    await old.stop();
-  }
-});
-
 test('without a quorum every dialect asks for a retry, and no secret shows anywhere', async () => {
   const create = (Dialect, more) => new Dialect(cluster).create({ deadline_ms: 300, ...more });
   const dialects = [Hub88, Evolution, Slotegrator, Beexar, Stripe];

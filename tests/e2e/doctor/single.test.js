@@ -15,9 +15,9 @@ import { doctor, finds, restart } from './support.js';
 const usual = /^warning (quorum|archive|provider) /;
 
 test('a single voter, a low feature level, and no node with reports', async (t) => {
-  const cluster = await startCluster({ nodes: 1, seed: false, config: { initial_feature_level: 6 } });
+  const cluster = await startCluster({ level9: true, seed: false });
   t.after(() => cluster.stop());
-  await finds(cluster, [/^warning quorum home: .* only one/, /^warning version home: the feature level is 6/, /^warning archive/]);
+  await finds(cluster, [/^warning quorum home: .* only one/, /^warning version home: the feature level is 9/, /^warning archive/]);
   await cluster.ctlOk('cluster', 'upgrade', '--yes');
   await finds(cluster, [], { usual });
   await restart(cluster.nodes[0], { reports: 'no' });

@@ -183,20 +183,6 @@ test('a malformed row fails the whole request', async () => {
   assert.equal(await exists('first'), false);
 });
 
-for (const [level, row] of [
-  [5, { currency: 'EUR', debt: '5' }],
-  [1, { currency: 'EUR', balance: '5' }],
-  [2, { limits: [{ kind: 'net_deposit', period: 'day', currency: 'EUR', amount: '5' }] }],
-]) {
-  test(`a request that feature level ${level} rejects creates no player`, async (t) => {
-    const old = await startCluster({ nodes: 1, config: { initial_feature_level: level } });
-    t.after(() => old.stop());
-    const players = [{ id: 'ann', ...row }];
-    assert.equal((await old.request('platform', 'POST', '/v1/imports/players', { players })).body.code, 'upgrade_required');
-    assert.equal((await old.request('platform', 'GET', '/v1/players/ann')).status, 404);
-  });
-}
-
 test('a row whose limit is rejected still gets its status', async () => {
   const limit = { kind: 'deposit', period: 'day', currency: 'EUR', amount: '5' };
   const players = [

@@ -6,7 +6,7 @@ import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
 import { HEADER, book, brief, generated, plantDifferences, reconcile } from './support.js';
 
-const cluster = await createCluster({ nodes: 1, config: { initial_feature_level: 1 } });
+const cluster = await createCluster({ level9: true });
 after(() => cluster.stop());
 const clock = fakeClock(cluster);
 await cluster.start();
@@ -24,7 +24,7 @@ async function counterparty(role, name, policy = {}) {
     (await cluster.request(key, 'POST', `/v1/${path}`, { ...base, id, amount, ...more })).body;
 }
 
-test('a round feed matches records of 0.1.0: rollbacks without a round, shortfalls', async () => {
+test('a round feed matches records of level 9: rollbacks without a round, shortfalls', async () => {
   const post = await counterparty('provider', 'slots');
   await cluster.addPlayer('poor');
   await post('bets', 'b1', '2', { round: '1' });
@@ -63,7 +63,7 @@ test('a round feed matches records of 0.1.0: rollbacks without a round, shortfal
     '3,bet,30',
   ]);
   assert.deepEqual([summed.agrees, summed.summary.matched], [true, 2]);
-  await cluster.ctlOk('cluster', 'upgrade', '--yes');
+  await cluster.ok('operator', 'POST', '/v1/cluster/upgrade');
 });
 
 test("a win that names only its bet, and its rollback, count in the bet's round", async () => {

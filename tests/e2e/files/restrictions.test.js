@@ -171,14 +171,3 @@ test('a failed update stops the run and names its line, and a repeat finishes wi
   assert.match(stderr, /\[[#-]+\] +\d+% +\d+ of \d+ rows/);
   assert.equal(await counts(file(rows)), '0/0 0/0 250/250');
 });
-
-test('below level 9, a closure is refused before anything is sent', async (t) => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 8 } });
-  t.after(() => old.stop());
-  await old.addPlayer('ann');
-  const run = (...rows) => old.ctl('import', 'restrictions', old.write('r.csv', [HEADER, ...rows].join('\n')));
-  const { code, stderr } = await run('frozen,ann', 'closed,ann');
-  assert.equal(code, 1);
-  assert.match(stderr, /line 3: closing player 'ann' needs feature level 9/);
-  assert.match((await run('frozen,ann', 'withdrawals_locked,ann')).stdout, /frozen +1 +0\nwithdrawals_locked +1 +0/);
-});

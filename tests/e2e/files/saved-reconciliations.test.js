@@ -144,13 +144,11 @@ test('florinctl prints the differences and notes as CSV', async () => {
 });
 
 test('a restored home shard has the result and its notes, and takes more after the repair', async (t) => {
-  const small = await startShards(2, { nodes: 1, config: { initial_feature_level: 2 } });
+  const small = await startShards(2, { nodes: 1 });
   t.after(() => small.stop());
   const { home: first, s2: second } = small.shards;
   const options = { who: 'platform', at: second };
-  assert.deepEqual(outcome(await save('kept', FILE, options)), [409, 'upgrade_required']);
   assert.deepEqual(await read('', second), { reconciliations: [], next: null });
-  for (const shard of ['s2', 'home']) await first.ctlOk('cluster', 'upgrade', '--yes', '--shard', shard, '--timeout', '90s');
 
   await save('kept', FILE, options);
   await resolve('kept', [1], 'Before the backup', 'platform', second);

@@ -31,8 +31,8 @@ async function staff(cluster, preset) {
   return (...args) => run(`${BUILD}/florinctl`, args, { env, cwd: cluster.dir });
 }
 
-async function started(t, level) {
-  const cluster = await startCluster({ nodes: 1, config: { ...CONFIG, initial_feature_level: level } });
+async function started(t) {
+  const cluster = await startCluster({ nodes: 1, config: CONFIG });
   t.after(() => cluster.stop());
   return cluster;
 }
@@ -43,97 +43,95 @@ async function restoreAndResend(cluster) {
   await cluster.ctlOk('cluster', 'open', '--resend');
 }
 
-for (const level of [4, 7]) {
-  test(`level ${level}: opening locks each listed player who has had a bonus, once`, async (t) => {
-    const cluster = await started(t, level);
-    const limit = { limits: [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '1' }] };
-    for (const player of ['cem', 'aml', 'idle', 'hidden', 'plain']) await cluster.addPlayer(player, '10');
-    for (const player of ['cem', 'aml', 'idle', 'hidden']) await grant(cluster, player);
-    for (const player of ['hidden', 'plain']) await update(cluster, player, limit);
-    const officer = await staff(cluster, level === 7 ? 'compliance' : 'support');
-    await officer('player', 'lock-withdrawals', 'aml', '--reason', 'source of funds');
-    await restoreAndResend(cluster);
+test('opening locks each listed player who has had a bonus, once', async (t) => {
+  const cluster = await started(t);
+  const limit = { limits: [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '1' }] };
+  for (const player of ['cem', 'aml', 'idle', 'hidden', 'plain']) await cluster.addPlayer(player, '10');
+  for (const player of ['cem', 'aml', 'idle', 'hidden']) await grant(cluster, player);
+  for (const player of ['hidden', 'plain']) await update(cluster, player, limit);
+  const officer = await staff(cluster, 'compliance');
+  await officer('player', 'lock-withdrawals', 'aml', '--reason', 'source of funds');
+  await restoreAndResend(cluster);
 
-    // Cem had lost his cash and then won with his bonus. In this order, the cash wins.
-    await bet(cluster, 'second', 'cem', '10');
-    await bet(cluster, 'first', 'cem', '10');
-    await cluster.ok('provider', 'POST', '/v1/wins', money('win', 'cem', '500', { bet: 'second', round: 'second' }));
-    assert.equal(await balance(cluster, 'cem'), 500);
-    for (const player of ['aml', 'hidden', 'plain']) await bet(cluster, player, player, '5');
-    const waived = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived')).transactions;
-    assert.equal(waived.find(({ player }) => player === 'hidden').cause, 'limit_reached');
+  // Cem had lost his cash and then won with his bonus. In this order, the cash wins.
+  await bet(cluster, 'second', 'cem', '10');
+  await bet(cluster, 'first', 'cem', '10');
+  await cluster.ok('provider', 'POST', '/v1/wins', money('win', 'cem', '500', { bet: 'second', round: 'second' }));
+  assert.equal(await balance(cluster, 'cem'), 500);
+  for (const player of ['aml', 'hidden', 'plain']) await bet(cluster, player, player, '5');
+  const waived = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived')).transactions;
+  assert.equal(waived.find(({ player }) => player === 'hidden').cause, 'limit_reached');
 
-    await cluster.nodes[0].request('provider', 'POST', '/v1/bets', money('big', 'plain', '99'));
-    assert.match((await cluster.ctl('cluster', 'open')).stderr, /unresolved_transactions/);
-    assert.deepEqual(await locks(cluster, 'cem'), [], 'an opening that is refused locks nobody');
+  await cluster.nodes[0].request('provider', 'POST', '/v1/bets', money('big', 'plain', '99'));
+  assert.match((await cluster.ctl('cluster', 'open')).stderr, /unresolved_transactions/);
+  assert.deepEqual(await locks(cluster, 'cem'), [], 'an opening that is refused locks nobody');
 
-    assert.match(await cluster.ctlOk('cluster', 'open', '--force'), /locked_players +3\n[^]*a supervisor unlock/);
-    const withdraw = (id) => cluster.request('gateway', 'POST', '/v1/withdrawals', payment(id, 'cem', '400'));
-    assert.equal((await withdraw('early')).body.code, 'withdrawals_locked');
-    const [reason] = await locks(cluster, 'cem');
-    assert.match(reason, /order of resent transactions/);
-    assert.equal((await open(cluster)).locked_players, 3);
+  assert.match(await cluster.ctlOk('cluster', 'open', '--force'), /locked_players +3\n[^]*a supervisor unlock/);
+  const withdraw = (id) => cluster.request('gateway', 'POST', '/v1/withdrawals', payment(id, 'cem', '400'));
+  assert.equal((await withdraw('early')).body.code, 'withdrawals_locked');
+  const [reason] = await locks(cluster, 'cem');
+  assert.match(reason, /order of resent transactions/);
+  assert.equal((await open(cluster)).locked_players, 3);
 
-    // The manual's steps, by the people whom it names.
-    const finance = await staff(cluster, 'finance');
-    const supervisor = await staff(cluster, 'supervisor');
-    assert.match((await finance('cluster', 'waived')).stdout, /cem .*bonus_active/);
-    assert.match((await finance('player', 'timeline', 'aml')).stdout, /After a restore[^]*source of funds/);
-    await assertFails(finance('correction', 'add', 'too-much', 'cem', 'EUR', '-501', '--reason', 'order'), /insufficient_funds/);
-    assert.equal((await finance('correction', 'add', 'order', 'cem', 'EUR', '-100', '--reason', 'order')).code, 0);
-    await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
-    assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
-    assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
-    if (level === 7) await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
-    assert.equal((await officer('player', 'unlock-withdrawals', 'aml')).code, 0);
-    await grant(cluster, 'plain');
-    assert.equal((await open(cluster)).locked_players, 1);
-    const all = await Promise.all(['cem', 'aml', 'hidden', 'idle', 'plain'].map((player) => locks(cluster, player)));
-    assert.deepEqual(all, [[reason, false], ['source of funds', reason, false], [reason], [], []]);
-    assert.equal((await withdraw('checked')).status, 200);
+  // The manual's steps, by the people whom it names.
+  const finance = await staff(cluster, 'finance');
+  const supervisor = await staff(cluster, 'supervisor');
+  assert.match((await finance('cluster', 'waived')).stdout, /cem .*bonus_active/);
+  assert.match((await finance('player', 'timeline', 'aml')).stdout, /After a restore[^]*source of funds/);
+  await assertFails(finance('correction', 'add', 'too-much', 'cem', 'EUR', '-501', '--reason', 'order'), /insufficient_funds/);
+  assert.equal((await finance('correction', 'add', 'order', 'cem', 'EUR', '-100', '--reason', 'order')).code, 0);
+  await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
+  assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
+  assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
+  await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
+  assert.equal((await officer('player', 'unlock-withdrawals', 'aml')).code, 0);
+  await grant(cluster, 'plain');
+  assert.equal((await open(cluster)).locked_players, 1);
+  const all = await Promise.all(['cem', 'aml', 'hidden', 'idle', 'plain'].map((player) => locks(cluster, player)));
+  assert.deepEqual(all, [[reason, false], ['source of funds', reason, false], [reason], [], []]);
+  assert.equal((await withdraw('checked')).status, 200);
 
-    // The next restore. An opening is cut short after it has locked two players.
-    const players = ['kept', 'again', 'lifted', 'missed'];
-    for (const player of players) await cluster.addPlayer(player, '10');
-    await lock(cluster, 'lifted', 'documents');
-    await restoreAndResend(cluster);
-    for (const player of players) await grant(cluster, player);
-    await bet(cluster, 'later', 'hidden');
-    for (const player of ['kept', 'again']) await lock(cluster, player, reason);
-    for (const player of ['again', 'lifted', 'hidden']) await unlock(cluster, player);
-    assert.equal((await open(cluster)).locked_players, 5);
-    assert.deepEqual(await Promise.all([...players, 'hidden'].map((player) => locks(cluster, player))), [
-      [reason],
-      [reason, false, reason],
-      ['documents', false, reason],
-      [reason],
-      [reason, false, reason],
-    ]);
-  });
+  // The next restore. An opening is cut short after it has locked two players.
+  const players = ['kept', 'again', 'lifted', 'missed'];
+  for (const player of players) await cluster.addPlayer(player, '10');
+  await lock(cluster, 'lifted', 'documents');
+  await restoreAndResend(cluster);
+  for (const player of players) await grant(cluster, player);
+  await bet(cluster, 'later', 'hidden');
+  for (const player of ['kept', 'again']) await lock(cluster, player, reason);
+  for (const player of ['again', 'lifted', 'hidden']) await unlock(cluster, player);
+  assert.equal((await open(cluster)).locked_players, 5);
+  assert.deepEqual(await Promise.all([...players, 'hidden'].map((player) => locks(cluster, player))), [
+    [reason],
+    [reason, false, reason],
+    ['documents', false, reason],
+    [reason],
+    [reason, false, reason],
+  ]);
+});
 
-  test(`level ${level}: players who are listed during the opening are locked too`, async (t) => {
-    const cluster = await started(t, level);
-    const players = Array.from({ length: 240 }, (_, i) => `p${i}`);
-    const inLanes = (list, work) =>
-      Promise.all([0, 1, 2, 3].map(async (lane) => {
-        for (const player of list.filter((_, i) => i % 4 === lane)) await work(player);
-      }));
-    await inLanes(players, (player) => cluster.addPlayer(player));
-    await restoreAndResend(cluster);
-    let granted = 0;
-    const resending = inLanes(players, async (player) => (await grant(cluster, player), granted++));
-    await waitFor('more than one batch of locks', () => granted > 110);
-    const { locked_players: locked } = await cluster.ok('operator', 'POST', '/v1/cluster/open');
-    await resending;
+test('players who are listed during the opening are locked too', async (t) => {
+  const cluster = await started(t);
+  const players = Array.from({ length: 240 }, (_, i) => `p${i}`);
+  const inLanes = (list, work) =>
+    Promise.all([0, 1, 2, 3].map(async (lane) => {
+      for (const player of list.filter((_, i) => i % 4 === lane)) await work(player);
+    }));
+  await inLanes(players, (player) => cluster.addPlayer(player));
+  await restoreAndResend(cluster);
+  let granted = 0;
+  const resending = inLanes(players, async (player) => (await grant(cluster, player), granted++));
+  await waitFor('more than one batch of locks', () => granted > 110);
+  const { locked_players: locked } = await cluster.ok('operator', 'POST', '/v1/cluster/open');
+  await resending;
 
-    const listed = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived?limit=1000')).transactions;
-    const events = await auditEvents(cluster, 'player_update');
-    assert.deepEqual(events.map(({ subject }) => subject).sort(), listed.map(({ player }) => player).sort());
-    assert.equal(locked, listed.length);
-    const [opening] = await auditEvents(cluster, 'cluster_open');
-    assert.ok(level === 4 || events[0].number < opening.number, 'every lock precedes the opening');
-  });
-}
+  const listed = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived?limit=1000')).transactions;
+  const events = await auditEvents(cluster, 'player_update');
+  assert.deepEqual(events.map(({ subject }) => subject).sort(), listed.map(({ player }) => player).sort());
+  assert.equal(locked, listed.length);
+  const [opening] = await auditEvents(cluster, 'cluster_open');
+  assert.ok(events[0].number < opening.number, 'every lock precedes the opening');
+});
 
 test('a recovered shard shows its lost tail, needs a history for a plan, and locks its own players', async (t) => {
   const site = await startShards(2, { nodes: 1, config: CONFIG });
@@ -215,13 +213,4 @@ test('an opening through a follower that lags locks a player again who has just 
   await waitFor('the unlock', async () => (await leader.request('platform', 'PATCH', '/v1/players/cem', { withdrawals_locked: false })).status === 200);
   await openAtFollower();
   assert.equal((await locks(cluster, 'cem')).at(-1), reason);
-});
-
-test('an opening through a follower that has not applied the upgrade from level 3 still locks', async (t) => {
-  const { cluster, leader, betAtLeader, lag, openAtFollower } = await withSlowFollower(t, { ...CONFIG, initial_feature_level: 3 });
-  await lag();
-  await waitFor('the upgrade', async () => (await leader.request('operator', 'POST', '/v1/cluster/upgrade')).status === 200);
-  await betAtLeader('cem');
-  await openAtFollower();
-  assert.equal((await locks(cluster, 'cem')).length, 1);
 });

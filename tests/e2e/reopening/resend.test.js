@@ -169,15 +169,13 @@ test('a waiver ends a deadlock, and a payout that staff have booked is not debit
   assert.equal(JSON.parse(stdout).summary.matched, 1, 'the overdraft is not part of the stake');
 });
 
-test('from level 2: a paid withdrawal is booked, a new one waits, and force opens', async (t) => {
-  const cluster = await startCluster({ nodes: 1, config: { ...CONFIG, initial_feature_level: 2 } });
+test('a paid withdrawal is booked, a new one waits, and force opens', async (t) => {
+  const cluster = await startCluster({ nodes: 1, config: CONFIG });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
   await cluster.addPlayer('ann', '100');
   await backUp(cluster);
   await restore(cluster);
-  assert.match((await cluster.ctl('cluster', 'open', '--resend')).stderr, /cluster upgrade --yes/);
-  await cluster.ctlOk('cluster', 'upgrade', '--yes');
   await cluster.ctlOk('cluster', 'open', '--resend');
 
   const withdraw = () => node.request('platform', 'POST', '/v1/withdrawals', payment('new', 'ann', '100'));

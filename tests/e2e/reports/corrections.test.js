@@ -1,4 +1,4 @@
-// Wrong and missing rates, and misspelled segments, on two shards that begin at feature level 5.
+// Wrong and missing rates, and misspelled segments, on two shards.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -6,7 +6,7 @@ import { startCluster } from '../support/cluster.js';
 import { Deployment } from '../support/shards.js';
 import { allRows } from './support.js';
 
-const options = { nodes: 1, config: { initial_feature_level: 5 } };
+const options = { nodes: 1 };
 const home = await startCluster(options);
 const site = new Deployment(home, options);
 after(() => site.stop());
@@ -24,14 +24,12 @@ async function depositor(player, shard, amount, currency, segment) {
 const THRESHOLD = { measure: 'deposits', amount: 2000, in: 'EUR' };
 const sums = async () => (await allRows(home.nodes[0], 'thresholds', THRESHOLD)).map((row) => `${row.player} ${+row.sum}`);
 
-test('a rate replaces the other direction from level 6 on, and says so before', async () => {
+test('a rate replaces the other direction', async () => {
   await depositor('gail', 'home', '2000', 'GBP');
   await depositor('greg', 's2', '2000', 'GBP');
   await set('EUR', '1.25', 'GBP');
-  assert.match((await set('GBP', '1.25', 'EUR')).warnings[0], /does not replace 1 EUR = 1\.25 GBP.*level 6/);
   assert.deepEqual(await sums(), []);
 
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
   assert.deepEqual(await set('GBP', '1.25', 'EUR'), { added: 0, changed: 1, unchanged: 0 });
   assert.deepEqual(await sums(), ['gail 2500', 'greg 2500']);
   assert.equal((await set('GBP', '1.25', 'EUR')).unchanged, 1);

@@ -4,9 +4,8 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
-import { upgrade } from './support.js';
 
-const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
+const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
 await cluster.addPlayer('ann', '100');
 
@@ -30,17 +29,6 @@ async function expect(states) {
     for (const view of views) assert.equal(view.lifecycle, state, id);
   }
 }
-
-test('a round from level 2 has a state only where the rules know it', async () => {
-  await bet('old1', 'old');
-  await bet('old2', 'old');
-  await win('old3', { bet: 'old1' });
-  await expect({ old1: undefined });
-  await upgrade(cluster);
-  await expect({ old1: 'settled', old2: undefined, old: undefined });
-  await end('old', 'close');
-  await expect({ old2: 'settled', old: 'closed' });
-});
 
 test('bets and their round', async () => {
   await bet('b1', 'r');

@@ -176,18 +176,3 @@ test('a segment is set at creation or import, and never changes', async () => {
   const segments = await Promise.all(['n1', 'n2', 'n4', 'ann', 'qa'].map(segmentOf));
   assert.deepEqual(segments, ['test', undefined, undefined, undefined, 'test']);
 });
-
-test('below feature level 3, a segment and a category are rejected', async (t) => {
-  const old = await createCluster({ nodes: 1, config: { initial_feature_level: 2 } });
-  t.after(() => old.stop());
-  await old.start();
-  await old.seed();
-  await old.addPlayer('ann');
-  for (const [path, body] of [
-    ['players', { id: 'qa', segment: 'test' }],
-    ['corrections', { id: 'c', player: 'ann', currency: 'EUR', amount: '1', reason: 'r', category: 'x' }],
-    ['imports/players', { players: [{ id: 'qa', segment: 'test', currency: 'EUR', balance: '1' }] }],
-  ]) {
-    assert.match((await old.request('platform', 'POST', `/v1/${path}`, body)).text, /upgrade_required/);
-  }
-});

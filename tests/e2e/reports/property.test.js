@@ -1,5 +1,4 @@
 // Every report equals a naive sum over /v1/ledger, on every node. SEED=n chooses other traffic.
-// The first part of the ledger is written at an earlier feature level.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
@@ -9,7 +8,7 @@ import { createCluster } from '../support/cluster.js';
 import { seededRandom } from '../support/util.js';
 import { compare, secondsUntil } from './compare.js';
 import { BONUS_MOVEMENTS, MOVEMENTS } from './naive.js';
-import { getReport, reportMetric, upgrade } from './support.js';
+import { getReport, reportMetric } from './support.js';
 import { Traffic } from './traffic.js';
 
 const SEED = process.env.SEED ?? 1;
@@ -18,13 +17,13 @@ const SEED = process.env.SEED ?? 1;
 // Lord Howe's by half an hour. Kathmandu is at +05:45. The times straddle their midnights.
 const ZONES = ['UTC', 'Europe/Malta', 'America/Santiago', 'Australia/Lord_Howe', 'Asia/Kathmandu'];
 const EARLIER_TIMES = ['03-30T18:01', '03-30T18:16', '03-30T22:46', '03-30T23:01', '03-31T21:46'];
-const LEVEL_3_TIMES = [
+const LATER_TIMES = [
   ...['03-31T22:01', '04-01T00:01', '04-06T03:01', '04-06T13:01', '04-07T03:01', '04-07T04:01'],
   ...['04-07T13:16', '04-07T13:31', '04-09T12:01'],
 ];
 
-async function compareAcrossUpgrade(t, level, zones) {
-  const cluster = await createCluster({ config: { initial_feature_level: level } });
+test(`reports equal a naive sum over the ledger (SEED=${SEED})`, async (t) => {
+  const cluster = await createCluster();
   const clock = fakeClock(cluster, secondsUntil('03-29T12:00', Date.now()));
   const now = () => Date.parse(clock.now());
   const traffic = new Traffic(cluster, seededRandom(SEED));
@@ -40,24 +39,22 @@ async function compareAcrossUpgrade(t, level, zones) {
   await cluster.start();
   await cluster.seed();
   await traffic.setUp();
-  if (level === 2) await traffic.useLevel2(now);
+  traffic.facts.level3Seq = 1;
+  await traffic.useLevel2(now);
   await play(EARLIER_TIMES);
   await compare(cluster, traffic, now(), ['Europe/Malta']);
 
-  await upgrade(cluster);
-  traffic.facts.level3Seq = (await cluster.ledger()).length + 1;
-  if (level === 1) await traffic.useLevel2(now);
   await traffic.useLevel3();
   await traffic.returnShortfall();
   await traffic.useBonuses();
-  await play(LEVEL_3_TIMES);
+  await play(LATER_TIMES);
 
   // Node 3 indexes everything at the end, from a checkpoint.
   const rebuilt = cluster.nodes[2];
   await rebuilt.stop();
   rmSync(`${rebuilt.dataDir}/reports`, { recursive: true });
   await rebuilt.start().ready();
-  const seen = await compare(cluster, traffic, now(), zones);
+  const seen = await compare(cluster, traffic, now(), ZONES);
 
   const kinds = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'correction', 'expired_hold', 'unmatched_settle'];
   const columns = [...Object.keys(MOVEMENTS), 'held', 'debt', 'unallocated', 'segment', 'open_stakes', 'pending_withdrawals'];
@@ -65,9 +62,4 @@ async function compareAcrossUpgrade(t, level, zones) {
   const wanted = [...columns, ...kinds, ...ofBonuses, 'beyond 64 bits'];
   assert.deepEqual(wanted.filter((what) => !seen.has(what)), [], 'the traffic misses cases');
   for (const node of cluster.nodes) assert.equal(await reportMetric(node, 'failures_total'), 0);
-}
-
-for (const [level, zones] of [[1, ZONES], [2, ['UTC']]]) {
-  test(`reports from level ${level} on equal a naive sum over the ledger (SEED=${SEED})`, (t) =>
-    compareAcrossUpgrade(t, level, zones));
-}
+});

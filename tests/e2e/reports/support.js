@@ -31,5 +31,5 @@ export async function reportMetric(node, name) {
   return Number(text.match(new RegExp(`^florin_reports_${name} (.*)$`, 'm'))[1]);
 }
 
-export const upgrade = (cluster) =>
-  waitFor('the upgrade', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));
+/** Raises the feature level, and leaves the providers' policies alone. */
+export const upgrade = (cluster) => waitFor('the upgrade', () => cluster.ok('operator', 'POST', '/v1/cluster/upgrade'));

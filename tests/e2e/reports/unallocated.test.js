@@ -5,9 +5,9 @@ import { after, test } from 'node:test';
 import { brief, reconcile } from '../files/support.js';
 import { startCluster } from '../support/cluster.js';
 import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
-import { allRows, upgrade } from './support.js';
+import { allRows } from './support.js';
 
-const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
+const cluster = await startCluster({ nodes: 1 });
 const [node] = cluster.nodes;
 after(() => cluster.stop());
 await cluster.addPlayer('ann');
@@ -53,20 +53,7 @@ async function countsEachMovement() {
   await expect({ deposits: 70, unallocated: 30, refunds: 30 });
 }
 
-test('level 2 counts each movement', countsEachMovement);
-
-test('a staff refund that failed before the upgrade reopens after it', async () => {
-  const { send, staff, expect, differences } = await paid();
-  await staff('refund');
-  await send(refund('re', 'pi', 10000, 'failed'));
-  await expect({ unallocated: 100, refunds: 100 });
-  await upgrade(cluster);
-  await send(refund('re', 'pi', 10000, 'pending'));
-  await expect({ unallocated: 100 });
-  assert.deepEqual(await differences('pi,deposit,100'), []);
-});
-
-test('level 3 counts each movement', countsEachMovement);
+test('each movement counts', countsEachMovement);
 
 for (const [column, player] of [['deposits', 'ann'], ['unallocated']]) {
   test(`a dispute is reversed in parts: ${column}`, async () => {

@@ -132,11 +132,3 @@ test('a plan takes a node only forward, and only to its own point', async () => 
   await restoreAll([cluster], await plan(cluster, 'early.bak'));
   assert.equal(await balance(cluster, 'ann'), 100000);
 });
-
-test('below feature level 4, a restore or recovery needs a new cluster_id', async () => {
-  const cluster = await started({ config: { initial_feature_level: 3 } });
-  await cluster.ctlOk('backup', 'old.bak');
-  await assertFails(cluster.ctl('restore-plan', 'old.bak', '--out', 'plan'), /has feature level 3/);
-  await cluster.nodes[0].stop();
-  await assertFails(recover(cluster.nodes[0], '--yes'), /needs --cluster-id/);
-});

@@ -30,7 +30,7 @@ async function started(t, nodes, config) {
 }
 
 test('the lost tail keeps its earliest start until the cluster opens', async (t) => {
-  const { cluster, archive } = await started(t, 1, { initial_feature_level: 4 });
+  const { cluster, archive } = await started(t, 1);
   await cluster.ctlOk('archive', archive);
   assert.equal(await lostTailFrom(cluster), undefined);
   const lost = await deposit(cluster, 'lost', '500');

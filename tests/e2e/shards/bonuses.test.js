@@ -1,4 +1,4 @@
-// Bonuses through the API, on other shards, and across a restore and a merge.
+// Bonuses through the API and on other shards.
 // tests/scenarios/bonus_*.txt have the rules themselves.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
@@ -7,7 +7,7 @@ import { addStaff } from '../staff/support.js';
 import { waitFor } from '../support/util.js';
 import { startSite } from './restoring.js';
 
-const site = await startSite({ config: { initial_feature_level: 3 } });
+const site = await startSite({});
 after(() => site.stop());
 const { home, s2, s3 } = site;
 
@@ -20,8 +20,6 @@ const play = (kind, id, player, amount, more) =>
   home.request('provider', 'POST', `/v1/${kind}`, { id, player, currency: 'EUR', amount, round: 'r', ...more });
 const numbers = (object, ...names) => names.map((name) => Number(object[name]));
 const balance = async (player) => (await home.ok('platform', 'GET', `/v1/players/${player}/balances`)).balances[0];
-
-const empty = { home: await site.backUp('home'), s3: await site.backUp('s3') };
 
 test('a bonus on another shard uses the weights of the catalogue', async () => {
   const games = Array.from({ length: 998 }, (_, i) => ({ provider: 'demo', game: `${i}`.padStart(50, 'g'), percent: 1 }));
@@ -111,113 +109,5 @@ test('an idle shard books every expiry', async () => {
     const ledgers = await Promise.all(Object.keys(site.shards).map((shard) => site.ledger(shard)));
     return ledgers.flat().filter((entry) => entry.bonus_state === 'expired').length === players.length;
   });
-  await home.ctlOk('verify');
-});
-
-test("a merge turns none of a stray's bonus funds into cash", async () => {
-  await site.addPlayer('dan', 's3', '4');
-  await grant('d1', 'dan');
-  await play('bets', 'd2', 'dan', '10');
-  await play('wins', 'd3', 'dan', '25');
-  await play('bets', 'd4', 'dan', '10', { round: 'cash' });
-  for (const id of ['d5', 'd6', 'd7']) await play('bets', id, 'dan', '5', { round: id });
-  await play('rollbacks', 'undo7', 'dan', undefined, { original: 'd7', round: undefined });
-
-  // Rollbacks split Eve's wins again: e3 loses its cash part, and e7, which was all cash, gets a bonus part.
-  const undo = (original) => play('rollbacks', `undo-${original}`, 'eve', undefined, { original, round: undefined });
-  await site.addPlayer('eve', 's3', '2');
-  await grant('e0', 'eve', { amount: '10', wagering: 1, max_conversion: '100' });
-  for (const id of ['e1', 'e2']) await play('bets', id, 'eve', '2');
-  await play('wins', 'e3', 'eve', '40');
-  await undo('e1');
-  for (const id of ['e5', 'e6']) await play('bets', id, 'eve', '2', { round: 'q' });
-  await undo('e6');
-  await play('wins', 'e7', 'eve', '6', { round: 'q' });
-  await undo('e5');
-  assert.deepEqual(numbers(await balance('eve'), 'balance', 'bonus_balance'), [5, 51]);
-  await play('bets', 'e8', 'eve', '15', { round: 'last' });
-  await undo('e8');
-  assert.deepEqual(numbers(await balance('eve'), 'balance'), [56]);
-
-  // A free spin replaces Fay's settle, which was cash.
-  await site.addPlayer('fay', 's3', '1');
-  await grant('f0', 'fay', { amount: '0', max_conversion: '100', free_spins: { provider: 'demo' } });
-  await play('bets', 'f1', 'fay', '0', { kind: 'freespin' });
-  await home.ok('platform', 'POST', '/v1/rounds/r/settle', { id: 'f2', provider: 'demo', player: 'fay', currency: 'EUR', amount: '7', reason: 'lost' });
-  await home.ctlOk('held-win', 'release', 'f2:settle', '--provider', 'demo', '--player', 'fay');
-  await play('wins', 'f3', 'fay', '7', { kind: 'freespin' });
-  assert.deepEqual(numbers(await balance('fay'), 'balance', 'bonus_balance'), [1, 7]);
-
-  // Gus wins from a bonus stake. The owner will have a settle for that win.
-  await site.addPlayer('gus', 's3', '4');
-  await grant('g0', 'gus');
-  await play('bets', 'g1', 'gus', '10');
-  await play('wins', 'g2', 'gus', '25');
-  const file = await site.backUp('s3');
-
-  for (const shard of ['home', 's3']) await site.restore(shard, empty[shard]);
-  await site.repair();
-  for (const id of ['dan', 'eve', 'fay', 'gus']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
-  await play('bets', 'g3', 'gus', '0', { kind: 'freespin' });
-  await home.ok('platform', 'POST', '/v1/rounds/r/settle', { id: 'g4', provider: 'demo', player: 'gus', currency: 'EUR', amount: '25', reason: 'lost' });
-  await site.restore('s3', file);
-  await site.repair();
-  const { code, stdout } = await site.merge('dan');
-  const entries = [...stdout.matchAll(/^([0-9a-f]{12}) .* (d\d) /gm)];
-  assert.deepEqual([code, entries.map(([, , id]) => id)], [1, ['d1', 'd2', 'd3', 'd5', 'd6', 'd7']]);
-  const decisions = entries.flatMap(([, entry], i) => ['--decide', `${entry}=${[0, -4, 10][i] ?? 0}`]);
-  await home.ctlOk('shard', 'merge', 'dan', '--reason', 'restore', '--timeout', '90s', ...decisions);
-
-  assert.deepEqual(await balance('dan'), { currency: 'EUR', balance: '0.00000', available: '0.00000', debt: '0.00000' });
-  const end = (await site.ledger('s3')).find(({ id }) => id === 'd1:end');
-  assert.deepEqual([end.bonus_state, Number(end.bonus_amount)], ['forfeited', 49]);
-
-  const account = async () => {
-    const ledgers = await Promise.all(['home', 's3'].map((shard) => site.ledger(shard)));
-    const postings = ledgers.flat().flatMap((entry) => (entry.player === 'dan' ? entry.postings : []));
-    return postings.reduce((sum, p) => sum + p.amount * ((p.credit === 'provider:demo') - (p.debit === 'provider:demo')), 0);
-  };
-  assert.equal(await account(), 10 - 25 + 10 + 5 + 5);
-  await play('rollbacks', 'undo6', 'dan', undefined, { original: 'd6', round: undefined });
-  assert.deepEqual([await account(), Number((await balance('dan')).balance)], [0, 0]);
-
-  // Only staff can tell how much of a later win was the bonus's.
-  await play('wins', 'd8', 'dan', '100', { round: 'd5' });
-  await play('wins', 'd9', 'dan', '100', { round: undefined, bet: 'd5' });
-  await play('wins', 'd10', 'dan', '7', { round: 'cash' });
-  assert.deepEqual(numbers(await balance('dan'), 'balance', 'available'), [207, 7]);
-});
-
-test('a merge does not pay a settle that a bonus win has replaced', async () => {
-  const { stdout } = await site.merge('fay');
-  const decisions = [...stdout.matchAll(/^([0-9a-f]{12}) /gm)].flatMap(([, entry]) => ['--decide', `${entry}=0`]);
-  await home.ctlOk('shard', 'merge', 'fay', '--reason', 'restore', '--timeout', '90s', ...decisions);
-  assert.deepEqual(numbers(await balance('fay'), 'balance', 'debt'), [1, 0]);
-});
-
-test("a decided win holds the owner's settle for it", async () => {
-  const { stdout } = await site.merge('gus');
-  const decisions = [...stdout.matchAll(/^([0-9a-f]{12}) /gm)].flatMap(([, entry], i) => ['--decide', `${entry}=${[0, -4, 10][i]}`]);
-  await home.ctlOk('shard', 'merge', 'gus', '--reason', 'restore', '--timeout', '90s', ...decisions);
-  assert.deepEqual(numbers(await balance('gus'), 'balance', 'available', 'debt'), [35, 10, 0]);
-
-  const held = (await site.ledger('home')).findLast(({ player, type }) => player === 'gus' && type === 'settle');
-  assert.match(held.id, /^merge:held:\d+:settle$/);
-  await home.ctlOk('transaction', 'void', held.id, '--provider', 'demo', '--player', 'gus', '--reason', 'decided');
-  assert.deepEqual(numbers(await balance('gus'), 'balance', 'available', 'debt'), [10, 10, 0]);
-});
-
-test('the listed cash and the conversions add up to what the stray had', async () => {
-  const { stdout } = await site.merge('eve');
-  const rows = [...stdout.matchAll(/^([0-9a-f]{12}) .* (e\d) .* EUR +\S+ *(-?[\d.]*)/gm)];
-  const cash = rows.map(([, entry, id, text]) => ({ entry, id, amount: Number(text) || 0 }));
-  assert.deepEqual(cash.map(({ id, amount }) => `${id}=${amount}`), ['e0=0', 'e2=0', 'e3=0', 'e6=0', 'e7=3', 'e8=0'], stdout);
-  const decisions = cash.flatMap(({ entry, amount }) => ['--decide', `${entry}=${amount}`]);
-  await home.ctlOk('shard', 'merge', 'eve', '--reason', 'restore', '--timeout', '90s', ...decisions);
-
-  const entries = (await site.ledger('s3')).filter((entry) => entry.bonus === 'e0');
-  const converted = entries.reduce((sum, entry) => sum + Number(entry.bonus_converted), 0);
-  await home.ok('platform', 'POST', '/v1/corrections', { id: 'e9', player: 'eve', currency: 'EUR', amount: `${converted}`, reason: 'converted on the stray' });
-  assert.deepEqual(numbers(await balance('eve'), 'balance', 'debt'), [56, 0]);
   await home.ctlOk('verify');
 });

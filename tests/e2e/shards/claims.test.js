@@ -1,17 +1,15 @@
-// One shard owns each payment and grant id. The tests run in order, from level 2 without shards.
+// One shard owns each payment and grant id. The tests run in order, and begin without shards.
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
-import { correction, hire } from '../staff/desk.js';
-import { dispute, payment, refund } from '../support/providers/stripe.js';
+import { payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
-import { NEWEST_LEVEL } from '../support/version.js';
 import { openCashier } from './cashier.js';
 import { bet, idsIndexed, restore, without } from './support.js';
 
 const CONFLICT = 'idempotency_conflict';
-const site = await startShards(1, { nodes: 1, config: { initial_feature_level: 2 } });
+const site = await startShards(1, { nodes: 1 });
 after(() => site.stop());
 const { home } = site;
 const old = await openCashier(home);
@@ -35,60 +33,25 @@ async function assertOwnedByS2(ids) {
   }
 }
 
-test('a restored shard of a level 2 deployment takes new ids', async () => {
-  for (const shard of ['s3', 'home']) {
-    const [cluster, player] = [site.shards[shard], `of-${shard}`];
-    await cluster.ctlOk('backup', 'backup', '--shard', shard);
-    await restore(cluster);
-    rmSync(cluster.path('backup'));
-    assert.equal(await old.deposit(player, player), 'ok');
-    assert.equal(await grant(player, player), 201);
-  }
-  await home.ctlOk('shard', 'repair', '--timeout', '90s');
-});
-
-test('the ids of level 2 are protected during and after the sweep', async () => {
+test('an id belongs to the shard that has booked it', async () => {
   for (const id of OLD_IDS) await Promise.all([old.deposit(id, 'of-s2'), grant(id, 'of-s2')]);
-  await site.addPlayer('twice', 's2');
-  await old.deliver(payment('twice', undefined, 100_00));
-  assert.equal(await old.deposit('twice', 'twice'), 'ok');
-  assert.equal(await old.assign('unsharded', 'of-s2'), 'shard_conflict');
-  for (let i = 0; i < 3; i++) {
-    const transactions = Array.from({ length: 3000 }, () => ({ type: 'bet', ...bet('of-home') }));
-    await home.ok('provider', 'POST', '/v1/batches', { transactions });
-  }
+  for (const player of ['of-s3', 'of-home']) assert.deepEqual([await old.deposit(player, player), await grant(player, player)], ['ok', 201]);
   await s3.ctlOk('backup', 'backup', '--shard', 's3');
   await home.ctlOk('backup', 'backup', '--shard', 'home');
 
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 's2');
   assert.equal(await old.deposit('between', 'of-s2'), 'ok');
   assert.equal(await grant('between', 'of-s2'), 201);
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
   await assertOwnedByS2(OLD_IDS.slice(0, 2));
   await idsIndexed(home);
   await assertOwnedByS2(['between', ...OLD_IDS.slice(-8)]);
   assert.equal(await old.deposit('unsharded', 'of-s2'), CONFLICT);
 });
 
-test('a payment of level 2 takes its refund along, from far back in the ledger', async () => {
+test('a payment from before the shards takes its refund along', async () => {
   await site.addPlayer('heir', 's2');
   assert.equal(await old.assign('unsharded', 'heir'), 'ok');
   await old.deliver(refund('re', 'unsharded', 30_00));
   assert.equal(await old.net('heir'), 70);
-});
-
-test('a payment that level 2 booked twice is not assigned, and its player bears a dispute', async () => {
-  for (const player of ['twice', 'of-home', 'of-s3']) {
-    assert.equal(await old.assign('twice', player), 'payment_resolved');
-  }
-  await without(s2, async () => {
-    const body = { gateway: old.gateway, player: 'of-home' };
-    assert.equal(await once(home, 'unallocated/twice/assign', body), 503);
-    assert.equal((await old.stripe.attempt('webhook', dispute('dp', 'twice', 40_00))).status, 503);
-  });
-  assert.equal(await old.post('unallocated/twice/refund'), 'ok');
-  await old.deliver(dispute('dp', 'twice', 40_00));
-  assert.equal(await old.net('twice'), 60);
 });
 
 test('reports in either order or at once book a payment once', async () => {
@@ -161,12 +124,9 @@ async function assertTakesNoNewId(player) {
   await s2.ok('platform', 'POST', '/v1/deposits', { ...deposit, id: player, amount: '100' });
 }
 
-test('a shard restored to level 2 takes bets and retries, but no id that another may own', async () => {
-  const { credential } = await hire(home, '0');
+test('a restored shard takes bets and retries, but no id that another may own', async () => {
   await restore(s3);
   await assertTakesNoNewId('of-s3');
-  const unchecked = await home.nodes[0].request(credential, 'POST', '/v1/corrections', correction('of-s3', '5'));
-  assert.equal(unchecked.body.code, 'upgrade_required', 'level 2 has no allowances');
   await restore(home);
   await assertTakesNoNewId('of-home');
   await without(s2, async () => {
@@ -174,20 +134,17 @@ test('a shard restored to level 2 takes bets and retries, but no id that another
   });
 });
 
-test('a repair raises shards restored to level 2, and rebuilds the claims', async () => {
+test('a repair rebuilds the claims', async () => {
   assert.equal(await once(s2, 'grants', grantBody('new', 'of-s2')), 503);
   const duplicate = { ...bet('of-s3'), id: 'between', gateway: old.gateway };
   for (const via of [s2, s3]) assert.equal(await once(via, 'deposits', duplicate), 503);
   await s3.ok('provider', 'POST', '/v1/bets', bet('of-s3'));
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
-  for (const [name, shard] of Object.entries(site.shards)) {
-    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, NEWEST_LEVEL);
-  }
   await assertOwnedByS2(['between']);
   await idsIndexed(home);
   await assertOwnedByS2(OLD_IDS.slice(0, 2));
   assert.equal(await old.assign('unsharded', 'of-home'), 'payment_resolved');
-  assert.deepEqual((await site.list('/v1/unallocated?', 'payments')).map(({ id }) => id), ['twice']);
+  assert.deepEqual((await site.list('/v1/unallocated?', 'payments')).map(({ id }) => id), []);
   await home.ctlOk('verify');
 });
 

@@ -26,12 +26,11 @@ async function expectRejected(pattern, ...args) {
 test('an unsuitable cluster is rejected, and the deployment stays unsharded', async () => {
   const otherKey = await site.startCandidate({ boxKey: '0123456789abcdef'.repeat(4) });
   const used = await site.startCandidate();
-  const old = await site.startCandidate({ config: { initial_feature_level: 1 } });
+  const empty = await site.startCandidate();
   await used.ctlOk('currency', 'add', 'EUR', 2);
   await expectRejected(/secret_box_file differs/, 'x', ...urlsOf(otherKey));
   await expectRejected(/not empty/, 'x', ...urlsOf(used));
-  await expectRejected(/feature level 1/, 'x', ...urlsOf(old));
-  await expectRejected(/two clusters/, 'x', ...urlsOf(old), ...urlsOf(used));
+  await expectRejected(/two clusters/, 'x', ...urlsOf(empty), ...urlsOf(used));
   await expectRejected(/cluster_id .* is in use/, 'x', ...urlsOf(home));
   await expectRejected(/connect/, 'x', `127.0.0.1:${home.basePort + 39}`);
   await expectRejected(/without a path/, 'x', `${urlsOf(used)}/v1`);
@@ -118,7 +117,7 @@ test('a node that missed the join does not answer as the home shard', async (t) 
   const own = await startShards(1, { nodes: 1 });
   t.after(() => own.stop());
   const prepare = (cluster) => cluster.write('operator.key', (cluster.keys = own.home.keys).operator);
-  const joined = await own.startCandidate({ nodes: 3, prepare, config: { initial_feature_level: 1 } });
+  const joined = await own.startCandidate({ nodes: 3, prepare });
   const leader = await joined.leader();
   const late = joined.nodes.find((node) => node !== leader);
   const read = (path) => waitFor(path, async () => {
@@ -126,8 +125,6 @@ test('a node that missed the join does not answer as the home shard', async (t) 
     return response.status < 500 && response;
   });
   await own.home.addPlayer('anna', '100');
-  await read('/v1/keys');
-  await waitFor('the upgrade', async () => (await joined.ctl('cluster', 'upgrade', '--yes')).code === 0);
   await read('/v1/keys');
 
   late.process.kill('SIGSTOP');

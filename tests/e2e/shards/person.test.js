@@ -194,18 +194,3 @@ test('a file names existing players or earlier rows, and its check refuses other
   assert.equal(Number(JSON.parse(split.stdout).currencies[0].imported), 7);
   assert.deepEqual((await read('late')).accounts, ['file-s', 'late']);
 });
-
-test('links and breaks need feature level 6', async (t) => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 5 } });
-  t.after(() => old.stop());
-  await old.ok('platform', 'POST', '/v1/players', { id: 'one' });
-  for (const [method, path, body] of [
-    ['POST', '/v1/players', { id: 'two', same_person_as: 'one' }],
-    ['POST', '/v1/imports/players', { players: [{ id: 'two', same_person_as: 'one' }] }],
-    ['PATCH', '/v1/players/one', { same_person_as: null, reason: 'twins' }],
-    ['PATCH', '/v1/players/one', { status: 'self_excluded', until: fromNow(HOUR_MS), lapses: true }],
-  ]) {
-    assert.equal((await old.request('platform', method, path, body)).body.code, 'upgrade_required', JSON.stringify(body));
-  }
-  assert.equal((await old.request('auditor', 'GET', '/v1/players/two')).status, 404);
-});

@@ -83,12 +83,5 @@ export async function startSite(given) {
       assert.deepEqual(shards.filter(({ status }) => status === 'restored'), []);
       return output;
     },
-
-    async duplicates() {
-      const output = await home.ctlOk('--json', 'shard', 'duplicates', '--timeout', '90s');
-      return JSON.parse(output).duplicates;
-    },
-
-    merge: (player) => home.ctl('shard', 'merge', player, '--reason', 'restore', '--timeout', '90s'),
   };
 }

@@ -103,13 +103,6 @@ test('a return that other updates keep outdating gets 503, and its repeat succee
   assert.equal((await ask(player)).body.status, 'active');
 });
 
-test('a return needs feature level 9', async (t) => {
-  const old = await startCluster({ nodes: 1, config: { initial_feature_level: 8 } });
-  t.after(() => old.stop());
-  await old.addPlayer('di');
-  assert.equal(outcome(await old.nodes[0].request('platform', 'POST', '/v1/players/di/return')), 'upgrade_required');
-});
-
 test('florinctl warns when it lifts or shortens a block', async () => {
   const warning = async (...args) => /warning: (.*);/.exec((await home.ctl('player', 'status', 'ed', ...args)).stderr)?.[1];
   await create('ed', undefined);

@@ -1,4 +1,4 @@
-// Rule sets through the API and florinctl, on other shards, and across restores and merges.
+// Rule sets through the API and florinctl, on other shards, and across restores.
 // tests/scenarios/rule-sets.txt has the rules themselves.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
@@ -7,7 +7,7 @@ import { waitFor } from '../support/util.js';
 import { addStaff } from '../staff/support.js';
 import { startSite } from './restoring.js';
 
-const site = await startSite({ config: { initial_feature_level: 3 } });
+const site = await startSite({});
 after(() => site.stop());
 const { home, s2, s3 } = site;
 
@@ -22,7 +22,7 @@ const limits = (player) => player.limits.map((l) => `${l.kind} ${Number(l.amount
 const deposit = (id, player, amount) =>
   home.request('gateway', 'POST', '/v1/deposits', { id, player, currency: 'EUR', amount, gateway: 'bank' });
 
-const empty = { home: await site.backUp('home'), s3: await site.backUp('s3') };
+const empty = await site.backUp('home');
 await s2.ctlOk('rule-set', 'add', 'de', '--cooling-off-s', '604800', '--return-wait-s', '604800',
   '--default-limit', 'deposit/month/EUR/1000');
 const QUICK = { id: 'quick', cooling_off_s: 0, confirm_increase: true, return_wait_s: 0, withdrawals_no_expiry: true, max_wagering: 10 };
@@ -40,12 +40,6 @@ test('a rule set is created once, and read through any shard', async () => {
   assert.match(await home.ctlOk('rule-set', 'list'), /^quick +0 /m);
   assert.match(await home.ctlOk('rule-set', 'show', 'de'), /^deposit +month +EUR +1000/m);
   assert.equal((await home.request('auditor', 'GET', '/v1/rule-sets/fr')).body.code, 'unknown_rule_set');
-});
-
-test('exchange rates need a later feature level', async () => {
-  const listed = await s2.request('operator', 'GET', '/v1/rates');
-  const used = await s2.request('auditor', 'GET', '/v1/reports/ggr?in=EUR');
-  assert.deepEqual([listed.body.code, used.body.code], ['upgrade_required', 'upgrade_required']);
 });
 
 test('a bad rule set is rejected with its reason', async () => {
@@ -122,43 +116,11 @@ test('an import keeps higher limits and unended exclusions, and stops at an unkn
   assert.deepEqual(restriction, { status: 'self_excluded', until: PAST, return_wait_s: 604800, returns_at: returns });
 });
 
-test('restores and a merge keep rule sets, limits, blocks and the terms of exclusions', async () => {
-  await create('past', 's3', 'de');
-  await importRows({ id: 'past', status: 'self_excluded', until: PAST });
-  await update('past', { limits: [{ ...MONTHLY, amount: '300', set_by: 'operator' }] });
-  await create('left', 's3', 'de');
-  await update('left', { status: 'self_excluded', until: FAR });
-  await update('left', { rule_set: null, status: 'closed' });
-  const strays = { blocked: 'blocked', closed: 'closed', beneath: 'blocked' };
-  const exclude = (id) => importRows({ id, rule_set: 'quick', status: 'self_excluded', until: PAST });
-  for (const [id, status] of Object.entries(strays)) {
-    await create(id, 's3');
-    await update(id, { status });
-  }
-  await exclude('beneath');
-  const [ben, file] = [await read('ben'), await site.backUp('s3')];
-
-  for (const shard of ['home', 's3']) await site.restore(shard, empty[shard]);
-  await site.repair();
-  await create('past', 'home'); // the home shard has its rule sets back from s2
-  await create('left', 's2', 'quick');
-  for (const id of Object.keys(strays)) await create(id, 's2');
-  for (const id of ['blocked', 'closed']) await exclude(id);
-  await site.restore('s3', file);
+test('a home shard that is restored from before the rule sets gets them back', async () => {
+  const ben = await read('ben');
+  await site.restore('home', empty);
   await site.repair();
   assert.deepEqual(await read('ben'), ben);
-  for (const id of ['past', 'left', ...Object.keys(strays)]) assert.equal((await site.merge(id)).code, 0);
-
-  const [past, left] = [await read('past'), await read('left')];
-  assert.deepEqual([past.shard, past.rule_set, past.status, past.return_wait_s], ['home', 'de', 'self_excluded', 604800]);
-  assert.deepEqual(limits(past), ['deposit 1000 rule_set', 'deposit 300 operator']);
-  assert.deepEqual([left.shard, left.rule_set, left.until, left.return_wait_s], ['s2', 'quick', FAR, 604800]);
-  assert.deepEqual([left.former_terms.cooling_off_s, limits(left)], [604800, ['deposit 1000 rule_set']]);
-
-  const afterReturn = {};
-  for (const id of Object.keys(strays)) {
-    assert.equal((await read(id)).status, 'self_excluded');
-    afterReturn[id] = (await update(id, { status: 'active' })).status;
-  }
-  assert.deepEqual(afterReturn, { blocked: 'blocked', closed: 'blocked', beneath: 'blocked' });
+  await create('late', 'home', 'de');
+  assert.deepEqual(limits(await read('late')), ['deposit 1000 rule_set']);
 });

@@ -133,19 +133,3 @@ test('a closed account still shows its self-exclusion', async () => {
 test('verification accepts the indexes', async () => {
   for (const shard of ['home', 's2']) await home.ctlOk('verify', '--shard', shard);
 });
-
-test('what happened before the upgrade to level 3 is found without an index', async (t) => {
-  const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
-  t.after(() => cluster.stop());
-  await cluster.addPlayer('ann', '10');
-  await correct(cluster, 'platform', 'old', 'ann', '1');
-  assert.equal((await cluster.request('auditor', 'GET', '/v1/players/ann/timeline')).body.code, 'upgrade_required');
-  await cluster.ctlOk('cluster', 'upgrade', '--yes');
-  await correct(cluster, 'platform', 'new', 'ann', '1');
-  await cluster.ok('platform', 'PATCH', '/v1/players/ann', { frozen: true });
-  const { rows } = await cluster.ok('auditor', 'GET', '/v1/reports/activity?principal=office');
-  assert.deepEqual(rows.map(({ type }) => type), ['player_update', 'correction', 'correction', 'deposit', 'player_create']);
-  const { events } = await cluster.ok('auditor', 'GET', '/v1/players/ann/timeline');
-  assert.deepEqual(events.map(({ type }) => type), ['updated', 'created']);
-  await cluster.ctlOk('verify');
-});

@@ -365,5 +365,5 @@ int main(void)
     };
 
     return cmocka_run_group_tests(tests, rig_open, rig_close) +
-           cmocka_run_group_tests(tests, rig_open_level_1, rig_close);
+           cmocka_run_group_tests(tests, rig_open_level_9, rig_close);
 }

@@ -179,7 +179,7 @@ static void stale_entries_do_not_count(void **state)
     assert_null(recover_beside(w, "1:2/500", "2:1/1"));
     snprintf(w->config.cluster_id, sizeof w->config.cluster_id, "new");
     log = open_log(w, &disk);
-    assert_int_equal(log_last_index(log), STATE_INDEX);
+    assert_int_equal(log_last_index(log), STATE_INDEX + 1); /* the entry of the restore */
     assert_int_equal(log_snapshot(log)->term, STATE_TERM);
     assert_true(log_term(log) > NODE_TERM);
     log_close(log);

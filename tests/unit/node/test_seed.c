@@ -110,6 +110,7 @@ static void entries_behind_the_state_are_taken_over(void **state)
 {
     struct world *w = *state;
     struct seed seed = {.identity = {"new", 3},
+                        .restoration = {.source = "old"},
                         .members = &three[2],
                         .n_members = 1,
                         .index = 2,
@@ -123,8 +124,8 @@ static void entries_behind_the_state_are_taken_over(void **state)
     struct log *log = make(w, &seed, &disk);
 
     assert_int_equal(log_first_index(log), 3);
-    assert_int_equal(log_last_index(log), 5);
-    assert_int_equal(log_term(log), 9);
+    assert_int_equal(log_last_index(log), 6); /* the entry of the restore follows */
+    assert_true(seed_is_whole(log) && log_term(log) > 9);
     assert_int_equal(log_vote(log), 0);
     expect_entry(w, log, 3, 1, LOG_COMMAND, "third...");
     /* The old cluster's members would bring back a majority that is gone. */
@@ -150,6 +151,7 @@ static void a_state_alone_needs_no_entries(void **state)
 {
     struct world *w = *state;
     struct seed seed = {.identity = {"new", 1},
+                        .restoration = {.source = "old"},
                         .members = three,
                         .n_members = 3,
                         .index = 1000,
@@ -159,7 +161,7 @@ static void a_state_alone_needs_no_entries(void **state)
     struct log *log = make(w, &seed, &disk);
 
     assert_int_equal(log_first_index(log), 1001);
-    assert_int_equal(log_last_index(log), 1000);
+    assert_int_equal(log_last_index(log), 1001);
     assert_int_equal(log_snapshot(log)->index, 1000);
     log_close(log);
     disk.release(disk.impl);
@@ -170,6 +172,7 @@ static void an_empty_state_begins_with_the_members(void **state)
 {
     struct world *w = *state;
     struct seed seed = {.identity = {"new", 3},
+                        .restoration = {.source = "old"},
                         .members = &three[2],
                         .n_members = 1,
                         .vote_term = 8,
@@ -180,7 +183,7 @@ static void an_empty_state_begins_with_the_members(void **state)
     struct log *log = make(w, &seed, &disk);
 
     assert_int_equal(log_first_index(log), 1);
-    assert_int_equal(log_last_index(log), 5);
+    assert_int_equal(log_last_index(log), 6);
     assert_int_equal(log_snapshot(log)->index, 0);
     bytes_init(&held);
     must(w, log_read(log, 1, &e, &held, &w->fault));

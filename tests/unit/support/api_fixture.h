@@ -86,10 +86,10 @@ static inline int rig_open(void **state)
     return rig_open_with(state, NULL);
 }
 
-/* A cluster from release 0.1.0 whose feature level has not been raised. */
-static inline int rig_open_level_1(void **state)
+/* A cluster from release 1.2.0 whose feature level has not been raised. */
+static inline int rig_open_level_9(void **state)
 {
-    return rig_open_for(state, NULL, 500, FEATURE_LEVEL_1);
+    return rig_open_for(state, NULL, 500, FEATURE_LEVEL_9);
 }
 
 /* For requests that come slowly: a machine that stands still is no slow client. */

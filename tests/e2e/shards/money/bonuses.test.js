@@ -1,5 +1,4 @@
 // Bonuses that name their free spins or their deposit, through the API, the dialects and florinctl.
-// The first test upgrades the shards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -10,9 +9,9 @@ import { Evolution } from '../../support/providers/evolution.js';
 import { Hub88 } from '../../support/providers/hub88.js';
 import { Slotegrator } from '../../support/providers/slotegrator.js';
 import { waitFor } from '../../support/util.js';
-import { enter, SERVICE_KEY, startSite } from './support.js';
+import { enter, startSite } from './support.js';
 
-const { home, newPlayer, verify } = await startSite({ initial_feature_level: 3 });
+const { home, newPlayer, verify } = await startSite();
 const { post, send, read, update, ctl, money, terms, spins, cashAndBonus, listedAs } = moneyOf(home);
 
 const hub88 = await new Hub88(home).create();
@@ -35,33 +34,12 @@ const PAYOUTS = new Map([
   ],
 ]);
 
-async function assertDialectsPayCash() {
+test('a win of free spins without a bonus is cash', async () => {
   for (const [client, pay] of PAYOUTS) {
     const player = await newPlayer();
     await pay(await enter(client, player), unique('reward'), 30);
     assert.deepEqual(await cashAndBonus(player), [30, 0], client.dialect.name);
   }
-}
-
-test('at level 3 the dialects leave out the reference, and the new fields are refused', async () => {
-  await assertDialectsPayCash();
-  const player = await newPlayer('5');
-  const refused = [
-    await post('provider', 'wins', money(player, '1', { spins: 'a' })),
-    await post('platform', 'bonuses', spins(player, { provider: 'demo', reference: 'a' })),
-    await post('platform', 'rounds/r/settle/final', { provider: 'demo', player, reason: 'never' }),
-    await update(player, { withdrawals_locked: false }),
-    await post('operator', 'keys', SERVICE_KEY),
-    await post('operator', 'keys', { principal: 'aml', role: 'platform', scopes: ['compliance'] }),
-    await post('provider', 'bets', money(player, '1', { spins: 'a' })),
-    await post('platform', 'withdrawals/w/cancel', { player, not_paid: true, reason: 'checked' }),
-  ];
-  assert.deepEqual(refused.map(outcome), refused.map(() => 'upgrade_required'));
-
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 's2');
-  assert.equal(outcome(await post('operator', 'keys', SERVICE_KEY)), 'upgrade_required');
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
-  await assertDialectsPayCash();
 });
 
 test("Evolution's one credit for a game is split by all its debits", async () => {

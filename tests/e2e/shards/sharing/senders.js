@@ -34,11 +34,10 @@ export class Senders {
   #sent = {};
   #cents = 100;
 
-  /** @param {object} site @param {{ int: Function, pick: Function }} random @param {number} level */
-  constructor(site, random, level) {
+  /** @param {object} site @param {{ int: Function, pick: Function }} random */
+  constructor(site, random) {
     this.site = site;
     this.random = random;
-    this.level = level;
   }
 
   /** Creates the players on the shard s2, and the providers. */
@@ -128,7 +127,7 @@ export class Senders {
       () => this.#dialectBet(),
       () => this.#native('win', 'applied', { path: '/v1/wins' }),
       () => this.#play('play', 'applied'),
-      () => (this.level < 4 ? this.#play('above the level', 'upgrade_required', { spins: 'gift' }) : bet()),
+      bet,
       () => this.#native('no funds', 'insufficient_funds', withFields({ player: 'poor' })),
       () => this.#native('disabled key', 'bad_credentials', { provider: 'ousted' }),
       () => this.#native('wrong role', 'forbidden', { key: 'auditor' }),
