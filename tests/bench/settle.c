@@ -16,7 +16,7 @@ struct reader {
     pthread_t thread;
 };
 
-/* Nodes defer indexing until a report needs it. Version 0.1.0 has no reports and answers 404. */
+/* Nodes defer indexing until a report needs it. */
 static void *await_report(void *context)
 {
     const struct reader *r = context;
@@ -26,8 +26,7 @@ static void *await_report(void *context)
 
     http_init(&http);
     cluster_url(r->cluster, r->node, url, "/v1/reports/ggr");
-    while ((status = http_call(&http, "GET", url, r->cluster->platform_key, NULL, NULL)) != 200 &&
-           status != 404) {
+    while ((status = http_call(&http, "GET", url, r->cluster->platform_key, NULL, NULL)) != 200) {
         if ((status != 503 && status != 0) || test_now_us() > r->deadline_us) {
             cluster_die(r->cluster, "%s: status %ld", url, status);
         }

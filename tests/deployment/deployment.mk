@@ -2,22 +2,17 @@
 
 DEPLOYMENT  := $(BUILD)/deployment
 PACKAGE     ?= $(DEPLOYMENT)/florin.deb
-OLD_PACKAGE ?= $(DEPLOYMENT)/florin-0.6.0.deb
-PREVIOUS_PACKAGE ?= $(DEPLOYMENT)/florin-0.7.0.deb
-# The release that installs the site of the parts `years`, `old_secrets` and `old_hosts`.
-FROM        ?= $(if $(filter years,$(ONLY)),1.0.0,0.9.0)
-EARLIER_PACKAGE := $(DEPLOYMENT)/florin-$(FROM).deb
+OLD_PACKAGE ?= $(DEPLOYMENT)/florin-$(PREVIOUS).deb
 TRIXIE      := $(DEPLOYMENT)/trixie
 
 deployment-test: ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS= ONLY=door
 ifdef NO_HISTORY
-	@$(call say_skipped,building release 0.6.0)
+	@$(call say_skipped,building the previous release)
 else
 	@cluster-config/tools/deps.sh run deb node deployment
-	@$(MAKE) --no-print-directory -j$(JOBS) $(DEPLOYMENT)/image/.built $(DEPLOYMENT)/ansible-core.deb $(PACKAGE) $(OLD_PACKAGE) $(PREVIOUS_PACKAGE) \
-		$(if $(filter old_% years,$(ONLY)),$(EARLIER_PACKAGE)) $(if $(filter years,$(ONLY)),$(TRIXIE).deb)
-	@SEED=$(or $(SEED),1) OLD_COMMIT=$(COMMIT_0.6.0) PREVIOUS_PACKAGE=$(PREVIOUS_PACKAGE) \
-		FROM=$(FROM) EARLIER_PACKAGE=$(EARLIER_PACKAGE) TRIXIE=$(TRIXIE) \
+	@$(MAKE) --no-print-directory -j$(JOBS) $(DEPLOYMENT)/image/.built $(DEPLOYMENT)/ansible-core.deb $(PACKAGE) $(OLD_PACKAGE) \
+		$(if $(filter years,$(ONLY)),$(TRIXIE).deb)
+	@SEED=$(or $(SEED),1) OLD_COMMIT=$(COMMIT_$(PREVIOUS)) FROM=$(PREVIOUS) TRIXIE=$(TRIXIE) \
 		tests/deployment/run.sh $(DEPLOYMENT)/image $(PACKAGE) $(OLD_PACKAGE)
 endif
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A site that release 0.7.0 installed moves to this version under bets. Then its inventory changes,
+# A site that the previous release installed moves to this version under bets. Then its inventory changes,
 # and the plan must name each difference.
 : "${work:?}" "${home:?}"
 
@@ -11,10 +11,9 @@ node_pids() { for host in "${drift_hosts[@]}"; do on "$host" 'systemctl show -p 
 
 install_previous_release() {
     bare_hosts "${drift_hosts[@]}"
-    cp "${PREVIOUS_PACKAGE:?}" "$home/previous.deb"
-    on "$WORKSTATION" 'dpkg -i /home/admin/previous.deb' &>>"$work/apt.log"
+    on "$WORKSTATION" 'dpkg -i /home/admin/old.deb' &>>"$work/apt.log"
     manual_inventory | sed 's/10\.0\.0\./10.5.0./' | operator 'cat >inventory'
-    play install -e florin_package=../previous.deb
+    play install -e florin_package=../old.deb
     operator 'cd secrets; umask 077; florinctl currency add EUR 5; florinctl provider add games --require-session no; florinctl gateway add bank
         florinctl --json key add games provider | jq -r .credential >games.key
         florinctl --json key add backoffice platform | jq -r .credential >backoffice.key' &>>"$work/guide.log"
@@ -26,18 +25,14 @@ install_previous_release() {
 }
 
 move_to_this_version() {
-    local host
     on "$WORKSTATION" 'dpkg -i /home/admin/florin.deb' &>>"$work/apt.log"
-    [ "$(versions)" = 0.7.0 ] || fail "the members began with $(versions)"
+    [ "$(versions)" = "$FROM" ] || fail "the members began with $(versions)"
     play upgrade
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
     node_pids >"$work/pids"
     play install
     must_say '10.5.0.3: The only archive is on a voter'
-    node_pids | diff "$work/pids" - || fail "the new proxy file restarted a node"
-    for host in "${drift_hosts[@]}"; do
-        curl -fsSk --noproxy '*' "https://$host:8444/haproxy-metrics" | grep 'server="own"' >/dev/null || fail "$host has its old routing"
-    done
+    node_pids | diff "$work/pids" - || fail "install restarted a node"
     operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 
@@ -54,7 +49,7 @@ changed_variables() {
     cat <<'END'
 *|florin_cluster: other|Nothing was changed.*not to other
 *|florin_public_name: florin.example pay.example|does not match florin_public_name. Run the playbook renew
-*|florin_package: ../previous.deb|florin_package has 0.7.0
+*|florin_package: ../old.deb|florin_package has [0-9.]*, which does not run
 2|florin_shard: eu|Nothing was changed.*not to my-florin-eu
 2|florin_site: dr|10.5.0.2: The node votes.*writes [^ ]*failover-to-dr
 2|florin_reports: true|10.5.0.2: The node votes.*florin.conf: reports
@@ -179,7 +174,7 @@ drift() {
     local site=drift bets=$work/drift-bets step
     # shellcheck disable=SC2034 # for start_bets
     local -A slots=([0.0]=${drift_hosts[*]})
-    say "release 0.7.0, installed by its playbook"
+    say "release $FROM, installed by its playbook"
     install_previous_release
     start_bets
     for step in move_to_this_version check_needrestart check_each_variable check_ignored_variables check_password_files check_setting_aside grow_and_retire; do

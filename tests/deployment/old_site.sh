@@ -8,11 +8,9 @@ secrets_digest() { (cd "$home/$site/$1" && find . -type f -exec sha256sum {} + |
 
 # Leaves the site under bets with its archiver stopped, and a copy of the secrets in `safe`.
 set_up_by_earlier_release() {
-    local earlier
     say "release $FROM, installed by its playbook"
-    cp "${EARLIER_PACKAGE:?}" "$home/earlier.deb"
-    on "$WORKSTATION" 'dpkg -i /home/admin/earlier.deb' &>>"$work/apt.log"
-    set_up_by_playbook ../earlier.deb
+    on "$WORKSTATION" 'dpkg -i /home/admin/old.deb' &>>"$work/apt.log"
+    set_up_by_playbook ../old.deb
     start_bets
     add_encrypted_secret
     fill_remote

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2046,SC2154,SC2034 # lists of hosts, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
-# For the parts that skip the site's past under release 0.6.0.
+# For the parts that skip the site's past under the previous release.
 set_up_by_playbook() { # PACKAGE
     florin_package=$1 remote=offsite:florin
     bare_hosts $(all_hosts)

@@ -47,7 +47,7 @@ seeded_order() {
 [ "${ONLY:-}" != aging ] || : "${STEPS:=age drill_aged restore_aged}"
 [ "${ONLY:-}" != old_secrets ] || : "${STEPS:=upgrade_and_drill restore_on_bare_hosts}"
 [ "${ONLY:-}" != old_hosts ] || : "${STEPS:=restore_on_old_hosts}"
-[ "${ONLY:-}" != years ] || : "${STEPS:=upgrade_without_backports go_back new_ca public_certificate late_shard trixie last_drill}"
+[ "${ONLY:-}" != years ] || : "${STEPS:=upgrade_and_replace go_back new_ca public_certificate late_shard trixie last_drill}"
 read -ra steps <<<"${STEPS:-$(seeded_order | xargs)}"
 say "seed $SEED: ${steps[*]}"
 create_network
@@ -58,7 +58,7 @@ say "$(operator 'ansible --version' </dev/null 2>&1 | sed -n 1p)"
 case ${ONLY:-playbooks} in
 playbooks)
     first_install
-    say "release 0.6.0, set up by its guide"
+    say "release $FROM, set up by its guide"
     set_up_by_hand
     start_bets
     check_foreign_host

@@ -112,7 +112,7 @@ check_bets() {
 
 # --- steps ---
 
-# Runs a block of release 0.6.0's manual as it is written.
+# Runs a block of the previous release's manual as it is written.
 follow_old_guide() { # PAGE BLOCK...
     local n info script host
     for n in "${@:2}"; do
@@ -144,9 +144,10 @@ set_up_by_hand() {
     create_secrets_with_remote
     cp "$home/production/secrets/rclone.conf" "$(root_of 10.0.0.4)/etc/florin/"
     old_environment='umask 077'
-    follow_old_guide install 1 2 3 4
+    follow_old_guide install-by-hand 1 2 3 4
     # shellcheck disable=SC2016 # for the workstation's shell
     old_environment+='; export FLORIN_CA=pki/ca.crt FLORIN_OPERATOR_KEY=$(cat operator.key) FLORIN_ENDPOINTS=https://10.0.0.1:8443'
+    follow_old_guide install 1
     follow_old_guide archive 1 2
     on 10.0.0.2 "echo 'operator_name = Example Gaming' >>/etc/florin/florin.conf"
     operator "cd secrets; $old_environment; florinctl provider add games --require-session no
@@ -171,7 +172,7 @@ step_adopt() {
     install_refuses 'has its own http_listen' $(all_hosts)
     on 10.0.0.1 'sed -i /^http_trusted_proxies/d /etc/florin/florin.conf'
     play install
-    [ "$(versions)" = 0.6.0 ] || fail "install changed the version to $(versions)"
+    [ "$(versions)" = "$FROM" ] || fail "install changed the version to $(versions)"
     on 10.0.0.2 'grep -q "^operator_name = Example Gaming" /etc/florin/florin.conf' || fail "install dropped a setting"
     on 10.0.0.4 'grep -q upload-command /etc/florin/archive.env' || fail "install dropped the archive's upload"
 }
@@ -180,7 +181,7 @@ step_upgrade() {
     local level='florinctl --json cluster status | jq ".[0].feature_level"'
     play upgrade
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
-    [ "$(operator "$level")" = 6 ] || fail "the playbook raised the feature level"
+    [ "$(operator "$level")" = 9 ] || fail "the playbook raised the feature level"
     operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A site of 1.0.0 goes through its years under bets, by the manual's commands: Debian retires the
-# backports, the CA and the public certificate run out, a shard is added, and a host moves to trixie.
+# A site of the previous release goes through its years under bets, by the manual's commands: it is
+# upgraded, the CA and the public certificate run out, a shard is added, and a host moves to trixie.
 # shellcheck disable=SC2046,SC2154,SC2034,SC2016 # lists of hosts, remote commands, and the variables of steps.sh
 : "${work:?}" "${home:?}"
 
@@ -17,51 +17,32 @@ provider_trusts() { # FILE...
     bets_flow
 }
 
-# Each host has a mirror of its own.
-retire_backports() { # HOST...
-    local host
-    for host; do on "$host" 'rm -r /srv/mirror/dists/bookworm-backports'; done
-}
-
-step_upgrade_without_backports() {
-    local host
+step_upgrade_and_replace() {
     on "$archiver" 'systemctl start florin-archive'
     upgrade_workstation
-    retire_backports $(all_hosts) "$drill_host"
     upgrade_hosts
-    for host in $(all_hosts); do
-        on "$host" '! grep -r backports /etc/apt/sources.list*' || fail "$host still has a source for backports"
-    done
-    on 10.0.0.1 'dpkg --purge libraft0' &>>"$work/apt.log"
 
     say "  a host is replaced"
     power_off 10.0.0.3
     bare_hosts 10.0.0.3
-    retire_backports 10.0.0.3
     play replace -e florin_lost=10.0.0.3
     play install
 }
 
-# Hosts 1 and 3 lack libraft0, and the mirror has none.
 step_go_back() {
     local host
-    cp "$image"/srv/mirror/dists/bookworm-backports/pool/libraft0_*.deb "$work/libraft0.deb"
-    florin_package=../earlier.deb
+    florin_package=../old.deb
     write_inventory
-    ! playbook upgrade || fail "1.0.0 was installed without libraft0"
-    must_say 'Install a saved file of libraft0'
-    for host in 10.0.0.1 10.0.0.3; do
-        on "$host" 'cat >/var/tmp/libraft0.deb; apt-get -qq -y install /var/tmp/libraft0.deb' <"$work/libraft0.deb" &>>"$work/apt.log"
-    done
     for host in $(all_hosts); do
-        on "$host" 'cat >/var/tmp/earlier.deb; apt-get -qq -y --allow-downgrades install /var/tmp/earlier.deb' <"$home/earlier.deb" &>>"$work/apt.log"
+        on "$host" 'cat >/var/tmp/old.deb; apt-get -qq -y --allow-downgrades install /var/tmp/old.deb' <"$home/old.deb" &>>"$work/apt.log"
     done
     play upgrade
-    [ "$(versions)" = 1.0.0 ] || fail "the members run $(versions)"
+    [ "$(versions)" = "$FROM" ] || fail "the members run $(versions)"
     bets_flow
     florin_package=../florin.deb
     write_inventory
     upgrade_hosts
+    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 
 follow_ca_step() { # NUMBER

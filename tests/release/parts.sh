@@ -58,7 +58,5 @@ for run in playbooks-{1,2,3} door-{1,2,3} drift-{1,2} recover-1 drill-{1,2} mish
     piece "deployment-test/$run" 120m 'root namespaces git_history' \
         "${make[@]}" deployment-test "ONLY=${run%-*}" "SEED=${run#*-}"
 done
-piece deployment-test/old_secrets-of-1.0.0 120m 'root namespaces git_history' \
-    "${make[@]}" deployment-test ONLY=old_secrets FROM=1.0.0 SEED=2
 piece container-test 60m 'root namespaces' "${make[@]}" container-test
 piece kubernetes-test 90m 'root namespaces micromamba' "${parallel[@]}" kubernetes-test

@@ -1,8 +1,8 @@
 // The jobs that read the whole ledger: `verify FILE`, and a rebuild of the reports beside bets. Each
-// runs in memory against an earlier release, and on slow volumes with a tenth of the store cached.
+// runs in memory, and on slow volumes with a tenth of the store cached.
 // Run it as root, in a mount namespace of its own.
 //
-// usage: whole.js FOLDER ENTRIES RUNS EARLIER_BUILD    FOLDER keeps the ledger.
+// usage: whole.js FOLDER ENTRIES RUNS    FOLDER keeps the ledger.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,23 +21,21 @@ import { PLAYERS, openLedger } from './ledger.js';
 
 /** @typedef {import('./disk.js').Disk} Disk */
 /** @typedef {{ entries: number, seconds: number, cpuS: number, waits: number, peakMiB: number, p99Ms?: number }} Run */
-/** @typedef {(build: string, disk: Disk) => Promise<Run>} Job */
+/** @typedef {(disk: Disk) => Promise<Run>} Job */
 
 const SLOW_REBUILD_ENTRIES = 512_000; // one thread would need many minutes for all
 // The bets have a currency of their own, so that each rebuild must give the same reports in the other.
 const BETS = { rate: 230, currency: 'USD', players: Array.from({ length: 1000 }, (_, i) => `p${(i * PLAYERS) / 1000}`) };
 const SIZES = { 'a billion entries': 1e9 };
-const EARLIER_LEVEL = 8; // the highest feature level that the earlier release opens
 const POLL_MS = 25;
 
 const folder = resolve(process.argv[2]);
 const [entries, runs] = process.argv.slice(3, 5).map(Number);
-const earlier = resolve(process.argv[5]);
 if (!(entries >= SLOW_REBUILD_ENTRIES && runs > 0) || process.getuid() !== 0) {
   console.error(`bench-aged needs root, a number for RUNS, and at least ${SLOW_REBUILD_ENTRIES} WHOLE_ENTRIES`);
   process.exit(2);
 }
-const ledger = await openLedger(folder, entries, { initial_feature_level: EARLIER_LEVEL });
+const ledger = await openLedger(folder, entries);
 const { cluster, node } = ledger;
 const backup = join(folder, 'backup');
 const store = join(node.dataDir, 'state/data.mdb');
@@ -59,9 +57,9 @@ function watchMemory(/** @type {number} */ pid) {
 }
 
 /** @type {Job} */
-const verify = (build, disk) => onDisk(backup, disk, async () => {
+const verify = (disk) => onDisk(backup, disk, async () => {
   const before = statOf('self');
-  const child = spawn(join(build, 'florinctl'), ['verify', backup], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(join(BUILD, 'florinctl'), ['verify', backup], { stdio: ['ignore', 'ignore', 'inherit'] });
   const endWatch = watchMemory(child.pid);
   const [ms, [code]] = await timed(() => once(child, 'exit'));
   const peakMiB = endWatch();
@@ -70,10 +68,9 @@ const verify = (build, disk) => onDisk(backup, disk, async () => {
   return { entries: ledger.entries, seconds: ms / 1000, cpuS: (used[16] + used[17]) / 100, waits: used[13], peakMiB };
 });
 
-/** Starts the node without a report database, and waits until it is ready. @param {string} build */
-async function beginRebuild(build) {
+/** Starts the node without a report database, and waits until it is ready. */
+async function beginRebuild() {
   rmSync(join(node.dataDir, 'reports'), { recursive: true, force: true });
-  node.binary = join(build, 'florind');
   await node.start().ready();
 }
 
@@ -113,10 +110,10 @@ function startBets() {
   };
 }
 
-/** @type {(build: string, disk: Disk, goal: number) => Promise<Run>} */
-const rebuildUpTo = (build, disk, goal) => onDisk(store, disk, async () => {
+/** @type {(disk: Disk, goal: number) => Promise<Run>} */
+const rebuildUpTo = (disk, goal) => onDisk(store, disk, async () => {
   const began = performance.now();
-  await beginRebuild(build);
+  await beginRebuild();
   const endWatch = watchMemory(node.process.pid);
   const endBets = startBets();
   let indexed;
@@ -130,16 +127,7 @@ const rebuildUpTo = (build, disk, goal) => onDisk(store, disk, async () => {
 });
 
 /** @type {Job} */
-const rebuild = (build, disk) => rebuildUpTo(build, disk, disk === MEMORY ? ledger.entries : SLOW_REBUILD_ENTRIES);
-
-/** Alternates between the builds. @template T @type {(builds: string[], times: number, work: (build: string) => Promise<T>) => Promise<T[][]>} */
-async function alternate(builds, times, work) {
-  const results = builds.map(() => []);
-  for (let i = 0; i < times; i++) {
-    for (const [side, build] of builds.entries()) results[side].push(await work(build));
-  }
-  return results;
-}
+const rebuild = (disk) => rebuildUpTo(disk, disk === MEMORY ? ledger.entries : SLOW_REBUILD_ENTRIES);
 
 const [rows, hours] = [[], []];
 
@@ -147,23 +135,19 @@ const [rows, hours] = [[], []];
 async function measure(name, job) {
   for (const disk of [MEMORY, LOCAL, CLOUD]) {
     console.error(`${name}, ${disk.name}`);
-    const builds = disk === MEMORY ? [BUILD, earlier] : [BUILD];
-    const sides = await alternate(builds, runs, (build) => job(build, disk));
-    const rates = sides.map((side) => side.map((run) => run.entries / run.seconds));
-    for (const [i, side] of sides.entries()) {
-      const typical = (/** @type {(run: Run) => number} */ of) => median(side.map(of));
-      rows.push([
-        `${name}, ${disk.name}`,
-        i === 0 ? 'this' : 'earlier',
-        side.length > 1 ? range(rates[i]) : Math.round(rates[i][0]).toLocaleString('en-US'),
-        i === 0 && sides.length > 1 ? (median(rates[0]) / median(rates[1])).toFixed(2) : '',
-        typical((run) => (1e6 * run.cpuS) / run.entries).toFixed(1),
-        typical((run) => run.waits / run.entries).toFixed(3),
-        Math.max(...side.map((run) => run.peakMiB)).toFixed(0),
-        side[0].p99Ms === undefined ? '' : range(side.map((run) => run.p99Ms), 1),
-      ]);
-    }
-    hours.push([`${name}, ${disk.name}`, ...Object.values(SIZES).map((size) => (size / median(rates[0]) / 3600).toFixed(1))]);
+    const samples = [];
+    for (let i = 0; i < runs; i++) samples.push(await job(disk));
+    const rates = samples.map((run) => run.entries / run.seconds);
+    const typical = (/** @type {(run: Run) => number} */ of) => median(samples.map(of));
+    rows.push([
+      `${name}, ${disk.name}`,
+      runs > 1 ? range(rates) : Math.round(rates[0]).toLocaleString('en-US'),
+      typical((run) => (1e6 * run.cpuS) / run.entries).toFixed(1),
+      typical((run) => run.waits / run.entries).toFixed(3),
+      Math.max(...samples.map((run) => run.peakMiB)).toFixed(0),
+      samples[0].p99Ms === undefined ? '' : range(samples.map((run) => run.p99Ms), 1),
+    ]);
+    hours.push([`${name}, ${disk.name}`, ...Object.values(SIZES).map((size) => (size / median(rates) / 3600).toFixed(1))]);
   }
 }
 
@@ -178,6 +162,6 @@ await measure(`rebuild beside ${BETS.rate} bets/s`, rebuild);
 await cluster.stop();
 
 console.log(`${ledger.entries} entries in ${(ledger.storeBytes / 1e9).toFixed(2)} GB\n`);
-printTable(['job', 'release', 'entries/s', 'times as fast', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)', 'p99 of the bets (ms)'], rows);
+printTable(['job', 'entries/s', 'CPU for an entry (µs)', 'disk waits for an entry', 'peak memory (MiB)', 'p99 of the bets (ms)'], rows);
 console.log();
-printTable(['hours, calculated for this release', ...Object.keys(SIZES)], hours);
+printTable(['hours, calculated', ...Object.keys(SIZES)], hours);

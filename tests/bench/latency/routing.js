@@ -1,15 +1,13 @@
-// The way of a bet through the sample HAProxy and the TypeScript client, beside those of 0.6.0.
+// The way of a bet through the sample HAProxy and the TypeScript client.
 // Syncs and round trips between the hosts take 2 ms. Each run has another leader.
 //
-// usage: routing.js COMMIT_OF_0.6.0 RUNS SECONDS
+// usage: routing.js RUNS SECONDS
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { BUILD, ROOT } from '../../e2e/support/cluster.js';
-import { SAMPLE } from '../../e2e/support/proxy-file.js';
-import { run } from '../../e2e/support/util.js';
+import { ROOT } from '../../e2e/support/cluster.js';
 import { importPlayers, median } from '../reports/support.js';
 import { call } from '../stress/client.js';
 import { startProxies, trustProxies } from '../stress/haproxy.js';
@@ -21,7 +19,7 @@ import { printTable, range } from '../support/launch.js';
 const RATE = 200;
 const PLAYERS = 1000;
 const WARM_SECONDS = 3;
-const [commit, runs, seconds] = [process.argv[2], ...process.argv.slice(3).map(Number)];
+const [runs, seconds] = process.argv.slice(2).map(Number);
 assert.ok(runs > 0 && seconds > 0, 'RUNS and TIME are positive numbers');
 
 const cleanups = [];
@@ -29,9 +27,9 @@ const defer = (cleanup) => cleanups.unshift(cleanup);
 const cluster = await startDistant({ syncUs: 2000, roundTripUs: 2000 }, { prepare: trustProxies, config: { http_threads: undefined } });
 const key = cluster.keys.provider;
 
-/** @type {(sample?: string) => Promise<Send>} */
-async function throughProxy(sample) {
-  const [target] = (await startProxies(cluster, { defer }, { sample, roundTripUs: 2000 })).newClient(16);
+/** @type {() => Promise<Send>} */
+async function throughProxy() {
+  const [target] = (await startProxies(cluster, { defer }, { roundTripUs: 2000 })).newClient(16);
   return async (body) => assert.equal(await call(target, '/v1/bets', { key, body: JSON.stringify(body) }), 200);
 }
 
@@ -65,9 +63,7 @@ async function sendBets(send, duration) {
 try {
   await importPlayers(cluster, PLAYERS);
   const rows = [
-    ['HAProxy, 0.6.0', await throughProxy((await run('git', ['show', `${commit}:${SAMPLE}`])).stdout)],
     ['HAProxy', await throughProxy()],
-    ['client, 0.6.0', await throughClient(join(BUILD, 'client-0.6.0/dist/index.js'))],
     ['client', await throughClient(join(ROOT, 'api/clients/typescript/dist/index.js'))],
   ].map(([name, send]) => ({ name, send, shares: [], mediansMs: [] }));
   for (let i = 0; i < runs; i++) {

@@ -11,6 +11,6 @@ bench-search: $(BINARIES) $(BUILD)/tests/bench/bench_search_fill ## a search for
 	@$(if $(BASE),$(BUILD_BASE)) \
 	BUILD=$(BUILD) node tests/bench/reports/search.js $(or $(PLAYERS),1000000) $(or $(BETS),50000) $(if $(BASE),$$base/build)
 
-bench-year: $(BINARIES) $(APPEND_COMMANDS) ## staff's pages in months 1 and 25, and a rebuild: PLAYERS=100000 STEP_MINUTES=15 OLD=florind-of-0.6.0 DATA=folder ONLY=calls,rebuild-12,rebuild-25
+bench-year: $(BINARIES) $(APPEND_COMMANDS) ## staff's pages in months 1 and 25, and a rebuild: PLAYERS=100000 STEP_MINUTES=15 DATA=folder ONLY=calls,rebuild-12,rebuild-25
 	@BUILD=$(BUILD) DATA='$(DATA)' ONLY='$(ONLY)' \
-	    node tests/bench/reports/year.js $(or $(PLAYERS),100000) $(or $(STEP_MINUTES),15) $(OLD)
+	    node tests/bench/reports/year.js $(or $(PLAYERS),100000) $(or $(STEP_MINUTES),15)

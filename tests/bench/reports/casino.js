@@ -54,8 +54,8 @@ export class Casino {
     return localDay.format(this.#nowMs);
   }
 
-  async open(config = {}) {
-    const cluster = this.cluster = await createCluster({ nodes: 1, config });
+  async open() {
+    const cluster = this.cluster = await createCluster({ nodes: 1 });
     [this.node] = cluster.nodes;
     this.clock = fakeClock(cluster, Math.round((START_MS - Date.now()) / 1000));
     await cluster.start();

@@ -1,5 +1,5 @@
 // What staff's pages cost in month 1 and in month 25, and what a rebuild of the reports costs:
-// node year.js PLAYERS STEP_MINUTES [FLORIND OF 0.6.0]
+// node year.js PLAYERS STEP_MINUTES
 //
 // The casino is saved after months 1, 12 and 25, and each measurement runs on a copy. DATA names a
 // directory that keeps the saved months, so that a later run need not play them. ONLY names parts.
@@ -8,14 +8,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { reportMetric, upgrade } from '../../e2e/reports/support.js';
+import { reportMetric } from '../../e2e/reports/support.js';
 import { waitFor } from '../../e2e/support/util.js';
 import { growth, measureCalls } from './calls.js';
 import { Casino, SILENT } from './casino.js';
 import { cpuSeconds, show } from './support.js';
 
 const [PLAYERS, STEP_MINUTES] = process.argv.slice(2, 4).map(Number);
-const OLD = process.argv[4];
 const DATA = process.env.DATA || mkdtempSync(`${tmpdir()}/florin-year.`);
 const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 10, 3, 5];
 
@@ -23,7 +22,7 @@ const [YEAR, MONTHS, RUNS, GROWTH_MAX, WRITTEN_MAX] = [12, 25, 10, 3, 5];
 async function withCasino(month, work) {
   const casino = new Casino({ players: PLAYERS, visits: 0.022 * PLAYERS, games: 100, stepMinutes: STEP_MINUTES });
   try {
-    await (month ? casino.load(`${DATA}/${month}`) : casino.open({ initial_feature_level: 6 })); // for 0.6.0
+    await (month ? casino.load(`${DATA}/${month}`) : casino.open());
     return await work(casino);
   } finally {
     await casino.cluster?.stop();
@@ -40,10 +39,9 @@ async function play(casino) {
 
 async function compareCalls() {
   const measure = async (...casinos) => {
-    for (const { cluster, node } of casinos) {
+    for (const { node } of casinos) {
       node.config.log_level = 'debug';
       await node.start().ready();
-      await upgrade(cluster);
       await waitFor('the last work of a start', () => node.log().includes('the queues were read'), 36e5);
     }
     const costs = await measureCalls(casinos, RUNS);
@@ -64,10 +62,10 @@ async function compareCalls() {
 }
 
 /** Nothing else writes: the node is idle, and has stored its state. */
-const rebuild = (month, binary) => withCasino(month, async (casino) => {
+const rebuild = (month) => withCasino(month, async (casino) => {
   const { cluster, node } = casino;
   rmSync(`${node.dataDir}/reports`, { recursive: true });
-  Object.assign(node, { binary: binary ?? node.binary, env: {} }); // libfaketime slows every look at the clock
+  node.env = {}; // libfaketime slows every look at the clock
   await node.start().ready();
   const began = performance.now();
   const { seq } = await cluster.ok('auditor', 'GET', '/v1/ledger/position');
@@ -77,28 +75,22 @@ const rebuild = (month, binary) => withCasino(month, async (casino) => {
   const cpu = cpuSeconds(node, 'reports');
   const written = Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${node.process.pid}/io`, 'utf8'))[1]);
   const { size } = statSync(`${node.dataDir}/reports/reports.db`);
-  show(`rebuild of ${month} months${binary ? ' by 0.6.0' : ''}`,
+  show(`rebuild of ${month} months`,
     `${seq} entries in ${seconds.toFixed(0)} s, ${cpu.toFixed(1)} s of CPU, ${(written / 1e6).toFixed(0)} MB written: ` +
     `${(written / size).toFixed(1)} times its file of ${(size / 1e6).toFixed(0)} MB`);
   await casino.checkMonths();
-  return { cpu, timesWritten: written / size };
+  return written / size;
 });
 
-async function compareRebuilds(month) {
-  const { cpu, timesWritten } = await rebuild(month);
-  const share = OLD ? cpu / (await rebuild(month, OLD)).cpu : 0;
-  if (OLD) show('CPU against 0.6.0', share.toFixed(2));
-  return [
-    timesWritten > WRITTEN_MAX && `a rebuild of ${month} months writes over ${WRITTEN_MAX} times its file`,
-    share > 1 / 3 && `a rebuild of ${month} months takes over a third of the CPU time of 0.6.0`,
-  ].filter(Boolean);
+async function checkRebuild(month) {
+  return (await rebuild(month)) > WRITTEN_MAX ? [`a rebuild of ${month} months writes over ${WRITTEN_MAX} times its file`] : [];
 }
 
 /** Each resolves to the targets that it has missed. */
 const PARTS = {
   calls: compareCalls,
-  [`rebuild-${YEAR}`]: () => compareRebuilds(YEAR),
-  [`rebuild-${MONTHS}`]: () => compareRebuilds(MONTHS),
+  [`rebuild-${YEAR}`]: () => checkRebuild(YEAR),
+  [`rebuild-${MONTHS}`]: () => checkRebuild(MONTHS),
 };
 
 try {

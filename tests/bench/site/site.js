@@ -1,7 +1,7 @@
 // Bets through the installed site: the rendered proxy files, peer TLS, an archiver and strict providers.
 // Each run has another leader, and measures every row in turn, in a closed loop.
 //
-// usage: site.js COMMIT_OF_0.7.0 RUNS SECONDS ROUND_TRIP_US CONNECTIONS
+// usage: site.js RUNS SECONDS ROUND_TRIP_US CONNECTIONS
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -10,15 +10,14 @@ import tls from 'node:tls';
 
 import { files, follow, newKey } from '../../e2e/archive/support.js';
 import { GAMES } from '../../e2e/support/providers/games.js';
-import { SAMPLE } from '../../e2e/support/proxy-file.js';
-import { run, waitFor } from '../../e2e/support/util.js';
+import { waitFor } from '../../e2e/support/util.js';
 import { dialectWorkload, drain, nativeWorkload, PLAYERS } from '../dialects/wire.js';
 import { cpuSeconds, importPlayers, median, timed } from '../reports/support.js';
 import { issueCertificates, startProxies, trustProxies } from '../stress/haproxy.js';
 import { startDistant } from '../support/distant.js';
 import { printTable, range } from '../support/launch.js';
 
-const [commit, runs, seconds, roundTripUs, connections] = [process.argv[2], ...process.argv.slice(3).map(Number)];
+const [runs, seconds, roundTripUs, connections] = process.argv.slice(2).map(Number);
 assert.ok(runs > 0 && seconds > 0 && roundTripUs >= 0 && connections > 0, 'RUNS, TIME and CONNECTIONS are positive numbers');
 const WARM_BETS = 30 * connections;
 
@@ -53,12 +52,12 @@ async function measure({ workload: { wallets, request, accepted }, site, doors }
   return { rate: (1000 * booked) / ms, p99Ms: timesMs.sort((a, b) => a - b)[Math.floor(0.99 * bets)], nodesUs, proxiesUs, failed: bets - booked };
 }
 
-function cellsOf({ name, samples, plain, old }) {
+function cellsOf({ name, samples, plain }) {
   const all = (key) => samples.map((sample) => sample[key]);
   const against = (other, key) => (other ? range(all(key).map((value, i) => value / other.samples[i][key]), 2) : '');
   const cpu = ['nodesUs', 'proxiesUs'].map((key) => median(all(key)).toFixed()).join(' + ');
   const failed = all('failed').reduce((sum, count) => sum + count);
-  return [name, range(all('rate')), range(all('p99Ms')), cpu, failed, against(old, 'rate'), against(plain, 'rate'), against(plain, 'p99Ms')];
+  return [name, range(all('rate')), range(all('p99Ms')), cpu, failed, against(plain, 'rate'), against(plain, 'p99Ms')];
 }
 
 try {
@@ -70,9 +69,6 @@ try {
     await nativeWorkload(cluster, 'studio', await cluster.addKey('studio', 'provider')),
     await dialectWorkload(cluster, ['Slotegrator', GAMES.slotegrator], { profile: 'strict' }),
   ];
-  const sample = (await run('git', ['show', `${commit}:${SAMPLE}`])).stdout;
-  assert.ok(sample, 'the file of 0.7.0 needs the git history');
-  const oldSite = await startProxies(cluster, { defer }, { roundTripUs, sample });
   const site = await startProxies(cluster, { defer }, { roundTripUs });
 
   const rows = [];
@@ -80,14 +76,14 @@ try {
     const add = (name, fields) => rows[rows.push({ name: `${workload.name}, ${name}`, workload, samples: [], ...fields }) - 1];
     const plain = add('plain HTTP to the leader');
     for (const [doors, name] of [[1, 'one proxy'], [3, 'three proxies']]) {
-      add(name, { site, doors, plain, old: add(`${name} of 0.7.0`, { site: oldSite, doors, plain }) });
+      add(name, { site, doors, plain });
     }
   }
   for (let i = 0; i < runs; i++) {
     await cluster.makeLeader(cluster.nodes[i % 3]);
     for (const row of rows) row.samples.push(await measure(row, Math.ceil(seconds * (await measure(row, WARM_BETS)).rate)));
   }
-  printTable(['Bets', 'A second', 'p99 (ms)', 'CPU of nodes + proxies (µs)', 'Failed', 'Rate / 0.7.0', 'Rate / plain', 'p99 / plain'], rows.map(cellsOf));
+  printTable(['Bets', 'A second', 'p99 (ms)', 'CPU of nodes + proxies (µs)', 'Failed', 'Rate / plain', 'p99 / plain'], rows.map(cellsOf));
 } finally {
   for (const cleanup of cleanups) await cleanup();
   await cluster.stop();

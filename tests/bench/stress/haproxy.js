@@ -56,9 +56,9 @@ export async function startBehindProxies(trial) {
  * The targets of `newClient` reach the first proxy's port for clients.
  * @param {object} cluster
  * @param {{ defer: (cleanup: () => unknown) => void }} trial
- * @param {{ sample?: string, roundTripUs?: number }} [options] Another sample's text, and a delay between the proxies.
+ * @param {{ roundTripUs?: number }} [options] A delay between the proxies.
  */
-export async function startProxies(cluster, trial, { sample, roundTripUs } = {}) {
+export async function startProxies(cluster, trial, { roundTripUs } = {}) {
   assert.equal((await run('haproxy', ['-v'], { env })).code, 0, 'haproxy is not installed: run `make test-deps` as root');
   const basePort = await reservePorts();
   if (!existsSync(cluster.path('pki'))) await issueCertificates(cluster);
@@ -68,7 +68,7 @@ export async function startProxies(cluster, trial, { sample, roundTripUs } = {})
     trial.defer(() => agent.destroy());
     return agent;
   };
-  const files = await renderProxyFiles({ sample });
+  const files = await renderProxyFiles({});
   const links = await Promise.all([4, 5, 6].map((n) => slowLink({ roundTripUs }, basePort + n, basePort + 10 + n)));
   const stdio = ['ignore', openSync(cluster.path('haproxy.log'), 'a'), 'pipe'];
   const proxies = [];

@@ -16,7 +16,7 @@ await cluster.addPlayer('bob', '1000');
 
 /** Creates a provider or gateway, and returns a function that posts as it. */
 async function counterparty(role, name, policy = {}) {
-  await cluster.ok('operator', 'POST', `/v1/${role}s`, { id: name, ...policy });
+  await cluster.ok('operator', 'POST', `/v1/${role}s`, { id: name, ...(role === 'provider' && { require_session: false }), ...policy });
   const key = await cluster.addKey(name, role);
   const base = { player: 'alice', currency: 'EUR', ...(role === 'gateway' && { gateway: name }) };
   cluster.keys[name] = key;
