@@ -40,7 +40,7 @@ done
 
 # A provider whose ids are unique for each player: one number, two bets. The verification below
 # knows it.
-"$florinctl" provider add slots --ids-scope player >/dev/null
+"$florinctl" provider add slots --ids-scope player --require-session no >/dev/null
 slots=$("$florinctl" --json key add slots provider | member credential)
 for player in alice bob; do
     answer=$("$florinctl" --key "$slots" --json bet 1 "$player" EUR 1)
@@ -48,7 +48,7 @@ for player in alice bob; do
     answer=$("$florinctl" --key "$slots" --json transaction 1 --player "$player")
     expect "whose bet 1" "$player" "$(member player <<<"$answer")"
 done
-"$florinctl" provider add slots --ids-scope player --if-missing >/dev/null
+"$florinctl" provider add slots --ids-scope player --require-session no --if-missing >/dev/null
 rc=0
 "$florinctl" provider add slots --ids-scope provider --if-missing >/dev/null 2>&1 || rc=$?
 expect "exit code of a set-up that asks for another scope" 1 "$rc"
