@@ -63,7 +63,7 @@ static void check_names(const struct options *o)
     if (!workload_known(o->workload)) {
         fprintf(stderr,
                 "jepsen: unknown workload '%s'; there are: mixed bank register "
-                "idempotency append settlement chargeback dialects unallocated bonuses\n",
+                "idempotency append settlement chargeback dialects unallocated bonuses review\n",
                 o->workload);
         exit(EXIT_USAGE);
     }

@@ -205,6 +205,7 @@ void check_run(struct check *c, const struct history *h, struct ledger *l,
     check_dialects_resolve(&k);
     check_answers(&k);
     check_dialects(&k);
+    check_held(&k);
     check_rules(&k);
     check_bonuses(&k);
     check_disputes(&k);

@@ -34,7 +34,7 @@ static bool same_amount(const struct judged *j, const struct record *r)
     int64_t minor;
 
     if (p->type == COMMAND_ROLLBACK || p->type == COMMAND_ROUND_CLOSE ||
-        p->type == COMMAND_BONUS_END ||
+        p->type == COMMAND_BONUS_END || p->type == COMMAND_WIN_RELEASE ||
         ((j->end || fn_takes_back_deposit(j->call->f)) && p->amount.len == 0)) {
         return true;
     }
@@ -48,7 +48,8 @@ static bool same_amount(const struct judged *j, const struct record *r)
 /* A rollback inherits its original's round and game; check_rules.c compares those. */
 static bool same_or_inherited(const struct judged *j, struct ref asked, struct slice has)
 {
-    return (j->part->type == COMMAND_ROLLBACK && asked.len == 0) || same(j, asked, has);
+    return ((j->part->type == COMMAND_ROLLBACK || j->call->f == FN_RELEASE) && asked.len == 0) ||
+           same(j, asked, has);
 }
 
 static bool same_terms(const struct judged *j, const struct record *r)
@@ -421,7 +422,7 @@ static void find_twice(struct checking *k)
                          (int)r.principal.len, r.principal.base);
         }
         slot = 0;
-        if (r.type == COMMAND_ROLLBACK && r.n_postings > 0 &&
+        if (r.type == COMMAND_ROLLBACK && r.n_postings > 0 && !r.reinstates &&
             (first = ledger_find(k->l, r.principal, r.original, false, &slot)) != 0) {
             if (given_back[first] != 0) {
                 anomaly_tell(k, ANOMALY_DECIDED_TWICE, NOBODY, NOBODY, given_back[first], seq,

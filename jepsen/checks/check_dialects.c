@@ -71,6 +71,6 @@ void check_dialects(struct checking *k)
 
 bool check_needs_no_call(const struct record *r)
 {
-    return check_is_expiry(r) || slice_is(r->gateway, UNALLOCATED_GATEWAY) ||
+    return check_is_expiry(r) || r->reinstates || slice_is(r->gateway, UNALLOCATED_GATEWAY) ||
            (r->type == COMMAND_ROUND_CLOSE && slice_is(r->principal, DIALECT_PROVIDER));
 }

@@ -3,9 +3,8 @@
  * Debt is checked by two invariants that together determine it: balance less debt changes by the
  * full amount of a transaction, and a player in debt has no money besides what is held.
  *
- * As in the workloads, a player has one currency, and the principal that reported a deposit also
- * reports its chargebacks, unless the gateway has shared_ids. A round that staff settle has one
- * bet, and that bet's id as its name. */
+ * As in the workloads, a player has one currency, and the reports of a payment share one owner
+ * (ledger_owner). A round that staff settle has one bet, and that bet's id as its name. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -16,6 +15,8 @@
 struct fate {
     uint64_t won_by;           /* bet: seq of its win, unless that was rolled back */
     uint64_t reversed_by;      /* bet, win */
+    bool is_voided;            /* bet: staff have reversed it */
+    wide_sum refunded_minor;   /* deposit: the refunds among the next */
     wide_sum taken_minor;      /* deposit: chargebacks and refunds that were not reversed */
     int64_t provisional_minor; /* bet: what a settle has paid for its round */
     bool takes_rest;           /* chargeback, refund: requested without an amount */
@@ -66,6 +67,9 @@ static void check_settles(const struct disputes *d, uint64_t bet_seq)
     const struct fate *bet = &d->fates[bet_seq];
     uint64_t settled_by = bet->won_by != 0 ? bet->won_by : bet->reversed_by;
 
+    if (bet->won_by == 0 && bet->is_voided && d->now.type == COMMAND_WIN) {
+        settled_by = 0; /* the win is held */
+    }
     if (settled_by != 0) {
         expect(d, VERDICT_ALREADY_SETTLED, settled_by, "its bet was already settled");
     } else {
@@ -116,6 +120,11 @@ static int64_t check_rollback(const struct disputes *d)
     struct record original = find_applied(d, d->now.original);
     struct fate *fate = &d->fates[original.seq];
 
+    if (d->now.reinstates) { /* check_held.c */
+        fate->reversed_by = 0;
+        fate->is_voided = false;
+        return -original.amount_minor;
+    }
     if (original.type == COMMAND_BET && slice_is(original.principal, STRICT_PROVIDER)) {
         check_settles(d, original.seq);
     } else if (original.type == COMMAND_WIN || original.type == COMMAND_BET) {
@@ -125,6 +134,7 @@ static int64_t check_rollback(const struct disputes *d)
         return 0;
     }
     fate->reversed_by = d->now.seq;
+    fate->is_voided = d->now.actor.len > 0;
     if (original.type != COMMAND_WIN) {
         return original.amount_minor;
     }
@@ -137,6 +147,9 @@ static int64_t check_chargeback(const struct disputes *d)
     const struct record *r = &d->now;
     struct record deposit = find_applied(d, r->original);
     wide_sum left_minor = deposit.amount_minor - d->fates[deposit.seq].taken_minor;
+    /* A bank can dispute what was refunded. */
+    wide_sum most_minor =
+        left_minor + (r->type == COMMAND_CHARGEBACK ? d->fates[deposit.seq].refunded_minor : 0);
     size_t slot = 0;
     uint64_t reversal = ledger_find(d->k->l, ledger_owner(r), r->id, true, &slot);
 
@@ -146,13 +159,14 @@ static int64_t check_chargeback(const struct disputes *d)
         expect(d, VERDICT_INVALID_DEPOSIT, 0, "it names no applied deposit");
     } else if (left_minor > 0 && d->fates[r->seq].takes_rest && r->requested_minor != left_minor) {
         violation(d, deposit.seq, "it does not take the rest of the deposit");
-    } else if (left_minor == 0 || r->requested_minor > left_minor) {
+    } else if (r->requested_minor == 0 || r->requested_minor > most_minor) {
         expect(d, VERDICT_EXCEEDS_DEPOSIT, deposit.seq, "it exceeds the deposit");
     } else {
         expect(d, VERDICT_APPLIED, deposit.seq, "the deposit covers it");
     }
     if (r->verdict == VERDICT_APPLIED) {
         d->fates[deposit.seq].taken_minor += r->requested_minor;
+        d->fates[deposit.seq].refunded_minor += r->type == COMMAND_REFUND ? r->requested_minor : 0;
     }
     return -r->requested_minor;
 }
@@ -171,7 +185,10 @@ static int64_t check_reversal(const struct disputes *d)
     if (original.type != COMMAND_CHARGEBACK && original.type != COMMAND_REFUND) {
         violation(d, original.seq, "it names no applied chargeback or refund");
     }
-    d->fates[find_applied(d, original.original).seq].taken_minor -= original.requested_minor;
+    struct fate *deposit = &d->fates[find_applied(d, original.original).seq];
+
+    deposit->taken_minor -= original.requested_minor;
+    deposit->refunded_minor -= original.type == COMMAND_REFUND ? original.requested_minor : 0;
     return original.requested_minor;
 }
 
@@ -186,7 +203,7 @@ static int64_t check_entry(const struct disputes *d)
     if (r->type == COMMAND_REVERSAL) {
         return check_reversal(d);
     }
-    if (r->type == COMMAND_ROLLBACK && (strict || slice_is(r->principal, DIALECT_PROVIDER))) {
+    if (r->type == COMMAND_ROLLBACK) {
         return check_rollback(d);
     }
     if (r->type == COMMAND_WIN && strict) {
@@ -195,6 +212,9 @@ static int64_t check_entry(const struct disputes *d)
     }
     if (r->type == COMMAND_SETTLE) {
         check_provisional(d);
+    }
+    if (r->type == COMMAND_WIN_RELEASE) {
+        return 0;
     }
     return r->debit.kind == ACCOUNT_PLAYER ? -r->amount_minor : r->amount_minor;
 }
@@ -213,7 +233,7 @@ static void check_debt(const struct disputes *d, int64_t change_minor)
         (wide_sum)before.balance_minor - before.debt_minor + (applied ? change_minor : 0)) {
         violation(d, r->previous, "balance less debt changed by the wrong amount");
     } else if (applied && r->balance_minor < held_minor) {
-        violation(d, r->previous, "it took money held for a withdrawal");
+        violation(d, r->previous, "it took money held for a withdrawal or a review");
     } else if (applied && r->debt_minor > 0 && r->balance_minor > held_minor) {
         violation(d, r->previous, "available money did not repay the debt");
     }
@@ -238,8 +258,11 @@ static void check_available(struct checking *k, const struct part *p)
 void check_disputes(struct checking *k)
 {
     struct disputes d = {.k = k, .fates = calloc(k->l->n + 1, sizeof *d.fates)};
-    /* Unbalanced books are reported once, not again for each entry that they affect. */
-    bool balanced = k->check->counts[ANOMALY_BOOKS] + k->check->counts[ANOMALY_BROKEN_CHAIN] == 0;
+    /* Unbalanced books, or money that has moved twice, are reported once, not again for each entry
+     * that they affect. */
+    bool balanced = k->check->counts[ANOMALY_BOOKS] + k->check->counts[ANOMALY_BROKEN_CHAIN] +
+                        k->check->counts[ANOMALY_DECIDED_TWICE] ==
+                    0;
 
     if (d.fates == NULL) {
         fputs("out of memory while checking\n", stderr);

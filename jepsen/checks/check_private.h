@@ -18,7 +18,8 @@ struct entry_facts {
     uint32_t answered;        /* part that was answered at all */
     bool single;              /* asked by a call that is not atomic */
     bool whole;               /* of an atomic call that is there as a whole */
-    int64_t held_minor;       /* pending withdrawals right after it; set by check_rules */
+    int64_t held_minor;       /* withdrawals and held wins right after it; set by check_rules */
+    int64_t review_minor;     /* of that, the held wins; set by check_held */
     int64_t from_bonus_minor; /* the net that a bonus must pay to cash; set by check_bonuses */
 };
 
@@ -46,15 +47,16 @@ static inline bool check_is_expiry(const struct record *r)
     return r->type == COMMAND_BONUS_END && r->bonus.state == BONUS_EXPIRED;
 }
 
-/* Whether the entry is right without a call of its own in the history: an expiry, the end of a
- * dialect's round, or a payment that its workload judges. */
+/* Whether the entry is right without a call of its own in the history: an expiry, a retake, the
+ * end of a dialect's round, or a payment that its workload judges. */
 bool check_needs_no_call(const struct record *r);
 
 /* First: completes the history, where a dialect's acknowledgement has no seq, from the ledger. */
 void check_dialects_resolve(struct checking *k);
 void check_answers(struct checking *k);
 void check_dialects(struct checking *k); /* after check_answers */
-void check_rules(struct checking *k);
+void check_held(struct checking *k);
+void check_rules(struct checking *k);    /* after check_held */
 void check_bonuses(struct checking *k);  /* after check_rules */
 void check_disputes(struct checking *k); /* after check_bonuses */
 void check_order(struct checking *k);

@@ -84,10 +84,17 @@ static size_t entries_until(const struct ledger *l, const struct ledger_account 
     return low;
 }
 
-/* The balance behind the account's first n entries. */
-static int64_t balance_behind(const struct ledger *l, const struct ledger_account *a, size_t n)
+/* The balance that a call sees behind the account's first n entries. A dialect shows what is
+ * available. */
+static int64_t balance_behind(const struct checking *k, const struct call *c,
+                              const struct ledger_account *a, size_t n)
 {
-    return n == 0 ? 0 : l->balance_minor[l->order[a->begin + n - 1] - 1];
+    if (n == 0) {
+        return 0;
+    }
+    const uint64_t seq = k->l->order[a->begin + n - 1];
+
+    return k->l->balance_minor[seq - 1] - (c->dialect ? k->facts[seq - 1].held_minor : 0);
 }
 
 static bool parse_balance(const struct checking *k, const struct ledger_account *a, struct ref text,
@@ -109,7 +116,7 @@ static void tell_balance(struct reads *in, uint32_t call, const struct ledger_ac
     size_t n;
 
     for (n = from; n > 0; n--) {
-        if (balance_behind(k->l, a, n - 1) == minor) {
+        if (balance_behind(k, c, a, n - 1) == minor) {
             /* The entry behind what was shown, which had to be seen; told by itself if it was
              * known, else by what is behind it. */
             uint64_t missed = k->l->order[a->begin + n - 1];
@@ -125,7 +132,7 @@ static void tell_balance(struct reads *in, uint32_t call, const struct ledger_ac
         }
     }
     for (n = from + 1; n <= a->count; n++) {
-        if (balance_behind(k->l, a, n) == minor) {
+        if (balance_behind(k, c, a, n) == minor) {
             uint64_t seq = k->l->order[a->begin + n - 1];
 
             anomaly_tell(k, ANOMALY_FUTURE_READ, call, k->facts[seq - 1].asked_by, seq, 0,
@@ -168,7 +175,7 @@ static uint64_t place_balance(struct reads *in, uint32_t call, struct shown show
         if (seq > high && n != from) {
             break;
         }
-        if (balance_behind(k->l, a, n) == minor) {
+        if (balance_behind(k, c, a, n) == minor) {
             return seq > low ? seq : low;
         }
     }

@@ -135,7 +135,8 @@ static int64_t available(const struct rules *in)
     if (in->now->previous != 0) {
         ledger_record(in->k->l, in->now->previous, &before);
     }
-    return before.balance_minor - before.debt_minor - held(in);
+    return before.balance_minor - before.debt_minor - held(in) -
+           (before.seq != 0 ? in->k->facts[before.seq - 1].review_minor : 0);
 }
 
 static void judge_spending(struct rules *in)
@@ -186,7 +187,9 @@ static void judge_rollback(struct rules *in)
     if ((o.type != COMMAND_BET && o.type != COMMAND_WIN) || !slice_equal(o.player, r->player)) {
         return;
     }
-    if (o.verdict != VERDICT_APPLIED) {
+    if (r->reinstates) { /* check_held.c */
+        in->told[seq - 1].reversed = false;
+    } else if (o.verdict != VERDICT_APPLIED) {
         if (r->verdict == VERDICT_APPLIED) {
             tell(in, seq, "its original moved nothing");
         }
@@ -236,7 +239,7 @@ static void judge_end(struct rules *in)
 {
     const struct record *r = in->now;
     struct record w;
-    uint64_t seq = earlier(in, r->principal, r->original, &w);
+    uint64_t seq = earlier(in, ledger_owner(r), r->original, &w);
 
     if (seq == 0 || w.type != COMMAND_WITHDRAW || w.verdict != VERDICT_APPLIED) {
         tell(in, seq, "nothing was held");
@@ -313,7 +316,7 @@ void check_rules(struct checking *k)
         in.now = &r;
         if (r.previous < r.seq) { /* else the chain is broken, which is told elsewhere */
             judge(&in);
-            k->facts[seq - 1].held_minor = held(&in);
+            k->facts[seq - 1].held_minor = held(&in) + k->facts[seq - 1].review_minor;
         }
     }
     free(in.told);

@@ -6,9 +6,9 @@
 #include "jepsen/history/edn.h"
 
 static const char *const fn_names[FN_COUNT] = {
-    "bet",    "win",   "rollback", "deposit",    "withdraw",    "confirm",
-    "cancel", "close", "atomic",   "chargeback", "refund",      "reverse",
-    "settle", "bonus", "forfeit",  "balance",    "transaction", "ledger",
+    "bet",     "win",    "rollback",   "deposit", "withdraw",    "confirm", "cancel",
+    "close",   "atomic", "chargeback", "refund",  "reverse",     "settle",  "bonus",
+    "forfeit", "void",   "release",    "balance", "transaction", "ledger",
 };
 
 const char *fn_name(enum fn f)
@@ -109,6 +109,8 @@ static const enum command_type types[FN_COUNT] = {
     [FN_SETTLE] = COMMAND_SETTLE,
     [FN_BONUS] = COMMAND_BONUS_GRANT,
     [FN_FORFEIT] = COMMAND_BONUS_END,
+    [FN_VOID] = COMMAND_ROLLBACK,
+    [FN_RELEASE] = COMMAND_WIN_RELEASE,
 };
 
 static int read_part(const struct line *in, const struct edn_node *map, struct part *p)

@@ -39,6 +39,8 @@ enum fn {
     FN_SETTLE,  /* of a round of STRICT_PROVIDER, by the platform */
     FN_BONUS,   /* grants one */
     FN_FORFEIT,
+    FN_VOID,    /* of a bet of STRICT_PROVIDER, by the platform */
+    FN_RELEASE, /* of such a bet's held win */
     FN_BALANCE, /* reads from here on */
     FN_TRANSACTION,
     FN_LEDGER,
@@ -56,6 +58,12 @@ static inline bool fn_ends_original(enum fn f)
     return f == FN_CONFIRM || f == FN_CANCEL || f == FN_REVERSE;
 }
 
+/* Whether staff act on a provider's transaction. The entry's id is ORIGINAL:FN. */
+static inline bool fn_reviews(enum fn f)
+{
+    return f == FN_VOID || f == FN_RELEASE;
+}
+
 static inline bool fn_takes_back_deposit(enum fn f)
 {
     return f == FN_CHARGEBACK || f == FN_REFUND;
@@ -66,6 +74,8 @@ static inline bool fn_takes_back_deposit(enum fn f)
 /* Beexar, with shortfall "debt". All other providers have the default policy. */
 #define DIALECT_PROVIDER "studio"
 #define DIALECT_GAME     "slots"
+/* It lacks shared_ids. The platform reports its payments, and it also reports some deposits. */
+#define PLAIN_GATEWAY "bank"
 /* Stripe, with shared_ids. The calls of the second are in no history. */
 #define DIALECT_GATEWAY     "psp"
 #define UNALLOCATED_GATEWAY "till"

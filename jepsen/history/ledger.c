@@ -72,10 +72,7 @@ static struct slice name_of(const struct record *r)
 
 struct slice ledger_owner(const struct record *r)
 {
-    bool shared =
-        slice_is(r->gateway, DIALECT_GATEWAY) || slice_is(r->gateway, UNALLOCATED_GATEWAY);
-
-    return shared ? r->gateway : r->principal;
+    return r->gateway.len > 0 ? r->gateway : r->principal;
 }
 
 static size_t table_size(uint64_t n)

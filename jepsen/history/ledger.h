@@ -40,7 +40,7 @@ int ledger_read(struct ledger *l, struct slice text, struct fault *fault);
 /* The record's slices borrow from the ledger. 1 <= seq <= l->n. */
 void ledger_record(const struct ledger *l, uint64_t seq, struct record *r);
 
-/* Whose ids the record has: its principal's, or those of a gateway with shared_ids. */
+/* Whose ids the record has: its principal's, or for a payment its gateway's. */
 struct slice ledger_owner(const struct record *r);
 
 /* All that has been decided under a name: call with *slot = 0, until it returns zero. An end of a

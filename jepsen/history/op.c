@@ -5,7 +5,6 @@
 #include <string.h>
 
 #define CURRENCY "EUR"
-#define GATEWAY  "bank"
 
 /* Principals, as cluster_seed makes them. */
 static const char *const principals[] = {
@@ -15,6 +14,9 @@ enum op_key op_key(const struct op *op)
 {
     switch (op->f) {
     case FN_DEPOSIT:
+        return op->by_gateway ? KEY_GATEWAY : KEY_PLATFORM;
+    case FN_VOID:
+    case FN_RELEASE:
     case FN_WITHDRAW:
     case FN_CONFIRM:
     case FN_CANCEL:
@@ -34,11 +36,19 @@ enum op_key op_key(const struct op *op)
     }
 }
 
+static bool is_payment(enum fn f)
+{
+    return f == FN_DEPOSIT || f == FN_WITHDRAW || fn_ends_original(f) || fn_takes_back_deposit(f);
+}
+
 /* Whose ids the call uses. */
 static const char *owner_of(const struct op *op)
 {
+    if (op->channel == CHANNEL_NATIVE && is_payment(op->f)) {
+        return PLAIN_GATEWAY;
+    }
     if (op->channel == CHANNEL_NATIVE) {
-        return principals[op->f == FN_SETTLE ? KEY_STRICT : op_key(op)];
+        return principals[op->f == FN_SETTLE || fn_reviews(op->f) ? KEY_STRICT : op_key(op)];
     }
     return op_key(op) == KEY_PLATFORM ? DIALECT_GATEWAY : DIALECT_PROVIDER;
 }
@@ -92,6 +102,12 @@ void op_path(const struct op *op, char path[static OP_PATH_MAX])
     case FN_FORFEIT:
         snprintf(path, OP_PATH_MAX, "/v1/players/%s/bonuses/%s/forfeit", op->player, op->original);
         break;
+    case FN_VOID:
+        snprintf(path, OP_PATH_MAX, "/v1/transactions/%s/void", op->original);
+        break;
+    case FN_RELEASE:
+        snprintf(path, OP_PATH_MAX, "/v1/wins/%s/release", op->original);
+        break;
     case FN_ATOMIC:
         snprintf(path, OP_PATH_MAX, "/v1/transactions");
         break;
@@ -144,6 +160,12 @@ static json_t *content(const struct op *op)
         put(map, "reason", "request");
         return map;
     }
+    if (fn_reviews(op->f)) {
+        put(map, "provider", owner_of(op));
+        put(map, "player", op->player);
+        put(map, "reason", "review");
+        return map;
+    }
     if (op->f == FN_BONUS) {
         json_object_set_new(map, "wagering", json_integer(op->terms.wagering));
         json_object_set_new(map, "expires_s", json_integer(op->terms.expires_s));
@@ -165,7 +187,7 @@ static json_t *content(const struct op *op)
     }
     put(map, "bet", op->bet);
     if (op->f == FN_DEPOSIT || op->f == FN_WITHDRAW || fn_takes_back_deposit(op->f)) {
-        put(map, "gateway", op->channel == CHANNEL_NATIVE ? GATEWAY : DIALECT_GATEWAY);
+        put(map, "gateway", op->channel == CHANNEL_NATIVE ? PLAIN_GATEWAY : DIALECT_GATEWAY);
     }
     if (op->f == FN_ROLLBACK || fn_takes_back_deposit(op->f)) {
         put(map, "original", op->original);
@@ -214,9 +236,13 @@ json_t *op_invoked(const struct op *op, unsigned node)
         put(map, "player", op->player);
         put(map, "currency", CURRENCY);
     }
+    if (fn_reviews(op->f)) { /* likewise */
+        json_object_set_new(map, "id", json_sprintf("%s:%s", op->original, fn_name(op->f)));
+        put(map, "currency", CURRENCY);
+    }
     if (op->f == FN_CLOSE || op->f == FN_SETTLE) {
         put(map, "round", op->round);
-    } else if (fn_ends_original(op->f) || op->f == FN_FORFEIT) {
+    } else if (fn_ends_original(op->f) || op->f == FN_FORFEIT || fn_reviews(op->f)) {
         put(map, "original", op->original);
     }
     if (op->channel == CHANNEL_DIALECT) {

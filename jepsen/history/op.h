@@ -33,6 +33,7 @@ struct op {
     } terms;                                /* FN_BONUS */
     bool close_round, stale;
     bool strict;          /* sent by STRICT_PROVIDER */
+    bool by_gateway;      /* FN_DEPOSIT: sent by PLAIN_GATEWAY */
     bool of_refund;       /* FN_REVERSE: the original is a refund, not a chargeback */
     uint64_t from, limit; /* FN_LEDGER */
     const char *shard;    /* FN_LEDGER: a static name; NULL in an unsharded cluster */
@@ -42,7 +43,7 @@ struct op {
 void op_make_reversal(struct op *op);
 
 /* Whose key a call needs. */
-enum op_key { KEY_PROVIDER, KEY_PLATFORM, KEY_STRICT, KEY_DIALECT };
+enum op_key { KEY_PROVIDER, KEY_PLATFORM, KEY_STRICT, KEY_DIALECT, KEY_GATEWAY };
 enum op_key op_key(const struct op *op);
 
 enum { OP_PATH_MAX = 160 };

@@ -61,6 +61,7 @@ struct answer_seen client_call(struct client *c, const struct op *op, unsigned n
     struct run *run = c->run;
     const char *const keys[] = {[KEY_PROVIDER] = run->cluster.provider_key,
                                 [KEY_PLATFORM] = run->cluster.platform_key,
+                                [KEY_GATEWAY] = PLAIN_GATEWAY "." STRICT_KEY_SECRET,
                                 [KEY_STRICT] = STRICT_KEY_ID "." STRICT_KEY_SECRET,
                                 [KEY_DIALECT] = DIALECT_PROVIDER "." STRICT_KEY_SECRET};
     json_t *body = op_body(op);

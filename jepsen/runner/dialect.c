@@ -75,8 +75,8 @@ static enum ending interpret(const struct protocol *protocol, const struct attem
         json_object_set_new(value, "seq", json_integer(strtoll(result.wallet_id, NULL, 10)));
     }
     if (result.has_balance) {
-        /* Beexar repeats the first balance of a success. No money of these players is held. */
-        const char *name = accepted ? "balance" : "balance_now";
+        /* Beexar's balance leaves out held wins. A success repeats its first balance. */
+        const char *name = fn_is_read(f) ? "balance" : accepted ? "available" : "balance_now";
 
         money_format(result.balance, PROVIDER_SCALE, balance);
         json_object_set_new(value, name, json_string(balance));

@@ -209,6 +209,9 @@ static void make_cluster(struct run *run)
     run_create(run, c->operator_key, "/v1/keys",
                "{\"principal\":\"" STRICT_PROVIDER "\",\"role\":\"provider\","
                "\"key\":\"" STRICT_KEY_ID "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");
+    run_create(run, c->operator_key, "/v1/keys",
+               "{\"principal\":\"" PLAIN_GATEWAY "\",\"role\":\"gateway\","
+               "\"key\":\"" PLAIN_GATEWAY "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");
     create_dialects(run);
     members_init(run);
 }

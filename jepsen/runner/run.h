@@ -52,7 +52,7 @@ struct run {
     atomic_uint in_steps;
     atomic_ulong ended[3]; /* calls, by ending */
     atomic_ulong races;    /* of workload idempotency */
-    atomic_ulong settlements, chargebacks, bonus_steps,
+    atomic_ulong settlements, reviews, chargebacks, bonus_steps,
         dialect_steps;                            /* steps begun in these workloads */
     atomic_ulong judged_payments, wrong_payments; /* of workload unallocated */
 };

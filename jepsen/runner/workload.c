@@ -21,9 +21,9 @@ enum {
 const struct workload *workload_nth(unsigned n)
 {
     static const struct workload *const all[] = {
-        &workload_bank,     &workload_register,    &workload_idempotency,
-        &workload_append,   &workload_settlement,  &workload_chargeback,
-        &workload_dialects, &workload_unallocated, &workload_bonuses};
+        &workload_bank,       &workload_register,   &workload_idempotency, &workload_append,
+        &workload_settlement, &workload_chargeback, &workload_dialects,    &workload_unallocated,
+        &workload_bonuses,    &workload_review};
 
     return n < sizeof all / sizeof *all ? all[n] : NULL;
 }

@@ -21,7 +21,10 @@ extern const struct workload workload_append;
 
 /* Two clients race to settle one bet, with wins, rollbacks and staff's settles. */
 extern const struct workload workload_settlement;
-/* Two clients spend one deposit and race to take it back, which leaves the player in debt. */
+/* Staff void a bet while its win arrives, and release that win if it was held. */
+extern const struct workload workload_review;
+/* The platform and the gateway report one deposit. Two clients spend it and race to take it back,
+ * which leaves the player in debt. */
 extern const struct workload workload_chargeback;
 
 /* Rounds through Beexar's endpoint and payments through Stripe's, mixed with native calls. */

@@ -72,6 +72,34 @@ static void settlement_step(struct client *c)
 
 const struct workload workload_settlement = {"settlement", settlement_step};
 
+/* Both clients of a pair send the same bet and win, and each may void and release. */
+static void review_step(struct client *c)
+{
+    uint64_t pair = join_pair(&c->run->reviews);
+    struct op bet = {.f = FN_BET, .strict = true, .amount = "3"};
+
+    snprintf(bet.id, sizeof bet.id, "reviewed-%" PRIu64, pair);
+    snprintf(bet.player, sizeof bet.player, "p%" PRIu64,
+             FIRST_SETTLEMENT + pair % SETTLEMENT_PLAYERS);
+    memcpy(bet.round, bet.id, sizeof bet.round);
+    struct op win = bet;
+
+    win.f = FN_WIN;
+    snprintf(win.id, sizeof win.id, "result-%" PRIu64, pair);
+    snprintf(win.amount, sizeof win.amount, "%" PRIu64, 1 + pair % 7);
+    memcpy(win.bet, bet.id, sizeof win.bet);
+    client_settle(c, &bet);
+    if (chance_in(&c->chance, 3, 4)) {
+        client_conclude(c, &bet, FN_VOID);
+    }
+    client_settle(c, &win);
+    if (chance_in(&c->chance, 3, 4)) {
+        client_conclude(c, &win, FN_RELEASE);
+    }
+}
+
+const struct workload workload_review = {"review", review_step};
+
 static void take_back(struct client *c, const struct op *deposit)
 {
     enum fn f = chance_in(&c->chance, 1, 3) ? FN_REFUND : FN_CHARGEBACK;
@@ -97,6 +125,7 @@ static void chargeback_step(struct client *c)
     win = client_follow_up(c, &deposit, FN_WIN, 60);
     spending =
         client_follow_up(c, &deposit, chance_in(&c->chance, 1, 3) ? FN_WITHDRAW : FN_BET, 200);
+    deposit.by_gateway = chance_in(&c->chance, 1, 2);
     client_settle(c, &deposit);
     if (wins) {
         client_settle(c, &win);

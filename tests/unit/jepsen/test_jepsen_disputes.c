@@ -28,6 +28,7 @@ struct step {
     bool dialect;         /* its response has no seq */
     bool by_platform;     /* recorded under the platform's name */
     bool unrecorded, fails;
+    bool held, by_staff, retakes;
 };
 
 struct script {
@@ -88,7 +89,9 @@ static void append_entry(struct rig *g, struct record *r)
 
 static void append_call(struct rig *g, const struct step *step, const struct record *r)
 {
-    const char *f = step->type == COMMAND_REVERSAL      ? "reverse"
+    const char *f = step->type == COMMAND_WIN_RELEASE   ? "release"
+                    : step->by_staff                    ? "void"
+                    : step->type == COMMAND_REVERSAL    ? "reverse"
                     : step->type == COMMAND_WITHDRAW    ? "withdraw"
                     : step->type == COMMAND_BONUS_GRANT ? "bonus"
                     : step->type == COMMAND_BONUS_END   ? "forfeit"
@@ -151,7 +154,8 @@ static int64_t post_bonus(struct script *s, const struct step *step, struct reco
 
 static void run_step(struct script *s, const struct step *step)
 {
-    bool play = step->type <= COMMAND_ROLLBACK || step->type == COMMAND_SETTLE;
+    bool play = step->type <= COMMAND_ROLLBACK || step->type == COMMAND_SETTLE ||
+                step->type == COMMAND_WIN_RELEASE;
     struct account player = {ACCOUNT_PLAYER, slice_of("p0")}, debt = {ACCOUNT_DEBT, player.name};
     const char *provider = step->dialect ? DIALECT_PROVIDER : STRICT_PROVIDER;
     const char *gateway = step->dialect ? DIALECT_GATEWAY : "bank";
@@ -173,7 +177,10 @@ static void run_step(struct script *s, const struct step *step)
     *(step->type == COMMAND_WIN      ? &r.bet
       : step->type == COMMAND_SETTLE ? &r.round
                                      : &r.original) = slice_of(step->refers_to);
-    if (step->type == COMMAND_SETTLE) {
+    r.held = step->held;
+    r.reinstates = step->retakes;
+    r.category = slice_of(step->retakes ? CATEGORY_RETAKE : NULL);
+    if (step->type == COMMAND_SETTLE || step->by_staff) {
         r.actor = slice_of("casino");
         r.reason = slice_of("missing win");
     }
@@ -184,7 +191,8 @@ static void run_step(struct script *s, const struct step *step)
         return;
     }
     if (step->verdict == VERDICT_APPLIED && step->type != COMMAND_WITHDRAW &&
-        step->type != COMMAND_BONUS_GRANT && step->type != COMMAND_BONUS_END) {
+        step->type != COMMAND_WIN_RELEASE && step->type != COMMAND_BONUS_GRANT &&
+        step->type != COMMAND_BONUS_END) {
         r.amount_minor = r.requested_minor - step->owed;
         post(s, &r, r.debit, r.credit, r.amount_minor);
         post(s, &r, r.credit, r.debit, step->replaced);
@@ -195,7 +203,7 @@ static void run_step(struct script *s, const struct step *step)
     r.balance_minor = s->g->players[0];
     r.debt_minor = -s->debt_account_minor;
     append_entry(s->g, &r);
-    if (step->bonus != BONUS_EXPIRED) {
+    if (step->bonus != BONUS_EXPIRED && !step->retakes) {
         append_call(s->g, step, &r);
     }
 }
@@ -222,6 +230,22 @@ static struct rig *run_steps(struct rig *g, const struct step *steps)
 #define ROLLBACK   STEP(ROLLBACK, "r", "b", 7000)
 #define SETTLE     STEP(SETTLE, "s:settle", "b", 300)
 #define CHARGEBACK STEP(CHARGEBACK, "c", "d0", -10000, .owed = 7000)
+#define VOID       STEP(ROLLBACK, "b:void", "b", 7000, .by_staff = true)
+#define HELD_WIN   STEP(WIN, "w", "b", 500, .held = true)
+#define RETAKE     STEP(ROLLBACK, "b:retake:4", "b", -7000, .retakes = true)
+#define RELEASE    STEP(WIN_RELEASE, "w:release", "w", 500, .by_staff = true)
+
+static void accepts_a_release_with_its_retake(void **state)
+{
+    clean(RUN(BET, VOID,
+              STEP(WIN, "w", "b", 500, .held = true, .response = ":available \"100.00\""), RETAKE,
+              RELEASE));
+}
+
+static void accepts_the_chargeback_of_a_refunded_deposit(void **state)
+{
+    clean(RUN(STEP(REFUND, "f", "d0", -10000), STEP(CHARGEBACK, "c", "d0", -10000, .owed = 10000)));
+}
 
 static void accepts_debt_and_its_repayment(void **state)
 {
@@ -248,15 +272,19 @@ static void catches_broken_rules(void **state)
 {
     static const struct {
         const char *message;
-        struct step steps[5];
+        struct step steps[6];
     } cases[] = {
         {"already settled", {BET, WIN, ROLLBACK}},
-        {"already settled", {BET, ROLLBACK, WIN}},
+        {"already settled", {BET, ROLLBACK, HELD_WIN}},
         {"already settled", {BET, WIN, STEP(WIN, "w2", "b", 500)}},
         {"wrong amount", {BET, SETTLE, WIN}},
         {"already paid", {BET, WIN, SETTLE}},
         {"already paid", {BET, SETTLE, STEP(SETTLE, "t:settle", "b", 300)}},
         {"bet was open", {BET, STEP(WIN, "w", "b", 500, .verdict = VERDICT_ALREADY_SETTLED)}},
+        {"paid without its stake", {BET, VOID, WIN}},
+        {"held for no reason", {BET, HELD_WIN}},
+        {"not taken again", {BET, VOID, HELD_WIN, RELEASE}},
+        {"no release of that bet", {BET, VOID, HELD_WIN, RETAKE}},
         {"no applied bet", {WIN}},
         {"can always",
          {BET, WIN, STEP(ROLLBACK, "r", "w", -500, .verdict = VERDICT_INSUFFICIENT_FUNDS)}},
@@ -406,6 +434,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(accepts_debt_and_its_repayment, set_up, tear_down),
         cmocka_unit_test_setup_teardown(accepts_one_settlement_at_a_time, set_up, tear_down),
         cmocka_unit_test_setup_teardown(accepts_a_late_win_that_replaces_a_settle, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(accepts_a_release_with_its_retake, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(accepts_the_chargeback_of_a_refunded_deposit, set_up,
                                         tear_down),
         cmocka_unit_test(catches_broken_rules),
         cmocka_unit_test_setup_teardown(accepts_events_in_any_order, set_up, tear_down),
