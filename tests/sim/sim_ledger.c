@@ -15,10 +15,14 @@ struct decided {
     enum verdict verdict;
     uint32_t player;
     int64_t amount_minor;
-    bool foreign;         /* not an id of the provider "games" */
-    unsigned wins;        /* strict bet: those that were not rolled back */
-    uint64_t original;    /* a chargeback's deposit, a strict win's bet */
-    int64_t taken_minor;  /* deposit: chargebacks and refunds that were not reversed */
+    bool foreign;           /* not an id of the provider "games" */
+    unsigned wins;          /* strict bet: those that were not rolled back */
+    uint64_t original;      /* a chargeback's deposit, a strict win's bet */
+    int64_t taken_minor;    /* deposit: chargebacks and refunds that were not reversed */
+    int64_t refunded_minor; /* ... and the refunds among them */
+    uint64_t seq;
+    int round; /* 0: none */
+    bool held;
     int64_t repaid_minor; /* win: the part that repaid debt */
 };
 
@@ -31,6 +35,13 @@ struct hold {
 struct round {
     uint64_t opened_seq; /* by the first bet or win that was applied; 0: not yet */
     bool closed;
+    unsigned bets;   /* that stand */
+    bool lost_stake; /* a bet was rejected or reversed at level 10 */
+    struct play {
+        uint64_t since; /* 0 if the round opened below level 3 */
+        bool has_bet;
+        unsigned bets, wins; /* that stand */
+    } play;                  /* the current one */
 };
 
 /* The accounts that belong to no player. */
@@ -79,7 +90,8 @@ struct expected {
     int64_t to_player_minor; /* moves to the player; negative: from it */
     int64_t shortfall_minor; /* of the provider's, paid by the house */
     int64_t owed_minor;      /* becomes debt */
-    int64_t lent_minor;      /* of that, what a waiver adds to the record's amount */
+    bool held;
+    int64_t lent_minor; /* of that, what a waiver adds to the record's amount */
 };
 
 struct ledger *ledger_new(void)
@@ -172,6 +184,32 @@ static void hold_drop(struct ledger *l, uint32_t player, struct hold *hold)
 
 /* ---- what should be ---- */
 
+/* Takes a reversed bet or win off the counts of its round. */
+static void leave_round(struct ledger *l, const struct decided *o)
+{
+    struct round *round = &l->rounds[o->player][o->round];
+    const bool in_play = round->play.since != 0 && o->seq >= round->play.since;
+
+    if (o->round > 0 && o->type == COMMAND_BET) {
+        round->bets--;
+        round->play.bets -= in_play;
+        round->lost_stake |= l->level >= FEATURE_LEVEL_10;
+    } else if (o->round > 0) {
+        round->play.wins -= in_play;
+    }
+}
+
+/* Whether a win that names only its round finds all stakes of its play rejected or returned. */
+static bool lacks_stake(const struct ledger *l, uint32_t player, const struct record *win)
+{
+    const int number = clients_round(win->round);
+    const struct round *round = &l->rounds[player][number > 0 ? number : 0];
+
+    return l->level >= FEATURE_LEVEL_10 && number > 0 &&
+           (round->play.since != 0 ? round->play.bets : round->bets) == 0 &&
+           (round->lost_stake || round->play.has_bet);
+}
+
 static void expect_rollback(struct ledger *l, uint32_t player, uint64_t own, uint64_t original,
                             struct expected *e)
 {
@@ -191,11 +229,16 @@ static void expect_rollback(struct ledger *l, uint32_t player, uint64_t own, uin
     } else if (!o->rolled) {
         o->rolled = true;
         e->to_player_minor = o->type == COMMAND_BET ? o->amount_minor : -o->amount_minor;
-        if (o->type == COMMAND_WIN && there < o->amount_minor) {
+        leave_round(l, o);
+        if (o->held) {
+            l->review_minor[player] -= o->amount_minor;
+        } else if (o->type == COMMAND_WIN && there < o->amount_minor) {
+            const bool lends = l->has_waiver || l->level >= FEATURE_LEVEL_10;
+
             e->to_player_minor = -there;
             if (l->level >= FEATURE_LEVEL_3) {
                 e->owed_minor =
-                    smaller(o->amount_minor - there, l->has_waiver ? INT64_MAX : o->repaid_minor);
+                    smaller(o->amount_minor - there, lends ? INT64_MAX : o->repaid_minor);
             }
             e->shortfall_minor = o->amount_minor - there - e->owed_minor;
         }
@@ -258,14 +301,29 @@ static void note_round(struct ledger *l, uint32_t player, const struct record *r
     int number = clients_round(r->round);
     struct round *round = number > 0 ? &l->rounds[player][number] : NULL;
 
-    if (round == NULL || r->verdict != VERDICT_APPLIED || r->type == COMMAND_ROLLBACK) {
+    if (round == NULL || r->type == COMMAND_ROLLBACK) {
+        return;
+    }
+    if (r->verdict != VERDICT_APPLIED) {
+        round->lost_stake |= r->type == COMMAND_BET && l->level >= FEATURE_LEVEL_10;
         return;
     }
     if (r->type == COMMAND_ROUND_CLOSE) {
         round->closed = true;
     } else if (round->opened_seq == 0) {
         round->opened_seq = r->seq;
+        round->play.since = l->level >= FEATURE_LEVEL_3 ? r->seq : 0;
     }
+    round->bets += r->type == COMMAND_BET;
+    if (round->play.since == 0) {
+        return;
+    }
+    if (r->type == COMMAND_BET && round->play.has_bet && (round->play.wins > 0 || round->closed)) {
+        round->play = (struct play){.since = r->seq};
+    }
+    round->play.has_bet |= r->type == COMMAND_BET;
+    round->play.bets += r->type == COMMAND_BET;
+    round->play.wins += r->type == COMMAND_WIN;
 }
 
 bool ledger_has_round(const struct ledger *l, uint32_t player, uint32_t round, uint64_t seq)
@@ -292,12 +350,18 @@ static struct expected expect_debit(const struct ledger *l, uint32_t player, int
                : (struct expected){.verdict = VERDICT_INSUFFICIENT_FUNDS};
 }
 
-static struct expected expect_chargeback(struct ledger *l, struct decided *deposit, int64_t minor)
+static struct expected expect_chargeback(struct ledger *l, struct decided *deposit,
+                                         const struct record *r)
 {
-    if (minor > deposit->amount_minor - deposit->taken_minor) {
+    const bool ignores_refunds = r->type == COMMAND_CHARGEBACK && l->level >= FEATURE_LEVEL_10;
+    const int64_t minor = r->requested_minor;
+
+    if (minor > deposit->amount_minor - deposit->taken_minor +
+                    (ignores_refunds ? deposit->refunded_minor : 0)) {
         return (struct expected){.verdict = VERDICT_EXCEEDS_DEPOSIT};
     }
     deposit->taken_minor += minor;
+    deposit->refunded_minor += r->type == COMMAND_REFUND ? minor : 0;
     return take_or_owe(l, deposit->player, minor);
 }
 
@@ -307,6 +371,8 @@ static struct expected expect_reversal(struct ledger *l, const struct decided *c
         return (struct expected){.verdict = VERDICT_INVALID_STATE};
     }
     l->ids[chargeback->original].taken_minor -= chargeback->amount_minor;
+    l->ids[chargeback->original].refunded_minor -=
+        chargeback->type == COMMAND_REFUND ? chargeback->amount_minor : 0;
     return (struct expected){.to_player_minor = chargeback->amount_minor};
 }
 
@@ -318,7 +384,8 @@ static struct expected expect_settlement(struct ledger *l, struct decided *named
 
     if (wins && l->has_waiver && named->verdict == VERDICT_APPLIED) {
         named->wins++;
-        return (struct expected){.to_player_minor = r->requested_minor};
+        return (struct expected){.to_player_minor = r->requested_minor,
+                                 .held = named->rolled && l->level >= FEATURE_LEVEL_10};
     }
     if (named->verdict != VERDICT_APPLIED) {
         return (struct expected){.verdict = wins ? VERDICT_INVALID_BET : VERDICT_TOMBSTONE};
@@ -334,6 +401,10 @@ static struct expected expect_settlement(struct ledger *l, struct decided *named
                                      wins ? r->requested_minor : named->amount_minor};
     }
     l->ids[named->original].wins--;
+    if (named->held) {
+        l->review_minor[named->player] -= named->amount_minor;
+        return (struct expected){.to_player_minor = -named->amount_minor};
+    }
     return take_or_owe(l, named->player, named->amount_minor);
 }
 
@@ -349,7 +420,7 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
     switch (r->type) {
     case COMMAND_CHARGEBACK:
     case COMMAND_REFUND:
-        return expect_chargeback(l, decided_of(l, original), r->requested_minor);
+        return expect_chargeback(l, decided_of(l, original), r);
     case COMMAND_REVERSAL:
         return expect_reversal(l, decided_of(l, original));
     case COMMAND_WITHDRAW:
@@ -376,6 +447,7 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
             break;
         } else if (r->type == COMMAND_WIN) {
             e.to_player_minor = r->requested_minor;
+            e.held = lacks_stake(l, player, r);
         } else {
             e = expect_debit(l, player, r->requested_minor);
         }
@@ -435,6 +507,9 @@ static const char *compare(struct ledger *l, uint32_t player, const struct recor
 
     if (r->verdict != e->verdict) {
         return verdict_code(r->verdict);
+    }
+    if (r->held != e->held) {
+        return r->held ? "held" : "not held";
     }
     wrong = post(l, player, r);
     if (wrong != NULL) {
@@ -551,8 +626,13 @@ void sim_ledger_record(struct world *w, const struct record *r, bool of_refused,
                               player,
                               r->requested_minor,
                               .foreign = foreign,
-                              .original = original};
+                              .original = original,
+                              .seq = r->seq,
+                              .round = clients_round(r->round),
+                              .held = e.held};
     }
+    l->review_minor[player] += e.held ? r->requested_minor : 0;
+    w->counts[COUNT_STAKELESS_WIN] += e.held;
     w->counts[COUNT_CHARGEBACK] += clients_takes_back(r->type) && r->verdict == VERDICT_APPLIED;
     w->counts[COUNT_DEBT] += e.owed_minor > 0;
     w->counts[COUNT_ALREADY_SETTLED] += r->verdict == VERDICT_ALREADY_SETTLED;

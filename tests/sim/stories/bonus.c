@@ -29,7 +29,7 @@ static const struct message {
     {COMMAND_CHARGEBACK, CHARGEBACK},
 };
 
-/* Bets often need the bonus and complete its wagering. No win is held. */
+/* Bets often need the bonus and complete its wagering. No win exceeds max_win. */
 static int64_t amount_of(const struct story *s, unsigned slot)
 {
     slot = slot == CHARGEBACK ? DEPOSIT : slot;
@@ -160,13 +160,14 @@ static void add_up(const struct story *s, struct position *p)
 
     p->net_minor =
         stands(&s->slots[DEPOSIT]) && !stands(&s->slots[CHARGEBACK]) ? amount_of(s, DEPOSIT) : 0;
+    p->review_minor = 0;
     for (unsigned slot = BET; slot <= PLAYED_WIN; slot++) {
         int64_t sign = !stands(&s->slots[slot]) ? 0 : slot == bet_of(slot) ? -1 : 1;
 
         value += sign * s->slots[slot].bonus_minor;
         p->net_minor += sign * (amount_of(s, slot) - s->slots[slot].bonus_minor);
+        p->review_minor += s->slots[slot].held ? sign * amount_of(s, slot) : 0;
     }
-    p->review_minor = stands(&s->slots[WIN]) && s->slots[WIN].held ? amount_of(s, WIN) : 0;
     p->bonus_minor = s->bonus == BONUS_ACTIVE ? MAX(value, 0) : 0;
     p->net_minor += s->bonus == BONUS_CONVERTED ? MIN(MAX(value, 0), CAP_MINOR) : 0;
 }
@@ -220,6 +221,9 @@ static enum verdict decide_once(struct turn *t, struct message m)
     } else if (m.slot == CHARGEBACK) {
         s->ended = s->bonus == BONUS_ACTIVE && !t->bonus_is_due; /* with its deposit */
         s->bonus = s->ended ? BONUS_FORFEITED : s->bonus;
+    } else if (m.slot != DEPOSIT && t->command->type != COMMAND_SETTLE &&
+               story_lost_stake(t, stake)) {
+        own->held = true;
     } else if (m.slot == WIN && s->linked && s->bonus != 0) {
         own->held = s->bonus == BONUS_CONVERTED && terms_of(s).reviews_late_spins;
         own->bonus_minor = own->held ? 0 : amount_of(s, WIN);
@@ -253,7 +257,8 @@ static enum verdict decide(struct turn *t, unsigned number)
         if (!slots[BET].decided || slots[BET].verdict != VERDICT_APPLIED) {
             return VERDICT_UNKNOWN_ROUND;
         }
-        if (t->story->variant) { /* it names the bet, which has been rolled back */
+        /* Its bet has been rolled back. Below level 10, that matters only if it names the bet. */
+        if (t->story->variant || (t->level >= FEATURE_LEVEL_10 && t->is_open)) {
             return VERDICT_INVALID_BET;
         }
     }
@@ -261,6 +266,7 @@ static enum verdict decide(struct turn *t, unsigned number)
         verdict = t->bonus_is_due || t->story->ended ? VERDICT_INVALID_STATE : forfeit(t->story);
     } else if (type != COMMAND_BONUS_EXPIRE) {
         verdict = slots[m.slot].decided ? slots[m.slot].verdict : decide_once(t, m);
+        slots[m.slot].level = slots[m.slot].decided ? slots[m.slot].level : t->level;
         slots[m.slot].verdict = verdict;
         slots[m.slot].decided = true;
     }

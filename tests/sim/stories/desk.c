@@ -41,8 +41,13 @@ static void write_message(const struct story *s, unsigned message, struct comman
 }
 
 /* The story has ended while its account is closed. */
-static enum verdict update(struct story *s, unsigned message)
+static enum verdict update(struct story *s, unsigned message, unsigned level)
 {
+    if (message == CLOSE && level >= FEATURE_LEVEL_10) {
+        s->records_kept |= !s->ended;
+        s->ended = true;
+        return VERDICT_APPLIED;
+    }
     if (message == REOPEN && s->excluded) {
         return VERDICT_FORBIDDEN_CHANGE;
     }
@@ -76,7 +81,7 @@ static enum verdict decide(struct turn *t, unsigned message)
                                                        : story_transfer(t, CORRECT, 1);
     }
     const enum verdict verdict =
-        seen != 0 && seen != s->revision ? VERDICT_PLAYER_CHANGED : update(s, message);
+        seen != 0 && seen != s->revision ? VERDICT_PLAYER_CHANGED : update(s, message, t->level);
 
     if (verdict == VERDICT_APPLIED) {
         s->revision = MAX(s->revision + 1, t->outcome->at_ms);

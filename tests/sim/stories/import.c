@@ -117,6 +117,15 @@ static enum verdict decide_row(const struct turn *t, unsigned slot)
     return VERDICT_APPLIED;
 }
 
+static bool holds_win(const struct turn *t)
+{
+    const struct slot *slots = t->story->slots;
+
+    return slots[WIN].amount_minor > SIM_MAX_WIN_MINOR ||
+           (t->level >= FEATURE_LEVEL_10 &&
+            (slots[BET].verdict != VERDICT_APPLIED || slots[UNDO_BET].decided));
+}
+
 static enum verdict decide_request(struct turn *t, unsigned slot)
 {
     struct slot *s = &t->story->slots[slot],
@@ -136,8 +145,7 @@ static enum verdict decide_request(struct turn *t, unsigned slot)
         s->verdict = VERDICT_ROLLED_BACK;
     } else if (slot != UNDO_BET) {
         t->position.net_minor += transactions[slot].sign * s->amount_minor;
-        t->position.review_minor +=
-            slot == WIN && s->amount_minor > SIM_MAX_WIN_MINOR ? s->amount_minor : 0;
+        t->position.review_minor += slot == WIN && holds_win(t) ? s->amount_minor : 0;
     } else if (!original->decided) {
         original->barred = true;
     } else if (original->verdict == VERDICT_APPLIED) {

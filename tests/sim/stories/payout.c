@@ -127,7 +127,9 @@ static void write_message(const struct story *s, unsigned message, struct comman
 
 static bool is_stopped_by_debt(const struct turn *t)
 {
-    return t->command->check_debt && !t->command->paid && !t->is_resending &&
+    const bool is_request = t->level >= FEATURE_LEVEL_10 && t->command->staff;
+
+    return (t->command->check_debt || is_request) && !t->command->paid && !t->is_resending &&
            t->position.net_minor < t->position.review_minor;
 }
 

@@ -109,12 +109,95 @@ static void write_message(const struct story *s, unsigned number, struct command
     }
 }
 
-/* ---- The provider ---- */
+/* ---- Stakes ---- */
 
 static bool stands(const struct slot *s)
 {
     return s->decided && s->verdict == VERDICT_APPLIED && !s->reversed;
 }
+
+static bool is_voided(const struct slot *bet)
+{
+    return bet->reversed && bet->by_staff && !bet->repeated;
+}
+
+/* Whether the bet or win is in the play that has this place. */
+static bool is_in_play(const struct story *s, const struct slot *member, unsigned place)
+{
+    return member->place != 0 && (member->place >= s->second_play) == (place >= s->second_play);
+}
+
+static unsigned standing_stakes(const struct story *s, unsigned place)
+{
+    const struct slot *bet = &s->slots[BET], *side = &s->slots[SIDE_BET];
+
+    return (unsigned)(stands(bet) && is_in_play(s, bet, place)) +
+           (unsigned)(stands(side) && is_in_play(s, side, place));
+}
+
+/* The second bet begins another play if the first play is over, unless its own win has come first.
+ * A round from below level 3 knows only of results. */
+static void place_bet(struct story *s, unsigned slot)
+{
+    const bool has_result = stands(&s->slots[WIN]) || stands(&s->slots[SIDE_WIN]);
+    const bool is_second = s->slots[BET + SIDE_BET - slot].place != 0;
+    const bool overtaken = (slot == BET && stands(&s->slots[WIN])) || (!is_second && has_result);
+
+    if (is_second && (s->has_legs ? !overtaken && (has_result || s->closed) : has_result)) {
+        s->second_play = s->n_placed + 1;
+    }
+    s->closed &= overtaken;
+}
+
+/* For a new win. `has_bet`: its request has one. */
+static bool lacks_stake(const struct turn *t, unsigned slot, bool has_bet)
+{
+    const struct story *s = t->story;
+    const struct slot *bet = &s->slots[BET], *side = &s->slots[SIDE_BET];
+
+    if (t->level < FEATURE_LEVEL_10 || s->ended) {
+        return t->level >= FEATURE_LEVEL_10;
+    }
+    if (slot == WIN) {
+        return bet->decided ? !stands(bet) : bet->barred;
+    }
+    if (!s->has_legs) {
+        return !has_bet && !stands(bet) && !stands(side) && s->lost_stake;
+    }
+    return !has_bet && standing_stakes(s, s->n_placed + 1) == 0 &&
+           (s->lost_stake || bet->place != 0 || side->place != 0);
+}
+
+/* Whether the void of the first bet alone would leave a win without a stake. */
+static bool has_won(const struct story *s)
+{
+    const struct slot *side_win = &s->slots[SIDE_WIN];
+    const unsigned place = s->slots[BET].place;
+
+    return stands(&s->slots[WIN]) ||
+           (stands(side_win) && is_in_play(s, side_win, place) && standing_stakes(s, place) == 1);
+}
+
+/* What the release of a win does first. */
+static void retake(struct turn *t, unsigned win)
+{
+    struct story *s = t->story;
+    const unsigned place = s->slots[win].place;
+
+    if (win == SIDE_WIN && standing_stakes(s, place) > 0) {
+        return;
+    }
+    for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
+        struct slot *bet = &s->slots[slot];
+
+        if (is_voided(bet) && (win == WIN ? slot == BET : is_in_play(s, bet, place))) {
+            bet->reversed = false;
+            t->position.net_minor -= bet->amount_minor;
+        }
+    }
+}
+
+/* ---- The provider ---- */
 
 static void end_review(struct turn *t, struct slot *win)
 {
@@ -122,11 +205,13 @@ static void end_review(struct turn *t, struct slot *win)
     win->held = false;
 }
 
-static void reverse(struct turn *t, unsigned slot)
+static void reverse(struct turn *t, unsigned slot, bool by_staff)
 {
     struct slot *s = &t->story->slots[slot];
 
     s->reversed = true;
+    s->by_staff = by_staff;
+    t->story->lost_stake |= steps[slot].type == COMMAND_BET && t->level >= FEATURE_LEVEL_10;
     t->position.net_minor += steps[slot].type == COMMAND_BET ? s->amount_minor : -s->amount_minor;
     end_review(t, s);
 }
@@ -135,6 +220,7 @@ static enum verdict redo_bet(struct turn *t)
 {
     struct slot *bet = &t->story->slots[BET];
 
+    bet->repeated = false;
     if (!t->story->slots[UNDO_BET].moved) {
         return VERDICT_APPLIED;
     }
@@ -156,12 +242,14 @@ static enum verdict roll_back(struct turn *t, unsigned slot)
         return redo_bet(t);
     } else if (stands(original)) {
         t->story->slots[slot].moved = true;
-        reverse(t, steps[slot].target);
+        reverse(t, steps[slot].target, false);
+    } else {
+        original->repeated = t->level >= FEATURE_LEVEL_3;
     }
     return VERDICT_APPLIED;
 }
 
-static enum verdict decide_new_step(struct turn *t, unsigned slot)
+static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
 {
     struct slot *s = &t->story->slots[slot];
     bool wins = steps[slot].type == COMMAND_WIN;
@@ -172,17 +260,26 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot)
     if (steps[slot].type == COMMAND_ROLLBACK) {
         return roll_back(t, slot);
     }
-    if (t->story->ended) {
+    if (t->story->ended && (!wins || t->level < FEATURE_LEVEL_10)) {
         return VERDICT_ROUND_CLOSED;
     }
-    s->held = wins && s->amount_minor > SIM_MAX_WIN_MINOR;
+    s->held = wins && (s->amount_minor > SIM_MAX_WIN_MINOR || lacks_stake(t, slot, has_bet));
     t->position.review_minor += s->held ? s->amount_minor : 0;
-    t->story->opened |= story_transfer(t, slot, wins ? 1 : -1) == VERDICT_APPLIED;
-    return s->verdict;
+    if (story_transfer(t, slot, wins ? 1 : -1) != VERDICT_APPLIED) {
+        return s->verdict;
+    }
+    t->story->has_legs |= !t->story->opened && t->level >= FEATURE_LEVEL_3;
+    t->story->opened = true;
+    if (!wins) {
+        place_bet(t->story, slot);
+    }
+    s->place = ++t->story->n_placed;
+    return VERDICT_APPLIED;
 }
 
-static enum verdict decide_step(struct turn *t, unsigned slot, bool in_play)
+static enum verdict decide_step(struct turn *t, struct message m, unsigned slot)
 {
+    const bool in_play = m.type == COMMAND_PLAY;
     struct slot *s = &t->story->slots[slot];
     bool owed = in_play && steps[slot].type != COMMAND_BET && t->level >= FEATURE_LEVEL_3;
     enum verdict verdict;
@@ -193,7 +290,9 @@ static enum verdict decide_step(struct turn *t, unsigned slot, bool in_play)
     if (in_play && slot == WIN && !t->story->slots[BET].decided) {
         return VERDICT_INVALID_BET;
     }
-    verdict = decide_new_step(t, slot);
+    verdict = decide_new_step(t, slot, steps[m.first].type == COMMAND_BET);
+    t->story->lost_stake |= steps[slot].type == COMMAND_BET && verdict != VERDICT_APPLIED &&
+                            t->level >= FEATURE_LEVEL_10;
     if (verdict == VERDICT_APPLIED || verdict == VERDICT_ROLLED_BACK || !owed) {
         s->decided = true;
         s->verdict = verdict;
@@ -206,16 +305,19 @@ static enum verdict decide_play(struct turn *t, struct message m)
 {
     struct story story = *t->story;
     struct position position = t->position;
-    enum verdict verdict = decide_step(t, m.first, true);
+    enum verdict verdict = decide_step(t, m, m.first);
 
     if (verdict != VERDICT_APPLIED) {
         return verdict;
     }
-    verdict = decide_step(t, m.second, true);
+    verdict = decide_step(t, m, m.second);
     if (verdict != VERDICT_APPLIED) {
         story.slots[m.second] = t->story->slots[m.second];
         *t->story = story;
         t->position = position;
+    } else if (!story.slots[m.first].decided ||
+               (m.second != NONE && !story.slots[m.second].decided)) {
+        t->story->closed |= t->command->close_round && t->story->opened;
     }
     return verdict;
 }
@@ -228,7 +330,7 @@ static enum verdict void_one(struct turn *t, unsigned slot)
 
     if (stands(s)) {
         s->voided = true;
-        reverse(t, slot);
+        reverse(t, slot, true);
     }
     return s->voided ? VERDICT_APPLIED : VERDICT_INVALID_STATE;
 }
@@ -238,15 +340,20 @@ static enum verdict void_round(struct turn *t)
     if (!t->story->opened) {
         return VERDICT_UNKNOWN_ROUND;
     }
-    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
+    for (unsigned slot = BET; !t->story->ended && slot <= SIDE_WIN; slot++) {
         void_one(t, slot);
     }
     t->story->ended = true;
     return VERDICT_APPLIED;
 }
 
-static enum verdict release(struct turn *t, struct slot *win)
+static enum verdict release(struct turn *t, unsigned slot)
 {
+    struct slot *win = &t->story->slots[slot];
+
+    if (win->held && t->level >= FEATURE_LEVEL_10) {
+        retake(t, slot);
+    }
     win->released |= win->held;
     end_review(t, win);
     return win->released ? VERDICT_APPLIED : VERDICT_WIN_NOT_HELD;
@@ -263,12 +370,56 @@ static enum verdict decide(struct turn *t, unsigned number)
     case COMMAND_ROUND_VOID:
         return void_round(t);
     case COMMAND_VOID:
+        if (t->level >= FEATURE_LEVEL_10 && m.first == BET && stands(s) && has_won(t->story)) {
+            return VERDICT_BET_HAS_RESULT;
+        }
         return s->decided ? void_one(t, m.first) : VERDICT_UNKNOWN_TRANSACTION;
     case COMMAND_WIN_RELEASE:
-        return s->decided ? release(t, s) : VERDICT_UNKNOWN_TRANSACTION;
+        return s->decided ? release(t, m.first) : VERDICT_UNKNOWN_TRANSACTION;
     default:
-        return decide_step(t, m.first, false);
+        return decide_step(t, m, m.first);
     }
 }
 
 const struct story_kind story_round = {sizeof messages / sizeof *messages, write_message, decide};
+
+/* ---- The same story, steered to a retake and to a second void after it ---- */
+
+enum { RETAKE_MESSAGES = 3 };
+
+static unsigned number_of(enum command_type type, unsigned slot)
+{
+    unsigned number = 0;
+
+    while (messages[number].type != type || messages[number].first != slot) {
+        number++;
+    }
+    return number;
+}
+
+static void write_retake(const struct story *s, unsigned message, struct command *c,
+                         struct bytes *payload)
+{
+    const struct slot *bet = &s->slots[BET], *win = &s->slots[WIN];
+    unsigned number = number_of(COMMAND_VOID, message == 0 ? WIN : BET);
+
+    if (!bet->decided) {
+        number = number_of(COMMAND_PLAY, BET);
+    } else if (!win->decided) {
+        number = stands(bet) ? number_of(COMMAND_VOID, BET) : number_of(COMMAND_WIN, WIN);
+    } else if (win->held) {
+        number = number_of(COMMAND_WIN_RELEASE, WIN);
+    }
+    write_message(s, number, c, payload);
+}
+
+static enum verdict decide_retake(struct turn *t, unsigned message)
+{
+    const struct command *c = t->command;
+    const bool of_bet = c->type == COMMAND_PLAY || slice_is(c->original, t->story->ids[BET]);
+
+    (void)message;
+    return decide(t, number_of(c->type, of_bet ? BET : WIN));
+}
+
+const struct story_kind story_retake = {RETAKE_MESSAGES, write_retake, decide_retake};

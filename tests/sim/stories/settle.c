@@ -96,6 +96,15 @@ static void count(struct turn *t, int sign)
     }
 }
 
+/* The story never reverses its bet, but that bet may be rejected. */
+static bool lacks_stake(const struct turn *t)
+{
+    const struct slot *bet = &t->story->slots[BET];
+
+    return t->command->bet.len > 0 ? t->level >= FEATURE_LEVEL_10 && bet->verdict != VERDICT_APPLIED
+                                   : story_lost_stake(t, bet);
+}
+
 static enum verdict pay(struct turn *t, unsigned slot)
 {
     struct story *story = t->story;
@@ -116,7 +125,7 @@ static enum verdict pay(struct turn *t, unsigned slot)
     s->decided = true;
     s->replaces = replaces;
     s->verdict = s->barred ? VERDICT_ROLLED_BACK : VERDICT_APPLIED;
-    s->held = !s->barred && (in_doubt || s->amount_minor > SIM_MAX_WIN_MINOR);
+    s->held = !s->barred && (in_doubt || lacks_stake(t) || s->amount_minor > SIM_MAX_WIN_MINOR);
     s->prepaid_minor = left < s->amount_minor ? left : s->amount_minor;
     story->opened |= !s->barred;
     return s->verdict;

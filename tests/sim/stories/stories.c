@@ -120,6 +120,7 @@ enum verdict story_transfer(struct turn *t, unsigned slot, int sign)
     } else if (!s->decided) {
         t->position.net_minor += sign * s->amount_minor;
     }
+    s->level = s->decided ? s->level : t->level;
     s->decided = true;
     return s->verdict;
 }
@@ -175,6 +176,9 @@ static void begin_story(struct world *w, unsigned number)
                                                           &story_voided};
 
         t.kind = newest[random_below(&w->random, sizeof newest / sizeof newest[0])];
+    }
+    if (upgrade_level(w) >= FEATURE_LEVEL_10 && random_chance(&w->random, 350)) {
+        t.kind = random_chance(&w->random, 750) ? &story_retake : &story_paired;
     }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
@@ -343,6 +347,8 @@ static void add_records(struct world *w, struct node *n, const struct request *r
             w->counts[COUNT_CONVERSION] += record.bonus.converted_minor > 0;
             w->counts[COUNT_IMPORT] += record.imported;
             w->counts[COUNT_LATE_ROLLBACK] += follows_win(n, &record);
+            w->counts[COUNT_RETAKE] += record_is(&record, CATEGORY_RETAKE);
+            w->counts[COUNT_VOID_AGAIN] += record_is(&record, CATEGORY_VOID_AGAIN);
             w->counts[COUNT_FORFEIT] += record.type == COMMAND_BONUS_END;
             w->counts[COUNT_REBOOKING] += slice_is(record.id, t->story.held_settle_id);
             w->counts[COUNT_REVIEWED_WIN] += record.type == COMMAND_WIN && record.held &&
@@ -432,11 +438,12 @@ static void check_play(struct world *w, const struct request *r, const struct tu
     }
 }
 
-/* A story's payment has its first slot, and its grant opens it. */
+/* A story's payment has its first slot, and its grant opens it. The bank lacks shared_ids, so its
+ * payments need no claim. */
 static bool lacks_claim(const struct turn *t, const struct command *c)
 {
     return t->sharded && c->claim_epoch == 0 && claim_of_command(c, &(struct claimed_id){0}) &&
-           !t->story->slots[0].decided && !t->story->opened;
+           !slice_is(c->gateway, "bank") && !t->story->slots[0].decided && !t->story->opened;
 }
 
 static struct turn turn_of(struct world *w, struct node *n, struct story *s,
@@ -528,6 +535,8 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     w->counts[COUNT_REFUSED_ENTRY] += tracked->kind == &story_refused &&
                                       c->type == COMMAND_PAYMENT &&
                                       c->payload.base[0] == PAYMENT_REFUNDED;
+    w->counts[COUNT_PAIRED_REPORT] += tracked->kind == &story_paired && o->has_record &&
+                                      !slice_equal(o->record.principal, c->principal);
     w->counts[COUNT_REPLACED_VOID] +=
         booked && tracked->kind == &story_voided && c->type == COMMAND_PLAY;
 }

@@ -13,12 +13,16 @@ struct slot {
     int64_t amount_minor;
     bool decided;
     enum verdict verdict;
-    bool barred; /* its reversal came first */
+    unsigned level; /* a bet: at which it was decided */
+    unsigned place; /* among the applied bets and wins of its round, from 1 */
+    bool barred;    /* its reversal came first */
     bool reversed;
     bool imported;
     bool overtaken; /* a bet: a win that names it stood when it arrived */
     bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
+    bool by_staff;              /* a bet: what has reversed it now is a void */
+    bool repeated;              /* a bet: its provider's rollback stands, and has moved nothing */
     bool replaces;              /* a win: it counts against the settle */
     bool hinted, ignores_hints; /* of a partial capture */
     bool from_house;            /* a refund or dispute of an unallocated payment */
@@ -45,9 +49,12 @@ struct story {
     bool variant;     /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
-        ended;     /* a round, and its void; a grant, and its cancellation; a payment has left */
-    bool assigned; /* a payment; the second account of a person */
-    char refused;  /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
+        ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
+    bool has_legs, closed; /* a round: it opened at level 3 or later; a play has closed it */
+    bool lost_stake;       /* a round: a bet was rejected or reversed at level 10 */
+    unsigned n_placed, second_play; /* a round: the place of the bet that began that play, or 0 */
+    bool assigned;                  /* a payment; the second account of a person */
+    char refused; /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
     bool bank_tried, clerk_tried;               /* to confirm, in vain */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char staff_refund_id[STORY_NAME_MAX + 32];  /* of its first refund by staff, or empty */
@@ -94,7 +101,7 @@ struct story_kind {
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
     story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import,
-    story_person, story_desk, story_refused, story_voided;
+    story_person, story_desk, story_refused, story_voided, story_retake, story_paired;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
@@ -109,6 +116,14 @@ void story_write_step(const struct story *s, unsigned slot, struct play_step ste
                       struct bytes *payload);
 /* Moves the slot's amount to (sign 1) or from (sign -1) the player, the first time only. */
 enum verdict story_transfer(struct turn *t, unsigned slot, int sign);
+
+/* Whether a new win is held that names only the round of this one bet. The ledger knows nothing of
+ * a rejection below level 10. */
+static inline bool story_lost_stake(const struct turn *t, const struct slot *bet)
+{
+    return t->level >= FEATURE_LEVEL_10 && bet->decided &&
+           (bet->verdict == VERDICT_APPLIED ? bet->reversed : bet->level >= FEATURE_LEVEL_10);
+}
 
 /* For a story whose steps must come in order, each with the slot of its number: the first step that
  * is undecided, or the repeat `message` once all are decided. Several clients still send one step
