@@ -2,11 +2,6 @@
 
 #include "statemachine/base/split.h"
 
-bool clear_present(const struct value *body)
-{
-    return value_member(body, "clear") != NULL;
-}
-
 static bool lists(const struct value *list, struct slice field)
 {
     const struct value *v = value_first(list);

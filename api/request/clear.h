@@ -1,8 +1,7 @@
 /* The field `clear` of an update, which lists the fields that the update empties.
  *
- * In a body without `clear`, a null can empty a field. But some generated clients send null for
- * every field that the caller has not set, and would empty fields by accident. Such a client sends
- * `clear` as null too. So in a body that has `clear` at all, a null empties nothing.
+ * A null empties nothing, because generated clients send null for every field that their caller has
+ * not set.
  *
  * All arguments are borrowed. Pure; any thread. */
 #ifndef FLORIN_CLEAR_H
@@ -10,9 +9,6 @@
 
 #include "api/codec/problem.h"
 #include "api/codec/value.h"
-
-/* Whether the body has `clear`, even as null. */
-bool clear_present(const struct value *body);
 
 bool clear_names(const struct value *body, const char *field);
 

@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 
 import { ROOT, startCluster } from '../e2e/support/cluster.js';
 import { waitFor } from '../e2e/support/util.js';
+import { VERSION } from '../e2e/support/version.js';
 import { MODULES, must } from './languages.js';
 
 const PACKAGE = 'api/clients/typescript';
@@ -39,7 +40,9 @@ test("swagger-typescript-api's client places a bet", async () => {
   assert.equal((await v1.placeBet({ id: 'b2', player: 'ann', currency: 'EUR', amount: '1' })).data.balance, '89.00000');
 });
 
-test("programs for the previous release's client compile with this one", async () => {
+const skip = VERSION.endsWith('.0.0') && 'a major release may change the types';
+
+test("programs for the previous release's client compile with this one", { skip }, async () => {
   const previous = cluster.path('previous');
   const old = join(previous, PACKAGE);
   mkdirSync(previous);

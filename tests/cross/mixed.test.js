@@ -70,7 +70,7 @@ test('as the leader, it replays the earlier bets and takes new ones', async () =
   }
   await betThrough(arm);
   await betThrough(native);
-  await runPass(cluster, () => arm, reference);
+  await runPass(cluster, () => arm, { reference });
   assert.equal((await statusOf(arm)).state, 'leader');
   await assertReplicasAgree();
 });

@@ -21,7 +21,7 @@ const DAY_MS = 86_400_000;
 
 // Messages may be reworded. What a new entry says also depends on its time, and on the audit events before it.
 const WORDING = /^(title|detail)$/;
-const OF_NEW_ENTRIES = /^(title|detail|at|\w+_at|\w*hash|\w*token|action|revision)$/;
+const OF_NEW_ENTRIES = /^(title|detail|at|\w+_at|\w*hash|\w*token|ledger_time|action|revision)$/;
 
 const shardsOf = (site) => Object.entries(site.expected.shards);
 const flagOf = (site, shard) => (site.isSharded ? ['--shard', shard] : []);
@@ -130,7 +130,9 @@ for (const name of SITES) {
     await site.start();
     await assertStoredLedgers(site);
     await assertRaisedOnce(site);
-    await repeat(site, site.expected.reads, WORDING);
+    // 0.2.0 left the refunds and disputes of unallocated payments out of this report.
+    const isCorrected = ({ path }) => name === '0.2.0/site' && path.startsWith('/v1/reports/payments');
+    await repeat(site, site.expected.reads.filter((read) => !isCorrected(read)), WORDING);
     for (const step of site.expected.business) await t.test(step.name, () => repeat(site, step.exchanges, OF_NEW_ENTRIES));
     if (site.has('archive')) await t.test('the archive continues', () => continueArchive(site));
     if (site.has('export.sql')) await t.test('the export continues', (t) => continueExport(t, site));

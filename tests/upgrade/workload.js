@@ -17,7 +17,8 @@ class Pass {
   tag = `T${randomBytes(4).toString('hex').toUpperCase()}`;
   #sessions = [];
 
-  constructor(cluster, pickNode) {
+  constructor(cluster, pickNode, isFor010) {
+    this.isFor010 = isFor010;
     this.cluster = cluster;
     this.pickNode = pickNode;
   }
@@ -70,10 +71,11 @@ class Pass {
 }
 
 async function catalogue(p) {
+  const policy = p.isFor010 ? {} : { require_session: false };
   await p.post('operator', 'currencies', { code: 'C~', scale: 2 });
   await p.post('operator', 'currencies', { code: 'C~' }, 'already_exists');
-  await p.post('operator', 'providers', { id: 'games~' });
-  await p.post('operator', 'providers', { id: 'scoped~', ids_scope: 'player' });
+  await p.post('operator', 'providers', { id: 'games~', ...policy });
+  await p.post('operator', 'providers', { id: 'scoped~', ids_scope: 'player', ...policy });
   await p.post('operator', 'gateways', { id: 'bank~' });
   const roles = { 'games~': 'provider', 'scoped~': 'provider', 'bank~': 'gateway' };
   for (const [id, role] of Object.entries(roles)) {
@@ -166,7 +168,7 @@ async function protection(p) {
   const update = (change, expected) => p.patch('platform', 'players/a~', change, expected);
   const limit = (kind, amount) => ({ kind, period: 'month', currency: 'C~', amount });
   await update({ limits: [limit('stake', '5'), limit('deposit', '1')], reminder_s: 60 });
-  await update({ limits: [limit('stake', '50'), limit('deposit', null)] });
+  await update({ limits: [limit('stake', '50'), { ...limit('deposit'), ...(p.isFor010 ? { amount: null } : { remove: true }) }] });
   await p.play('bets', 'over', { amount: '6' }, 'limit_reached');
   await p.pay('deposits', 'd2', '2', 'limit_reached');
   await update({ status: 'blocked' });
@@ -180,16 +182,12 @@ async function protection(p) {
   }
 }
 
-/** Password hashing is slow and logins are throttled, so this is not part of every pass. */
-export async function logIn(pass) {
-  await pass.post('platform', 'players/b~/password', { password: SECRET });
-  const { player_token } = await pass.post('', 'login', { player: 'b~', password: SECRET });
-  await pass.post('', 'sessions', { player: 'b~', player_token, provider: 'games~', game: 'g' });
-}
-
-/** Runs one pass. Unless a request was retried, its responses must match those of `reference`. */
-export async function runPass(cluster, pickNode, reference) {
-  const pass = new Pass(cluster, pickNode);
+/**
+ * Runs one pass. Unless a request was retried, its responses must match those of `reference`.
+ * With `isFor010`, the requests have only fields that release 0.1.0 knows.
+ */
+export async function runPass(cluster, pickNode, { reference, isFor010 } = {}) {
+  const pass = new Pass(cluster, pickNode, isFor010);
   for (const part of [catalogue, payments, play, sessions, protection]) await part(pass);
   for (const [i, { what, ...old }] of reference?.transcript.entries() ?? []) {
     if (!pass.retried) assertExtends(pass.transcript[i], old, what, VOLATILE);

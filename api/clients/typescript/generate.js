@@ -5,9 +5,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import openapiTS, { astToString } from 'openapi-typescript';
 import { parse } from 'yaml';
 
-/** The fields of a request in which null removes something. In all others it only means absent. */
-const CLEARED_BY_NULL = ['scopes', 'allowance', 'expires_at', 'rule_set', 'same_person_as', 'amount'];
-
 /**
  * Restores the unions and enums that the description keeps in extensions.
  * @param {unknown} _name
@@ -30,13 +27,13 @@ const { schemas } = description.components;
 const resolve = (schema) => (schema.$ref ? schemas[schema.$ref.split('/').at(-1)] : schema);
 
 /**
- * Removes `nullable` from the fields of a request, except where null has an effect.
+ * Removes `nullable` from the fields of a request, where null only means absent.
  * @param {any} reference
  */
 function forbidNull(reference) {
   const { properties = {}, items, oneOf = [] } = resolve(reference);
-  for (const [name, field] of Object.entries(properties)) {
-    if (!CLEARED_BY_NULL.includes(name)) delete resolve(field).nullable;
+  for (const field of Object.values(properties)) {
+    delete resolve(field).nullable;
     // Beside `allOf`, a type is there only because `nullable` needs one.
     if (field.allOf) delete field.type;
     forbidNull(field);
@@ -57,8 +54,7 @@ schemas.Report.properties.rows.items = {
   additionalProperties: true,
 };
 
-// Released programs may read a change's amount as `string | null`. So the named types require the
-// amount, and only the body of the route also takes a removal that has none.
+// A change of a limit has an amount, or is a removal.
 const { LimitChange, PlayerUpdate } = schemas;
 schemas.LimitRemoval = {
   ...LimitChange,

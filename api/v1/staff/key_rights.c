@@ -83,13 +83,13 @@ int key_rights_read(const struct value *object, struct rights *r, uint32_t *sets
     *r = (struct rights){0};
     *sets = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        const struct value *value = value_member(object, parts[i].name);
+        const struct value *value = value_get(object, parts[i].name);
 
         if (value == NULL) {
             continue;
         }
         *sets |= parts[i].bit;
-        if (!value_is(value, VALUE_NULL) && parts[i].read(value, r, problem) != 0) {
+        if (parts[i].read(value, r, problem) != 0) {
             return -1;
         }
     }

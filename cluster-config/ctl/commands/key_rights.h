@@ -10,6 +10,9 @@
 /* Adds a member to a request's body for each option that was given. */
 int ctl_put_rights(const struct ctl *ctl, json_t *body);
 
+/* For an update: replaces the nulls that ctl_put_rights has added by names in `clear`. */
+void ctl_clear_rights(json_t *body);
+
 /* Whether a request's body and a key in a response have the same rights. */
 bool ctl_rights_match(const json_t *asked, const json_t *key);
 

@@ -168,6 +168,8 @@ static int ctl_key_set(struct ctl *ctl, char **args, int n_args)
         return CTL_USAGE;
     }
     bool is_staff = names_staff_rights(body);
+
+    ctl_clear_rights(body);
     int rc = ctl_named_call(ctl, "PATCH", "/v1/keys", args[0], body);
     struct ctl_reply key = {0};
 

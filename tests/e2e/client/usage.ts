@@ -21,7 +21,7 @@ florin.pages('/v1/reports/players');
 verifyWebhook('whsec_', '{}', {}).id satisfies string;
 export const isNew = (error: ProblemError) => error.code === 'a_later_code';
 
-// The types are as exact as those of 0.7.0, although the served description is open.
+// The types are exact, although the served description is open.
 declare const all: Schemas;
 all.Player.status satisfies 'active' | 'blocked' | 'self_excluded' | 'closed';
 all.Shortfall satisfies 'clamp' | 'reject' | 'debt';
@@ -29,9 +29,9 @@ all.Event satisfies Schemas['TransactionEvent' | 'PlayerEvent' | 'ApprovalEvent'
 if (!('title' in all.BatchResult)) all.BatchResult.status satisfies 200;
 all.Bet.metadata satisfies Schemas['Metadata'] | undefined;
 all.PrincipalUpdate.ip_allow satisfies string[] | undefined;
-all.LimitChange.amount satisfies string | null;
+all.LimitChange.amount satisfies string;
 await florin.post('/v1/rule-sets', { body: all.RuleSet });
-await florin.patch('/v1/keys/{id}', { path: { id: 'k' }, body: { scopes: null, allowance: null } });
+await florin.patch('/v1/keys/{id}', { path: { id: 'k' }, body: { clear: ['scopes', 'allowance'] } });
 all.KeyUpdate.disabled satisfies boolean | undefined;
 all.PlayerUpdate.until satisfies string | undefined;
 all.Report.rows.map(({ currency, ggr }) => [currency satisfies string, ggr]);

@@ -17,13 +17,16 @@ const OPTIONS = {
   exceptions: { groups: [], filters: ['kind'] },
 };
 
+// The naive reports lack these kinds of exception. tests/e2e/held-stakes.test.js has them.
+const NOT_MODELLED = ['rejected_win', 'win_without_stake'];
+
 export const secondsUntil = (time, now) =>
   Math.round((Date.parse(`2024-${time}Z`) - now) / 1000);
 const canonical = (rows) => rows.map((row) => Object.entries(row).sort().join(' ')).sort();
 
 async function exactRows(node, name, parameters) {
   const { columns } = (await getReport(node, name, { ...parameters, limit: 1 })).body;
-  const rows = await allRows(node, name, parameters);
+  const rows = (await allRows(node, name, parameters)).filter(({ kind }) => !NOT_MODELLED.includes(kind));
   for (const column of columns.filter(({ type }) => type === 'amount' || type === 'percent')) {
     for (const row of rows) row[column.name] &&= minor(row[column.name]);
   }
@@ -101,7 +104,6 @@ async function compareQueues(node) {
         const response = await node.request('auditor', 'GET', `/v1/${path}?${new URLSearchParams({ status, after, limit: 7 })}`);
         return response.status !== 503 && response;
       });
-      if (page.body.code === 'upgrade_required') break;
       assert.equal(page.status, 200, page.text);
       items.push(...page.body[member].map(({ seq, state }) => ({ seq, state })));
       after = page.body.next;

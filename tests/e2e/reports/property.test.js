@@ -22,8 +22,8 @@ const LATER_TIMES = [
   ...['04-07T13:16', '04-07T13:31', '04-09T12:01'],
 ];
 
-test(`reports equal a naive sum over the ledger (SEED=${SEED})`, async (t) => {
-  const cluster = await createCluster();
+async function comparePlay(t, level9, zones) {
+  const cluster = await createCluster({ level9 });
   const clock = fakeClock(cluster, secondsUntil('03-29T12:00', Date.now()));
   const now = () => Date.parse(clock.now());
   const traffic = new Traffic(cluster, seededRandom(SEED));
@@ -45,21 +45,26 @@ test(`reports equal a naive sum over the ledger (SEED=${SEED})`, async (t) => {
   await compare(cluster, traffic, now(), ['Europe/Malta']);
 
   await traffic.useLevel3();
-  await traffic.returnShortfall();
+  if (level9) await traffic.returnShortfall();
   await traffic.useBonuses();
   await play(LATER_TIMES);
 
-  // Node 3 indexes everything at the end, from a checkpoint.
-  const rebuilt = cluster.nodes[2];
+  // The last node indexes everything at the end, from a checkpoint.
+  const rebuilt = cluster.nodes.at(-1);
   await rebuilt.stop();
   rmSync(`${rebuilt.dataDir}/reports`, { recursive: true });
   await rebuilt.start().ready();
-  const seen = await compare(cluster, traffic, now(), ZONES);
+  const seen = await compare(cluster, traffic, now(), zones);
 
   const kinds = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'correction', 'expired_hold', 'unmatched_settle'];
   const columns = [...Object.keys(MOVEMENTS), 'held', 'debt', 'unallocated', 'segment', 'open_stakes', 'pending_withdrawals'];
   const ofBonuses = [...Object.keys(BONUS_MOVEMENTS), 'campaign', 'bonus_cost', 'unmatched_win', 'underwagered'];
   const wanted = [...columns, ...kinds, ...ofBonuses, 'beyond 64 bits'];
-  assert.deepEqual(wanted.filter((what) => !seen.has(what)), [], 'the traffic misses cases');
+  assert.deepEqual(wanted.filter((what) => !seen.has(what) && (level9 || !what.startsWith('shortfall'))), [], 'the traffic misses cases');
   for (const node of cluster.nodes) assert.equal(await reportMetric(node, 'failures_total'), 0);
-});
+}
+
+// Only level 9 writes off a shortfall.
+for (const [level, zones] of [[9, ['UTC']], [10, ZONES]]) {
+  test(`reports at level ${level} equal a naive sum over the ledger (SEED=${SEED})`, (t) => comparePlay(t, level === 9, zones));
+}

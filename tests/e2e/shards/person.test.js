@@ -128,9 +128,9 @@ test('only compliance unlinks, the exclusion stays, and the trail says who did w
   assert.equal(outcome(await update('y', { same_person_as: odd }, 'cleo')), '403 forbidden');
   assert.equal((await update('y', { same_person_as: odd, reason: 'same passport' }, 'anna')).body.until, FAR);
 
-  const unlink = { same_person_as: null, reason: 'twins' };
+  const unlink = { clear: ['same_person_as'], reason: 'twins' };
   assert.equal(outcome(await update('y', unlink, 'anna')), '403 forbidden');
-  assert.equal(outcome(await update('y', { same_person_as: null }, 'cleo')), '400 malformed');
+  assert.equal(outcome(await update('y', { clear: ['same_person_as'] }, 'cleo')), '400 malformed');
   assert.equal(outcome(await update('y', { ...unlink, frozen: true }, 'cleo')), '403 forbidden');
   const { body } = await update('y', unlink, 'cleo');
   assert.deepEqual([body.status, body.accounts, (await read(odd)).accounts], ['self_excluded', undefined, undefined]);

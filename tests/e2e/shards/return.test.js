@@ -134,7 +134,7 @@ test('each row of florinctl’s timeline says what changed', async () => {
   await create('gil-2', undefined);
   const changes = [
     [{ withdrawals_locked: true, reason: 'r' }, 'true'], [{ withdrawals_locked: false }, 'false'], [{ same_person_as: 'gil-2' }, 'gil-2'],
-    [{ same_person_as: null, reason: 'r' }, 'link'], [{ rule_set: null }, 'rule_set'], [{ metadata: { a: 'b' } }, 'set'], [{ metadata: {} }, 'erased'],
+    [{ clear: ['same_person_as'], reason: 'r' }, 'link'], [{ clear: ['rule_set'] }, 'rule_set'], [{ metadata: { a: 'b' } }, 'set'], [{ metadata: {} }, 'erased'],
     [{ currencies: ['EUR'] }, '["EUR"]'], [{ time_zone: 'Asia/Seoul' }, 'Asia/Seoul'], [{ reminder_s: 60 }, '60'],
   ];
   await create('gil', 'a-week', ...changes.map(([body]) => body));

@@ -51,7 +51,7 @@ test('a bad rule set is rejected with its reason', async () => {
     [{ max_wagering: 201 }, 400, /max_wagering/],
     [{ default_limits: [limit, limit] }, 400, /twice/],
     [{ default_limits: Array(17).fill(limit) }, 400, /at most 16/],
-    [{ default_limits: [{ ...limit, amount: null }] }, 400, /needs an amount/],
+    [{ default_limits: [{ ...limit, amount: undefined, remove: true }] }, 400, /needs an amount/],
     [{ default_limits: [{ ...limit, set_by: 'operator' }] }, 400, /set_by/],
     [{ default_limits: [{ ...limit, currency: 'XXX' }] }, 404, /currency/],
   ]) {

@@ -1,4 +1,4 @@
-// What null clears in an update, with and without `clear`.
+// A null in an update means that the field was not sent. Only `clear` empties a field.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -13,9 +13,9 @@ const { components: { schemas } } = await readSpecification(home);
 await home.ok('operator', 'POST', '/v1/rule-sets', { id: 'strict', cooling_off_s: 0 });
 await home.ok('operator', 'POST', '/v1/rule-sets', { id: 'other', cooling_off_s: 0 });
 
-/** As a client that was generated before `clear` existed sends it. */
+/** As a generated client sends it. */
 const generated = (schema, fields) =>
-  ({ ...Object.fromEntries(Object.keys(schemas[schema].properties).map((name) => [name, null])), clear: undefined, ...fields });
+  ({ ...Object.fromEntries(Object.keys(schemas[schema].properties).map((name) => [name, null])), ...fields });
 
 for (const shard of ['home', 's2']) {
   test(`an account keeps its link and its rule set (${shard})`, async () => {
@@ -36,12 +36,7 @@ for (const shard of ['home', 's2']) {
     await patch(first, { status: 'self_excluded', until: '2999-01-01T00:00:00Z' });
     assert.equal((await home.ok('platform', 'GET', `/v1/players/${second}`)).status, 'self_excluded');
 
-    assert.deepEqual(await after({ frozen: true, rule_set: null }), [true, undefined]);
-    assert.deepEqual(await after({ rule_set: 'strict', same_person_as: null, reason: 'Twins' }), [false, 'strict']);
-    await patch(second, { same_person_as: first });
-    assert.deepEqual(await after(generated('PlayerUpdate', { reason: 'Twins' })), [false, undefined]);
-
-    await patch(second, { same_person_as: first, rule_set: 'strict' });
+    assert.deepEqual(await after({ frozen: true, rule_set: null, same_person_as: null, reason: 'Twins' }), [true, 'other']);
     assert.deepEqual(await after(generated('PlayerUpdate', { clear: ['rule_set'] })), [true, undefined]);
     assert.deepEqual(await after({ rule_set: 'other', clear: ['same_person_as'], reason: 'Twins' }), [false, 'other']);
   });
@@ -59,9 +54,10 @@ test('a key keeps its restrictions', async () => {
   for (const fields of [{ disabled: true }, { disabled: false }, { allowance: euros('7') }, { scopes: ['payments'] }]) {
     assert.deepEqual(await after(generated('KeyUpdate', fields)), ['scopes', 'allowance', 'expires_at']);
   }
-  assert.deepEqual(await after({ scopes: ['read'], expires_at: null }), ['scopes', 'allowance']);
-  assert.deepEqual(await after({ disabled: false, allowance: null }), ['scopes']);
-  assert.deepEqual(await after(generated('KeyUpdate', {})), []);
+  assert.deepEqual(await after({ scopes: ['read'], expires_at: null }), ['scopes', 'allowance', 'expires_at']);
+  for (const body of [{ allowance: null }, generated('KeyUpdate', {})]) {
+    assert.match((await home.request('operator', 'PATCH', `/v1/keys/${key}`, body)).body.detail, /name it in clear/);
+  }
   for (const name of Object.keys(restricted)) {
     await after(restricted);
     assert.deepEqual(await after(generated('KeyUpdate', { clear: [name] })), Object.keys(restricted).filter((each) => each !== name));
@@ -71,17 +67,19 @@ test('a key keeps its restrictions', async () => {
   }
 });
 
-test('with clear, removing a limit and excluding for good must be stated', async () => {
+test('removing a limit and excluding for good must be stated', async () => {
   await site.addPlayer('eve', 's2');
   const patch = async (body, who = 'platform') => (await home.request(who, 'PATCH', '/v1/players/eve', body)).body;
   const limits = (more) => ({ limits: [{ kind: 'deposit', period: 'day', currency: 'EUR', ...more }] });
   const before = await patch(limits({ amount: '100', remove: false }));
   for (const [body, detail] of [
-    [{ ...limits({ amount: null }), clear: null }, /missing field: amount/],
+    [limits({ amount: null }), /missing field: amount.*"remove": true/],
+    [{ rule_set: null }, /name it in clear/],
+    [generated('PlayerUpdate', { reason: 'Twins' }), /name it in clear/],
     [limits({ amount: null, remove: false }), /missing field: amount/],
     [limits({}), /missing field: amount/],
     [limits({ amount: '5', remove: true }), /takes no amount/],
-    [{ status: 'self_excluded', until: null, clear: null }, /name until in clear/],
+    [{ status: 'self_excluded', until: null }, /name until in clear/],
     [{ frozen: true, clear: ['until'] }, /requires the status/],
     [{ rule_set: 'strict', clear: ['rule_set'] }, /either set this field or/],
     [{ clear: ['same_person_as'] }, /requires the field reason/],

@@ -110,7 +110,7 @@ test('an operator links a person to the principal of their keys', async () => {
   const { key } = JSON.parse(await home.ctlOk('--json', 'key', 'link', 'audit', 'auditor', 'id-kim'));
   assert.deepEqual(await statuses({ credential: `${key}.x` }), [401, 401]);
   assert.equal((await idp.signOn(otherUrl, 'kim')).principal, 'audit');
-  const lifted = await home.request('operator', 'PATCH', `/v1/keys/${key}`, { expires_at: null });
+  const lifted = await home.request('operator', 'PATCH', `/v1/keys/${key}`, { clear: ['expires_at'] });
   assert.equal(lifted.status, 409);
 });
 

@@ -29,7 +29,7 @@ await correct(home, sam, 'c3', 'ann', '-2');
 await update(sam, 'bob', { limits: [LIMIT], reason: REASON });
 await home.ok(sam, 'POST', '/v1/sessions', { player: 'bob', provider: 'demo', game: 'slots' });
 await home.ok(sam, 'POST', '/v1/grants', { id: 'spins', player: 'bob', provider: 'demo', currency: 'EUR' });
-await update(kim, 'bob', { status: 'self_excluded', until: FAR, limits: [{ ...LIMIT, amount: null }] });
+await update(kim, 'bob', { status: 'self_excluded', until: FAR, limits: [{ ...LIMIT, amount: null, remove: true }] });
 
 const summary = (rows) => rows.map(({ shard, type, subject, id }) => [shard, type, subject, id].filter(Boolean).join(' '));
 

@@ -33,7 +33,7 @@ test('an update changes only what it names, and null lifts a restriction', async
   const limited = (await patch('changed', { allowance: [] })).body;
   assert.deepEqual(rightsOf(limited), { scopes: ['read'], allowance: [], expires_at: FAR });
   assert.equal(limited.disabled, true);
-  const lifted = (await patch('changed', { scopes: null, expires_at: null, disabled: false })).body;
+  const lifted = (await patch('changed', { clear: ['scopes', 'expires_at'], disabled: false })).body;
   assert.deepEqual(rightsOf(lifted), { scopes: undefined, allowance: [], expires_at: undefined });
   assert.equal(lifted.disabled, false);
 });

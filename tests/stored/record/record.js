@@ -71,7 +71,7 @@ const withOpenBusiness = (shards, business, tools = []) => async (release, file)
   const site = await Site.start(release, shards);
   const steps = business.includes(merged) ? await merged(site) : [];
   if (site.isSharded) await site.home.ctlOk('shard', 'weight', 's2', 0); // the workload's players must share a shard
-  const pass = await runPass(site.home, () => site.home.nodes[0]);
+  const pass = await runPass(site.home, () => site.home.nodes[0], { isFor010: true });
   await site.checkpoint();
   const afterwards = [];
   for (const tool of tools) afterwards.push(await tool(site));

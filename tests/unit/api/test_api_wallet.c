@@ -236,7 +236,7 @@ static void limits_bind_at_once_and_loosen_later(void **state)
 
     update(r, "limited",
            "{\"limits\":[{\"kind\":\"stake\",\"period\":\"day\",\"currency\":\"EUR\","
-           "\"amount\":null}]}");
+           "\"remove\":true}]}");
     assert_status(r, 200);
     l = rig_item(r, "limits", 0);
     if (strcmp(json_text(l, "kind"), "stake") != 0) {

@@ -277,7 +277,7 @@ static void one_call_each(void **state)
         {command_named("player limit"),
          {"alice", "loss", "day", "EUR", "none"},
          "PATCH /v1/players/alice ",
-         "{\"limits\":[{\"kind\":\"loss\",\"period\":\"day\",\"currency\":\"EUR\",\"amount\":null}]"
+         "{\"limits\":[{\"kind\":\"loss\",\"period\":\"day\",\"currency\":\"EUR\",\"remove\":true}]"
          "}"},
         {command_named("session show"), {"s1"}, "GET /v1/sessions/s1 ", ""},
         {command_named("session close"), {"s1"}, "DELETE /v1/sessions/s1 ", ""},

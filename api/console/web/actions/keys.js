@@ -138,8 +138,12 @@ function changedRights(before, after) {
   });
   const [old, wanted] = [canonical(before), canonical(after)];
   const names = /** @type {(keyof Rights)[]} */ (Object.keys(old));
-  return Object.fromEntries(names.filter((name) => old[name] !== wanted[name])
-    .map((name) => [name, after[name] ?? null]));
+  const changed = names.filter((name) => old[name] !== wanted[name]);
+  const clear = changed.filter((name) => !after[name]);
+  return {
+    ...Object.fromEntries(changed.filter((name) => after[name]).map((name) => [name, after[name]])),
+    ...(clear.length > 0 && { clear }),
+  };
 }
 
 /** @param {Key} key */

@@ -171,7 +171,7 @@ export async function setLimit(player, usedCurrencies) {
  * @param {string | null} amount
  */
 const changeOf = ({ kind, period, currency, set_by: setter }, amount) =>
-  ({ kind, period, currency, amount, set_by: setter });
+  ({ kind, period, currency, amount, set_by: setter, ...(amount === null && { remove: true }) });
 
 /**
  * @param {Player} player
@@ -221,7 +221,7 @@ export async function changeRuleSet(player) {
     player,
     fields: [field('Rule set', select('id', choices, player.rule_set)), reasonField()],
     prepare: ({ id, reason }) => ({
-      ...update(player, { rule_set: id || null, reason }, ['Rule set', id || 'None']),
+      ...update(player, { ...(id ? { rule_set: id } : { clear: ['rule_set'] }), reason }, ['Rule set', id || 'None']),
       warnings: ruleSetWarnings(player, id),
     }),
   });

@@ -61,7 +61,7 @@ const unlink = (player) => perform({
   success: 'Account unlinked.',
   player,
   fields: reasonField(),
-  prepare: ({ reason }) => update(player, { same_person_as: null, reason },
+  prepare: ({ reason }) => update(player, { clear: ['same_person_as'], reason },
     ['No longer shares self-exclusions with', otherAccounts(player).join(', ')]),
 });
 

@@ -36,7 +36,7 @@ onEachShard('0 and null are no condition, and the field changes nothing by itsel
   assert.equal(outcome(await update(player, { if_revision: 1 })), 'malformed');
   const { id } = await send('operator', 'rule-sets', { id: unique('set') });
   const { revision } = (await update(player, { rule_set: id })).body;
-  const cleared = await update(player, { rule_set: null, status: null, if_revision: revision });
+  const cleared = await update(player, { clear: ['rule_set'], status: null, if_revision: revision });
   assert.deepEqual([cleared.status, cleared.body.rule_set], [200, undefined]);
 });
 

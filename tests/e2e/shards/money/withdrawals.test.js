@@ -199,9 +199,9 @@ test("a service key's rejected deposit has one outcome", async () => {
   assert.deepEqual((await read(`players/${player}/transactions`)).transactions.map((entry) => entry.outcome), ['player_frozen']);
   assert.equal((await post(credential, 'bonuses', terms(player, '1'))).status, 403);
 
-  for (const wrong of [{ scopes: null }, { allowance: [] }]) {
+  for (const [wrong, change = wrong] of [[{ scopes: null }, { clear: ['scopes'] }], [{ allowance: [] }]]) {
     assert.equal(outcome(await post('operator', 'keys', { ...SERVICE_KEY, ...wrong })), 'malformed');
-    assert.equal(outcome(await home.request('operator', 'PATCH', `/v1/keys/${key}`, wrong)), 'invalid_state');
+    assert.equal(outcome(await home.request('operator', 'PATCH', `/v1/keys/${key}`, change)), 'invalid_state');
   }
   assert.equal((await ctl('key', 'set', key, '--scopes', 'read')).service, true);
 });
