@@ -5,7 +5,7 @@
 static void lift_restrictions(struct trial *t)
 {
     optional(t, "wait 3 hour\n"
-                "state ann active\n"
+                "if current state ann active\n"
                 "update ann frozen no currencies all\n"
                 "policy gateway psp currencies all\n"
                 "policy provider game currencies all {settlement unchecked|}\n"

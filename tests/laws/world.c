@@ -245,9 +245,15 @@ struct text staff_void(struct trial *t, const char *original)
     return expand(t, "do office void provider=game player=ann original=%s reason=x", original);
 }
 
+const char *as_another_win(const struct trial *t)
+{
+    return t->run.level >= FEATURE_LEVEL_10 ? "another_win=yes" : "";
+}
+
 struct text release(struct trial *t, const char *original)
 {
-    return expand(t, "do office win_release provider=game player=ann original=%s", original);
+    return expand(t, "do office win_release provider=game player=ann original=%s %s", original,
+                  as_another_win(t));
 }
 
 struct text round_void(struct trial *t)

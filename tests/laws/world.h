@@ -46,6 +46,8 @@ struct text undo_rollback(struct trial *t, const char *id, const char *original)
 struct text rollback_list(struct trial *t, enum route route, const struct text *originals,
                           unsigned n);
 struct text staff_void(struct trial *t, const char *original);
+/* The field by which a release says that its win is not one that a settle has paid, if needed. */
+const char *as_another_win(const struct trial *t);
 struct text release(struct trial *t, const char *original);
 struct text round_void(struct trial *t); /* of round r */
 

@@ -219,6 +219,14 @@ bool run_update(struct run *r, struct words *w, struct command *c)
                 metadata_add(&c->metadata_storage, slice_of(name), slice_of(value));
                 c->metadata = metadata_packed(&c->metadata_storage);
             }
+        } else if (name[0] == '.') {
+            if ((c->sets & SET_METADATA) == 0) {
+                c->metadata_storage = (struct metadata_builder){0};
+            }
+            c->sets |= SET_METADATA;
+            metadata_add(&c->metadata_storage, slice_of(name + 1),
+                         slice_of(strcmp(value, "none") == 0 ? "" : value));
+            c->metadata = metadata_packed(&c->metadata_storage);
         } else if (strcmp(name, "rule_set") == 0) {
             c->sets |= SET_RULE_SET;
             c->rule_set = slice_of(strcmp(value, "none") == 0 ? NULL : value);

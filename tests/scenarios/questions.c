@@ -173,6 +173,8 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"rounds", 3, run_ask_rounds},
         {"status", 2, run_ask_status},
         {"doubts", 1, run_ask_doubts},
+        {"metadata-of", 2, run_ask_metadata},
+        {"hold-cause", 3, run_ask_hold_cause},
         {"revision", 2, run_ask_revision},
         {"profile", 2, run_ask_profile},
         {"accounts", 2, run_ask_accounts},

@@ -1,4 +1,5 @@
 /* Questions about rounds, players, limits, keys and principals. */
+#include "statemachine/machine_private.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/types/feed.h"
 #include "tests/scenarios/run.h"
@@ -114,9 +115,40 @@ bool run_ask_profile(struct run *r, struct fixture *f, struct words *w)
     return ok && same_words(r, w, 3, got);
 }
 
+/* metadata-of PLAYER = KEY:VALUE ..., or none */
+bool run_ask_metadata(struct run *r, struct fixture *f, struct words *w)
+{
+    const struct query q = {.type = QUERY_PLAYER, .player = slice_of(w->word[1])};
+    char got[GOT_MAX] = "";
+    struct bytes out = {0};
+    struct slice key, value;
+    struct answer a;
+    const bool ok = run_ask(r, f, &q, &out, &a);
+
+    while (ok && metadata_next(&a.profile.metadata, &key, &value)) {
+        add(got, " ", key);
+        add(got, ":", value);
+    }
+    bytes_release(&out);
+    return ok && same_words(r, w, 3, got[0] != '\0' ? got : "none");
+}
+
+/* hold-cause PROVIDER ID = CAUSE, or none */
+bool run_ask_hold_cause(struct run *r, struct fixture *f, struct words *w)
+{
+    const struct id_space ids = {.principal = slice_of(w->word[1])};
+    struct transaction row;
+
+    if (state_transaction(&f->machine->state, ids, slice_of(w->word[2]), &row, &f->fault) != 1) {
+        return run_fail(r, "there is no transaction %s", w->word[2]);
+    }
+    return same_words(r, w, 4,
+                      row.hold_cause != HOLD_CAUSE_NONE ? hold_cause_name(row.hold_cause) : "none");
+}
+
 static bool add_doubt(void *got, const struct feed_entry *entry)
 {
-    if (entry->context.is_paid_twice) {
+    if (entry->context.is_paid_twice || entry->context.needs_review) {
         add(got, " ", entry->record.id);
     }
     return true;

@@ -1,20 +1,34 @@
 /* Lines about a player's revision. */
 #include "tests/scenarios/run.h"
 
-/* if NUMBER|seen COMMAND ... */
+static bool read_revision(struct run *r, struct fixture *f, struct slice player, uint64_t *revision)
+{
+    const struct query q = {.type = QUERY_PLAYER, .player = player};
+    struct bytes out = {0};
+    struct answer a;
+    const bool answered = run_ask(r, f, &q, &out, &a);
+
+    bytes_release(&out);
+    *revision = answered ? a.profile.revision : 0;
+    return answered;
+}
+
+/* if NUMBER|seen|current COMMAND ... */
 bool run_if_revision(struct run *r, struct words *w, struct command *c)
 {
     enum { PREFIX = 2 };
+    const bool is_current = w->n_command > PREFIX && strcmp(w->word[1], "current") == 0;
     uint64_t revision = r->seen_revision;
     bool known;
 
-    if (w->n_command <= PREFIX ||
-        (strcmp(w->word[1], "seen") != 0 && slice_number(slice_of(w->word[1]), &revision) != 0)) {
-        return run_fail(r, "expected: if NUMBER|seen COMMAND ...");
+    if (w->n_command <= PREFIX || (!is_current && strcmp(w->word[1], "seen") != 0 &&
+                                   slice_number(slice_of(w->word[1]), &revision) != 0)) {
+        return run_fail(r, "expected: if NUMBER|seen|current COMMAND ...");
     }
     w->n_command -= PREFIX;
     memmove(w->word, w->word + PREFIX, (size_t)w->n_command * sizeof *w->word);
-    if (!run_command_of(r, w, c, &known)) {
+    if (!run_command_of(r, w, c, &known) ||
+        (known && is_current && !read_revision(r, &r->memory, c->player, &revision))) {
         return false;
     }
     c->if_revision = revision;
@@ -24,17 +38,12 @@ bool run_if_revision(struct run *r, struct words *w, struct command *c)
 /* revision PLAYER = none|seen|same|risen */
 bool run_ask_revision(struct run *r, struct fixture *f, struct words *w)
 {
-    const struct query q = {.type = QUERY_PLAYER, .player = slice_of(w->word[1])};
     const char *expected = w->word[3];
-    struct bytes out = {0};
-    struct answer a;
-    const bool answered = run_ask(r, f, &q, &out, &a);
+    uint64_t revision;
 
-    bytes_release(&out);
-    if (!answered) {
+    if (!read_revision(r, f, slice_of(w->word[1]), &revision)) {
         return false;
     }
-    const uint64_t revision = a.profile.revision;
     const char *got = revision > r->seen_revision ? "risen" : "fallen";
 
     if (revision == 0) {

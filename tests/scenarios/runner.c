@@ -97,7 +97,7 @@ static bool raise_level(struct run *r, unsigned level)
     return true;
 }
 
-/* Removes a leading `before N` or `since N`. False if it excludes the current level. An N that
+/* Removes each leading `before N` or `since N`. False if one excludes the current level. An N that
  * makes no difference at any level is a mistake, which would hide the line from every run. */
 static bool applies_at_level(struct run *r, struct words *w)
 {
@@ -116,7 +116,7 @@ static bool applies_at_level(struct run *r, struct words *w)
     reached = r->level >= level_of(w);
     w->n_command -= 2;
     memmove(w->word, w->word + 2, (size_t)w->n_command * sizeof *w->word);
-    return since == reached;
+    return since == reached && applies_at_level(r, w);
 }
 
 static bool run_line(struct run *r, struct words *w)

@@ -47,6 +47,23 @@ static bool is_credited(const struct event *e, const struct record *deposit)
            hook_amend_deposit(e->state, deposit->seq, &(int64_t){0});
 }
 
+/* For an event that names no player: finds the deposit that a platform has reported under the
+ * event's id, unless two platforms have done so for different players. A deposit of another amount
+ * is no proof of whose payment this is. */
+static bool find_platform_report(struct event *e, const struct command *deposit,
+                                 struct entry_ref *report)
+{
+    const struct payment_name name = {deposit->principal, deposit->id, deposit->principal,
+                                      .any_reporter = true, .one_player = true};
+    const struct record *r = &report->record;
+    int64_t minor;
+
+    return !is_legacy(e->state, LEGACY_DOUBLE_REPORTS) &&
+           TRY(state_payment, e->state, &name, report) && r->type == COMMAND_DEPOSIT &&
+           r->verdict == VERDICT_APPLIED && slice_equal(r->currency, deposit->currency) &&
+           decimal_to_minor(deposit->amount, r->scale, &minor) == 0 && minor == r->requested_minor;
+}
+
 static void receive(struct event *e)
 {
     struct command *deposit = event_begin_step(e, COMMAND_DEPOSIT, e->command->id);
@@ -65,7 +82,7 @@ static void receive(struct event *e)
         }
         return;
     }
-    if (found && deposit->player.len == 0) {
+    if (deposit->player.len == 0 && (found || find_platform_report(e, deposit, &known))) {
         deposit->player = id_copy(known.record.player, e->player);
     }
     if (deposit->player.len == 0) {

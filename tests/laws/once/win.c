@@ -212,7 +212,7 @@ static void resolve(struct trial *t, const struct provider *p, unsigned number, 
     }
     if (!submit(t, "%s provider=game player=ann original=w%u reason=r& %s",
                 alone ? who.chars : any_person(t, "win_release", &who), number,
-                settled == play ? "missing_win=yes" : "") ||
+                settled == play ? "missing_win=yes" : as_another_win(t)) ||
         t->run.memory.outcome.replayed) {
         return;
     }
