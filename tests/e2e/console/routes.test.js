@@ -82,11 +82,12 @@ test('confirming a payout', async () => {
   await anna.open(...ofPayment(payout));
   assert.deepEqual(await anna.main.locator('.notice.warn').allTextContents(), inRow);
   assert.deepEqual((await review(anna, inQueue('withdrawals', payout, 'Confirm'), { Reason })).shown.warnings, inRow);
-  assert.match(inRow.join('\n'), /^The player’s withdrawals are locked.*\nSince this withdrawal was requested/);
+  assert.match(inRow.join('\n'), /^The player’s withdrawals are locked.*\nThe player owes 450.00 EUR/);
 
   await lock('ann', false);
+  await cluster.addPlayer('ann', '450'); // repays the debt
   await compare([inQueue('withdrawals', payout, 'Confirm'), ofPayment(payout, 'Confirm withdrawal')], { Amount: '400', Reason },
-    /^This books 400.00 EUR as paid out to the player, and gives 50.00 EUR back.\n.*written off 450.00 EUR.*Ask a supervisor[^\n]*$/);
+    /^This books 400.00 EUR as paid out to the player, and gives 50.00 EUR back./);
 });
 
 test('cancelling a payout that someone has tried to confirm', async () => {
@@ -143,12 +144,11 @@ test('releasing a win beside a missing win', async () => {
 });
 
 test('voids during a payout', async () => {
-  const { win, payout } = await winnerWithPayout('gus');
-  const held = `\nA pending withdrawal holds 450.00 EUR.*ask a supervisor or the payments team.*${payout}$`;
-  await compare([ofWin(win, 'Void win')], { Reason }, new RegExp(`^This takes 50.00 EUR from the player; the casino loses 450.00 EUR.${held}`));
-  await compare([ofRound('gus', 'Void round')], { Reason }, new RegExp(`^This takes 50.00 EUR from the player; the casino loses 440.00 EUR.${held}`));
-  const [bet] = (await read('players/gus/transactions?type=bet')).transactions;
-  await compare([ofWin(bet.id, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.\nThis round has paid a win of 500.00 EUR/);
+  const { win } = await winnerWithPayout('gus');
+  await compare([ofWin(win, 'Void win')], { Reason }, /^This takes 500.00 EUR from the player \(50.00 less available, 450.00 more debt\).$/);
+  await compare([ofRound('gus', 'Void round')], { Reason }, /^This takes 490.00 EUR from the player \(50.00 less available, 440.00 more debt\).$/);
+  const { id: second } = await play('bets', 'gus', '10');
+  await compare([ofWin(second, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.\nThis round has paid a win of 500.00 EUR/);
 });
 
 test('paying a missing win, marking it final, and voiding the win that replaced it', async () => {

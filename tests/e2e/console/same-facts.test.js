@@ -151,15 +151,15 @@ test('under review_settles, a release warns of a missing win in another round', 
   assert.match(await askAndCompare('Release win', { Reason }), /pays it twice.*ask a supervisor.*bonus funds/);
 });
 
-test('both people learn that a void can take back less, and that a cancellation repays debt', async () => {
+test('both people learn that a void can leave a debt, and that a cancellation repays debt', async () => {
   await site.addPlayer('ida', 's2', '100');
   await play('bets', 'bet', 'ida', '100');
   await play('wins', 'win', 'ida', '200');
   await send('gateway', 'withdrawals', money('ida-out', 'ida', '150', { gateway: 'bank' }));
   await openWin('ida');
-  assert.match(await askAndCompare('Void win', { Reason }), /takes 50.00 EUR from the player; the casino loses 150.00 EUR/);
+  assert.match(await askAndCompare('Void win', { Reason }), /takes 200.00 EUR from the player \(50.00 less available, 150.00 more debt\)/);
   await anna.open('round', { id: 'r', provider: 'demo', player: 'ida' });
-  assert.match(await askAndCompare('Void round', { Reason }), /Value for the allowance: 300.00 EUR[^]*the casino loses 50.00 EUR/);
+  assert.match(await askAndCompare('Void round', { Reason }), /Value for the allowance: 300.00 EUR[^]* 50.00 more debt/);
   await anna.open('transaction', { id: 'ida-out', gateway: 'bank' });
   assert.match(await askAndCompare('Cancel withdrawal', { Reason }), /If there is debt: The amount repays it first/);
 });
@@ -175,7 +175,7 @@ test('each held win says why it is held', async () => {
   const row = (name) => anna.main.getByRole('row', { name });
   await anna.see('missing win of 200.00 EUR in its round', row('cy-win'));
   await anna.see('maximum of 1,000.00 EUR', row('cy-large'));
-  await anna.see('have changed since', row('cy-earlier'));
+  await anna.see('was above the provider’s maximum', row('cy-earlier'));
   await anna.look('held-wins');
   await anna.lookNarrow('held-wins');
   await anna.follow('cy-large');
@@ -184,6 +184,7 @@ test('each held win says why it is held', async () => {
 
 /** How the fields are shown whose value is no text. */
 const WORDS = {
+  without_stake: 'Not taken again',
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
   not_paid: 'but it was not paid', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
@@ -223,7 +224,7 @@ async function waitingRequests(player) {
     ['reverseRefund', 'refunds/old-refund/reverse', paying, 'old-refund'],
     ['createCorrection', 'corrections', money('fix', player, '14.25', { category: 'goodwill', ...why }), 'Credit: 14.25'],
     ['createCorrection', 'corrections', { id: 'take', player, currency: 'EUR', amount: '-1', reason: Reason }, 'Debit: 1.00 EUR'],
-    ['releaseWin', `wins/${player}-win/release`, { ...playing, missing_win: true, ...await seen('r') }, `${player}-win`],
+    ['releaseWin', `wins/${player}-win/release`, { ...playing, missing_win: true, without_stake: true, ...await seen('r') }, `${player}-win`],
     ['voidTransaction', 'transactions/stake/void', { ...playing, ...await seen('stuck') }, 'Transaction: stake'],
     ['voidRound', 'rounds/stuck/void', { id: 'end', ...playing, ...await seen('stuck') }, 'Round: stuck'],
     ['settleRound', 'rounds/stuck/settle', money('owed', player, '15.25', { bet: 'stake', ...playing, ...await seen('stuck') })],

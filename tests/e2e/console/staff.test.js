@@ -233,7 +233,7 @@ test('stuck rounds and exceptions leave out a sportsbook', async (t) => {
 
 test('support sees the state of a round, and reviews held adjustments', async (t) => {
   const tab = await signIn(t, 'platform');
-  const policy = { id: 'capped', max_win: [{ currency: 'EUR', amount: '5' }] };
+  const policy = { id: 'capped', require_session: false, max_win: [{ currency: 'EUR', amount: '5' }] };
   await cluster.ok('operator', 'POST', '/v1/providers', policy);
   await cluster.addPlayer('adjusted', '10');
   const long = 'a'.repeat(128);

@@ -110,7 +110,7 @@ test('an ended session stops bets; an unknown one only under require_session', a
   const w = await client.newWallet();
   await staff.endSession(w);
   await expect(client.bet(w, 'i1', '1'), 'INTERNAL_ERROR');
-  await expect(client.win(w, 'i2', '1'), 101);
+  await expect(client.win(w, 'i2', '1', { round_id: 'earlier' }), 101);
   await expect(client.bet({ ...w, token: 'own' }, 'i3', '1'), 100);
   await client.update({ require_session: true });
   await expect(client.bet({ ...w, token: 'own' }, 'i4', '1'), 'INTERNAL_ERROR');

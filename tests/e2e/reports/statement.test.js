@@ -14,7 +14,8 @@ import { Traffic } from './traffic.js';
 const SEED = process.env.SEED ?? 1;
 const OPERATOR = '=Île & "Sons", Ltd';
 
-const cluster = await createCluster({ nodes: 1, config: { operator_name: OPERATOR } });
+// Only level 9 writes off, which is one kind of line.
+const cluster = await createCluster({ level9: true, config: { operator_name: OPERATOR } });
 const clock = fakeClock(cluster, secondsUntil('05-01T10:01', Date.now()));
 const now = () => Date.parse(clock.now());
 after(() => cluster.stop());

@@ -77,7 +77,7 @@ for (const [name, game] of Object.entries({ ...ALL_GAMES, native })) {
 }
 
 test('ids that Slotegrator and Beexar derive are those of their retries', async () => {
-  const slots = await new ALL_GAMES.slotegrator.Client(home).create();
+  const slots = await new ALL_GAMES.slotegrator.Client(home).create({}, { require_session: false });
   const wallet = await moveIn('s2', { balance: '100' });
   await imported(wallet, { provider: slots.id },
     { type: 'bet', id: 'b', amount: '10' }, { type: 'win', id: 'w', amount: '25' },
@@ -86,7 +86,7 @@ test('ids that Slotegrator and Beexar derive are those of their retries', async 
   const response = await slots.rollback(wallet, 'x', [['win', 'w', '25'], ['bet', 'b', '10']]);
   assert.deepEqual([response.balance, (await site.ledger('s2')).length], [100, entries]);
 
-  const beexar = await new ALL_GAMES.beexar.Client(home).create();
+  const beexar = await new ALL_GAMES.beexar.Client(home).create({}, { require_session: false });
   await imported(wallet, { provider: beexar.id }, { type: 'win', id: 'issue', amount: '3', kind: 'freespin' });
   const grant = { id: 'issue', player: wallet.player, currency: 'EUR' };
   await home.ok('platform', 'POST', '/v1/grants', { ...grant, provider: beexar.id });

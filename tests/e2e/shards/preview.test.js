@@ -1,4 +1,4 @@
-// Previews and max_write_off, and the payments that staff must put right. Requests go to the first
+// Previews, and the payments that staff must put right. Requests go to the first
 // shard, and the players are on the second.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
@@ -70,34 +70,6 @@ test('a preview needs the scope, and uses no allowance', async () => {
   for (const dry_run of [true, true, false]) assert.equal(outcome(await clerk.post(path, { ...why, dry_run })), 200);
 });
 
-test('max_write_off stops a void that the player has outrun', async () => {
-  const { id, player } = await winner();
-  const path = `transactions/${id}/void`;
-  const approval = await agent.ask(path, { ...why, max_write_off: '0' });
-  const approve = (more) => boss.post(`approvals/${approval}/approve`, { reason: 'checked', ...more });
-  await send('gateway', 'withdrawals', payment(player, '500'));
-  const before = await traces();
-  assert.equal(await agent.ask(path, { ...why, max_write_off: '1' }), approval);
-  for (const max_write_off of ['0', '0.00', '489.99999']) {
-    assert.equal(outcome(await approve({ max_write_off })), 'stale');
-    assert.equal(outcome(await post(path, { ...why, max_write_off })), 'stale');
-    assert.equal(outcome(await boss.post(path, { ...why, max_write_off })), 'stale', 'a new request that would wait');
-    assert.equal(outcome(await post('rounds/r/void', { id: 'end', player, ...why, max_write_off })), 'stale');
-  }
-  for (const max_write_off of ['-1', 5, 'all']) assert.equal(outcome(await approve({ max_write_off })), 'bad_amount');
-  assert.equal(outcome(await post('rounds/r/close', { id: 'end', player, ...why, dry_run: true })), 'unknown_field');
-  for (const command of [['transaction', 'void', id, '--provider', 'demo'], ['approval', 'approve', approval]]) {
-    const shown = await home.ctlOk(...command, '--reason', 'x', '--dry-run');
-    assert.match(shown, /held +500\.0+ +0\.0+ +500\.0+\n[^]*written_off\D+500\.0+/);
-    assert.match((await home.ctl(...command, '--reason', 'x', '--max-write-off', '0')).stderr, /stale/);
-  }
-  assert.deepEqual(await traces(), before);
-  assert.equal(outcome(await approve({ max_write_off: null })), 200);
-  assert.equal((await post(path, { ...why, max_write_off: '0' })).body.replayed, true);
-  const [undo] = (await get(`players/${player}/transactions`)).transactions;
-  assert.deepEqual([undo.amount, undo.written_off].map(Number), [0, 500]);
-});
-
 test('other approvals refuse a preview before they claim an id or move a payment', async () => {
   const { player } = await winner();
   const { gateway, deliver } = await openAdyen(home);
@@ -137,11 +109,13 @@ test('a refund that the gateway refuses is reversed, and its payment assigned', 
   await home.ctlOk('verify');
 });
 
-test('the rejected chargeback of a refunded deposit is listed', async () => {
+test('a refunded deposit can be charged back, and a chargeback above it is rejected and listed', async () => {
   const { player } = await winner();
   const { id: original } = await send('platform', 'deposits', payment(player, '100'));
   await send('platform', 'refunds', { ...payment(player, '100'), original });
-  assert.equal(outcome(await post('chargebacks', { ...payment(player, '100'), original })), 'exceeds_deposit');
+  for (const expected of [200, 'exceeds_deposit']) {
+    assert.equal(outcome(await post('chargebacks', { ...payment(player, '100'), original })), expected);
+  }
   const { rows } = await get(`reports/exceptions?player=${player}`);
   assert.deepEqual(rows.map((row) => [row.kind, row.original, Number(row.amount)]), [['rejected_chargeback', original, 100]]);
 });

@@ -11,12 +11,12 @@ const { post, send, read, money, release, spentWin, correct, funds, listed } = m
 
 await home.ctlOk('provider', 'set', 'demo', '--max-win', 'EUR:500');
 
-onEachShard('a held win covers the rollback of its play', async (player) => {
+onEachShard('a held win repays the debt that the rollback of its play has left', async (player) => {
   const held = await correct(player, await spentWin(player), '900');
-  assert.deepEqual(await funds(player), { balance: 900, available: 0, debt: 900 });
+  assert.deepEqual(await funds(player), { balance: 900, available: 0, debt: 1000 });
   await release(player, held);
-  assert.deepEqual(await funds(player), { balance: 0, available: 0, debt: 0 });
-  assert.deepEqual((await listed(player)).filter(([kind]) => kind === 'shortfall'), [['shortfall', 100]]);
+  assert.deepEqual(await funds(player), { balance: 0, available: 0, debt: 100 });
+  assert.deepEqual((await listed(player)).filter(([kind]) => kind === 'shortfall'), []);
 });
 
 onEachShard('the correction of an earlier day’s win gives no room under a loss limit', async (player) => {

@@ -153,7 +153,7 @@ onEachShard('a promo beside a replaced settle is held, and listed with that sett
   assert.deepEqual(await cashAndDebt(player), [290, 0]);
   await ctl('held-win', 'release', promo.id, '--provider', 'demo', '--missing-win');
   assert.deepEqual(await cashAndDebt(player), [290, 0]);
-  assert.doesNotMatch(await home.ctlOk('held-win', 'list', '--player', player), /settle/i);
+  assert.doesNotMatch(await home.ctlOk('held-win', 'list', '--player', player), /held_amount +settle/);
 });
 
 onEachShard('the missing win waits for an approval above the allowance', { cash: '100' }, async (player) => {
@@ -168,7 +168,7 @@ onEachShard('the missing win waits for an approval above the allowance', { cash:
 
 onEachShard('another win beside a final settle is listed until the settle is voided', { cash: '100' }, async (player) => {
   const [paid, win] = await heldWin(player, true);
-  await send('platform', `wins/${win.id}/release`, { provider: 'demo' });
+  await send('platform', `wins/${win.id}/release`, { provider: 'demo', missing_win: false });
   assert.deepEqual([await cashAndDebt(player), await listed(player)], [[490, 0], [['win_with_settle', 200]]]);
   await send('platform', `transactions/${paid.id}/void`, { provider: 'demo', reason: 'the same' });
   assert.deepEqual([await cashAndDebt(player), await listed(player)], [[290, 0], []]);

@@ -103,7 +103,7 @@ onEachShard('a closed account keeps its records until compliance erases them', {
   assert.equal(outcome(await update(player, { status: 'closed', keep_records: false, erase: false })), 'balance_not_zero');
   assert.match(await home.ctlOk('player', 'status', player, 'closed', '--keep-records'), /records_kept/);
   await send('platform', `players/${player}/notes`, { id: 'n', text: 'Asked to close' });
-  assert.match((await update(player, { status: 'closed' })).body.detail, /`erase`/);
+  assert.equal((await update(player, { status: 'closed' })).body.records_kept, true);
   assert.deepEqual([await erase(['players']), await erase(['compliance'])], ['forbidden', 'forbidden']);
   assert.equal(await erase(['players', 'compliance']), 'balance_not_zero');
   assert.deepEqual(await found(), [player]);
@@ -112,7 +112,7 @@ onEachShard('a closed account keeps its records until compliance erases them', {
   await home.ctlOk('player', 'status', player, 'closed', '--erase');
   assert.deepEqual(await found(), []);
   assert.doesNotMatch(JSON.stringify(await read(`players/${player}/notes`)), /Asked/);
-  const [erasure, closing] = (await read(`players/${player}/timeline`)).events;
+  const [erasure, , closing] = (await read(`players/${player}/timeline`)).events;
   assert.deepEqual([erasure.erase, closing.keep_records], [true, true]);
 });
 

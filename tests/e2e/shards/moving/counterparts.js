@@ -82,8 +82,6 @@ const slotegrator = {
 
 const beexar = {
   Client: Beexar,
-  // Under `clamp`, the rollback of a spent win is written off, but that of an imported one is debt.
-  policies: { shortfall: 'debt' },
   canReverse: ({ type }) => type !== 'rollback',
   booked: ['ok'],
   async send(client, wallet, { type, id, cents, round, original, closes }) {

@@ -38,8 +38,8 @@ class Wallet {
   }
 
   async connect() {
-    for (const [name, { Client, policies }] of Object.entries(COUNTERPARTS)) {
-      this.clients[name] = await new Client(this.cluster, `${name}-${this.seed}`).create({}, policies);
+    for (const [name, { Client }] of Object.entries(COUNTERPARTS)) {
+      this.clients[name] = await new Client(this.cluster, `${name}-${this.seed}`).create();
     }
     return this;
   }
