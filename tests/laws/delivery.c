@@ -94,6 +94,8 @@ static void events_after_a_bet(struct trial *t)
             add_one_in(t, 2, &e, undo_rollback(t, "un-u2", "u2"));
         }
     }
+    const unsigned n_without_wins = e.n;
+
     for (unsigned i = 0; i < 2; i++) {
         struct text id = expand(t, "w%u", i);
         struct text line = win(t, route, id.chars, any_amount(t), "{round r|}", "bet b");
@@ -108,11 +110,16 @@ static void events_after_a_bet(struct trial *t)
 
         add_one_in(t, must_go ? 1 : 2, &e,
                    rollback(t, route, expand(t, "un-w%u", i).chars, id.chars));
-        add_one_in(t, 3, &e, release(t, id.chars));
+        /* From level 10, a win that follows its bet's rollback waits for staff. */
+        add_one_in(t, refunded && t->plan->level >= FEATURE_LEVEL_10 ? 1 : 3, &e,
+                   release(t, id.chars));
         add_one_in(t, 6, &e, staff_void(t, id.chars));
     }
+    /* Exception: from level 10, a win that follows its round's void is held for staff. */
+    if (t->plan->level < FEATURE_LEVEL_10 || e.n == n_without_wins) {
+        add_one_in(t, 5, &e, round_void(t));
+    }
     add_one_in(t, 3, &e, expand(t, "{close c game ann r|play game ann @ round r close round}"));
-    add_one_in(t, 5, &e, round_void(t));
     expect_any_order(t, &e, ONLY(NET) | OF_BONUSES);
 }
 

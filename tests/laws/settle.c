@@ -107,7 +107,8 @@ void undo_replaced_settle(struct trial *t)
 {
     struct text wins[WINS_MAX];
     struct books before;
-    int64_t left = replaceable_settle(t, &before) / minor_per_unit(t);
+    const int64_t paid_minor = replaceable_settle(t, &before);
+    int64_t left = paid_minor / minor_per_unit(t);
     unsigned n = 0;
 
     if (left == 0) {
@@ -144,8 +145,13 @@ void undo_replaced_settle(struct trial *t)
         deliver(t, rollback(t, any_route(t), expand(t, "u%u", i).chars, wins[i].chars));
     }
     /* Exception: a stake may have converted a bonus, whose cash repays debt too. */
-    expect(t, t->has_bonuses || !is_voided || rise(t, &spent, DEBT) == repaid,
-           "the debt that a settle repaid comes back once");
+    if (!t->has_bonuses && is_voided) {
+        /* From level 10 nothing is written off, so the player owes all that is missing. */
+        expect(t,
+               t->run.level < FEATURE_LEVEL_10 ? rise(t, &spent, DEBT) == repaid
+                                               : rise(t, &spent, NET) == -paid_minor,
+               "the debt that a settle repaid comes back once");
+    }
     /* Exception: each bonus part is rounded down, so a restored settle's may exceed its wins'. */
     const int64_t rounding = t->has_bonuses && t->run.level >= FEATURE_LEVEL_4 ? n : 0;
 

@@ -11,8 +11,9 @@ enum { REPORTS_MAX = 8 };
 struct reports {
     struct text lines[REPORTS_MAX];
     unsigned n;
-    bool shares_id; /* two platforms have given their payments one id */
-    int64_t net;    /* in whole units: what the real payments give the player */
+    bool has_dialect; /* the gateway sends events */
+    bool shares_id;   /* two platforms have given their payments one id */
+    int64_t net;      /* in whole units: what the real payments give the player */
 };
 
 static void add(struct reports *r, struct text line)
@@ -25,11 +26,13 @@ static void add_deposit(struct trial *t, struct reports *r, const char *id, unsi
 {
     r->net += amount;
     add(r, expand(t, "deposit %s ben @ %u via till by %s", id, amount, platform));
-    if (by_gateway) {
+    if (by_gateway && !r->has_dialect) {
+        add(r, expand(t, "deposit %s ben @ %u via till", id, amount));
+    } else if (by_gateway) {
         /* Exception: an unallocated payment does not say which of two platforms has paid it, so
          * both of their reports get a conflict. */
-        add(r, expand(t, "{deposit %s ben @ %u via till|payment till received %s @ %u %s}", id,
-                      amount, id, amount, r->shares_id ? "player ben" : "{player ben|}"));
+        add(r, expand(t, "payment till received %s @ %u %s", id, amount,
+                      r->shares_id ? "player ben" : "{player ben|}"));
     }
 }
 
@@ -42,9 +45,11 @@ static void add_return(struct trial *t, struct reports *r, const char *deposit, 
 
     r->net -= 1;
     add(r, expand(t, "do office %s", report.chars));
-    if (by_gateway) {
-        add(r, expand(t, "{do till %s|payment till %s back of %s @ 1}", report.chars,
-                      is_dispute ? "disputed" : "refunded", deposit));
+    if (by_gateway && !r->has_dialect) {
+        add(r, expand(t, "do till %s", report.chars));
+    } else if (by_gateway) {
+        add(r, expand(t, "payment till %s back of %s @ 1", is_dispute ? "disputed" : "refunded",
+                      deposit));
     }
 }
 
@@ -58,7 +63,8 @@ static void send_all(struct trial *t, struct reports *r)
             sometimes(t, pass == 0 && t->lines[t->n_lines - 1].replayed,
                       "a second sender's report is a replay");
             if (pass == 1 || one_in(t, 3)) {
-                submit(t, "payment till staff_assign {p|q} player ben key k");
+                submit(t, "payment till staff_assign p player ben key k");
+                submit(t, "payment till staff_assign q player ben key k");
             }
         }
     }
@@ -80,7 +86,7 @@ static void each_payment_counts_once(struct trial *t)
 {
     const unsigned amount = any_amount(t);
     const bool by_gateway = !one_in(t, 4), shares_id = one_in(t, 2);
-    struct reports r = {.shares_id = shares_id};
+    struct reports r = {.has_dialect = one_in(t, 2), .shares_id = shares_id};
 
     upgrade(t);
     submit(t, "gateway till");

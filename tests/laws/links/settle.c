@@ -107,8 +107,12 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
                 is_promo ? "kind promo" : "")) {
         return;
     }
+    /* Exception: from level 10, a win for an unknown bet is held during a bonus. */
+    const bool awaits_bet = is_unknown && t->has_bonuses && t->run.level >= FEATURE_LEVEL_10;
+
     /* A prize is also held by the settle of the round that it names beside its bet. */
-    expect(t, !was_held(t) || in_review || amount > MAX_WIN || (is_recent && is_promo),
+    expect(t,
+           !was_held(t) || in_review || amount > MAX_WIN || (is_recent && is_promo) || awaits_bet,
            "only max_win, review_settles and a doubt about its round hold a win");
     expect(t, was_held(t) || !in_review, "a win that may be a settled one is held");
     expect(t,

@@ -21,6 +21,7 @@ struct forecast {
     struct effect_on_funds effects[2]; /* in the trial's currency, and in the other one */
     enum verdict verdict;
     bool needs_approval;
+    bool has_funds;
     int64_t available_minor;
 };
 
@@ -74,7 +75,8 @@ static struct text any_staff_line(struct mix *x, unsigned choice)
         return expand(t, "void provider=game original={t%u|t%u|t%u|s:settle}", credit, credit,
                       mix_any_bet(x));
     case 3:
-        return expand(t, "win_release provider=game original=t%u {missing_win=yes|}", credit);
+        return expand(t, "win_release provider=game original=t%u {missing_win=yes|%s}", credit,
+                      as_another_win(t));
     case 4:
         return expand(t,
                       "settle id=s%u provider=game round={r|q} currency=@ amount=$ {if_seq=%llu|}",
@@ -129,7 +131,9 @@ static struct forecast ask(struct trial *t, const struct call *call)
     struct effect_on_funds effect;
 
     deliver_without_trace(t, as_dry_run(t, call->line.chars));
-    struct forecast f = {.verdict = o->verdict, .available_minor = o->funds.available_minor};
+    struct forecast f = {.verdict = o->verdict,
+                         .has_funds = o->has_funds,
+                         .available_minor = o->funds.available_minor};
     struct cursor in = cursor_of(o->payload.base, o->payload.len);
 
     expect(t, o->verdict != VERDICT_PENDING, "a preview never waits");
@@ -226,7 +230,8 @@ static void check_call(struct trial *t, const struct call *call)
     } else {
         expect(t, last_verdict(t) == f.verdict && !f.needs_approval,
                "a preview has the call's verdict");
-        expect(t, t->run.memory.outcome.funds.available_minor == f.available_minor,
+        /* Exception: a provider without a session is shown no funds in a dry run. */
+        expect(t, !f.has_funds || t->run.memory.outcome.funds.available_minor == f.available_minor,
                "a dry run has the call's balance");
     }
     if (call->has_effects) {
