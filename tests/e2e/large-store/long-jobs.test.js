@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { BUILD, startCluster } from '../support/cluster.js';
 import { run } from '../support/util.js';
 import { growStore } from './support.js';
+import { NEWEST_LEVEL } from '../support/version.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -40,7 +41,7 @@ function restart(t, marker, stateAt) {
     // The one member is no voter, because a sole voter is never restarted.
     const members = [{ id: 1, address: '127.0.0.1:1', role: 'standby', connected: true, snapshot }];
     response.statusCode = request.url === '/readyz' && !ready ? 503 : 200;
-    response.end(JSON.stringify({ node: 1, leader, state: 'leader', started_at: looks ? 'new' : 'old', members, ...indexes }));
+    response.end(JSON.stringify({ node: 1, feature_level: NEWEST_LEVEL, leader, state: 'leader', started_at: looks ? 'new' : 'old', members, ...indexes }));
   };
   return ctlAt(t, serve, 'cluster', 'rolling-restart', '--restart-command', `touch ${marker}`, '--max-idle', '2s');
 }
